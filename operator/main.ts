@@ -57,6 +57,7 @@ try {
   let ready = false;
   const health = {
     unreadyReasons: () => Promise.resolve(ready ? [] : ['starting']),
+    stuckReasons: () => controller.stuckReasons(),
     readinessDetails: () => Promise.resolve({ leads: leadership.leads }),
   };
   const { HOST: host, ADMIN_PORT: port } = settings;

@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { serveAdmin } from '@tradewind/chassis/http/express/admin.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
@@ -15,6 +16,8 @@ let api: ApiServer;
 let controller: Controller;
 /** Questions to Kafka that wait for an answer. */
 let asked: ((found: GroupReading) => void)[];
+/** How far the controller's clock was put forward. */
+let aheadMs: number;
 
 const busy: GroupReading = {
   state: 'read',
@@ -38,6 +41,7 @@ beforeEach(async () => {
   server = new SmallApiServer();
   api = new ApiServer({ url: await server.start(), clock, metrics: new Registry() });
   asked = [];
+  aheadMs = 0;
   server.put('web', deployment);
   server.put('size-of-web', service(4));
   controller = new Controller({
@@ -45,7 +49,7 @@ beforeEach(async () => {
     namespace: 'shop',
     everyMs: 10,
     readers: signalReaders({ readLag: () => new Promise((answer) => asked.push(answer)) }),
-    clock,
+    clock: { ...clock, elapsed: () => clock.elapsed() + aheadMs },
     random,
     logger: systemLogger({ level: 'silent' }),
   });
@@ -62,6 +66,26 @@ afterEach(async () => {
 test('the size is set once Kafka has answered', async () => {
   asked[0]!(busy);
   await waitUntil('another size', () => timesScaled() === 1, { everyMs: 5 });
+});
+
+test('a leader is not live while a look does not end', async () => {
+  const health = { unreadyReasons: () => Promise.resolve([]), stuckReasons: () => controller.stuckReasons() };
+  const admin = await serveAdmin(health, new Registry(), { host: '127.0.0.1', port: 0, clock });
+  const probe = async () => {
+    const answer = await fetch(`http://127.0.0.1:${admin.port}/health/live`);
+    return [answer.status, await answer.json()];
+  };
+  try {
+    aheadMs = 60_000;
+    expect(await probe()).toEqual([200, { status: 'live' }]);
+    aheadMs = 121_000;
+    expect(await probe()).toEqual([503, { status: 'stuck', reasons: ['a look at size-of-web does not end'] }]);
+    asked[0]!(busy);
+    await waitUntil('the next look', () => asked.length === 2, { everyMs: 5 });
+    expect(await probe()).toEqual([200, { status: 'live' }]);
+  } finally {
+    await admin.stop();
+  }
 });
 
 test('whoever led when Kafka was asked, and leads no longer, sets no size', async () => {

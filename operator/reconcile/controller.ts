@@ -79,6 +79,14 @@ export class Controller {
     return this.#office === 'leads' ? this.#decisions : undefined;
   }
 
+  /** What nobody looks after, though this process leads and so keeps the others from it. */
+  stuckReasons(): string[] {
+    if (this.#office !== 'leads') return [];
+    const names = [...this.#loops].filter(([, loops]) => loops.some((loop) => loop.isStuck)).map(([name]) => name);
+    if (this.#cleaning?.isStuck) names.push('pods that were taken out');
+    return names.map((name) => `a look at ${name} does not end`);
+  }
+
   /** All of the namespace. */
   get pods(): Pod[] {
     return this.#pods.values();

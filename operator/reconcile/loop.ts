@@ -15,6 +15,8 @@ interface LoopOptions {
 }
 
 const MAX_PAUSE_MS = 45_000;
+/** Each request of a look has a timeout of seconds. */
+const STUCK_AFTER_MS = 120_000;
 
 /** Lets a keeper look again and again, never twice at a time: when woken, or after a while. After failures it waits longer. */
 export class ReconcileLoop {
@@ -25,10 +27,16 @@ export class ReconcileLoop {
   #allowed = new AbortController();
   #resumed = Promise.withResolvers<void>();
   #pause = new AbortController();
+  #looksSince: number | undefined;
 
   constructor(options: LoopOptions) {
     this.#options = options;
     this.#running = this.#run();
+  }
+
+  /** Whether a look does not end. Looks that fail, as when a server is away, do end. */
+  get isStuck(): boolean {
+    return this.#looksSince !== undefined && this.#options.clock.elapsed() - this.#looksSince > STUCK_AFTER_MS;
   }
 
   /** Something has changed. After a failure, that does not shorten the wait. */
@@ -59,14 +67,14 @@ export class ReconcileLoop {
   }
 
   async #run(): Promise<void> {
-    const { clock, random, logger, everyMs, keeper } = this.#options;
+    const { clock, random, logger, everyMs } = this.#options;
     let failures = 0;
     await this.#joinIn();
     while (!this.#isStopped) {
       const { signal } = this.#allowed;
       this.#pause = new AbortController();
       try {
-        await keeper.look(signal);
+        await this.#look(signal);
         failures = 0;
         await clock.sleep(everyMs(), this.#pause.signal);
       } catch (error) {
@@ -81,6 +89,16 @@ export class ReconcileLoop {
       if (!this.#allowed.signal.aborted || this.#isStopped) continue;
       await this.#resumed.promise;
       await this.#joinIn();
+    }
+  }
+
+  async #look(stopped: AbortSignal): Promise<void> {
+    const { clock, keeper } = this.#options;
+    this.#looksSince = clock.elapsed();
+    try {
+      await keeper.look(stopped);
+    } finally {
+      this.#looksSince = undefined;
     }
   }
 

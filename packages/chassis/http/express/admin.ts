@@ -1,12 +1,11 @@
 import type { Registry } from 'prom-client';
 import type { LogLevels } from '../../log-levels.ts';
-import { withHealth } from '../health.ts';
+import { withHealth, type Health } from '../health.ts';
 import { withLogLevels } from '../log-levels.ts';
 import { withStatus } from '../status.ts';
 import type { Handler, RawResponse } from '../raw.ts';
 import { describeMetrics } from './metrics-page.ts';
 import { listen, type ListeningServer, type ListenOptions } from './listen.ts';
-import type { Service } from '../../service.ts';
 
 export interface AdminOptions extends ListenOptions {
   /** Adds further paths. */
@@ -19,7 +18,7 @@ export interface AdminOptions extends ListenOptions {
 
 /** Serves `/metrics`, `/health/live` and `/health/ready` on a port of their own. Do not make it public. */
 export function serveAdmin(
-  service: Pick<Service, 'unreadyReasons' | 'readinessDetails'>,
+  service: Health,
   metrics: Registry,
   { levels, reports = {}, extend = (handler) => handler, ...options }: AdminOptions,
 ): Promise<ListeningServer> {
