@@ -32,6 +32,7 @@ const DEFAULTS: RelaySettings = {
   ttlMs: 2_000,
   pollMs: 200,
   paceMs: 6,
+  maxPaceMs: 192,
   batch: 500,
   trailMs: 2_000,
   fullScanMs: 10_000,

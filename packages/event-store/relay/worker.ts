@@ -8,17 +8,16 @@ import type { Random } from '@tradewind/chassis/random.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import { pauseAfter, type Backoff } from '@tradewind/resilience/backoff.ts';
 import { outboxChannel, type OutboxLane, type Outbox, type OutboxRow } from '../outbox.ts';
+import { Pace, type PaceSettings } from './pace.ts';
 import { ScanCursor } from './scan-cursor.ts';
 import type { RelayCounts } from './metrics.ts';
 import type { PublishRows } from './publish.ts';
 
-export interface RelaySettings {
+export interface RelaySettings extends PaceSettings {
   /** How long a lease lasts unless it is renewed. */
   ttlMs: number;
   /** How often the outbox is polled where no hint comes. */
   pollMs: number;
-  /** Least time between two passes, unless more than a page waits: rows that come in between are published together. */
-  paceMs: number;
   /** Rows in one scan and one publish. */
   batch: number;
   /** How far the scan trails what was seen: see `ScanCursor`. */
@@ -53,6 +52,7 @@ const BACKOFF: Backoff = { firstMs: 50, maxMs: 2_000, jitter: 0.5 };
 export class RelayWorker {
   readonly #options: RelayWorkerOptions;
   readonly #cursor: ScanCursor;
+  readonly #pace: Pace;
   /** As last read, and when to read it again. */
   #highWaterMark = { id: 0, readAt: -Infinity };
   /** The high-water mark when the last pass began: it missed no row up to here. */
@@ -62,7 +62,6 @@ export class RelayWorker {
   readonly #stopping = new AbortController();
   #nudge = new AbortController();
   #hinted = false;
-  #beganAt = -Infinity;
   /** Rows that were published in an epoch of the lease and are not deleted yet. */
   #published: { epoch: number; ids: number[] } | undefined;
   #unlisten: () => void = () => undefined;
@@ -71,6 +70,7 @@ export class RelayWorker {
   constructor(options: RelayWorkerOptions) {
     this.#options = options;
     this.#cursor = new ScanCursor(options.settings);
+    this.#pace = new Pace(options.settings);
   }
 
   get lane(): OutboxLane {
@@ -103,19 +103,20 @@ export class RelayWorker {
   }
 
   async #run(): Promise<void> {
-    const { logger, name, lane, random, counts } = this.#options;
+    const { logger, name, lane, random, counts, clock } = this.#options;
     for (let failures = 0; !this.#stopping.signal.aborted;) {
       try {
         this.#hinted = false;
-        this.#beganAt = this.#options.clock.elapsed();
+        const beganAt = clock.elapsed();
         const more = (await this.#holdLease()) && (await this.#pass());
+        this.#pace.recordPass({ beganAt, endedAt: clock.elapsed(), rows: this.#published?.ids.length ?? 0 });
         failures = 0;
         if (!more) await this.#waitForNextPass();
       } catch (error) {
         failures += 1;
         counts.failed(lane);
         logger.warn({ err: error, name, lane, failures }, 'the relay could not publish');
-        await this.#options.clock.sleep(pauseAfter(failures, BACKOFF, random), this.#stopping.signal);
+        await clock.sleep(pauseAfter(failures, BACKOFF, random), this.#stopping.signal);
       }
     }
   }
@@ -125,16 +126,13 @@ export class RelayWorker {
    * follows at once, or before a longer wait.
    */
   async #waitForNextPass(): Promise<void> {
-    const {
-      clock,
-      settings: { paceMs, pollMs },
-    } = this.#options;
-    await clock.sleep(delayUntilNextPass(this.#beganAt, clock.elapsed(), paceMs), this.#stopping.signal);
+    const { clock, settings } = this.#options;
+    await clock.sleep(this.#pace.delayAt(clock.elapsed()), this.#stopping.signal);
     if (this.#hinted) return;
     await this.#deletePublished();
     if (this.#hinted || this.#stopping.signal.aborted) return;
     this.#nudge = new AbortController();
-    await clock.sleep(pollMs, this.#nudge.signal);
+    await clock.sleep(settings.pollMs, this.#nudge.signal);
   }
 
   /** Acquires the lease, or renews it after a third of its time. */
@@ -289,15 +287,6 @@ export class RelayWorker {
     if (await outbox.removePublished(lane, epoch, ids)) counts.published(lane, ids.length);
     else if (this.#lease?.epoch === epoch) this.#lease = undefined; // another relay leads by now and publishes them again: duplicates, no losses
   }
-}
-
-/**
- * Milliseconds until the next pass may begin. All lanes of a process begin on the same beat: what they publish together is
- * handled together, and its results share a commit. A lane that was idle need not wait.
- */
-function delayUntilNextPass(beganAt: number, now: number, paceMs: number): number {
-  if (paceMs === 0 || now >= beganAt + paceMs) return 0;
-  return paceMs - (now % paceMs);
 }
 
 function lastIdOf(rows: OutboxRow[], otherwise: number): number {

@@ -1,0 +1,56 @@
+export interface PaceSettings {
+  /** Least time between two passes, unless more than a page waits: rows that come in between are published together. */
+  paceMs: number;
+  /** How long that time may grow while passes are slow. */
+  maxPaceMs: number;
+}
+
+/** A beat is at most so many times as long as a pass. */
+const PASSES_PER_BEAT = 4;
+/** Rows that are worth a pass of their own: to wait for more saves little. */
+const ENOUGH_ROWS = 48;
+/** Weight of the newest pass in the averages. */
+const NEWEST_WEIGHT = 0.15;
+
+/**
+ * Decides when a lane's next pass begins. A pass costs database, broker and consumers about the same for one row as for
+ * twenty. Where they are short of processors, passes take longer; then the lane makes fewer and larger ones.
+ */
+export class Pace {
+  readonly #settings: PaceSettings;
+  #beganAt = -Infinity;
+  /** Of a pass: how long it takes, its rows, and the time since the one before began. */
+  readonly #average = { tookMs: 0, rows: 0, intervalMs: 0 };
+
+  constructor(settings: PaceSettings) {
+    this.#settings = settings;
+  }
+
+  /** One pass that waited for a broker's return, or the first after a pause, counts no more than a slow one. */
+  recordPass({ beganAt, endedAt, rows }: { beganAt: number; endedAt: number; rows: number }): void {
+    const { maxPaceMs } = this.#settings;
+    const average = this.#average;
+    average.tookMs += NEWEST_WEIGHT * (Math.min(endedAt - beganAt, maxPaceMs) - average.tookMs);
+    average.intervalMs += NEWEST_WEIGHT * (Math.min(beganAt - this.#beganAt, maxPaceMs) - average.intervalMs);
+    average.rows += NEWEST_WEIGHT * (rows - average.rows);
+    this.#beganAt = beganAt;
+  }
+
+  /**
+   * Milliseconds until the next pass may begin. Beats are doublings of the shortest, so the lanes of a process keep step:
+   * what they publish together is handled together, and its results share a commit.
+   */
+  delayAt(now: number): number {
+    const beatMs = this.#beatMs();
+    return now >= this.#beganAt + beatMs ? 0 : beatMs - (now % beatMs);
+  }
+
+  #beatMs(): number {
+    const { paceMs, maxPaceMs } = this.#settings;
+    const { tookMs, rows, intervalMs } = this.#average;
+    const longest = Math.min(maxPaceMs, PASSES_PER_BEAT * tookMs, (ENOUGH_ROWS * intervalMs) / Math.max(1, rows));
+    let beatMs = paceMs;
+    while (beatMs > 0 && 2 * beatMs <= longest) beatMs *= 2;
+    return beatMs;
+  }
+}
