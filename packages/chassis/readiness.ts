@@ -8,15 +8,19 @@ export class Readiness {
   readonly #service: Pick<Service, 'unreadyReasons'>;
   readonly #clock: Clock;
   #since = new Map<string, number>();
+  #readyAt = -Infinity;
 
   constructor(service: Pick<Service, 'unreadyReasons'>, clock: Clock) {
     this.#service = service;
     this.#clock = clock;
   }
 
-  /** Never rejects. */
-  async unreadyReasons(): Promise<string[]> {
+  /** Never rejects. @param options `readyForMs`: how long a service that was found ready is not asked again */
+  async unreadyReasons({ readyForMs = 0 } = {}): Promise<string[]> {
+    const askedAt = this.#clock.elapsed();
+    if (askedAt - this.#readyAt < readyForMs) return [];
     const reasons = await this.#find();
+    this.#readyAt = reasons.length === 0 ? askedAt : -Infinity;
     const now = this.#clock.now();
     this.#since = new Map(reasons.map((reason) => [reason, this.#since.get(reason) ?? now]));
     return reasons;

@@ -3,7 +3,7 @@ import { readConfig } from '@tradewind/chassis/config.ts';
 import { serveAdmin } from '@tradewind/chassis/http/express/admin.ts';
 import { listen, type ListenOptions } from '@tradewind/chassis/http/express/listen.ts';
 import { createServiceHandler } from '@tradewind/chassis/http/handler.ts';
-import { withHealth } from '@tradewind/chassis/http/health.ts';
+import { withHealth, type Health } from '@tradewind/chassis/http/health.ts';
 import { verifyCallers } from '@tradewind/chassis/http/caller-proof.ts';
 import type { Handler } from '@tradewind/chassis/http/raw.ts';
 import { LogLevels } from '@tradewind/chassis/log-levels.ts';
@@ -27,6 +27,8 @@ import { limitLoad, type LimitedHandler } from './load-limit.ts';
 import { exitWithError } from './exit-with-error.ts';
 import { ServiceResources } from './resources.ts';
 import { createRetryWindow } from './startup-retry.ts';
+
+const READY_FOR_MS = 1_000;
 
 /** A service; `handler` replaces the usual one that serves its routes. */
 export type RunnableService = Service & { handler?: Handler };
@@ -114,17 +116,22 @@ function createComponents<M extends RunnableService>({
     { unreadyReasons: () => (state === 'up' && service ? service.unreadyReasons() : Promise.resolve([state])) },
     clock,
   );
-  const health: Pick<Service, 'unreadyReasons' | 'readinessDetails'> = {
+  const health: Health = {
     unreadyReasons: () => readiness.unreadyReasons(),
     readinessDetails: async () =>
       state === 'up' ? { ...(limited && { load: limited.load() }), ...(await service?.readinessDetails?.()) } : {},
+  };
+  // Each caller probes four times a second, and most of a probe's cost would be the question to the database.
+  const healthForCallers: Health = {
+    ...health,
+    unreadyReasons: () => readiness.unreadyReasons({ readyForMs: state === 'up' ? READY_FOR_MS : 0 }),
   };
   let handler: Handler = () => Promise.reject(new Error('the service has not started'));
   const http = listener(
     'http',
     async () => {
       if (shared) state = 'standby';
-      const listening = await listen(withHealth(handler, health), {
+      const listening = await listen(withHealth(handler, healthForCallers), {
         host,
         port,
         clock,

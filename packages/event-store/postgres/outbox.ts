@@ -5,14 +5,18 @@ import { HighWaterMark } from './high-water-mark.ts';
 import { withStreamPosition } from './read.ts';
 
 /** A lease that lasts longer than `ttlMs` comes from a clock that was ahead, and does not count. */
+const HELD_BY_ANOTHER = `l.holder <> $2 and l.expires_at between clock_timestamp() and clock_timestamp() + $3 * interval '1 ms'`;
+
+/** A relay that stands by only reads. A conflict would lock the row, and the leader would wait for that lock's commit. */
 const LEAD = {
   name: 'lead',
   text: `
     insert into relay_leases as l (lane, holder, epoch, expires_at)
-    values ($1, $2, 1, clock_timestamp() + $3 * interval '1 ms')
+    select $1::text, $2::text, 1, clock_timestamp() + $3 * interval '1 ms'
+    where not exists (select from relay_leases l where l.lane = $1 and ${HELD_BY_ANOTHER})
     on conflict (lane) do update set holder = excluded.holder, expires_at = excluded.expires_at,
       epoch = l.epoch + case when l.holder = excluded.holder then 0 else 1 end
-    where l.holder = excluded.holder or l.expires_at not between clock_timestamp() and clock_timestamp() + $3 * interval '1 ms'
+    where not (${HELD_BY_ANOTHER})
     returning epoch`,
 };
 
@@ -21,10 +25,11 @@ const YIELD = {
   text: `update relay_leases set expires_at = '-infinity' where lane = $1 and holder = $2`,
 };
 
+/** Each event is looked up by its key: with a plain join, a plan that was made for few events may read them all. */
 const ROWS: Record<OutboxLane, string> = {
   log: `
     select o.id::float8 as id, e.stream, e.version, e.envelope, o.parts
-    from outbox_log o join events e on e.position = o.id
+    from outbox_log o cross join lateral (select * from events where position = o.id limit 1) e
     where o.id > $1 and o.id <> all($4::bigint[]) order by o.id limit $2`,
   tasks: `
     select o.id::float8 as id, o.exchange, o.routing_key, o.envelope from outbox_tasks o

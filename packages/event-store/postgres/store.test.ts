@@ -1,4 +1,4 @@
-import { afterAll, beforeAll } from '@jest/globals';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import pg from 'pg';
 import { testDatabase } from '../../../test/database.ts';
@@ -44,3 +44,11 @@ eventStoreContract('PostgreSQL', async () => ({
     await admin.query(tables.map((table) => `delete from ${table}`).join('; '));
   },
 }));
+
+test('a relay that stands by does not lock the lease of the one that leads', async () => {
+  await stores[0]!.acquireLease('log', 'leader', 60_000);
+  expect(await stores[1]!.acquireLease('log', 'standby', 60_000)).toBeUndefined();
+  const { rows } = await admin.query('select holder, xmax::text as "lockedBy" from relay_leases');
+  await admin.query('delete from relay_leases');
+  expect(rows).toEqual([{ holder: 'leader', lockedBy: '0' }]);
+});

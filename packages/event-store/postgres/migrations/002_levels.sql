@@ -40,9 +40,9 @@ begin
         (array_agg(data) filter (where data is not null))[1] as data
       from met where has_effect group by name
     ), bad as materialized (
-      select owner, bool_or(is_outdated) as moved
-      from met m left join sums s on s.name = m.name
-      where m.is_outdated or m.has_effect and (s.lowest < 0 or m.revision is null and s.data is null)
+      -- No join: without hash joins, it would compare each change with each level.
+      select owner, bool_or(is_outdated) as moved from met
+      where is_outdated or has_effect and name in (select name from sums where lowest < 0 or revision is null and data is null)
       group by owner
     ), changed as (
       update levels l set free = l.free + s.free, held = l.held + s.held, spent = l.spent + s.spent,

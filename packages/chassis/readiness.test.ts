@@ -1,0 +1,31 @@
+import { expect, test } from '@jest/globals';
+import { VirtualClock } from '../../test/virtual-clock.ts';
+import { Readiness } from './readiness.ts';
+
+const PATIENT = { readyForMs: 1_000 };
+
+function setUp() {
+  const clock = new VirtualClock();
+  const reasons: string[] = [];
+  return { clock, reasons, readiness: new Readiness({ unreadyReasons: () => Promise.resolve([...reasons]) }, clock) };
+}
+
+test('a service that was found ready counts as ready for as long as the caller allows', async () => {
+  const { clock, reasons, readiness } = setUp();
+  expect(await readiness.unreadyReasons(PATIENT)).toEqual([]);
+  reasons.push('store-unavailable');
+  await clock.sleep(999);
+  expect(await readiness.unreadyReasons(PATIENT)).toEqual([]);
+  await clock.sleep(1);
+  expect(await readiness.unreadyReasons(PATIENT)).toEqual(['store-unavailable']);
+});
+
+test('what anybody found missing counts for all, and so does its return', async () => {
+  const { reasons, readiness } = setUp();
+  await readiness.unreadyReasons(PATIENT);
+  reasons.push('store-unavailable');
+  expect(await readiness.unreadyReasons()).toEqual(['store-unavailable']);
+  expect(await readiness.unreadyReasons(PATIENT)).toEqual(['store-unavailable']);
+  reasons.pop();
+  expect(await readiness.unreadyReasons(PATIENT)).toEqual([]);
+});
