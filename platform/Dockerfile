@@ -39,7 +39,10 @@ COPY --from=code /app/services services
 COPY --from=code /app/platform platform
 COPY --from=code /app/operator operator
 USER 1000:1000
-RUN node --max-semi-space-size=2 operator/main.ts 2>/dev/null; node platform/kubernetes/console/main.ts 2>/dev/null; \
+# Kafka's client is loaded only after the settings, and a single file that is not compiled brings the compiler into memory.
+ARG KAFKA=./packages/log/kafka/kafkajs/broker-connection.ts
+RUN node --max-semi-space-size=2 --heap-growing-percent=25 --liftoff-only --import $KAFKA operator/main.ts 2>/dev/null; \
+    node --import $KAFKA platform/kubernetes/console/main.ts 2>/dev/null; \
     node platform/cli/main.ts --help >/dev/null; [ "$(find "$NODE_COMPILE_CACHE" -type f | wc -l)" -gt 300 ]
 
 FROM node:24-bookworm-slim

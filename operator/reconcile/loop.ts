@@ -72,7 +72,7 @@ export class ReconcileLoop {
     await this.#joinIn();
     while (!this.#isStopped) {
       const { signal } = this.#allowed;
-      this.#pause = new AbortController();
+      if (this.#pause.signal.aborted) this.#pause = new AbortController();
       try {
         await this.#look(signal);
         failures = 0;

@@ -51,12 +51,14 @@ spec:
         - name: operator
           image: {{ include "operator.image" . }}
           imagePullPolicy: {{ .Values.global.image.pullPolicy }}
-          args: [--max-semi-space-size=2, operator/main.ts]
+          # Garbage is collected early, and the HTTP parser compiled once: half the memory. platform/Dockerfile has the same flags.
+          args: [--max-semi-space-size=2, --heap-growing-percent=25, --liftoff-only, operator/main.ts]
           env:
             - name: NAMESPACE
               valueFrom: { fieldRef: { fieldPath: metadata.namespace } }
             - name: POD_NAME
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
+            - { name: MALLOC_ARENA_MAX, value: "2" }
             - { name: HOST, value: 0.0.0.0 }
             - { name: LOG_LEVEL, value: {{ .Values.logLevel }} }
             - { name: SIGNALS_EVERY_MS, value: {{ .Values.signalsEveryMs | quote }} }
