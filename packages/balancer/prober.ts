@@ -19,6 +19,9 @@ export interface ProberOptions {
 const SILENT_MS = 200;
 /** However many doubts there are, probes of an endpoint begin so far apart. */
 const MIN_INTERVAL_MS = 50;
+/** Endpoints that are well, and got no request for so many intervals, are asked in one of `UNUSED_EVERY` only. */
+const UNUSED_AFTER = 40;
+const UNUSED_EVERY = 8;
 
 /** Asks each of several endpoints whether it is ready: now and then, and at once where there is a doubt. */
 export class Prober implements Stoppable {
@@ -28,6 +31,8 @@ export class Prober implements Stoppable {
   /** When the last probe of an endpoint began. */
   readonly #asked = new Map<string, number>();
   readonly #asking = new Set<string>();
+  /** Requests to all endpoints so far, and intervals since the last. */
+  #use = { requests: 0, intervalsAgo: 0 };
   readonly #running: Promise<void>;
 
   constructor(balancer: Balancer, options: ProberOptions) {
@@ -60,11 +65,21 @@ export class Prober implements Stoppable {
     const { clock, random, intervalMs } = this.#options;
     while (!this.#stopping.signal.aborted) {
       const { endpoints } = this.#balancer;
-      if (endpoints.length > 1) for (const { origin } of endpoints) this.ask(origin);
+      if (endpoints.length > 1 && this.#beginInterval()) for (const { origin } of endpoints) this.ask(origin);
       for (const origin of this.#asked.keys())
         if (!endpoints.some((endpoint) => endpoint.origin === origin)) this.#asked.delete(origin);
       await clock.sleep(intervalMs * (0.8 + 0.4 * random.next()), this.#stopping.signal);
     }
+  }
+
+  /** @returns whether the endpoints are asked in it */
+  #beginInterval(): boolean {
+    const { endpoints } = this.#balancer;
+    const requests = endpoints.reduce((sum, each) => sum + each.requests, 0);
+    const isCalm = endpoints.every(({ health, inFlight }) => health.status === 'active' && inFlight === 0);
+    const intervalsAgo = isCalm && requests === this.#use.requests ? this.#use.intervalsAgo + 1 : 0;
+    this.#use = { requests, intervalsAgo };
+    return intervalsAgo < UNUSED_AFTER || intervalsAgo % UNUSED_EVERY === 0;
   }
 
   #isInDoubt(origin: string): boolean {

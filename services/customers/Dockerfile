@@ -37,9 +37,9 @@ COPY --from=modules /app .
 COPY --from=code /app/packages packages
 COPY --from=code /app/services/customers services/customers
 USER 1000:1000
-# Kafka's client is loaded only after the settings, and a single file that is not compiled brings the compiler into memory.
+# Two modules are loaded only after the settings, and a single file that is not compiled brings the compiler into memory.
 RUN node --max-semi-space-size=6 --import ./packages/log/kafka/kafkajs/broker-connection.ts \
-      services/customers/main.ts 2>/dev/null; [ "$(find "$NODE_COMPILE_CACHE" -type f | wc -l)" -gt 100 ]
+      --import ./packages/chassis/http/express/pages.ts services/customers/main.ts 2>/dev/null; [ "$(find "$NODE_COMPILE_CACHE" -type f | wc -l)" -gt 100 ]
 
 FROM node:24-bookworm-slim
 ENV NODE_ENV=production NODE_COMPILE_CACHE=/app/.compiled
