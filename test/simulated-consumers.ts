@@ -49,6 +49,7 @@ export function simulateConsumers({
       at,
       written: Math.floor(written),
       handled: committed,
+      offsets: [committed],
       replicas: ready,
       partitions,
     };

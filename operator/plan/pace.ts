@@ -30,6 +30,8 @@ const NEW = 0.3;
  * group is being rebalanced, is not slow.
  */
 const FORGOTTEN = 0.01;
+/** A longer span weighs no more: it may have been an outage. */
+const LONGEST_SPAN_SECONDS = 10;
 
 /** Who was only looked at. @param known what a replica could do when it was watched before */
 export function beginPace(now: Position, known?: number): Pace {
@@ -68,7 +70,7 @@ export function observeHandling(pace: Pace, from: Position, to: Position): Pace 
 function bestRate({ perReplica: best, atLeast }: Pace, rate: number, seconds: number): number | undefined {
   if (rate === 0) return best;
   if (best === undefined) return atLeast > 0 ? Math.max(rate, atLeast) : undefined;
-  return Math.max(rate, best + (rate - best) * weightOf(FORGOTTEN, seconds));
+  return Math.max(rate, best + (rate - best) * weightOf(FORGOTTEN, Math.min(seconds, LONGEST_SPAN_SECONDS)));
 }
 
 /** Of a span, by that of a second. */

@@ -29,9 +29,10 @@ export class KafkaLagSignal implements SignalSource {
     const signal = `kafkaLag ${group}`;
     if (found.state === 'unreadable') return { signal, ...found };
     const backlog = backlogOf(found.lag);
-    const handled = found.lag.reduce((sum, { committed }) => sum + committed, 0);
+    const offsets = found.lag.map(({ committed }) => committed);
+    const handled = offsets.reduce((sum, each) => sum + each, 0);
     const { records, partitions } = backlog;
-    const position = { at, written: handled + records, handled, replicas: replicas.ready, partitions };
+    const position = { at, written: handled + records, handled, replicas: replicas.ready, partitions, offsets };
     this.#seen = observeCommits(this.#seen, position, this.#known);
     const wish = wishForBacklog(backlog, this.#seen.pace, { goal: this.#spec, current: replicas.set });
     return { signal, state: 'read', ...wish };
