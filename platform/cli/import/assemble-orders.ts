@@ -42,6 +42,11 @@ export interface PastOrder {
   part?: number;
 }
 
+/** What the platform charges for these lines, in minor units. */
+export function amountOf(lines: PastOrderLine[]): number {
+  return lines.reduce((sum, { quantity, unitPrice }) => sum + quantity * unitPrice.amount, 0);
+}
+
 export interface RowError extends Problem {
   line: number;
   /** Further rows of the same order with the same cause. */
@@ -207,7 +212,7 @@ function splitOrder(order: PastOrder): PastOrder[] {
   if (order.lines.length <= MAX_LINES) return [order];
   return Array.from({ length: Math.ceil(order.lines.length / MAX_LINES) }, (_, part) => {
     const lines = order.lines.slice(part * MAX_LINES, (part + 1) * MAX_LINES);
-    const amount = lines.reduce((sum, { quantity, unitPrice }) => sum + quantity * unitPrice.amount, 0);
+    const amount = amountOf(lines);
     const name = part === 0 ? order.name : `${order.name}.${part + 1}`;
     return { ...rename(order, name), lines, total: { ...order.total, amount }, part: part + 1 };
   });

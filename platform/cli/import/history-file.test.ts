@@ -47,6 +47,10 @@ test.each<[string, () => string | Buffer]>([
   ['names in words', () => swap('placedAt,orderId', 'Placed at, ORDER_ID ')],
   ['empty rows, and a total', () => `${swap('\n2026', '\n,,,,,,\n\n2026')}Total,,,,3,28.00,\n`],
   ['a sum in a row without a name', () => `${TABLE},,,,3,28.00,\n`],
+  [
+    'totals by other names',
+    () => `${TABLE},,,Order total,3,15.50,\n,,,Gesamtbetrag,3,15.50,\n,,,Sous-total,3,15.50,\n`,
+  ],
   ['totals of months', () => `${TABLE}Total May,,,,3,28.00,\n,,,Total 2026,3,28.00,\n`],
   [
     'its heading again, as files that were put together have it',

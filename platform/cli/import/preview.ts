@@ -1,5 +1,5 @@
 import { formatMoney } from '@tradewind/events/format-money.ts';
-import type { OrderBatch } from './assemble-orders.ts';
+import { amountOf, type OrderBatch } from './assemble-orders.ts';
 import { ProblemGroups, type ProblemGroup } from './problem-groups.ts';
 
 /** What an import would do. */
@@ -12,6 +12,8 @@ export interface Preview {
   guests: number;
   /** Orders with more products than the platform takes. */
   parts: number;
+  /** Orders whose total would differ from the file's, since a line total is not divisible by its pieces. */
+  rounded: number;
   /** By currency: `EUR 12.50`. */
   totals: string[];
   /** Those that neither the file nor the user says for certain. */
@@ -33,7 +35,7 @@ export class Previewer {
   readonly #problems = new ProblemGroups();
   readonly #totals = new Map<string, number>();
   readonly #assumedCurrencies = new Set<string>();
-  readonly #counts = { rows: 0, bytes: 0, orders: 0, guests: 0, parts: 0, rowsSkipped: 0, rowsLeftOut: 0 };
+  readonly #counts = { rows: 0, bytes: 0, orders: 0, guests: 0, parts: 0, rounded: 0, rowsSkipped: 0, rowsLeftOut: 0 };
   readonly #speed: number;
   #from: number | undefined;
   #to: number | undefined;
@@ -53,11 +55,13 @@ export class Previewer {
     for (const failure of failures) this.#problems.add(failure);
     if (!order) return;
     const { total, placedAt, isGuest, isCurrencyAssumed, part } = order;
+    const amount = amountOf(order.lines);
+    if (amount !== total.amount) this.#counts.rounded += 1;
     if (isGuest) this.#counts.guests += 1;
     if (part === 1) this.#counts.parts += 1;
     if (isCurrencyAssumed) this.#assumedCurrencies.add(total.currency);
     this.#counts.orders += 1;
-    this.#totals.set(total.currency, (this.#totals.get(total.currency) ?? 0) + total.amount);
+    this.#totals.set(total.currency, (this.#totals.get(total.currency) ?? 0) + amount);
     if (this.#speed !== Infinity) this.#addTime(placedAt, line);
   }
 

@@ -7,6 +7,7 @@ import type { OrderRow } from './rows/identify-rows.ts';
 import { judgeRow, type Choices } from './rows/judge-row.ts';
 import { parseRow, type Forms, type RowOptions } from './rows/parse-row.ts';
 import { surveyRows } from './rows/survey-rows.ts';
+import { currenciesOfHeading } from './values/currencies.ts';
 import { resolve } from './values/readings.ts';
 import { readTime } from './values/times.ts';
 
@@ -29,10 +30,11 @@ export interface ReadingOptions {
 export async function readHistory(history: HistoryFile, options: ReadingOptions): Promise<AsyncIterable<OrderBatch>> {
   const { forms, currency, usesTime, choices = {}, stop, surveyed } = options;
   const { shop } = history;
+  const usual = currency === undefined ? usualCurrencies(history) : [currency];
   const reading: RowOptions = {
     forms,
-    currency: currency ?? shop.currency ?? DEFAULT_CURRENCY,
-    isCurrencyAssumed: (currency ?? shop.currency) === undefined,
+    currency: usual[0] ?? DEFAULT_CURRENCY,
+    isCurrencyAssumed: usual.length !== 1,
     signsCount: currency === undefined,
     usesTime,
   };
@@ -55,6 +57,12 @@ export async function readHistory(history: HistoryFile, options: ReadingOptions)
     return verdict.is === 'omitted' ? { told: verdict.told } : parseRow(fields, reading, verdict.is === 'undone');
   };
   return assembleOrders(completeRows(rows, shop.hasSummaryRows), judge, choices.manyProducts);
+}
+
+/** What amounts that name no currency can be in: by the heading of the prices, else by the shop. */
+function usualCurrencies({ names, shop }: HistoryFile): string[] {
+  const headed = currenciesOfHeading((names.unitPrice ?? names.lineTotal)?.[0] ?? '');
+  return headed.length === 0 && shop.currency ? [shop.currency] : headed;
 }
 
 async function* tell(

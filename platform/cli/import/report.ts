@@ -132,12 +132,15 @@ export function formatPreview(preview: PreviewReport): string {
   const { file, shop, columns, rows, orders, guests, parts, totals, from, to, rowsSkipped, rowsLeftOut, problems } =
     preview;
   const some = (n: number, more: string) => (n > 0 ? `${formatCount(n, 'row')}${more}` : undefined);
+  const someOrders = (n: number, more: string) => (n > 0 ? `${formatCount(n, 'order')}${more}` : undefined);
+  const joined = columns.customerId ? '' : ', --orders FILE reads their customers from a table of orders';
   const assumed = describeAssumed(preview.assumedCurrencies);
   const renamed = Object.entries(columns).filter(([column, names]) => names.join() !== column);
   const summary = formatFields({
     '  would be placed': formatCount(orders, 'order'),
-    '  of guests': guests > 0 ? `${formatCount(guests, 'order')}; --guests skip leaves them out` : undefined,
-    '  in parts': parts > 0 ? `${formatCount(parts, 'order')}; --many-products skip leaves them out` : undefined,
+    '  of guests': someOrders(guests, `; --guests skip leaves them out${joined}`),
+    '  in parts': someOrders(parts, '; --many-products skip leaves them out'),
+    '  rounded': someOrders(preview.rounded, ': a line total that its pieces do not divide'),
     '  in total': totals.join(', ') || undefined,
     '  currency': assumed && `${assumed}; --currency CODE does`,
     '  placed': from === undefined ? undefined : `${from} to ${to}`,

@@ -100,3 +100,25 @@ test.each([
     code: price === '1.250' ? 0 : 1,
   });
 });
+
+test('the total is what would be charged, and rounded prices are told', async () => {
+  const { out } = await preview(['orderId,customerId,productId,quantity,lineTotal', 'o-1,ada,nail,1000,14.00']);
+  expect(out).toMatch(/rounded +1 order: .*\n +in total +EUR 10.00/);
+});
+
+test.each([
+  ['Price (USD)', 'USD 10.00', []],
+  ['Preis in £', 'GBP 10.00', []],
+  ['price_JPY', 'JPY 10', []],
+  ['Price [$]', 'USD 10.00', ['USD']],
+  ['ALL IN PRICE', 'EUR 10.00', ['EUR']],
+])('prices under %s are %s', async (name, total, assumedCurrencies) => {
+  const lines = [`orderId,customerId,productId,quantity,${name}`, 'o-1,ada,lamp,1,10'];
+  const { out } = await preview(lines, '--column', `unitPrice=${name}`, '--json');
+  expect(JSON.parse(out)).toMatchObject({ totals: [total], assumedCurrencies });
+});
+
+test('a table of lines without customers is told of --orders', async () => {
+  const { out } = await preview(['order_id,order_item_id,product_id,price,freight_value', 'o-1,1,lamp,10.00,1.00']);
+  expect(out).toContain('--orders FILE');
+});

@@ -126,11 +126,10 @@ function findCurrency(fields: Fields, signs: string[], { currency, signsCount }:
   if (fields.currency !== '' && named === undefined)
     return problem('currency {} is no ISO 4217 code such as EUR', fields.currency);
   const expected = named ?? (signsCount ? signs[0] : undefined) ?? currency;
+  const cure = named === undefined ? 'leave --currency out' : 'put the currency column right';
   return signs.length === 0 || signs.includes(expected)
     ? expected
-    : problem(
-        `an amount is in ${signs[0]} where ${expected} is expected; leave --currency out, or put the currency column right`,
-      );
+    : problem(`an amount is in ${signs[0]} where ${expected} is expected; ${cure}`);
 }
 
 function readAmount(text: string, currency: string): Readings<DecimalMark, number> {

@@ -2,8 +2,13 @@ import type { RawRow } from '../columns/fields.ts';
 import { readNumber } from '../values/numbers.ts';
 
 /** In the languages of common spreadsheets. */
-const WORDS =
-  '(?:grand |sub)?(?:total|totals|sum|summe|gesamt|gesamtsumme|somme|suma|soma|totale|totaal|razem|итого|合计|合計|총계)';
+const WORDS = `(?:${[
+  '(?:(?:grand|sub|order|invoice|net|gross|overall|sales|sous|montant|importe|valor)[ -]?)?totals?',
+  'total (?:amount|sales|result|general|général|geral)',
+  '(?:gesamt|zwischen|end|rechnungs)(?:summe|betrag|ergebnis)',
+  '(?:sub|eind)?totaal|(?:sub)?totale|totale complessivo',
+  'sum|summe|gesamt|insgesamt|somme|suma|soma|razem|итого|всего|[合总小]计|[合総小]計|총계|합계',
+].join('|')})`;
 const NAMED = new RegExp(String.raw`^${WORDS}\s*:?$`, 'iu');
 /** `Total March`, which may also be a product's name. */
 const BEGINS_SO = new RegExp(String.raw`^${WORDS}(?!\p{L})`, 'iu');

@@ -43,3 +43,8 @@ export function splitCurrency(text: string): { figures: string; currencies: stri
   const currencies = (SYMBOLS[symbol] ?? [sign]).filter((code) => code.startsWith(country));
   return { figures: text.replace(sign, '').trim(), currencies };
 }
+
+/** The currencies that a column's name can mean by its last word: `Price (USD)`, `Preis in €`. */
+export function currenciesOfHeading(name: string): string[] {
+  return splitCurrency(name.split(/[\s_([]+/).at(-1) ?? '').currencies;
+}
