@@ -22,7 +22,9 @@ helm.sh/chart: {{ printf "operator-%s" .Chart.Version }}
 {{- $global := .Values.global.kafka | default dict -}}
 {{- $cluster := $global.cluster | default "kafka" -}}
 {{- $brokers := .Values.kafka.brokers | default $global.brokers | default (printf "%s-kafka-bootstrap:9093" $cluster) -}}
-{{- $own := hasPrefix (printf "%s-kafka-" $cluster) $brokers | ternary (printf "%s-cluster-ca-cert" $cluster) "" -}}
+{{- /* Where no value speaks of Kafka there may be none, and no pod must wait for its Secret. */ -}}
+{{- $isWanted := or $global .Values.kafka.brokers .Values.kafka.username | empty | not -}}
+{{- $own := and $isWanted (hasPrefix (printf "%s-kafka-" $cluster) $brokers) | ternary (printf "%s-cluster-ca-cert" $cluster) "" -}}
 {{ dict "brokers" $brokers "ca" (.Values.kafka.caSecret | default $global.caSecret | default $own) | toJson }}
 {{- end }}
 

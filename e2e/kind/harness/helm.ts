@@ -38,7 +38,7 @@ export async function upgrade(cluster: Cluster, values: string[]): Promise<strin
 /** Installs the operator by itself, in a namespace of its own. @param image that the nodes have */
 export async function installOperator(cluster: Cluster, image: string): Promise<void> {
   const [, repository = '', tag = ''] = /^(.*):([^:/]*)$/.exec(image) ?? [];
-  const values = { 'image.repository': repository, 'image.tag': tag, 'kafka.brokers': 'none:9092' };
+  const values = { 'image.repository': repository, 'image.tag': tag };
   const set = Object.entries(values).flatMap(([name, value]) => ['--set', `${name}=${value}`]);
   await helm(cluster, ['install', 'operator', path.join(CHARTS, 'operator'), ...set, ...WAIT]);
 }
