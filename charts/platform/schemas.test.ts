@@ -39,6 +39,7 @@ describeWith('helm', () =>
             'gateway.affinity.podAntiAffinity': {},
             'gateway.priorityClassName': 'shop',
             'kafka.metrics': true,
+            'postgres.metrics': true,
           }),
         ),
       );

@@ -159,6 +159,10 @@ postgres:
   sharedBuffers: 96MB
   # -- Connections; each pod of a service opens up to a dozen.
   maxConnections: 250
+  # -- Whether an exporter in its pod has the server's own metrics, and Prometheus scrapes them. The dashboards need none of them.
+  metrics: false
+  # -- Image of that exporter.
+  exporterImage: prometheuscommunity/postgres-exporter:v0.17.1
   # -- Labels of the nodes that its pod may run on. This, `tolerations`, `affinity` and `priorityClassName` are those of `global` by default.
   nodeSelector: {}
   tolerations: []

@@ -25,6 +25,8 @@ interface Options {
 export interface ObservedPlatform extends Pick<Prometheus, 'query' | 'findTraces'> {
   /** By the console's own API, as its page does. */
   control(replica: string, action: ReplicaAction): Promise<void>;
+  /** Presses the console's button. */
+  checkLedger(): Promise<void>;
   /** Sends a request that belongs to a trace. */
   readUnder(traceId: string): Promise<void>;
   stop(): Promise<void>;
@@ -44,6 +46,9 @@ export async function startObservedPlatform({ replicas, ...load }: Options): Pro
     return {
       query: prometheus.query,
       findTraces: prometheus.findTraces,
+      async checkLedger() {
+        await running.request('GET', '/console/api/ledger');
+      },
       async readUnder(traceId) {
         await running.request('GET', '/orders', { headers: { traceparent: `00-${traceId}-b7ad6b7169203331-01` } });
       },

@@ -36,6 +36,7 @@ import { createService, type ComposedService } from './services.ts';
 import { statusSources } from './status.ts';
 import { openTracers, type Tracers } from './tracers.ts';
 import { toLedgerReport, createLedgerCheck } from '@tradewind/access/ledger-check.ts';
+import { recordVerdicts } from '@tradewind/access/ledger-metrics.ts';
 
 export interface PlatformOptions {
   /** Port of the gateway; 0 picks a free one. */
@@ -122,7 +123,7 @@ async function startServices(
     };
     const served = callers.map(({ name, ...its }) => createService(name, { ...parts, ...its }));
     const status = () => readStatus(statusSources(adapters, history));
-    const verdict = createLedgerCheck(url, adapters);
+    const verdict = recordVerdicts(createLedgerCheck(url, adapters), brokers);
     const components = served.map((each) =>
       createPart(each, places, {
         port: each.service.name === 'gateway' ? port : 0,

@@ -6,6 +6,8 @@ const burn = (window: string, ...labels: string[]) => select(`tradewind:error_bu
 const burnRates = (objective: string) =>
   Object.fromEntries(WINDOWS.map((window) => [window, `max(${burn(window, `objective="${objective}"`)})`]));
 const objective = select('tradewind:objective:ratio');
+const lastFound = (verdict: string) =>
+  `max(${select('tradewind_ledger_verdict_timestamp_seconds', `verdict="${verdict}"`)})`;
 
 export const serviceLevels = dashboard({
   uid: 'tradewind-service-levels',
@@ -48,6 +50,14 @@ export const serviceLevels = dashboard({
         about: 'Time in which readers see old orders.',
         unit: 'short',
         queries: burnRates('read-model'),
+      },
+    ],
+    Ledger: [
+      {
+        title: 'Last verdict',
+        about: 'Of the checks in the console: 1 if the books agree, -1 if they do not, 0 before the first one.',
+        unit: 'short',
+        queries: { verdict: `sgn(${lastFound('holds')} - ${lastFound('breached')})` },
       },
     ],
   },

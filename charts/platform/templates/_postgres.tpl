@@ -42,6 +42,9 @@ alter role {{ $role }} login password :'password';
 {{- with $access.reader }}
 alter role {{ . }} set default_transaction_read_only = on;
 grant pg_read_all_data to {{ . }};
+{{- if $.Values.postgres.metrics }}
+grant pg_monitor to {{ . }};
+{{- end }}
 {{- end }}
 revoke connect, temporary on database postgres, template1 from public;
 {{- range $database, $owner := $access.databases }}

@@ -1,5 +1,7 @@
 {{- if .Values.postgres.enabled }}
 {{- $tls := include "platform.certificate" (list . "postgres") | fromJson }}
+{{- $reader := (include "platform.access" . | fromJson).postgres.reader }}
+{{- $isScraped := and .Values.postgres.metrics .Values.global.monitoring.enabled }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -20,7 +22,15 @@ metadata:
   labels: {{- include "platform.labels" (list . "postgres") | nindent 4 }}
 spec:
   selector: {{- include "platform.selector" (list . "postgres") | nindent 4 }}
-  ports: [{ name: tcp-postgres, port: {{ .Values.global.postgres.port }}, targetPort: postgres }]
+  ports:
+    - { name: tcp-postgres, port: {{ .Values.global.postgres.port }}, targetPort: postgres }
+    {{- if .Values.postgres.metrics }}
+    - { name: prometheus, port: 9187, targetPort: prometheus }
+    {{- end }}
+{{- if $isScraped }}
+---
+{{ include "platform.serverMonitor" (list . "postgres") }}
+{{- end }}
 ---
 apiVersion: v1
 kind: ServiceAccount
@@ -42,6 +52,10 @@ spec:
   ingress:
     - from: {{- include "platform.users" (list . "databases") | trim | nindent 8 }}
       ports: [{ port: 5432, protocol: TCP }]
+    {{- if $isScraped }}
+    - from: {{- include "platform.fromMonitoring" . | nindent 8 }}
+      ports: [{ port: 9187, protocol: TCP }]
+    {{- end }}
     {{- with .Values.global.networkPolicy.ingress }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
@@ -104,6 +118,25 @@ spec:
             - { name: tmp, mountPath: /tmp }
             - { name: shm, mountPath: /dev/shm }
             - { name: tradewind, mountPath: /etc/tradewind, readOnly: true }
+        {{- if .Values.postgres.metrics }}
+        - name: exporter
+          image: {{ .Values.postgres.exporterImage }}
+          imagePullPolicy: {{ .Values.global.image.pullPolicy }}
+          env:
+            # Any database has the figures of all.
+            - { name: DATA_SOURCE_URI, value: "127.0.0.1:5432/orders?sslmode=require" }
+            - { name: DATA_SOURCE_USER, value: {{ $reader }} }
+            - name: DATA_SOURCE_PASS
+              valueFrom: { secretKeyRef: { name: {{ get (include "platform.roles" . | fromJson) $reader }}, key: postgres-password } }
+          ports: [{ name: prometheus, containerPort: 9187 }]
+          resources:
+            requests: { cpu: 10m, memory: 32Mi }
+            limits: { memory: 128Mi }
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
+        {{- end }}
       volumes:
         - { name: run, emptyDir: {} }
         - { name: tmp, emptyDir: {} }

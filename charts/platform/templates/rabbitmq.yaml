@@ -102,18 +102,7 @@ spec:
 {{- end }}
 {{- if .Values.global.monitoring.enabled }}
 ---
-apiVersion: monitoring.coreos.com/v1
-kind: ServiceMonitor
-metadata:
-  name: rabbitmq
-  labels: {{- include "platform.labels" (list . "rabbitmq") | nindent 4 }}
-    {{- with .Values.global.monitoring.labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
-spec:
-  selector:
-    matchLabels: {{- include "platform.selector" (list . "rabbitmq") | nindent 6 }}
-  endpoints: [{ port: prometheus, path: /metrics, interval: 15s }]
+{{ include "platform.serverMonitor" (list . "rabbitmq") }}
 {{- end }}
 ---
 apiVersion: apps/v1

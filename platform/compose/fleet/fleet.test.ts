@@ -107,9 +107,14 @@ test("the gateway's origin shows console and documents; each process tells its o
 
 test('Prometheus is told where each process has its metrics', async () => {
   const listed = JSON.parse(readFileSync(path.join(folder, 'scrape-targets.json'), 'utf8')) as ScrapeTarget[];
-  expect(listed.map(({ labels }) => labels)).toEqual(serviceNames.map((name) => ({ service: name, instance: name })));
-  for (const { targets } of listed)
-    expect(await (await fetch(`http://${targets[0]}/metrics`)).text()).toContain('\nservice_active 1\n');
+  expect(listed.map(({ labels }) => labels)).toEqual(
+    [...serviceNames, 'console'].map((name) => ({ service: name, instance: name })),
+  );
+  const pages = await Promise.all(
+    listed.map(async ({ targets }) => (await fetch(`http://${targets[0]}/metrics`)).text()),
+  );
+  expect(pages.pop()).toContain('\ntradewind_ledger_verdict_timestamp_seconds{');
+  for (const page of pages) expect(page).toContain('\nservice_active 1\n');
 });
 
 test('each process sends its part of a trace to the console', async () => {

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { serveAdmin } from '@tradewind/chassis/http/express/admin.ts';
 import { listen } from '@tradewind/chassis/http/express/listen.ts';
 import { openLocalIssuer, type TokenSubject } from '@tradewind/chassis/jose/issuer.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
@@ -15,8 +16,10 @@ import { tokenIdentity } from '@tradewind/access/token-identity.ts';
 import { openLedger } from '@tradewind/access/ledger.ts';
 import { writeScrapeTargets } from '@tradewind/access/scrape-targets.ts';
 import { toLedgerReport } from '@tradewind/access/ledger-check.ts';
+import { recordVerdicts } from '@tradewind/access/ledger-metrics.ts';
 import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { serviceNames, type ServiceName } from '@tradewind/access/service-names.ts';
+import { Registry } from 'prom-client';
 import { ServiceProcess } from './service-process.ts';
 import { readReplicas } from './replicas.ts';
 import { serviceEnvironment, type ServerConnections } from './environment.ts';
@@ -71,6 +74,10 @@ export async function startFleet(options: FleetOptions): Promise<Fleet> {
     const issuer = await openLocalIssuer({ folder, ...tokenIdentity, clock });
     const ledger = await openLedger(reach);
     closing.push(() => ledger.close());
+    const metrics = new Registry();
+    const checkLedger = recordVerdicts((acknowledged) => ledger.check(acknowledged), metrics);
+    const own = await serveAdmin({ unreadyReasons: () => Promise.resolve([]) }, metrics, { port: 0, clock });
+    closing.push(() => own.stop());
     const brokers = await openBrokers(reach);
     closing.push(() => brokers.close());
     const operator = () => issuer.issue({ operator: 'console' });
@@ -98,7 +105,7 @@ export async function startFleet(options: FleetOptions): Promise<Fleet> {
             if (found) setTimeout(() => found.control(action), found.service === 'gateway' ? ANSWER_MS : 0);
             return found !== undefined;
           },
-          ledger: async () => toLedgerReport(await ledger.check()),
+          ledger: async () => toLedgerReport(await checkLedger()),
           token: operator,
           traces: new TraceStore(),
         }),
@@ -112,10 +119,12 @@ export async function startFleet(options: FleetOptions): Promise<Fleet> {
     await startAll(services);
     writeScrapeTargets(
       folder,
-      services.map(({ service, name: instance, admin }) => ({
-        targets: [new URL(admin).host],
-        labels: { service, instance },
-      })),
+      [...services, { service: 'console', name: 'console', admin: own.url }].map(
+        ({ service, name: instance, admin }) => ({
+          targets: [new URL(admin).host],
+          labels: { service, instance },
+        }),
+      ),
     );
     return {
       origin,
@@ -125,7 +134,7 @@ export async function startFleet(options: FleetOptions): Promise<Fleet> {
       token: (subject) => issuer.issue(subject),
       status,
       replicas,
-      checkLedger: (acknowledged) => ledger.check(acknowledged),
+      checkLedger,
     };
   } catch (error) {
     await stop().catch(() => undefined);

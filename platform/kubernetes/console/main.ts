@@ -14,11 +14,12 @@ await runService(
   {
     name: 'console',
     config,
-    open: async ({ GATEWAY_URL: gateway, HOST: host, TRACES_PORT: port, TRACES_PEERS: peers }) =>
+    open: async ({ GATEWAY_URL: gateway, HOST: host, TRACES_PORT: port, TRACES_PEERS: peers }, { runtime }) =>
       consoleService({
         reach: readConnectionInfo(process.env),
         issuer: await openIssuerFromFile(process.env),
         gateway,
+        metrics: runtime.metrics,
         ...(port !== undefined && { traces: new TraceIntake({ host, port, peers }) }),
       }),
     mounts:

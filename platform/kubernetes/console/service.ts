@@ -1,6 +1,7 @@
 import { isIP } from 'node:net';
 import type { Handler } from '@tradewind/chassis/http/raw.ts';
 import type { LocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
+import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { fetchOrderCounts, openStatusReader, type StatusReader } from '@tradewind/compose/fleet/status-reader.ts';
 import { readCalledServices } from '@tradewind/console/called-services.ts';
 import type { CalledService, ReplicaView } from '@tradewind/console/status.ts';
@@ -9,6 +10,7 @@ import { openBrokers } from '@tradewind/access/brokers.ts';
 import type { ConnectionInfo } from '@tradewind/access/connection-info.ts';
 import { openLedger } from '@tradewind/access/ledger.ts';
 import { toLedgerReport } from '@tradewind/access/ledger-check.ts';
+import { recordVerdicts } from '@tradewind/access/ledger-metrics.ts';
 import type { RunnableService } from '@tradewind/service-runner/run.ts';
 import { openLazily } from './open-lazily.ts';
 import type { TraceIntake } from './trace-intake.ts';
@@ -18,7 +20,7 @@ export const JWKS_PATH = '/.well-known/jwks.json';
 /** A key that is replaced is believed no longer than this. */
 const JWKS_MAX_AGE_S = 60;
 
-export interface ConsoleParts {
+export interface ConsoleParts extends Pick<ServiceRuntime, 'metrics'> {
   reach: ConnectionInfo;
   issuer: LocalIssuer;
   /** Origin. */ gateway: string;
@@ -35,9 +37,11 @@ export function consoleService({
   issuer,
   gateway,
   traces,
+  metrics,
 }: ConsoleParts): RunnableService & { sources: ConsoleSources } {
   const token = () => issuer.issue({ operator: 'console' });
   const ledger = openLazily(() => openLedger(reach));
+  const checkLedger = recordVerdicts(async () => (await ledger.get()).check(), metrics);
   const observer = openLazily(() =>
     openConsoleStatusReader(reach, async () => fetchOrderCounts(gateway, await token())),
   );
@@ -56,7 +60,7 @@ export function consoleService({
     sources: {
       status: async () => (await observer.get()).status(),
       replicas: async () => ({ ...(await fetchCalledServices(gateway, await token())), gateways: [] }),
-      ledger: async () => toLedgerReport(await (await ledger.get()).check()),
+      ledger: async () => toLedgerReport(await checkLedger()),
       token,
       ...(traces && { traces }),
     },

@@ -1,0 +1,15 @@
+{{/* Has Prometheus scrape the port `prometheus` of a server's Service. Takes the scope and the server's name. */}}
+{{- define "platform.serverMonitor" -}}
+apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+metadata:
+  name: {{ index . 1 }}
+  labels: {{- include "platform.labels" . | nindent 4 }}
+    {{- with (index . 0).Values.global.monitoring.labels }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+spec:
+  selector:
+    matchLabels: {{- include "platform.selector" . | nindent 6 }}
+  endpoints: [{ port: prometheus, path: /metrics, interval: 15s }]
+{{- end }}
