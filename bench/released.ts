@@ -2,6 +2,7 @@ import { execFile } from 'node:child_process';
 import { mkdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
+import { exportFirstRelease, FIRST_RELEASE } from '../test/first-release.ts';
 import type { Benchmark } from './benchmark.ts';
 import { readActivity } from './embedded/database-activity.ts';
 import type { ProgramMeasurement } from './embedded/measure-program.ts';
@@ -11,8 +12,7 @@ import { row } from './result.ts';
 const run = promisify(execFile);
 const ROOT = path.join(import.meta.dirname, '..');
 const PROGRAM = 'bench/embedded/tradewind.ts';
-const RELEASED = '3664bfb';
-const FULL = { runs: 5, products: 1_000, customers: 500, window: 80, warmUpMs: 4_000, measureMs: 10_000 };
+const FULL = { runs: 3, products: 1_000, customers: 500, window: 80, warmUpMs: 4_000, measureMs: 10_000 };
 const SHORT = { runs: 1, products: 50, customers: 30, window: 80, warmUpMs: 500, measureMs: 1_000 };
 
 /** What an order costs, beside the first release. */
@@ -38,7 +38,7 @@ export const released: Benchmark = async ({ short, say }) => {
     return {
       title: 'An order, beside the first release',
       method:
-        `The embedded platform under the load of the order saga, and commit ${RELEASED} in a checkout of its own. They take turns, ` +
+        `The embedded platform under the load of the order saga, and commit ${FIRST_RELEASE} in a checkout of its own. They take turns, ` +
         'each from an empty database. WAL and rows are PostgreSQL’s own counts for all databases.',
       runs: options.runs,
       rows: [
@@ -108,14 +108,12 @@ class Recorder {
 
 /** Puts the released version into `folder`, ready to run. @returns false where the history does not have it */
 async function checkOut(folder: string, say: (line: string) => void): Promise<boolean> {
-  const archive = path.join(folder, 'released.tar');
   try {
-    await run('git', ['-C', ROOT, 'archive', '--output', archive, RELEASED]);
+    await exportFirstRelease(folder);
   } catch {
-    say(`  left out: this copy does not have commit ${RELEASED}`);
+    say(`  left out: this copy does not have commit ${FIRST_RELEASE}`);
     return false;
   }
-  await run('tar', ['-xf', archive, '-C', folder]);
   await run('./scripts/install', ['production'], { cwd: folder });
   return true;
 }

@@ -1,6 +1,10 @@
 import { execFile } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
 import { promisify } from 'node:util';
 import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
+import { exportFirstRelease, FIRST_RELEASE } from '../../../test/first-release.ts';
 import { workersOf } from './nodes.ts';
 
 const run = promisify(execFile);
@@ -10,6 +14,19 @@ export async function buildImage(tag: string, dockerfile: string): Promise<void>
   const building = run('docker', ['build', '--quiet', '--tag', tag, '-']);
   building.child.stdin?.end(dockerfile);
   await building;
+}
+
+/** Builds a service as it was first released. @returns the image, whose tag is `FIRST_RELEASE` */
+export async function buildFirstRelease(service: string): Promise<string> {
+  const image = `tradewind/${service}:${FIRST_RELEASE}`;
+  const cwd = mkdtempSync(path.join(tmpdir(), 'tradewind-released-'));
+  try {
+    await exportFirstRelease(cwd);
+    await run('docker', ['build', '--quiet', '--tag', image, '--file', `services/${service}/Dockerfile`, '.'], { cwd });
+    return image;
+  } finally {
+    rmSync(cwd, { recursive: true, force: true });
+  }
 }
 
 /** Loads local images into the workers of a kind cluster. @throws Error with kind's message */
