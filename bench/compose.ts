@@ -1,19 +1,24 @@
 import path from 'node:path';
 import type { Benchmark } from './benchmark.ts';
-import { describeLimits, rows, type Sides } from './embedded/rows.ts';
+import { describeLimits, rows, type Goals, type Sides } from './embedded/rows.ts';
 import { PEERS } from './embedded/peers.ts';
 import { measureInTurns, type Side } from './embedded/turns.ts';
 
 const OURS = 'Tradewind, compose';
+const EMBEDDED = 'Tradewind, embedded';
 const side = (file: string): Side => ({ program: path.join(import.meta.dirname, file) });
 const SIDES = {
   [OURS]: side('compose/tradewind.ts'),
-  'Tradewind, embedded': side('embedded/tradewind.ts'),
+  [EMBEDDED]: side('embedded/tradewind.ts'),
   ...PEERS,
 };
 const WINDOW = 80;
 const FULL = { runs: 3, products: 1_000, customers: 500, window: WINDOW, warmUpMs: 8_000, measureMs: 15_000 };
 const SHORT = { runs: 1, products: 100, customers: 30, window: WINDOW, warmUpMs: 1_000, measureMs: 2_000 };
+const GOALS: Goals = {
+  'orders settled': { [EMBEDDED]: { atLeast: 150 } },
+  'CPU per order': { [EMBEDDED]: { atMost: 12 } },
+};
 
 /** The order saga in the compose topology, beside the embedded one and beside other workflow engines. */
 export const compose: Benchmark = async ({ short, say }) => {
@@ -25,7 +30,7 @@ export const compose: Benchmark = async ({ short, say }) => {
     method,
     runs: options.runs,
     limits: describeLimits(sides),
-    rows: rows(sides, {}),
+    rows: rows(sides, GOALS),
   };
 };
 

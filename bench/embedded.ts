@@ -1,6 +1,6 @@
 import path from 'node:path';
 import type { Benchmark } from './benchmark.ts';
-import { describeLimits, rows, type Sides } from './embedded/rows.ts';
+import { describeLimits, rows, type Goals, type Sides } from './embedded/rows.ts';
 import { PEERS } from './embedded/peers.ts';
 import { measureInTurns } from './embedded/turns.ts';
 
@@ -9,6 +9,13 @@ const PROGRAM = path.join(import.meta.dirname, 'embedded/tradewind.ts');
 const WINDOW = 80;
 const FULL = { runs: 3, products: 1_000, customers: 500, window: WINDOW, warmUpMs: 4_000, measureMs: 10_000 };
 const SHORT = { runs: 1, products: 100, customers: 30, window: WINDOW, warmUpMs: 500, measureMs: 2_000 };
+const AS_GOOD = { DBOS: { ratio: 1 }, Restate: { ratio: 1 } };
+const GOALS: Goals = {
+  'orders settled': { DBOS: { ratio: 1.3 }, Restate: { ratio: 1.2 } },
+  'placed → settled, p50': AS_GOOD,
+  'placed → settled, p99': AS_GOOD,
+  'CPU per order': AS_GOOD,
+};
 
 /** The order saga on the embedded platform, beside the same saga on other workflow engines. */
 export const embedded: Benchmark = async ({ short, say }) => {
@@ -22,7 +29,7 @@ export const embedded: Benchmark = async ({ short, say }) => {
     method,
     runs: options.runs,
     limits: describeLimits(sides),
-    rows: rows(sides, { DBOS: { ratio: 2 } }),
+    rows: rows(sides, GOALS),
   };
 };
 

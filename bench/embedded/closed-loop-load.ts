@@ -20,12 +20,14 @@ export function openClient({ origin, token }: Pick<MeasuredProgram, 'origin' | '
   return new RetryingClient({ origin: () => origin, token: () => Promise.resolve(token), retryWindowMs: 10_000 });
 }
 
-interface ShopOptions extends Omit<LoadOptions, 'steps'> {
+export interface ShopOptions extends Omit<LoadOptions, 'steps'> {
   seed: number;
   products: number;
   customers: number;
-  /** This product is in every order, and never runs out. */
-  hotProduct?: string;
+  /** This product is in every order. */
+  hotProduct?: string | undefined;
+  /** Neither stock nor credit runs out, so late orders go the same way as early ones. */
+  plenty?: boolean | undefined;
 }
 
 /** Registers products and customers with a program, and makes a load of orders for them. */
@@ -34,11 +36,15 @@ export async function prepareLoad({
   products,
   customers,
   hotProduct,
+  plenty,
   ...options
 }: ShopOptions): Promise<ClosedLoopLoad> {
   const plan = createWorkload(seed, { products, customers, orders: 1_000_000 });
+  if (plenty) {
+    for (const product of plan.products) product.stock = 1_000_000;
+    for (const customer of plan.customers) customer.creditLimit = 2_000_000_000;
+  }
   await registerWorkload(options.client, plan, options.run, () => undefined);
-  if (hotProduct) await receiveStock(options.client, hotProduct, 1_000_000, `${options.run}-hot`);
   const steps = hotProduct ? withProduct(plan.steps(), hotProduct) : plan.steps();
   const load = new ClosedLoopLoad({ ...options, steps });
   await load.begin();

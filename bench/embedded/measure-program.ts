@@ -1,19 +1,13 @@
 import { rmSync } from 'node:fs';
 import { fetchOutcomes } from '@tradewind/demo/outcomes.ts';
 import { processTreeUsage } from './process-usage.ts';
-import { openClient, prepareLoad } from './closed-loop-load.ts';
+import { openClient, prepareLoad, type ShopOptions } from './closed-loop-load.ts';
 import { startMeasuredProgram, type MeasuredProgram } from './measured-program.ts';
 
-export interface MeasureOptions {
+export interface MeasureOptions extends Omit<ShopOptions, 'client' | 'run'> {
   /** The program to measure. */
   program: string;
   folder: string;
-  seed: number;
-  products: number;
-  customers: number;
-  /** This product is in every order. */
-  hotProduct?: string;
-  window: number;
   warmUpMs: number;
   /** Orders that are there before the measured part begins, at least. */
   ordersBefore?: number;
@@ -57,19 +51,11 @@ export async function measureProgram(options: MeasureOptions): Promise<ProgramMe
 
 async function measure(subject: MeasuredProgram, options: MeasureOptions): Promise<ProgramMeasurement> {
   const { pids } = subject;
-  const { seed, products, customers, hotProduct, window, warmUpMs, ordersBefore = 0, measureMs } = options;
+  const { seed, warmUpMs, ordersBefore = 0, measureMs } = options;
   const client = openClient(subject);
   try {
     const run = `b${seed}`;
-    const load = await prepareLoad({
-      client,
-      run,
-      seed,
-      products,
-      customers,
-      window,
-      ...(hotProduct && { hotProduct }),
-    });
+    const load = await prepareLoad({ ...options, client, run });
     await load.runFor(warmUpMs);
     while (load.settled < ordersBefore) await load.runFor(1_000);
     await options.begun?.(subject);

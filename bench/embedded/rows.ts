@@ -3,7 +3,7 @@ import { row, type Goal, type BenchmarkRow } from '../result.ts';
 import { summarize, type Better } from '../statistics.ts';
 import type { ProgramMeasurement } from './measure-program.ts';
 
-const METRICS: { what: string; unit: string; better: Better; of: (slice: ProgramMeasurement) => number }[] = [
+const METRICS = [
   { what: 'orders settled', unit: '1/s', better: 'higher', of: (each) => each.perSecond },
   { what: 'placed → settled, p50', unit: 'ms', better: 'lower', of: (each) => each.latency.p50 },
   { what: 'placed → settled, p95', unit: 'ms', better: 'lower', of: (each) => each.latency.p95 },
@@ -12,18 +12,21 @@ const METRICS: { what: string; unit: string; better: Better; of: (slice: Program
   { what: 'of it Node', unit: 'ms', better: 'lower', of: (each) => each.nodeMs },
   { what: 'of it servers', unit: 'ms', better: 'lower', of: (each) => each.serverMs },
   { what: 'memory, all processes (PSS)', unit: 'MB', better: 'lower', of: (each) => each.megabytes },
-];
+] as const satisfies { what: string; unit: string; better: Better; of: (slice: ProgramMeasurement) => number }[];
+
+/** By what is measured, and the peer in whose row they stand. */
+export type Goals = Partial<Record<(typeof METRICS)[number]['what'], Record<string, Goal>>>;
 
 export interface Sides {
   ours: ProgramMeasurement[];
   peers: Map<string, ProgramMeasurement[]>;
 }
 
-/** One row for each metric and peer. @param goals for settled orders, by peer */
-export function rows({ ours, peers }: Sides, goals: Record<string, Goal>): BenchmarkRow[] {
-  return METRICS.flatMap(({ of, ...figure }, at) =>
+/** One row for each metric and peer. */
+export function rows({ ours, peers }: Sides, goals: Goals): BenchmarkRow[] {
+  return METRICS.flatMap(({ of, ...figure }) =>
     [...peers].map(([name, slices]) => {
-      const goal = at === 0 ? goals[name] : undefined;
+      const goal = goals[figure.what]?.[name];
       return row({ ...figure, ours: ours.map(of), peer: { name, values: slices.map(of) }, ...(goal && { goal }) });
     }),
   );
