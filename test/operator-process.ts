@@ -10,6 +10,7 @@ const MAIN = path.join(import.meta.dirname, '../operator/main.ts');
 export class OperatorProcess {
   readonly name: string;
   leads = false;
+  hasStarted = false;
   readonly #process: ChildProcess;
 
   /** @param env besides its name */
@@ -21,7 +22,8 @@ export class OperatorProcess {
     });
     if (!this.#process.stderr) throw new Error('it cannot be heard');
     createInterface(this.#process.stderr).on('line', (line) => {
-      const { office } = JSON.parse(line) as { office?: Office };
+      const { office, part } = JSON.parse(line) as { office?: Office; part?: string };
+      if (part === 'controller') this.hasStarted = true;
       if (office) this.leads = office === 'leads';
     });
   }

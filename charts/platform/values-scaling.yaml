@@ -7,7 +7,7 @@ resilience:
       signals: [{ kafkaLag: { group: orders.saga, targetDelay: 5s } }]
     inventory:
       maxReplicas: 3
-      signals: [{ queueDepth: { queue: inventory.reserve-stock, perReplica: 40 } }]
+      signals: [{ queueDepth: { queue: inventory.reserve-stock, perReplica: 10 } }]
     order-history:
       maxReplicas: 4
       signals: [{ kafkaLag: { group: order-history, targetDelay: 5s } }]

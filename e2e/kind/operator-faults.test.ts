@@ -109,6 +109,7 @@ test('a leader that is killed is followed by the other within three seconds', as
   const took: number[] = [];
   for (let round = 0; round < (short ? 2 : 10); round += 1) {
     await waitUntil('one leads', () => leader() !== undefined, { withinMs: 10_000 });
+    await waitUntil('the other stands by', () => operators.every((each) => each.hasStarted), { withinMs: 30_000 });
     const killed = leader();
     killed?.signal('SIGKILL');
     took.push(await follows(3 + (round % 2), 10_000));

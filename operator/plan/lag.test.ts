@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { backlogOf, replicasForDelay, replicasForRecords } from './lag.ts';
@@ -68,6 +69,18 @@ describe('a target for the delay', () => {
     expect(regretted).toEqual([]);
     expect(changes.length).toBeLessThan(40);
   });
+});
+
+test('a recorded load is followed up and down, once for each burst', () => {
+  // Events of orders in each second, on kind: three orders a second, a pause, then `make demo`.
+  const file = new URL('../../test/recorded-load.json', import.meta.url);
+  const recorded = JSON.parse(readFileSync(file, 'utf8')) as number[];
+  const arriving = (second: number) => recorded[Math.floor(second) % recorded.length]!;
+  const minutes = (3 * recorded.length) / 60;
+  const { sizes, delays } = simulateConsumers({ arriving, perReplica: 50, partitions: 32, minutes });
+  expect(sizes.filter((size, tick) => size > 1 && sizes[tick - 1] === 1)).toHaveLength(3);
+  expect(Math.max(...sizes)).toBeLessThanOrEqual(Math.ceil(Math.max(...recorded) / 50));
+  expect(delays.filter((seconds) => seconds > 5).length / delays.length).toBeLessThan(0.02);
 });
 
 test('to nothing when nothing waits or comes, and back at once', () => {
