@@ -15,6 +15,7 @@ export interface ProberOptions {
   timeoutMs?: number;
 }
 
+const PATH = '/health/ready';
 /** Whoever has not answered by then while others did gets no requests until it does. */
 const SILENT_MS = 200;
 /** However many doubts there are, probes of an endpoint begin so far apart. */
@@ -31,8 +32,7 @@ export class Prober implements Stoppable {
   /** When the last probe of an endpoint began. */
   readonly #asked = new Map<string, number>();
   readonly #asking = new Set<string>();
-  /** Requests to all endpoints so far, and intervals since the last. */
-  #use = { requests: 0, intervalsAgo: 0 };
+  #unusedIntervals = 0;
   readonly #running: Promise<void>;
 
   constructor(balancer: Balancer, options: ProberOptions) {
@@ -44,6 +44,11 @@ export class Prober implements Stoppable {
   stop(): Promise<void> {
     this.#stopping.abort();
     return this.#running;
+  }
+
+  /** The service is called. To ask for its readiness is no use of it: a gateway does that whenever it is probed itself. */
+  noteCall(path: string): void {
+    if (path !== PATH) this.#unusedIntervals = 0;
   }
 
   /** After a probe that failed the next follows at once: the endpoint is either well or soon out of the way. */
@@ -74,12 +79,9 @@ export class Prober implements Stoppable {
 
   /** @returns whether the endpoints are asked in it */
   #beginInterval(): boolean {
-    const { endpoints } = this.#balancer;
-    const requests = endpoints.reduce((sum, each) => sum + each.requests, 0);
-    const isCalm = endpoints.every(({ health, inFlight }) => health.status === 'active' && inFlight === 0);
-    const intervalsAgo = isCalm && requests === this.#use.requests ? this.#use.intervalsAgo + 1 : 0;
-    this.#use = { requests, intervalsAgo };
-    return intervalsAgo < UNUSED_AFTER || intervalsAgo % UNUSED_EVERY === 0;
+    const areWell = this.#balancer.endpoints.every(({ health }) => health.status === 'active');
+    this.#unusedIntervals = areWell ? this.#unusedIntervals + 1 : 0;
+    return this.#unusedIntervals < UNUSED_AFTER || this.#unusedIntervals % UNUSED_EVERY === 0;
   }
 
   #isInDoubt(origin: string): boolean {
@@ -91,7 +93,7 @@ export class Prober implements Stoppable {
     const { http, clock, timeoutMs } = this.#options;
     const begun = clock.elapsed();
     const cancel = clock.after(SILENT_MS, () => this.#balancer.observeSilence(origin, begun, false));
-    const request = { service: origin, method: 'GET', path: '/health/ready', headers: {} };
+    const request = { service: origin, method: 'GET', path: PATH, headers: {} };
     const answer = http.send({ ...request, deadline: clock.now() + timeoutMs }).finally(cancel);
     await answer.then(
       (response) => this.#take(origin, response),

@@ -1,4 +1,4 @@
-import type { HttpClient } from '@tradewind/chassis/http/client.ts';
+import type { HttpClient, HttpRequest, HttpResponse } from '@tradewind/chassis/http/client.ts';
 import { httpErrors } from '@tradewind/chassis/http/client.ts';
 import { traceRequests } from '@tradewind/chassis/http/spans.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
@@ -67,7 +67,7 @@ export function createServicesClient({
     async send(request) {
       const peer = peerOf(request.service);
       if (!peer) throw httpErrors.error('http-unreachable', `nobody knows where ${request.service} listens`);
-      return peer.calls.send(request);
+      return peer.send(request);
     },
     endpoints: () =>
       Object.fromEntries(Object.entries(services()).map(([service, status]) => [service, status.endpoints])),
@@ -82,7 +82,7 @@ type PeerOptions = Omit<ServicesClientOptions, 'endpointsOf' | 'metrics' | 'trac
 
 /** A service that is called. */
 class Peer {
-  readonly calls: ServiceCalls;
+  readonly #calls: ServiceCalls;
   readonly #balancer: Balancer;
   readonly #options: PeerOptions;
   #endpoints: readonly Endpoint[];
@@ -107,7 +107,7 @@ class Peer {
         } else logger.info({ service, origin }, 'a replica gets requests again');
       },
     });
-    this.calls = new ServiceCalls({
+    this.#calls = new ServiceCalls({
       http,
       balancer: this.#balancer,
       clock,
@@ -121,12 +121,17 @@ class Peer {
     this.#startProber();
   }
 
+  send(request: HttpRequest): Promise<HttpResponse> {
+    this.#prober?.noteCall(request.path);
+    return this.#calls.send(request);
+  }
+
   get status(): ServiceStatus {
     return {
       endpoints: this.#balancer.endpoints,
       ejections: this.#ejections,
       openings: this.#openings,
-      ...this.calls.status,
+      ...this.#calls.status,
     };
   }
 
