@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { cpus } from 'node:os';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -8,7 +8,7 @@ import { connectWithKubectl } from '@tradewind/kubernetes/connect-with-kubectl.t
 import { countInFlight } from '@tradewind/load/load-run.ts';
 import { machine } from '../harness/results.ts';
 import { highestRate } from '../harness/highest-rate.ts';
-import { capacityPage, type RateMeasurement } from './harness/capacity.ts';
+import { capacityPage, capacitySection, type RateMeasurement } from './harness/capacity.ts';
 import { openKindTestBed, type KindTestBed } from './harness/kind-test-bed.ts';
 import { usageByWorkload, usageByPod } from './harness/usage.ts';
 
@@ -71,15 +71,13 @@ try {
     });
     const ledger = await testBed.checkLedger();
     if (!ledger.holds) throw new Error('the ledger does not hold');
-    writeFileSync(
-      PAGE,
-      capacityPage({
-        measurements,
-        machine: machine(),
-        processors: cpus().length,
-        at: new Date().toISOString().slice(0, 10),
-      }),
-    );
+    const section = capacitySection({
+      measurements,
+      machine: machine(),
+      processors: cpus().length,
+      at: new Date().toISOString().slice(0, 10),
+    });
+    writeFileSync(PAGE, capacityPage(readFileSync(PAGE, 'utf8'), section));
     say(`written to ${PAGE}`);
   } finally {
     await client.close();

@@ -11,17 +11,29 @@ export interface RateMeasurement {
   pods: Map<string, { pods: number; cores: number; megabytes: number }>;
 }
 
-const SATURATED_SHARE = 0.7;
+const SATURATED_SHARE = 0.6;
 
 const INTRODUCTION = `# What a cluster carries
 
 Written by \`make e2e-rate TOPOLOGY=kind\`. A Job in the cluster sends orders at a steady rate, and kubelets measure the CPU and
 memory of pods. The cluster keeps up with a rate when 99 of 100 orders settle within 5 s, and no more of them are in flight at
 the end than at the start. Kubernetes itself, Kafka, RabbitMQ, PostgreSQL and the load share the same cores.
-`;
 
-/** docs/capacity.md: all rates, and what pods used when idle, at the first rate, and at the highest that was kept up with. */
-export function capacityPage({
+An order costs more here than in [the compose topology](benchmarks.md#the-order-saga-in-the-compose-topology). Kubernetes takes about a
+third of two cores, so fewer orders come, and fewer share a commit or a request: the tables show how the cost falls as the rate rises.
+With replicas, three brokers store each message, and two pods of a service each make batches of half the size.
+`;
+const SECTION = /^(?=## )/m;
+
+/** docs/capacity.md, with this section in the place of the one with its heading. */
+export function capacityPage(before: string, section: string): string {
+  const heading = section.slice(0, section.indexOf('\n') + 1);
+  const others = before.split(SECTION).filter((each) => each.startsWith('## ') && !each.startsWith(heading));
+  return `${[INTRODUCTION, ...[...others, section].sort()].map((each) => each.trimEnd()).join('\n\n')}\n`;
+}
+
+/** Of one installation: all rates, and what pods used when idle, at the first rate, and at the highest that was kept up with. */
+export function capacitySection({
   measurements,
   machine,
   processors,
@@ -38,7 +50,8 @@ export function capacityPage({
     .filter((each, n, all) => each !== undefined && all.indexOf(each) === n)
     .filter((each) => each !== undefined);
   return [
-    INTRODUCTION,
+    headingOf(idle),
+    '',
     `${at} · ${machine} · ${best ? `highest rate kept up with: **${best.rate} orders/s**` : 'no rate that was tried was kept up with'}${describeLimit(best, processors)}`,
     '',
     '| orders/s | settled/s | placed → settled p50 | p99 | pods, cores | CPU an order, beyond idle | |',
@@ -50,6 +63,10 @@ export function capacityPage({
     ...[...(shown[0]?.pods.keys() ?? [])].map((name) => podLine(name, shown)),
     '',
   ].join('\n');
+}
+
+function headingOf(idle: RateMeasurement | undefined): string {
+  return [...(idle?.pods.values() ?? [])].some(({ pods }) => pods > 1) ? '## With replicas' : '## One of everything';
 }
 
 function rateLine({ rate, settled, latency, keptUp, ...measurement }: RateMeasurement, idleCores: number): string {

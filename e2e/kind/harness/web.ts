@@ -123,8 +123,8 @@ export class Endpoints {
   readonly #seen: { at: number; pods: string[] }[] = [];
   readonly #running: Promise<void>;
 
-  constructor(cluster: Cluster) {
-    this.#running = this.#follow(cluster);
+  constructor(cluster: Cluster, service = WEB) {
+    this.#running = this.#follow(cluster, service);
   }
 
   /** @returns when it was so, in epoch ms. @throws Error when it takes too long */
@@ -144,13 +144,13 @@ export class Endpoints {
     await this.#running;
   }
 
-  async #follow(cluster: Cluster): Promise<void> {
+  async #follow(cluster: Cluster, service: string): Promise<void> {
     const names = 'jsonpath={range .endpoints[?(@.conditions.ready==true)]}{.targetRef.name} {end}{"\\n"}';
     const watch = [
       'get',
       'endpointslices',
       '--selector',
-      `kubernetes.io/service-name=${WEB}`,
+      `kubernetes.io/service-name=${service}`,
       '--watch',
       '--output',
       names,
