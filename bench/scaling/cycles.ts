@@ -32,6 +32,7 @@ export async function measureCycles(
   { cycles, withinMs, say }: CycleOptions,
 ): Promise<Cycle[]> {
   const target = `${GROUP_PREFIX}${name}`;
+  await test.markAsRead(name); // partitions in which a group has no position do not count
   await test.apply([consumer(name), scaler(name, { calmSeconds: CALM_SECONDS })]);
   await untilCalm(test, target);
   const found: Cycle[] = [];

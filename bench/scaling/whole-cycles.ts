@@ -54,7 +54,7 @@ export const cycles: Benchmark = ({ short, say }) =>
 const method =
   'On a cluster of kind, a consumer that waits 50 ms for each record reads a topic with 32 partitions: waiting grows with the number of pods also where the machine does not. A burst ' +
   'is 10,000 records, for which each scaler may have ten pods. The operator and KEDA go by what waits, a thousand records a pod, the HorizontalPodAutoscaler by CPU (50 %); all may grow tenfold in ' +
-  'one step, and shrink after 15 s of calm.';
+  'one step, and shrink after 15 s of calm. The peers have one burst each; a dash is one that was not worked off within four minutes.';
 
 const limits =
   'Ten pods that start on two cores, and a consumer group that divides its partitions anew each time that one joins.';

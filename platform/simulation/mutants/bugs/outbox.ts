@@ -63,8 +63,8 @@ export const outboxBugs: Mutant[] = [
     patches: [
       {
         file: relay,
-        find: 'await clock.sleep(pollMs, this.#nudge.signal)',
-        replace: 'await clock.sleep(pollMs * 1e6, this.#nudge.signal)',
+        find: 'await clock.sleep(settings.pollMs, this.#nudge.signal)',
+        replace: 'await clock.sleep(settings.pollMs * 1e6, this.#nudge.signal)',
       },
     ],
   },
