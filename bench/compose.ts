@@ -29,7 +29,7 @@ export const compose: Benchmark = async ({ short, say }) => {
     title: 'The order saga in the compose topology',
     method,
     runs: options.runs,
-    limits: describeLimits(sides),
+    limits: `${describeLimits(sides)} ${profile}`,
     rows: rows(sides, GOALS),
   };
 };
@@ -38,3 +38,6 @@ const method =
   `As in the embedded topology: the same workload, ${WINDOW} orders unsettled at any time, sides in turns, books checked after each run. ` +
   'Compose is seven processes, Kafka, RabbitMQ and PostgreSQL in containers with TLS, users and permissions, all on this machine; ' +
   'its CPU and memory are those of the processes and of the containers. Latencies include both brokers.';
+
+const profile =
+  '`node bench/profile-compose.ts` shows half of the CPU in the seven services, and half in Kafka, PostgreSQL and RabbitMQ. Each pays for a request rather than a message, and 80 orders spread over a dozen steps make small batches.';

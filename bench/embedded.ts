@@ -28,7 +28,7 @@ export const embedded: Benchmark = async ({ short, say }) => {
     title: 'The order saga in the embedded topology',
     method,
     runs: options.runs,
-    limits: describeLimits(sides),
+    limits: `${describeLimits(sides)} ${profile}`,
     rows: rows(sides, GOALS),
   };
 };
@@ -43,3 +43,6 @@ const method =
   'DBOS and Restate run the same saga on the same tables of one PostgreSQL, where DBOS keeps its checkpoints too and Restate has a server ' +
   'of its own for them; “Restate, objects” has no tables, and asks a virtual object of each customer and product. ' +
   'Every side flushes to the disk before it goes on. After each run the books of all are checked.';
+
+const profile =
+  'An order of ours is a dozen commits in seven databases, with a durable log or queue between them; a peer has no such hops. `node bench/profile.ts` shows the cost spread over some ten round trips to PostgreSQL, and no function of ours above 3 %.';

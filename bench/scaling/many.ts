@@ -54,7 +54,7 @@ const method =
   'until the status shows the change, as a watch tells it. Memory and CPU are what `kubectl top` says of the pod that leads.';
 
 const limits =
-  'With more than 20 resources, the operator looks at each less than ten times a second: 200 looks a second in all.';
+  'With more than 20 resources, the operator looks at each less than ten times a second: 200 looks a second in all. Its memory is Node.js with two client libraries, the watched objects, and the garbage of those looks.';
 
 /** Has the operator look after many Deployments of no pods, and changes some of their resources one after another. */
 async function measureMany(test: TestCluster, resources: number, changes: number): Promise<ManyResources> {

@@ -51,7 +51,7 @@ spec:
         - name: operator
           image: {{ include "operator.image" . }}
           imagePullPolicy: {{ .Values.global.image.pullPolicy }}
-          # Garbage is collected early, and the HTTP parser compiled once: half the memory. platform/Dockerfile has the same flags.
+          # Garbage is collected early, and the HTTP parser compiled once: less memory. platform/Dockerfile has the same flags.
           args: [--max-semi-space-size=2, --heap-growing-percent=25, --liftoff-only, operator/main.ts]
           env:
             - name: NAMESPACE
