@@ -66,7 +66,7 @@ export const released: Benchmark = async ({ short, say }) => {
           }),
         ),
       ],
-      limits: 'The processors are full: what an order costs in CPU decides its rate.',
+      limits: 'CPU: Node and PostgreSQL share the processors, so the rate follows what an order costs them.',
     };
   } finally {
     rmSync(folder, { recursive: true, force: true });
