@@ -5,7 +5,7 @@ import { measureInTurns, type Side } from './embedded/turns.ts';
 import { row, type BenchmarkRow, type Goal } from './result.ts';
 
 const PROGRAM = path.join(import.meta.dirname, 'embedded/tradewind.ts');
-const FULL = { runs: 2, products: 1_000, customers: 500, window: 80, warmUpMs: 4_000, measureMs: 10_000 };
+const FULL = { runs: 3, products: 1_000, customers: 500, window: 80, warmUpMs: 4_000, measureMs: 10_000 };
 const SHORT = { runs: 1, products: 50, customers: 30, window: 80, warmUpMs: 500, measureMs: 1_000 };
 const TEN_TIMES = 10;
 
