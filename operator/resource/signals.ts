@@ -24,10 +24,16 @@ const oneGoal = {
 const kafkaLag = z
   .object({
     group: z.string().min(1).max(249).describe('Consumer group whose lag counts: records that it has not read yet.'),
+    fromBeginning: z
+      .boolean()
+      .optional()
+      .describe(
+        'Whether the group reads a partition that is new to it from its first record (`auto.offset.reset=earliest`). Then those count too, in the topics that it has read from. Default: false.',
+      ),
     ...goalOf('record'),
   })
   .meta(oneGoal)
-  .describe('Lag of a Kafka consumer group, over all partitions that it has read from.');
+  .describe('Lag of a Kafka consumer group, over all its partitions.');
 
 const queueDepth = z
   .object({

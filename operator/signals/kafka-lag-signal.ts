@@ -23,10 +23,9 @@ export class KafkaLagSignal implements SignalSource {
   }
 
   async read(replicas: Replicas): Promise<Reading> {
-    const { group } = this.#spec;
-    const found = await this.#readers.readLag(group);
+    const found = await this.#readers.readLag(this.#spec);
     const at = this.#clock.elapsed();
-    const signal = `kafkaLag ${group}`;
+    const signal = `kafkaLag ${this.#spec.group}`;
     if (found.state === 'unreadable') return { signal, ...found };
     const backlog = backlogOf(found.lag);
     const offsets = found.lag.map(({ committed }) => committed);

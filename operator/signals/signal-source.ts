@@ -1,6 +1,6 @@
 import type { Pod } from '../kubernetes/objects.ts';
 import type { Reading } from '../plan/plan.ts';
-import type { GroupReading } from './kafka-lag.ts';
+import type { ConsumerGroup, GroupReading } from './kafka-lag.ts';
 import type { QueueReader } from './queue-reader.ts';
 
 /** One signal of one resource. It may learn from what it reads. */
@@ -17,7 +17,7 @@ export interface Replicas {
 
 /** What signals are read from. */
 export interface SignalReaders {
-  readLag(group: string): Promise<GroupReading>;
+  readLag(group: ConsumerGroup): Promise<GroupReading>;
   queues: QueueReader;
   /** The one number that a query gives. @throws when there is none, with what to do */
   query(text: string): Promise<number>;
