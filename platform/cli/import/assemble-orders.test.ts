@@ -145,9 +145,9 @@ test('a row whose order cannot be told may be of the order in front or behind: n
   expect([orders(all), said(all)]).toEqual([
     ['o-1:p-1x1', 'o-6:p-1x1'],
     [
-      '4: orderId is blank',
+      '4: orderId is blank; order o-2 may end with it, and is not placed',
       '5: order o-3 may begin with line 4, which is in error',
-      '7: it has 5 fields where the heading has 6',
+      '7: it has 5 fields where the heading has 6; order o-4 may end with it, and is not placed',
       '8: order o-5 may begin with line 7, which is in error',
     ],
   ]);
@@ -280,7 +280,7 @@ test('what has very many products is no order', async () => {
 
 test('a row without an order id is of the order above only where the file has columns of whole orders', async () => {
   const all = await read('orderId,productId,quantity,unitPrice\no-1,p-1,1,1\n,p-2,1,1\n', { usesTime: false });
-  expect([orders(all), said(all)]).toEqual([[], ['3: orderId is blank']]);
+  expect([orders(all), said(all)]).toEqual([[], ['3: orderId is blank; order o-1 may end with it, and is not placed']]);
 });
 
 test('ids that are written as formulas, so that spreadsheets keep their zeros, are read', async () => {

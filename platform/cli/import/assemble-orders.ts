@@ -120,7 +120,7 @@ class OrderAssembler {
     this.#batch.bytes = bytes;
     if ('told' in judged) return this.#omit(line, judged.told);
     const wrong = 'cause' in judged ? judged : (this.#doubt(row, judged) ?? this.#take(judged));
-    if (wrong !== undefined) this.#fail(line, wrong);
+    if (wrong !== undefined) this.#fail(line, row.fields.orderId === '' ? this.#withOrderAbove(wrong) : wrong);
   }
 
   /** The order, in parts where it has more products than the platform takes, and what was undone apart. */
@@ -144,6 +144,13 @@ class OrderAssembler {
   #omit(line: number, told: Problem | undefined): void {
     this.#batch[told ? 'skipped' : 'leftOut'] += 1;
     if (told) this.#report(line, told);
+  }
+
+  /** A row without an id takes an order with it that has no fault of its own. */
+  #withOrderAbove(wrong: Problem): Problem {
+    if (!this.#isWhole || this.#orders.size === 0) return wrong;
+    const { reason } = problem('order <> may end with it, and is not placed', this.order);
+    return { ...wrong, reason: `${wrong.reason}; ${reason}` };
   }
 
   #fail(line: number, wrong: Problem): void {
