@@ -5,7 +5,8 @@ import { measureInTurns, type Side } from './embedded/turns.ts';
 import { row, type BenchmarkRow, type Goal } from './result.ts';
 
 const PROGRAM = path.join(import.meta.dirname, 'embedded/tradewind.ts');
-const FULL = { runs: 3, products: 1_000, customers: 500, window: 80, warmUpMs: 4_000, measureMs: 10_000 };
+/** Each measurement spans one round of autovacuum. */
+const FULL = { runs: 3, products: 1_000, customers: 500, window: 80, warmUpMs: 4_000, measureMs: 15_000 };
 const SHORT = { runs: 1, products: 50, customers: 30, window: 80, warmUpMs: 500, measureMs: 1_000 };
 const TEN_TIMES = 10;
 
@@ -39,7 +40,7 @@ export const growth: Benchmark = async ({ short, say }) => {
     runs: options.runs,
     rows: [...beside(moreOrders, { ratio: 0.9 }), ...beside(moreProducts, { ratio: 0.9 }), ...beside(hot)],
     limits:
-      'Reservations of one product wait for each other: only for the row of what is left of it, from its change until its commit has reached the disk.',
+      'With more orders, PostgreSQL has deeper indexes, more to vacuum and less of it in its 32 MB of buffers. Reservations of one product wait for each other: only for the row of what is left of it, from its change until its commit has reached the disk.',
   };
 };
 

@@ -20,6 +20,9 @@ const SETTINGS = {
   transaction_timeout: '10000',
   // Plans are cached, and may have been made while the tables were empty.
   enable_seqscan: 'off',
+  // The planner takes a read for a share of the whole log: as that grows, it would plan each read anew, then compile it.
+  plan_cache_mode: 'force_generic_plan',
+  jit: 'off',
 };
 
 /**

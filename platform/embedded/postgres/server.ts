@@ -49,6 +49,8 @@ const SERVER_SETTINGS: Record<string, string> = {
   checkpoint_timeout: '15min',
   jit: 'off',
   autovacuum_naptime: '15s',
+  // Rows are found by key. With the default, ANALYZE reads up to 240 MB of each table whenever it has grown by a tenth.
+  default_statistics_target: '10',
   log_min_messages: 'fatal',
 };
 
