@@ -13,6 +13,9 @@ export interface Incident {
   to: number;
 }
 
+const WIDTH = 330;
+/** About how many fit into a line of a legend. */
+const CHARACTERS = 66;
 const RANGE = [COLOURS.ours, COLOURS.first, COLOURS.second, COLOURS.third, '#e69f00', COLOURS.quiet];
 
 /** Panels of a dashboard beside each other, all over the same time. */
@@ -38,7 +41,7 @@ export function panelsPicture(
       columns: 2,
       concat: panels.map(({ title, points }) => ({
         title: { text: title, anchor: 'start', fontSize: 13, offset: 14 },
-        width: 330,
+        width: WIDTH,
         height: 130,
         layer: [
           spans,
@@ -53,7 +56,7 @@ export function panelsPicture(
                 type: 'nominal',
                 title: null,
                 scale: { range: RANGE },
-                legend: { orient: 'bottom', columns: 3, labelFontSize: 10, labelLimit: 150 },
+                legend: { orient: 'bottom', columns: legendColumns(points), labelFontSize: 10, labelLimit: WIDTH },
               },
             },
           },
@@ -63,4 +66,10 @@ export function panelsPicture(
       resolve: { scale: { color: 'independent' } },
     },
   };
+}
+
+/** As many as show the longest label whole, up to three. */
+function legendColumns(points: Point[]): number {
+  const longest = points.reduce((most, { label }) => Math.max(most, label.length), 1);
+  return Math.min(Math.max(Math.floor(CHARACTERS / longest), 1), 3);
 }

@@ -53,6 +53,12 @@ export function Throughput({ status }: { status?: PlatformStatus }) {
   );
 }
 
+/** Seconds since the epoch. A chart without points ends now. */
+function timeRange(first: number | null, last: number | null): [number, number] {
+  const end = last ?? Date.now() / 1000;
+  return [Math.min(end - NARROWEST_S, Math.max(first ?? end, end - KEPT)), end];
+}
+
 function options(width: number): uPlot.Options {
   const color = (name: string) => () => getComputedStyle(document.documentElement).getPropertyValue(name).trim();
   const axis = { stroke: color('--quiet'), grid: { stroke: color('--line'), width: 1 }, ticks: { show: false } };
@@ -62,7 +68,7 @@ function options(width: number): uPlot.Options {
     legend: { live: false },
     padding: [8, 32, 0, 0],
     scales: {
-      x: { range: (_plot, min, max) => [Math.min(max - NARROWEST_S, Math.max(min, max - KEPT)), max] },
+      x: { range: (_plot, first, last) => timeRange(first, last) },
       y: { range: (_plot, _min, max) => [0, Math.max(5, max * 1.1)] },
     },
     axes: [
