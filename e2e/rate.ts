@@ -49,7 +49,7 @@ try {
     say(
       found > 0
         ? `The platform keeps up with ${found} orders/s.`
-        : `The platform does not keep up with ${load} orders/s; begin lower with LOAD=`,
+        : 'The platform does not keep up with one order a second.',
     );
   } finally {
     await client.close();

@@ -64,7 +64,10 @@ try {
   });
   try {
     const measurements = [await measureIdle(testBed)];
-    await highestRate(Number(process.env.LOAD || 10), async (rate) => {
+    const first = Number(process.env.LOAD || 10);
+    say('Warming up: the first minute does not count, since new pods compile their code in it.');
+    await measureRate(first, testBed, client);
+    await highestRate(first, async (rate) => {
       const measurement = await measureRate(rate, testBed, client);
       measurements.push(measurement);
       return measurement.keptUp;
