@@ -28,12 +28,12 @@ const kafkaLag = z
       .boolean()
       .optional()
       .describe(
-        'Whether the group reads a partition that is new to it from its first record (`auto.offset.reset=earliest`). Then those count too, in the topics that it has read from. Default: false.',
+        'Whether the group reads a partition that is new to it from its first record (`auto.offset.reset=earliest`). Then partitions without a commit count too, in the topics that it has read from. Default: false.',
       ),
     ...goalOf('record'),
   })
   .meta(oneGoal)
-  .describe('Lag of a Kafka consumer group, over all its partitions.');
+  .describe('Lag of a Kafka consumer group, by default over the partitions in which it has committed.');
 
 const queueDepth = z
   .object({

@@ -46,7 +46,7 @@ test('a server that refuses is asked again after a while, not with each look', a
   const reader = new KafkaLagReader(async () => {
     asked += 1;
     if (asked < 3) throw new Error('wrong password');
-    return { lag: async () => lag, close: async () => undefined };
+    return { lag: async () => lag, ends: async () => [], close: async () => undefined };
   }, time);
   const found: string[] = [];
   for (let look = 0; look < 100; look += 1) {
@@ -59,7 +59,10 @@ test('a server that refuses is asked again after a while, not with each look', a
 });
 
 test('a group that has read nothing, or that Kafka forgot, gets a replica to begin with', async () => {
-  const reader = new KafkaLagReader(async () => ({ lag: async () => [], close: async () => undefined }), clock);
+  const reader = new KafkaLagReader(
+    async () => ({ lag: async () => [], ends: async () => [], close: async () => undefined }),
+    clock,
+  );
   const reading = { signal: 'any', ...(await reader.read({ group: 'any' })) } as Reading;
   const bounds = { minReplicas: 0, maxReplicas: 4, scaleDownAfterSeconds: 60 };
   expect(plan({ bounds, current: 0, readings: [reading], wishes: [] }, 0)).toMatchObject({
