@@ -224,6 +224,37 @@ export function relayContract(name: string, open: (wakeup: Wakeup) => Promise<Re
       },
     );
 
+    test('a broker that takes longer than the lease does not make two relays publish the same rows in turns for ever', async () => {
+      await write(1, 30);
+      const publish: Log['publish'] = async (topic, messages) => {
+        await fixture.clock.sleep(1.5 * TTL_MS);
+        return log.publish(topic, messages);
+      };
+      start({ log: { publish } });
+      start({ log: { publish } });
+      await emptied('log');
+      expect(firsts(await published(), 's-0')).toEqual(upTo(30));
+    });
+
+    test('a relay whose slow broker stops answering loses the lead', async () => {
+      await write(1, 30);
+      const cutOff = new AbortController();
+      let calls = 0;
+      start({
+        log: {
+          async publish(topic, messages) {
+            calls += 1;
+            await fixture.clock.sleep(calls === 1 ? TTL_MS / 2 : 3_600_000, cutOff.signal);
+            return log.publish(topic, messages);
+          },
+        },
+      });
+      await until(() => calls === 2);
+      start();
+      await emptied('log').finally(() => cutOff.abort());
+      expect(firsts(await published(), 's-0')).toEqual(upTo(30));
+    });
+
     test('a relay that stops hands the lead over at once', async () => {
       start({ settings: { ttlMs: 3_600_000, pollMs: 20 } });
       await write(1, 5);

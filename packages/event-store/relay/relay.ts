@@ -30,7 +30,7 @@ export interface RelayOptions {
 
 const DEFAULTS: RelaySettings = {
   ttlMs: 2_000,
-  pollMs: 200,
+  pollMs: 500,
   paceMs: 6,
   maxPaceMs: 192,
   batch: 500,

@@ -8,6 +8,7 @@ import type { Random } from '@tradewind/chassis/random.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import { pauseAfter, type Backoff } from '@tradewind/resilience/backoff.ts';
 import { outboxChannel, type OutboxLane, type Outbox, type OutboxRow } from '../outbox.ts';
+import { LaneLease } from './lease.ts';
 import { Pace, type PaceSettings } from './pace.ts';
 import { ScanCursor } from './scan-cursor.ts';
 import type { RelayCounts } from './metrics.ts';
@@ -57,8 +58,7 @@ export class RelayWorker {
   #highWaterMark = { id: 0, readAt: -Infinity };
   /** The high-water mark when the last pass began: it missed no row up to here. */
   #scanned = 0;
-  #lease: { epoch: number; renewAt: number; expiresAt: number } | undefined;
-  #lastEpoch: number | undefined;
+  readonly #lease: LaneLease;
   readonly #stopping = new AbortController();
   #nudge = new AbortController();
   #hinted = false;
@@ -71,6 +71,14 @@ export class RelayWorker {
     this.#options = options;
     this.#cursor = new ScanCursor(options.settings);
     this.#pace = new Pace(options.settings);
+    this.#lease = new LaneLease({
+      ...options,
+      ttlMs: options.settings.ttlMs,
+      onTakeover: () => {
+        this.#cursor.reset();
+        options.counts.tookOver(options.lane);
+      },
+    });
   }
 
   get lane(): OutboxLane {
@@ -78,13 +86,13 @@ export class RelayWorker {
   }
 
   get leads(): boolean {
-    return this.#lease !== undefined && this.#options.clock.elapsed() < this.#lease.expiresAt;
+    return this.#lease.isValid;
   }
 
   start(): void {
     const { name, lane, wakeup } = this.#options;
     this.#unlisten = wakeup.listen(outboxChannel(name, lane), () => {
-      if (!this.#lease) return; // the relay that leads acts on it
+      if (this.#lease.epoch === undefined) return; // the relay that leads acts on it
       this.#hinted = true;
       this.#nudge.abort('hint');
     });
@@ -96,10 +104,8 @@ export class RelayWorker {
     this.#nudge.abort('stop');
     this.#unlisten();
     await this.#loop;
-    const { outbox, lane, holder } = this.#options;
     await this.#deletePublished().catch(() => undefined); // the next relay that leads publishes them again
-    this.#lease = undefined;
-    await outbox.releaseLease(lane, holder).catch(() => undefined); // it expires by itself
+    await this.#lease.release();
   }
 
   async #run(): Promise<void> {
@@ -108,7 +114,7 @@ export class RelayWorker {
       try {
         this.#hinted = false;
         const beganAt = clock.elapsed();
-        const more = (await this.#holdLease()) && (await this.#pass());
+        const more = (await this.#lease.hold()) && (await this.#pass());
         this.#pace.recordPass({ beganAt, endedAt: clock.elapsed(), rows: this.#published?.ids.length ?? 0 });
         failures = 0;
         if (!more) await this.#waitForNextPass();
@@ -133,26 +139,6 @@ export class RelayWorker {
     if (this.#hinted || this.#stopping.signal.aborted) return;
     this.#nudge = new AbortController();
     await clock.sleep(settings.pollMs, this.#nudge.signal);
-  }
-
-  /** Acquires the lease, or renews it after a third of its time. */
-  async #holdLease(): Promise<boolean> {
-    const {
-      outbox,
-      lane,
-      holder,
-      clock,
-      settings: { ttlMs },
-    } = this.#options;
-    const now = clock.elapsed();
-    if (this.#lease && now < this.#lease.renewAt) return true;
-    const epoch = await outbox.acquireLease(lane, holder, ttlMs);
-    if (epoch !== this.#lease?.epoch) this.#cursor.reset();
-    this.#lease = epoch === undefined ? undefined : { epoch, renewAt: now + ttlMs / 3, expiresAt: now + ttlMs };
-    if (epoch === undefined) return false;
-    if (epoch !== this.#lastEpoch) this.#options.counts.tookOver(lane);
-    this.#lastEpoch = epoch;
-    return true;
   }
 
   /**
@@ -195,14 +181,14 @@ export class RelayWorker {
   }
 
   async #mayContinue(): Promise<boolean> {
-    return !this.#stopping.signal.aborted && (await this.#holdLease());
+    return !this.#stopping.signal.aborted && (await this.#lease.hold());
   }
 
   async #send(rows: OutboxRow[], blocked: Map<string, unknown>): Promise<void> {
     const ids = await this.#publishPage(rows, blocked);
     if (blocked.size === 0) this.#cursor.markSeen(lastIdOf(rows, 0));
-    if (!this.#lease || ids.length === 0) return;
     const { epoch } = this.#lease;
+    if (epoch === undefined || ids.length === 0) return;
     this.#published = { epoch, ids: this.#published?.epoch === epoch ? [...this.#published.ids, ...ids] : ids };
   }
 
@@ -215,7 +201,7 @@ export class RelayWorker {
     } = this.#options;
     const highWaterMark = this.#highWaterMark.id; // read before the scan: a later one may include rows that the scan missed
     const [, rows] = await Promise.all([this.#deletePublished(), outbox.scan(lane, from, batch)]);
-    return { rows: this.#lease ? rows : [], highWaterMark };
+    return { rows: this.#lease.epoch === undefined ? [] : rows, highWaterMark };
   }
 
   /** Where a pass begins: not beyond the last high-water mark, since rows may have appeared there that come first in their stream. */
@@ -240,7 +226,7 @@ export class RelayWorker {
   async #publishPage(rows: OutboxRow[], blocked: Map<string, unknown>): Promise<number[]> {
     const free = rows.filter((row) => !blocked.has(row.envelope.partitionkey));
     try {
-      if (free.length > 0) await this.#options.send(free);
+      if (free.length > 0) await this.#publish(free);
       return free.map((row) => row.id);
     } catch (error) {
       if (!(error instanceof CodedError) || error.canRetry) throw error;
@@ -250,13 +236,13 @@ export class RelayWorker {
 
   /** Publishes row by row, since one of them cannot be published: only its key waits. */
   async #publishOneByOne(rows: OutboxRow[], blocked: Map<string, unknown>): Promise<number[]> {
-    const { logger, name, lane, send } = this.#options;
+    const { logger, name, lane } = this.#options;
     const sent: number[] = [];
     for (const row of rows) {
       const key = row.envelope.partitionkey;
       if (blocked.has(key)) continue;
       try {
-        await send([row]);
+        await this.#publish([row]);
         sent.push(row.id);
       } catch (error) {
         if (!(error instanceof CodedError) || error.canRetry) throw error;
@@ -278,6 +264,10 @@ export class RelayWorker {
     return sent;
   }
 
+  #publish(rows: OutboxRow[]): Promise<void> {
+    return this.#lease.holdDuring(() => this.#options.send(rows));
+  }
+
   /** Deletes what was published. If that fails, the next scan finds it, and it is published again. */
   async #deletePublished(): Promise<void> {
     if (!this.#published) return;
@@ -285,7 +275,7 @@ export class RelayWorker {
     this.#published = undefined;
     const { outbox, lane, counts } = this.#options;
     if (await outbox.removePublished(lane, epoch, ids)) counts.published(lane, ids.length);
-    else if (this.#lease?.epoch === epoch) this.#lease = undefined; // another relay leads by now and publishes them again: duplicates, no losses
+    else this.#lease.lose(epoch); // another relay leads by now and publishes them again: duplicates, no losses
   }
 }
 

@@ -25,11 +25,13 @@ export const outboxBugs: Mutant[] = [
         file: relay,
         find: `const ids = await this.#publishPage(rows, blocked);
     if (blocked.size === 0) this.#cursor.markSeen(lastIdOf(rows, 0));
-    if (!this.#lease || ids.length === 0) return;`,
-        replace: `if (this.#lease) this.#published = { epoch: this.#lease.epoch, ids: rows.map((row) => row.id) };
+    const { epoch } = this.#lease;
+    if (epoch === undefined || ids.length === 0) return;`,
+        replace: `const { epoch } = this.#lease;
+    if (epoch !== undefined) this.#published = { epoch, ids: rows.map((row) => row.id) };
     await this.#deletePublished();
     const ids = await this.#publishPage(rows, blocked);
-    if (!this.#lease || ids.length > 0) return;`,
+    if (epoch === undefined || ids.length > 0) return;`,
       },
     ],
   },

@@ -1,0 +1,96 @@
+import type { Clock } from '@tradewind/chassis/clock.ts';
+import type { Outbox, OutboxLane } from '../outbox.ts';
+
+interface LaneLeaseOptions {
+  outbox: Pick<Outbox, 'acquireLease' | 'releaseLease'>;
+  lane: OutboxLane;
+  holder: string;
+  ttlMs: number;
+  clock: Clock;
+  /** Called when this relay begins to lead, in another epoch than before. */
+  onTakeover(): void;
+}
+
+/** A publish is slow rather than hung until it has taken so many times as long as the one before. */
+const PATIENCE = 4;
+
+/** A relay's lease on one lane of the outbox. */
+export class LaneLease {
+  readonly #options: LaneLeaseOptions;
+  #held: { epoch: number; renewAt: number; expiresAt: number } | undefined;
+  #lastEpoch: number | undefined;
+  /** How long the last publish took; 0 if it failed. */
+  #publishMs = 0;
+
+  constructor(options: LaneLeaseOptions) {
+    this.#options = options;
+  }
+
+  /** Undefined once the relay knows that it does not lead. */
+  get epoch(): number | undefined {
+    return this.#held?.epoch;
+  }
+
+  get isValid(): boolean {
+    return this.#held !== undefined && this.#options.clock.elapsed() < this.#held.expiresAt;
+  }
+
+  /** Acquires the lease, or renews it after a third of its time. @returns whether this relay leads */
+  async hold(): Promise<boolean> {
+    if (!this.#held || this.#options.clock.elapsed() >= this.#held.renewAt) await this.#acquire();
+    return this.#held !== undefined;
+  }
+
+  /**
+   * Renews the lease while a slow broker takes a page. Otherwise the lead would change during each publish, and relays
+   * would send the same page in turns without ever deleting it. A relay whose publish hangs still loses the lead.
+   */
+  async holdDuring(publish: () => Promise<unknown>): Promise<void> {
+    const { clock } = this.#options;
+    const beganAt = clock.elapsed();
+    const ended = new AbortController();
+    const renewing = this.#renewUntil(beganAt + PATIENCE * this.#publishMs, ended.signal);
+    this.#publishMs = 0;
+    try {
+      await publish();
+      this.#publishMs = clock.elapsed() - beganAt;
+    } finally {
+      ended.abort('published');
+      await renewing;
+    }
+  }
+
+  /** The store has refused this epoch. */
+  lose(epoch: number): void {
+    if (this.#held?.epoch === epoch) this.#held = undefined;
+  }
+
+  async release(): Promise<void> {
+    const { outbox, lane, holder } = this.#options;
+    this.#held = undefined;
+    await outbox.releaseLease(lane, holder).catch(() => undefined); // it expires by itself
+  }
+
+  async #acquire(): Promise<void> {
+    const { outbox, lane, holder, clock, ttlMs, onTakeover } = this.#options;
+    const now = clock.elapsed();
+    const epoch = await outbox.acquireLease(lane, holder, ttlMs);
+    this.#held = epoch === undefined ? undefined : { epoch, renewAt: now + ttlMs / 3, expiresAt: now + ttlMs };
+    if (epoch === undefined || epoch === this.#lastEpoch) return;
+    this.#lastEpoch = epoch;
+    onTakeover();
+  }
+
+  async #renewUntil(deadline: number, ended: AbortSignal): Promise<void> {
+    const { clock } = this.#options;
+    try {
+      while (this.#held && this.#held.renewAt < deadline) {
+        await clock.sleep(Math.max(0, this.#held.renewAt - clock.elapsed()), ended);
+        if (ended.aborted || this.epoch === undefined) return;
+        await this.#acquire();
+      }
+    } catch {
+      // The store is away: the relay's next statement reports it.
+    }
+  }
+}
