@@ -20,7 +20,8 @@ interface PrefetcherOptions {
 }
 
 /** Long polling: a broker responds when there are records, or after this time. */
-const FETCH_WAIT_MS = 500;
+const FETCH_WAIT_MS = 2_000;
+const FETCH_TIMEOUT_MS = FETCH_WAIT_MS + 5_000;
 /** Concurrent fetches: a partition that becomes ready need not wait for the fetch of the others. */
 const MAX_FETCHES_PER_BROKER = 3;
 /** The last possible fetch is short, so that a partition that becomes ready after it does not wait long. */
@@ -141,7 +142,7 @@ export class Prefetcher {
         `${channel} fetch ${free}`,
         node,
         (connection) => connection.fetch({ maxWaitMs, maxBytes: FETCH_BYTES, wanted }),
-        FETCH_WAIT_MS + 5_000,
+        FETCH_TIMEOUT_MS,
       );
       const answers = new Map(fetched.map((each) => [partitionName(each), each]));
       for (const buffer of buffers) await this.#answered(buffer, answers.get(partitionName(buffer)));
