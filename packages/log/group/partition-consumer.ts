@@ -20,6 +20,9 @@ export interface PartitionConsumerContext {
 
 /** A position is committed within this time, together with those of other partitions. */
 const COMMIT_INTERVAL_MS = 250;
+/** A store that takes so long for a commit is busy, and gets fewer of them. */
+const SLOW_COMMIT_MS = 50;
+const SLOW_COMMIT_INTERVAL_MS = 4 * COMMIT_INTERVAL_MS;
 const FIRST_DELAY_MS = 50;
 const MAX_DELAY_MS = 5_000;
 
@@ -35,6 +38,7 @@ export class PartitionConsumer {
   #position: number;
   #committed: number;
   #committing: Promise<void> | undefined;
+  #commitIntervalMs = COMMIT_INTERVAL_MS;
   /** Whether there may be records that were not fetched yet. */
   #mayHaveRecords = true;
 
@@ -155,8 +159,11 @@ export class PartitionConsumer {
   async #commitSoon(): Promise<void> {
     const { clock } = this.#context;
     for (let committed = true; committed && this.#committed !== this.#position;) {
-      await clock.sleep(COMMIT_INTERVAL_MS - (clock.now() % COMMIT_INTERVAL_MS), this.#stopping.signal);
+      await clock.sleep(this.#commitIntervalMs - (clock.now() % this.#commitIntervalMs), this.#stopping.signal);
+      const beganAt = clock.elapsed();
       committed = await this.#commit(this.#position);
+      this.#commitIntervalMs =
+        clock.elapsed() - beganAt < SLOW_COMMIT_MS ? COMMIT_INTERVAL_MS : SLOW_COMMIT_INTERVAL_MS;
     }
     this.#committing = undefined;
   }

@@ -109,6 +109,24 @@ for (const client of ['kafkajs', 'platformatic'] as const)
       await until('the group has rebalanced', () => second.assigned().length === 1);
     });
 
+    test('partitions that began one after another come to share one fetch, and no record is lost or doubled by that', async () => {
+      let counts = () => ({ busy: 0 });
+      const [log, writer] = [await open({ watch: (_, read) => void (counts = read) }), await open()];
+      const name = named('merged');
+      await log.ensureTopics([{ name, partitions: 3 }]);
+      const seen: number[] = [];
+      const loadPosition = (_: string, partition: number) => systemClock.sleep(partition * 200).then(() => 0);
+      await log.subscribe({ group: name, topics: [name], loadPosition }, async (batch) => {
+        seen.push(...batch.map(messageNumber));
+      });
+      const sent = messages(60, { keys: 20 });
+      for (const each of sent) await Promise.all([writer.publish(name, [each]), systemClock.sleep(20)]);
+      await until('all came', () => seen.length >= sent.length);
+      let alone = 0;
+      await until('one fetch waits', () => (alone = counts().busy === 1 ? alone + 1 : 0) === 10);
+      expect([seen.length, new Set(seen).size]).toEqual([60, 60]);
+    });
+
     test('one that stops before it ever joined is no member', async () => {
       const log = await open();
       const name = named('hasty');

@@ -26,6 +26,8 @@ const FETCH_TIMEOUT_MS = FETCH_WAIT_MS + 5_000;
 const MAX_FETCHES_PER_BROKER = 3;
 /** The last possible fetch is short, so that a partition that becomes ready after it does not wait long. */
 const LAST_FETCH_WAIT_MS = 50;
+/** So often, a fetch takes over the partitions of the others: else those that once came apart would each cost a request for ever. */
+const MERGE_EVERY_MS = 5_000;
 const PARTITION_BYTES = 1_000_000;
 const FETCH_BYTES = 8_000_000;
 const RETRY_DELAY_MS = 100;
@@ -38,6 +40,8 @@ interface PartitionBuffer extends TopicPartition {
   next?: number;
   waiting: LogRecord[];
   fetching: boolean;
+  /** The fetch in flight whose answer counts for it. */
+  awaits?: { broker: number } | undefined;
   /** Its failure was logged since the last success. */
   failing?: boolean;
 }
@@ -51,6 +55,8 @@ export class Prefetcher {
   readonly #buffers = new Map<string, PartitionBuffer>();
   /** Channels in use, by broker. */
   readonly #busy = new Map<number, Set<number>>();
+  /** When fetches were last merged, by broker. */
+  readonly #mergedAt = new Map<number, number>();
   #scheduled = false;
   #stopped = false;
 
@@ -119,18 +125,21 @@ export class Prefetcher {
       consumer.accept({ records: waiting.splice(0, this.#options.batch), more: waiting.length > 0 });
   }
 
-  async #fetch(node: BrokerNode, buffers: PartitionBuffer[]): Promise<void> {
+  async #fetch(node: BrokerNode, ready: PartitionBuffer[]): Promise<void> {
     const { cluster, channel } = this.#options;
     const busy = this.#busy.get(node.id) ?? new Set<number>();
     this.#busy.set(node.id, busy);
     const free = Array.from({ length: MAX_FETCHES_PER_BROKER }, (_, n) => n).find((n) => !busy.has(n));
     if (free === undefined) {
       // The next fetch that ends schedules them again.
-      for (const buffer of buffers) buffer.fetching = false;
+      for (const buffer of ready) buffer.fetching = false;
       return;
     }
     busy.add(free);
     const maxWaitMs = busy.size < MAX_FETCHES_PER_BROKER ? FETCH_WAIT_MS : LAST_FETCH_WAIT_MS;
+    const request = { broker: node.id };
+    let buffers = [...ready, ...this.#takeOver(node.id)];
+    for (const buffer of buffers) buffer.awaits = request;
     try {
       const wanted = buffers.map(({ topic, partition, next = 0 }) => ({
         topic,
@@ -138,12 +147,17 @@ export class Prefetcher {
         from: next,
         maxBytes: PARTITION_BYTES,
       }));
-      const fetched = await cluster.connections.call(
-        `${channel} fetch ${free}`,
-        node,
-        (connection) => connection.fetch({ maxWaitMs, maxBytes: FETCH_BYTES, wanted }),
-        FETCH_TIMEOUT_MS,
-      );
+      const fetched = await cluster.connections
+        .call(
+          `${channel} fetch ${free}`,
+          node,
+          (connection) => connection.fetch({ maxWaitMs, maxBytes: FETCH_BYTES, wanted }),
+          FETCH_TIMEOUT_MS,
+        )
+        .finally(() => {
+          buffers = buffers.filter(({ awaits }) => awaits === request);
+          for (const buffer of buffers) buffer.awaits = undefined;
+        });
       const answers = new Map(fetched.map((each) => [partitionName(each), each]));
       for (const buffer of buffers) await this.#answered(buffer, answers.get(partitionName(buffer)));
     } catch (error) {
@@ -153,6 +167,15 @@ export class Prefetcher {
       busy.delete(free);
       this.schedule();
     }
+  }
+
+  /** Partitions that wait for another fetch from this broker, if a merge is due. */
+  #takeOver(broker: number): PartitionBuffer[] {
+    const now = this.#options.clock.elapsed();
+    if (now < (this.#mergedAt.get(broker) ?? -Infinity) + MERGE_EVERY_MS) return [];
+    const others = [...this.#buffers.values()].filter(({ awaits }) => awaits?.broker === broker);
+    if (others.length > 0) this.#mergedAt.set(broker, now);
+    return others;
   }
 
   async #answered(buffer: PartitionBuffer, answer: FetchedPartition | undefined): Promise<void> {
