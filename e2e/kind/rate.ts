@@ -3,6 +3,7 @@ import { cpus } from 'node:os';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { RetryingClient } from '@tradewind/client/client.ts';
+import { countSettledOrders } from '@tradewind/demo/count-settled-orders.ts';
 import { fetchOutcomes } from '@tradewind/demo/outcomes.ts';
 import { connectWithKubectl } from '@tradewind/kubernetes/connect-with-kubectl.ts';
 import { countInFlight } from '@tradewind/load/load-run.ts';
@@ -21,11 +22,13 @@ const WARM_MS = 20_000;
 /** Kubelets measure about every ten seconds. */
 const MEASURE_MS = 40_000;
 const WITHIN_MS = 5_000;
+const DRAIN_MS = 300_000;
 /** Allowed growth of orders in flight, as a share of all new orders: it varies by chance. */
 const GROWTH = 0.05;
 const say = (line: string) => void process.stdout.write(`${line}\n`);
 
 async function measureIdle({ cluster }: KindTestBed): Promise<RateMeasurement> {
+  await sleep(WARM_MS);
   const before = await usageByPod(cluster);
   await sleep(MEASURE_MS);
   return {
@@ -37,15 +40,23 @@ async function measureIdle({ cluster }: KindTestBed): Promise<RateMeasurement> {
   };
 }
 
+/** Waits until so many orders have settled: the slowest count for their own rate, and do not burden the next. */
+async function drain(client: RetryingClient, orders: number): Promise<void> {
+  for (const end = Date.now() + DRAIN_MS; (await countSettledOrders(client)) < orders; await sleep(1_000))
+    if (Date.now() > end) throw new Error(`orders are still open ${DRAIN_MS / 1_000} s after the load`);
+}
+
 async function measureRate(rate: number, testBed: KindTestBed, client: RetryingClient): Promise<RateMeasurement> {
   const [run, since] = [`rate-${rate}-${Date.now().toString(36)}`, new Date().toISOString()];
   const load = testBed.createLoad(run, rate);
+  const settledBefore = await countSettledOrders(client);
   await load.start();
   await sleep(WARM_MS);
   const [before, openBefore] = [await usageByPod(testBed.cluster), countInFlight(load)];
   await sleep(MEASURE_MS);
   const [pods, growth] = [usageByWorkload(before, await usageByPod(testBed.cluster)), countInFlight(load) - openBefore];
   await load.stop();
+  await drain(client, settledBefore + load.attempts.filter((each) => each.acknowledgedAt !== undefined).length);
   const { latency, perSecond } = await fetchOutcomes(client, run, since);
   const keptUp = latency.p99 <= WITHIN_MS && growth <= Math.max(rate, rate * (MEASURE_MS / 1_000) * GROWTH);
   say(
@@ -63,10 +74,10 @@ try {
     retryWindowMs: 60_000,
   });
   try {
-    const measurements = [await measureIdle(testBed)];
     const first = Number(process.env.LOAD || 10);
     say('Warming up: the first minute does not count, since new pods compile their code in it.');
     await measureRate(first, testBed, client);
+    const measurements = [await measureIdle(testBed)];
     await highestRate(first, async (rate) => {
       const measurement = await measureRate(rate, testBed, client);
       measurements.push(measurement);
