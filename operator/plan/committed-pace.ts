@@ -1,7 +1,7 @@
 import { beginPace, observeArrivals, observeHandling, SPAN_MS, type Pace, type Position } from './pace.ts';
 
 /**
- * The pace of a consumer group. Its members commit now and then what they have handled since: each 250 ms, or each 5 s as many
+ * The pace of a consumer group. Its members commit now and then what they have handled since: each 250 ms to 1 s, or each 5 s as many
  * clients do, and each at its own time. So what they did is counted from a commit until a partition is committed once more:
  * by then, every member has had its turn.
  */

@@ -56,6 +56,12 @@ export const processConfig = {
     .default('info')
     .describe('What is logged, as JSON lines on standard error'),
   START_WITHIN_MS: milliseconds.default(60_000).describe('How long the start retries while a server does not answer'),
+  EVENT_LOOP_SAMPLE_MS: milliseconds
+    .refine((ms) => ms > 0, 'must be 1 or more')
+    .default(10)
+    .describe(
+      'Time between two samples of `nodejs_eventloop_lag_*`, whose values include it; 100 saves an idle service about a quarter of its CPU',
+    ),
   DRAIN_MS: milliseconds
     .default(0)
     .describe(

@@ -13,11 +13,10 @@ import { readServiceReport } from '@tradewind/chassis/service-report.ts';
 import type { Service, ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
-import { registerProcessMetrics } from '@tradewind/chassis/system/process-metrics.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { runUntilSignal } from '@tradewind/chassis/system/run.ts';
 import { openTracer } from '@tradewind/tracing/open-tracer.ts';
-import { Registry } from 'prom-client';
+import { collectDefaultMetrics, Registry } from 'prom-client';
 import { z } from 'zod';
 import { createHostMatcher } from './host-matcher.ts';
 import { processConfig, type ProcessConfig } from './config.ts';
@@ -63,7 +62,7 @@ export async function runService<Config extends Schema, M extends RunnableServic
     process.once('disconnect', () => process.kill(process.pid, 'SIGTERM'));
     const logger = systemLogger({ service: definition.name, level: settings.LOG_LEVEL });
     const metrics = new Registry();
-    registerProcessMetrics(metrics);
+    collectDefaultMetrics({ register: metrics, eventLoopMonitoringPrecision: settings.EVENT_LOOP_SAMPLE_MS });
     const { tracer, close: closeTracer } = await openTracer({ service: definition.name, env, clock, logger, metrics });
     const runtime = { clock, random, logger, metrics, tracer };
     const components = createComponents({

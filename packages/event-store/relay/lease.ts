@@ -1,4 +1,5 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
+import { CodedError } from '@tradewind/events/errors.ts';
 import type { Outbox, OutboxLane } from '../outbox.ts';
 
 interface LaneLeaseOptions {
@@ -13,13 +14,15 @@ interface LaneLeaseOptions {
 
 /** A publish is slow rather than hung until it has taken so many times as long as the one before. */
 const PATIENCE = 4;
+/** The one before may have waited out an outage: no publish keeps the lead for more than so many leases. */
+const MAX_LEASES = 5;
 
 /** A relay's lease on one lane of the outbox. */
 export class LaneLease {
   readonly #options: LaneLeaseOptions;
   #held: { epoch: number; renewAt: number; expiresAt: number } | undefined;
   #lastEpoch: number | undefined;
-  /** How long the last publish took; 0 if it failed. */
+  /** How long the last publish took; 0 if it did not reach the broker. */
   #publishMs = 0;
 
   constructor(options: LaneLeaseOptions) {
@@ -46,14 +49,17 @@ export class LaneLease {
    * would send the same page in turns without ever deleting it. A relay whose publish hangs still loses the lead.
    */
   async holdDuring(publish: () => Promise<unknown>): Promise<void> {
-    const { clock } = this.#options;
+    const { clock, ttlMs } = this.#options;
     const beganAt = clock.elapsed();
+    const patienceMs = Math.min(PATIENCE * this.#publishMs, MAX_LEASES * ttlMs);
     const ended = new AbortController();
-    const renewing = this.#renewUntil(beganAt + PATIENCE * this.#publishMs, ended.signal);
-    this.#publishMs = 0;
+    const renewing = this.#renewUntil(beganAt + patienceMs, ended.signal);
     try {
       await publish();
       this.#publishMs = clock.elapsed() - beganAt;
+    } catch (error) {
+      if (!(error instanceof CodedError) || error.canRetry) this.#publishMs = 0;
+      throw error;
     } finally {
       ended.abort('published');
       await renewing;

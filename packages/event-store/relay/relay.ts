@@ -32,7 +32,7 @@ const DEFAULTS: RelaySettings = {
   ttlMs: 2_000,
   pollMs: 500,
   paceMs: 6,
-  maxPaceMs: 384,
+  maxPaceMs: 192,
   batch: 500,
   trailMs: 2_000,
   fullScanMs: 10_000,

@@ -109,7 +109,7 @@ for (const client of ['kafkajs', 'platformatic'] as const)
       await until('the group has rebalanced', () => second.assigned().length === 1);
     });
 
-    test('partitions that began one after another come to share one fetch, and no record is lost or doubled by that', async () => {
+    test('partitions that began one after another come to share one fetch, and no record is lost, doubled or moved by that', async () => {
       let counts = () => ({ busy: 0 });
       const [log, writer] = [await open({ watch: (_, read) => void (counts = read) }), await open()];
       const name = named('merged');
@@ -119,12 +119,15 @@ for (const client of ['kafkajs', 'platformatic'] as const)
       await log.subscribe({ group: name, topics: [name], loadPosition }, async (batch) => {
         seen.push(...batch.map(messageNumber));
       });
+      await until('they are fetched apart', () => counts().busy === 3);
       const sent = messages(60, { keys: 20 });
-      for (const each of sent) await Promise.all([writer.publish(name, [each]), systemClock.sleep(20)]);
+      for (const each of sent) await Promise.all([writer.publish(name, [each]), systemClock.sleep(100)]);
       await until('all came', () => seen.length >= sent.length);
       let alone = 0;
       await until('one fetch waits', () => (alone = counts().busy === 1 ? alone + 1 : 0) === 10);
-      expect([seen.length, new Set(seen).size]).toEqual([60, 60]);
+      const partitionOf = (n: number) => partitionForKey(sent[n]!.key, 3);
+      const byPartition = (numbers: number[]) => numbers.toSorted((a, b) => partitionOf(a) - partitionOf(b));
+      expect(byPartition(seen)).toEqual(byPartition([...sent.keys()]));
     });
 
     test('one that stops before it ever joined is no member', async () => {

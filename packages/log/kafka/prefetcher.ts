@@ -21,7 +21,7 @@ interface PrefetcherOptions {
 
 /** Long polling: a broker responds when there are records, or after this time. */
 const FETCH_WAIT_MS = 2_000;
-const FETCH_TIMEOUT_MS = FETCH_WAIT_MS + 5_000;
+const FETCH_TIMEOUT_MS = 5_500;
 /** Concurrent fetches: a partition that becomes ready need not wait for the fetch of the others. */
 const MAX_FETCHES_PER_BROKER = 3;
 /** The last possible fetch is short, so that a partition that becomes ready after it does not wait long. */
