@@ -24,6 +24,15 @@ const restricted = {
 };
 
 describeWith('helm', () => {
+  test("further settings reach the brokers as they are, but not in the place of the chart's own", () => {
+    const render = (config: object) => renderManifests([], '--set-json', `kafka.config=${JSON.stringify(config)}`);
+    const config = { 'log.segment.bytes': 268_435_456, 'compression.type': 'lz4' };
+    expect(findManifest(render(config), 'Kafka', 'kafka')).toMatchObject({
+      spec: { kafka: { config: { ...config, 'min.insync.replicas': 1 } } },
+    });
+    expect(() => render({ 'min.insync.replicas': 2 })).toThrow('kafka.config has min.insync.replicas');
+  });
+
   test.each(valuesFiles)(
     'Strimzi takes Kafka as it is, and a namespace for restricted pods lets its containers in (%s)',
     (...files) => {

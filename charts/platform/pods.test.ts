@@ -8,6 +8,25 @@ describeWith('helm', () => {
   const containerOf = (manifests: Manifest[], kind = 'Deployment', name = 'orders') =>
     podOf(findManifest(manifests, kind, name))!.spec.containers[0]!;
 
+  test('a limit of CPU below the default request lowers the request, which Kubernetes would refuse', () => {
+    const manifests = renderManifests(
+      [],
+      ...valueArguments({
+        'orders.resources.limits.cpu': '100m',
+        'ledger.resources.limits.cpu': '0.05',
+        'payments.resources.limits.cpu': 1,
+      }),
+    );
+    for (const [kind, name, cpu] of [
+      ['Deployment', 'orders', '100m'],
+      ['Job', 'orders-migration', '100m'],
+      ['CronJob', 'ledger', '0.05'],
+      ['Deployment', 'payments', '75m'],
+      ['Deployment', 'gateway', '75m'],
+    ])
+      expect(containerOf(manifests, kind, name)).toMatchObject({ resources: { requests: { cpu } } });
+  });
+
   test("a free variable reaches services and jobs, each once: the service's own before the chart's, that before one for all", () => {
     const manifests = renderManifests(
       [],

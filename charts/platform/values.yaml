@@ -25,6 +25,8 @@ orders:
   kafka: true
   rabbitmq: true
   asks: [inventory]
+  # It takes part in every step of an order.
+  resources: { requests: { cpu: 150m } }
   balances: true
   callers: [gateway]
   migration: { enabled: true }
@@ -184,6 +186,8 @@ rabbitmq:
     limits: { memory: 640Mi }
   # -- Memory above which RabbitMQ blocks publishers.
   memoryHighWatermark: 384MiB
+  # -- Erlang's schedulers in each node, which is the most cores that it can use; 0: one for each core. Fewer cost less at a low load.
+  schedulers: 0
   # -- Labels of the nodes that its pods may run on. This, `tolerations`, `affinity`, `priorityClassName` and `topologySpreadConstraints` are those of
   # `global` by default.
   nodeSelector: {}
@@ -208,6 +212,8 @@ kafka:
     limits: { memory: 768Mi }
   # -- Java heap of each broker.
   heap: 320m
+  # -- Further settings of the brokers, by Kafka's names. Those that the chart makes itself cannot be changed here.
+  config: {}
   # -- Labels of the nodes that its pods may run on. This, `tolerations`, `affinity`, `priorityClassName` and `topologySpreadConstraints` are those of
   # `global` by default.
   nodeSelector: {}

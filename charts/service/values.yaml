@@ -44,9 +44,9 @@ autoscaling:
   behavior: {}
 
 resources:
-  # -- What the scheduler sets aside. A lean idle pod takes some 90 MB.
-  requests: { cpu: 25m, memory: 112Mi }
-  # -- No limit of CPU: a pod that is held back answers late, one that is not only takes what is left over.
+  # -- What the scheduler sets aside. A lean idle pod takes some 90 MB. On a full node, pods get the processors in proportion to their `cpu`.
+  requests: { cpu: 75m, memory: 112Mi }
+  # -- No limit of CPU: a pod that is held back answers late, one that is not only takes what is left over. A limit below the request lowers the request.
   limits: { memory: 256Mi }
 
 # -- Its databases on PostgreSQL, by the environment variable that gets the connection string.

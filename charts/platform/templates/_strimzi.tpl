@@ -26,3 +26,15 @@ securityContext:
   capabilities: { drop: [ALL] }
   seccompProfile: { type: RuntimeDefault }
 {{- end }}
+
+{{/* Settings of the brokers that the platform depends on, from the values of `kafka`. */}}
+{{- define "platform.kafkaConfig" -}}
+auto.create.topics.enable: false
+default.replication.factor: {{ .replication }}
+min.insync.replicas: {{ .minInSyncReplicas }}
+offsets.topic.replication.factor: {{ .replication }}
+offsets.topic.num.partitions: 8
+transaction.state.log.replication.factor: {{ .replication }}
+transaction.state.log.min.isr: {{ .minInSyncReplicas }}
+group.initial.rebalance.delay.ms: 0
+{{- end }}

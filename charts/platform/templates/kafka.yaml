@@ -27,14 +27,12 @@ spec:
     metricsConfig: { type: strimziMetricsReporter }
     {{- end }}
     config:
-      auto.create.topics.enable: false
-      default.replication.factor: {{ $kafka.replication }}
-      min.insync.replicas: {{ $kafka.minInSyncReplicas }}
-      offsets.topic.replication.factor: {{ $kafka.replication }}
-      offsets.topic.num.partitions: 8
-      transaction.state.log.replication.factor: {{ $kafka.replication }}
-      transaction.state.log.min.isr: {{ $kafka.minInSyncReplicas }}
-      group.initial.rebalance.delay.ms: 0
+      {{- $own := include "platform.kafkaConfig" $kafka }}
+      {{- $own | nindent 6 }}
+      {{- range $name, $value := $kafka.config }}
+      {{- if hasKey (fromYaml $own) $name }}{{ fail (printf "kafka.config has %s, which the chart sets itself" $name) }}{{ end }}
+      {{ toJson $name }}: {{ toJson $value }}
+      {{- end }}
   entityOperator:
     topicOperator:
       resources: {{- toYaml $kafka.entityOperator.resources | nindent 8 }}

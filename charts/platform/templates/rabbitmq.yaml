@@ -146,7 +146,7 @@ spec:
             - { name: RABBITMQ_USE_LONGNAME, value: "true" }
             - { name: RABBITMQ_NODENAME, value: rabbit@$(POD_NAME).rabbitmq-nodes.{{ .Release.Namespace }}.svc.{{ .Values.global.clusterDomain }} }
             # Schedulers that have nothing to do sleep, instead of spinning.
-            - { name: RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS, value: +sbwt none +sbwtdcpu none +sbwtdio none }
+            - { name: RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS, value: "+sbwt none +sbwtdcpu none +sbwtdio none{{ with .Values.rabbitmq.schedulers }} +S {{ . }}:{{ . }}{{ end }}" }
           ports:
             - { name: amqps, containerPort: 5671 }
             - { name: management, containerPort: 15671 }

@@ -41,7 +41,7 @@ spec:
               {{- end }}
               env: {{- include "service.environment" . | trim | nindent 16 }}
               {{- include "service.envFrom" . | nindent 14 }}
-              resources: {{- toYaml .Values.resources | nindent 16 }}
+              resources: {{- include "service.resources" . | nindent 16 }}
               {{- include "service.containerSecurity" . | nindent 14 }}
               {{- include "service.volumeMounts" . | nindent 14 }}
           {{- include "service.volumes" . | nindent 10 }}

@@ -75,7 +75,7 @@ spec:
           lifecycle:
             preStop:
               sleep: { seconds: {{ .Values.drain.preStopSeconds }} }
-          resources: {{- toYaml .Values.resources | nindent 12 }}
+          resources: {{- include "service.resources" . | nindent 12 }}
           {{- include "service.containerSecurity" . | nindent 10 }}
           {{- include "service.volumeMounts" . | nindent 10 }}
       {{- include "service.volumes" . | nindent 6 }}

@@ -29,7 +29,7 @@ spec:
           {{- range $name, $from := include "service.hidden" . | fromJson }}{{ if hasKey $.Values.databases $name }}{{ $_ := set $databases $name $from }}{{ end }}{{ end }}
           env: {{- include "service.variables" (list . $databases dict) | trim | nindent 12 }}
           {{- include "service.envFrom" . | nindent 10 }}
-          resources: {{- toYaml .Values.resources | nindent 12 }}
+          resources: {{- include "service.resources" . | nindent 12 }}
           {{- include "service.containerSecurity" . | nindent 10 }}
           {{- include "service.volumeMounts" . | nindent 10 }}
       {{- include "service.volumes" . | nindent 6 }}
