@@ -7,6 +7,9 @@ x-limits: &limits
   stop_grace_period: 20s
   logging: { driver: json-file, options: { max-size: 10m, max-file: "2" } }
 
+# Each check starts a process in its container, for as long as that runs.
+x-checked: &checked { interval: 5s, timeout: 5s, retries: 24 }
+
 services:
   kafka:
     <<: *limits
@@ -17,7 +20,8 @@ services:
     env_file: ["${TRADEWIND_COMPOSE:-.tradewind/compose}/kafka.env"]
     environment:
       CLUSTER_ID: tradewind-compose-0001
-      KAFKA_HEAP_OPTS: -Xms256m -Xmx384m
+      # Without Java's optimising compiler, which takes half of the broker's CPU in its first minutes. Not for production.
+      KAFKA_HEAP_OPTS: -Xms256m -Xmx384m -XX:TieredStopAtLevel=1
       KAFKA_NODE_ID: 1
       KAFKA_PROCESS_ROLES: broker,controller
       KAFKA_CONTROLLER_QUORUM_VOTERS: 1@localhost:9093
@@ -49,7 +53,7 @@ services:
       - kafka:/var/lib/kafka
       - { type: bind, source: "${TRADEWIND_COMPOSE:-.tradewind/compose}/ca.pem", target: /etc/tradewind/ca.pem, read_only: true, bind: { create_host_path: false } }
       - { type: bind, source: "${TRADEWIND_COMPOSE:-.tradewind/compose}/kafka-keystore.pem", target: /etc/tradewind/kafka-keystore.pem, read_only: true, bind: { create_host_path: false } }
-    healthcheck: { test: [CMD, bash, -c, "exec 3<>/dev/tcp/127.0.0.1/9092"], interval: 2s, timeout: 5s, retries: 60 }
+    healthcheck: { test: [CMD, bash, -c, "exec 3<>/dev/tcp/127.0.0.1/9092"], <<: *checked }
     mem_limit: 1g
     cpus: 2
 
@@ -58,6 +62,9 @@ services:
     # Another one for data that a later version wrote, or to go on to the next: docs/compose.md.
     image: ${RABBITMQ_IMAGE:-rabbitmq:4.2-management}
     hostname: rabbitmq
+    environment:
+      # One scheduler, which sleeps when it has nothing to do: several would wake each other for each message.
+      RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: +S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none
     ports: ["127.0.0.1:${RABBITMQ_PORT:-25671}:5671", "127.0.0.1:${RABBITMQ_MANAGEMENT_PORT:-25673}:15671"]
     volumes:
       - rabbitmq:/var/lib/rabbitmq
@@ -66,7 +73,7 @@ services:
       - { type: bind, source: "${TRADEWIND_COMPOSE:-.tradewind/compose}/ca.pem", target: /etc/tradewind/ca.pem, read_only: true, bind: { create_host_path: false } }
       - { type: bind, source: "${TRADEWIND_COMPOSE:-.tradewind/compose}/rabbitmq.pem", target: /etc/tradewind/rabbitmq.pem, read_only: true, bind: { create_host_path: false } }
       - { type: bind, source: "${TRADEWIND_COMPOSE:-.tradewind/compose}/rabbitmq-key.pem", target: /etc/tradewind/rabbitmq-key.pem, read_only: true, bind: { create_host_path: false } }
-    healthcheck: { test: [CMD, bash, -c, "exec 3<>/dev/tcp/127.0.0.1/5671"], interval: 2s, timeout: 5s, retries: 60 }
+    healthcheck: { test: [CMD, bash, -c, "exec 3<>/dev/tcp/127.0.0.1/5671"], <<: *checked }
     ulimits: { nofile: 65536 }
     mem_limit: 768m
     cpus: 2
@@ -95,7 +102,7 @@ services:
       - { type: bind, source: "${TRADEWIND_COMPOSE:-.tradewind/compose}/postgres.pem", target: /etc/tradewind/postgres.pem, read_only: true, bind: { create_host_path: false } }
       - { type: bind, source: "${TRADEWIND_COMPOSE:-.tradewind/compose}/postgres-key.pem", target: /etc/tradewind/postgres-key.pem, read_only: true, bind: { create_host_path: false } }
     # Over the network: within its own socket, a server that still sets itself up answers too.
-    healthcheck: { test: [CMD, pg_isready, -q, -h, 127.0.0.1, -U, postgres], interval: 2s, timeout: 5s, retries: 60 }
+    healthcheck: { test: [CMD, pg_isready, -q, -h, 127.0.0.1, -U, postgres], <<: *checked }
     shm_size: 128m
     mem_limit: 512m
     cpus: 2

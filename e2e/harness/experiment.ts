@@ -48,7 +48,7 @@ export interface FaultTimes {
 export interface ClientImpact {
   /** Duration of the fault itself. */
   lasted: number;
-  /** From the start until the target answers again. A server's health is checked every 2 s. */
+  /** From the start until the target answers again. A server's health is checked every few seconds. */
   back: number;
   /** Longest time without an accepted order: at the first try, at the second at the latest, at any; and without a settled one. */
   placingAtOnce: number;

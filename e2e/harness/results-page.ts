@@ -19,7 +19,7 @@ order has settled, and the [ledger](../packages/ledger/README.md) holds.
 | column | meaning |
 | --- | --- |
 | fault | how long the fault itself lasted |
-| back | from its start until the failed part answered again; a server's health is checked every 2 s |
+| back | from its start until the failed part answered again; a server's health is checked every few seconds |
 | recovered | from its start until orders were answered at once again, and no more of them were in flight than before |
 | no accept | longest time in which no order was accepted at the first try |
 | no settle | longest time in which no order settled |
