@@ -36,7 +36,7 @@ export const growth: Benchmark = async ({ short, say }) => {
     title: 'How an order’s cost grows',
     method:
       `The embedded platform under the load of the order saga, measured when ${few.replace(', ', ' and ')} are there; then when ten times as many orders are, ` +
-      'when ten times as many products are, and when every order has a line of the same product. Neither stock nor credit runs out. The sides take turns, each with a database of its own.',
+      'when ten times as many products are, and when every order has a line of the same product. Neither stock nor credit runs out. The sides take turns, each with a database of its own. Each restarts once its orders are there, so that all are equally warm.',
     runs: options.runs,
     rows: [...beside(moreOrders, { ratio: 0.9 }), ...beside(moreProducts, { ratio: 0.9 }), ...beside(hot)],
     limits:

@@ -1,12 +1,12 @@
 import { rmSync } from 'node:fs';
 import path from 'node:path';
 import { measureProgram } from './embedded/measure-program.ts';
-import { cpuByProgram } from './embedded/process-usage.ts';
+import { cpuByThread, type ThreadUsage } from './embedded/process-usage.ts';
 
-/** Prints what each process of the compose topology spends on an order. `SECONDS=n` of load, default 10. */
+/** Prints what each thread of this machine spends on an order in the compose topology. `SECONDS=n` of load, default 10. */
 const folder = `/var/tmp/tradewind-profile-${process.pid}`;
 const say = (line: string) => void process.stdout.write(`${line}\n`);
-let before = new Map<string, number>();
+let before = new Map<string, ThreadUsage>();
 
 try {
   const measured = await measureProgram({
@@ -18,17 +18,19 @@ try {
     window: 80,
     warmUpMs: 8_000,
     measureMs: Number(process.env.SECONDS || 10) * 1_000,
-    begun({ pids }) {
-      before = cpuByProgram(pids);
+    begun() {
+      before = cpuByThread();
       return Promise.resolve();
     },
-    ended({ pids }, settled) {
+    ended(_, settled) {
       say(`CPU, ms an order, of ${settled}`);
-      const spent = [...cpuByProgram(pids)].map(
-        ([name, ms]) => [name, (ms - (before.get(name) ?? 0)) / settled] as const,
-      );
-      for (const [name, ms] of spent.sort((a, b) => b[1] - a[1]))
-        if (ms >= 0.01) say(`${ms.toFixed(2).padStart(9)}  ${name}`);
+      const spent = new Map<string, number>();
+      for (const [id, { program, thread, ms }] of cpuByThread()) {
+        const name = program === thread ? program : `${program}: ${thread}`;
+        spent.set(name, (spent.get(name) ?? 0) + (ms - (before.get(id)?.ms ?? 0)) / settled);
+      }
+      for (const [name, ms] of [...spent].sort((a, b) => b[1] - a[1]))
+        if (ms >= 0.05) say(`${ms.toFixed(2).padStart(9)}  ${name}`);
       return Promise.resolve();
     },
   });

@@ -16,8 +16,12 @@ export interface LoadOptions {
 }
 
 /** A client of a measured program's API, as an operator. */
-export function openClient({ origin, token }: Pick<MeasuredProgram, 'origin' | 'token'>): RetryingClient {
-  return new RetryingClient({ origin: () => origin, token: () => Promise.resolve(token), retryWindowMs: 10_000 });
+export function openClient(program: Pick<MeasuredProgram, 'origin' | 'token'>): RetryingClient {
+  return new RetryingClient({
+    origin: () => program.origin,
+    token: () => Promise.resolve(program.token),
+    retryWindowMs: 10_000,
+  });
 }
 
 export interface ShopOptions extends Omit<LoadOptions, 'steps'> {

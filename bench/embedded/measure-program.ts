@@ -9,7 +9,7 @@ export interface MeasureOptions extends Omit<ShopOptions, 'client' | 'run'> {
   program: string;
   folder: string;
   warmUpMs: number;
-  /** Orders that are there before the measured part begins, at least. */
+  /** Orders that are there before the warm-up, at least. The program restarts after them, so that they do not warm it up. */
   ordersBefore?: number;
   measureMs: number;
   /** More flags for Node. */
@@ -50,14 +50,18 @@ export async function measureProgram(options: MeasureOptions): Promise<ProgramMe
 }
 
 async function measure(subject: MeasuredProgram, options: MeasureOptions): Promise<ProgramMeasurement> {
-  const { pids } = subject;
   const { seed, warmUpMs, ordersBefore = 0, measureMs } = options;
   const client = openClient(subject);
   try {
     const run = `b${seed}`;
     const load = await prepareLoad({ ...options, client, run });
+    if (ordersBefore > 0) {
+      while (load.settled < ordersBefore) await load.runFor(1_000);
+      await load.drain(60_000);
+      await subject.restart();
+    }
+    const { pids } = subject;
     await load.runFor(warmUpMs);
-    while (load.settled < ordersBefore) await load.runFor(1_000);
     await options.begun?.(subject);
     await load.refresh();
     const before = {

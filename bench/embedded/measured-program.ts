@@ -23,6 +23,8 @@ export interface MeasuredProgram {
   /** Checks the program's data. @returns what is inconsistent */
   check(): Promise<string[]>;
   stop(): Promise<void>;
+  /** Starts it anew on its data: its processes and its origin change. */
+  restart(): Promise<void>;
 }
 
 export interface StartOptions {
@@ -32,7 +34,7 @@ export interface StartOptions {
   env?: Record<string, string>;
 }
 
-/** Starts a program; all get the same flags. @param folder for its data; must not exist */
+/** Starts a program; all get the same flags. @param folder for its data */
 export async function startMeasuredProgram(
   program: string,
   folder: string,
@@ -55,9 +57,14 @@ export async function startMeasuredProgram(
       return (await waitForMessage(child, 'checked')).breaches;
     },
     async stop() {
+      if (!child.connected) return;
       const exited = once(child, 'exit');
       child.send('stop' satisfies ProgramCommand);
       await exited;
+    },
+    async restart() {
+      await this.stop();
+      Object.assign(this, await startMeasuredProgram(program, folder, { flags, env }));
     },
   };
 }

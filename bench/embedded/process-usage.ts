@@ -28,17 +28,32 @@ export function processTreeUsage(roots: number[]): ProcessTreeUsage {
   return usage;
 }
 
-/** CPU in ms by program: the service that it runs, or its name. */
-export function cpuByProgram(roots: number[]): Map<string, number> {
-  const programs = new Map<string, number>();
-  for (const each of processTree(roots)) {
-    const own = stat(String(each))
-      .slice(11, 13)
-      .reduce((sum, ticks) => sum + Number(ticks) * TICK_MS, 0);
-    const name = nameOf(each);
-    programs.set(name, (programs.get(name) ?? 0) + own);
+/** CPU of one thread, or of all children of a process that have ended. */
+export interface ThreadUsage {
+  /** The service that its process runs, or the name of that. */
+  program: string;
+  /** Without the number that it has in its pool. */
+  thread: string;
+  ms: number;
+}
+
+/** Every thread of this machine, by its id: Docker's proxies and health checks cost CPU too. */
+export function cpuByThread(): Map<string, ThreadUsage> {
+  const threads = new Map<string, ThreadUsage>();
+  const msOf = (ticks: string[]) => ticks.reduce((sum, each) => sum + Number(each) * TICK_MS, 0);
+  for (const pid of processTree([1])) {
+    const program = nameOf(pid);
+    threads.set(String(pid), { program, thread: 'ended children', ms: msOf(stat(String(pid)).slice(13, 15)) });
+    try {
+      for (const task of readdirSync(`/proc/${pid}/task`).map((id) => `${pid}/task/${id}`)) {
+        const thread = readFileSync(`/proc/${task}/comm`, 'utf8').replace(/[-_#\d]*\n/, '');
+        threads.set(task, { program, thread, ms: msOf(stat(task).slice(11, 13)) });
+      }
+    } catch {
+      // It has ended meanwhile.
+    }
   }
-  return programs;
+  return threads;
 }
 
 function nameOf(pid: number): string {
