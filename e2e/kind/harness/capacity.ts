@@ -17,11 +17,20 @@ const INTRODUCTION = `# What a cluster carries
 
 Written by \`make e2e-rate TOPOLOGY=kind\`. A Job in the cluster sends orders at a steady rate, and kubelets measure the CPU and
 memory of pods. The cluster keeps up with a rate when 99 of 100 orders settle within 5 s, and no more of them are in flight at
-the end than at the start. Kubernetes itself, Kafka, RabbitMQ, PostgreSQL and the load share the same cores.
+the end than at the start. A minute of load comes first and does not count, and all orders of one rate settle before the next.
+Kubernetes itself, Kafka, RabbitMQ, PostgreSQL and the load share the same cores. On a shared host, rates vary by a quarter or more from
+hour to hour.
 
-An order costs more here than in [the compose topology](benchmarks.md#the-order-saga-in-the-compose-topology). Kubernetes takes about a
-third of two cores, so fewer orders come, and fewer share a commit or a request: the tables show how the cost falls as the rate rises.
-With replicas, three brokers store each message, and two pods of a service each make batches of half the size.
+An order costs more here than in [the compose topology](benchmarks.md#the-order-saga-in-the-compose-topology):
+
+- Kubernetes takes a quarter to a third of two cores, so fewer orders come, and fewer share a commit or a request. The tables show how the
+  cost falls as the rate rises.
+- With replicas, three brokers store each message, and two pods of a service each make batches of half the size. A pod also reads a saga or
+  a customer again after the other one has changed it, and callers probe each pod.
+- On a full node, each step of an order waits for a processor. Pods get them in proportion to their \`resources.requests.cpu\`, so request
+  what the tables show them to use.
+
+To lower the cost of a small installation, \`values-failures.yaml\` sets \`EVENT_LOOP_SAMPLE_MS\`, \`rabbitmq.schedulers\` and \`kafka.config\`.
 `;
 const SECTION = /^(?=## )/m;
 
