@@ -62,7 +62,7 @@ export async function startMeasuredProgram(
       child.send('stop' satisfies ProgramCommand);
       await exited;
     },
-    async restart() {
+    async restart(this: MeasuredProgram) {
       await this.stop();
       Object.assign(this, await startMeasuredProgram(program, folder, { flags, env }));
     },

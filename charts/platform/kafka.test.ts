@@ -30,6 +30,7 @@ describeWith('helm', () => {
     expect(findManifest(render(config), 'Kafka', 'kafka')).toMatchObject({
       spec: { kafka: { config: { ...config, 'min.insync.replicas': 1 } } },
     });
+    expect(JSON.stringify(render({ 'num.io.threads': null }))).not.toContain('num.io.threads');
     expect(() => render({ 'min.insync.replicas': 2 })).toThrow('kafka.config has min.insync.replicas');
   });
 

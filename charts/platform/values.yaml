@@ -186,7 +186,7 @@ rabbitmq:
     limits: { memory: 640Mi }
   # -- Memory above which RabbitMQ blocks publishers.
   memoryHighWatermark: 384MiB
-  # -- Erlang's schedulers in each node, which is the most cores that it can use; 0: one for each core. Fewer cost less at a low load.
+  # -- Erlang schedulers in each pod; each uses one core at most. 0: one for each core. Fewer cost less at a low load.
   schedulers: 0
   # -- Labels of the nodes that its pods may run on. This, `tolerations`, `affinity`, `priorityClassName` and `topologySpreadConstraints` are those of
   # `global` by default.
@@ -212,7 +212,7 @@ kafka:
     limits: { memory: 768Mi }
   # -- Java heap of each broker.
   heap: 320m
-  # -- Further settings of the brokers, by Kafka's names. Those that the chart makes itself cannot be changed here.
+  # -- Further settings of the brokers, such as `{ num.io.threads: 4 }`. Replication has its own values here, and listeners are Strimzi's.
   config: {}
   # -- Labels of the nodes that its pods may run on. This, `tolerations`, `affinity`, `priorityClassName` and `topologySpreadConstraints` are those of
   # `global` by default.

@@ -30,8 +30,10 @@ spec:
       {{- $own := include "platform.kafkaConfig" $kafka }}
       {{- $own | nindent 6 }}
       {{- range $name, $value := $kafka.config }}
-      {{- if hasKey (fromYaml $own) $name }}{{ fail (printf "kafka.config has %s, which the chart sets itself" $name) }}{{ end }}
+      {{- if hasKey (fromYaml $own) $name }}{{ fail (printf "kafka.config has %s, which the chart sets itself (for copies, see kafka.replication and kafka.minInSyncReplicas)" $name) }}{{ end }}
+      {{- if not (kindIs "invalid" $value) }}
       {{ toJson $name }}: {{ toJson $value }}
+      {{- end }}
       {{- end }}
   entityOperator:
     topicOperator:

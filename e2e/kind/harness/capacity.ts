@@ -30,7 +30,7 @@ An order costs more here than in [the compose topology](benchmarks.md#the-order-
 - On a full node, each step of an order waits for a processor. Pods get them in proportion to their \`resources.requests.cpu\`, so request
   what the tables show them to use.
 
-To lower the cost of a small installation, \`values-failures.yaml\` sets \`EVENT_LOOP_SAMPLE_MS\`, \`rabbitmq.schedulers\` and \`kafka.config\`.
+To lower the idle cost of a small installation, \`values-failures.yaml\` sets \`EVENT_LOOP_SAMPLE_MS\`, \`rabbitmq.schedulers\` and \`kafka.config\`.
 `;
 const SECTION = /^(?=## )/m;
 

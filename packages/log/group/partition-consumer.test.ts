@@ -11,7 +11,7 @@ test('positions are committed four times a second, and once a second while commi
     return true;
   };
   const consumer = new PartitionConsumer(
-    { lease: { group: 'g', topic: 't', partition: 0, epoch: 1 }, position: 0 },
+    { lease: { group: 'g', topic: 't', partition: 0, member: 'm', epoch: 1 }, position: 0 },
     {
       clock,
       store: { commit },
