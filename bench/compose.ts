@@ -40,4 +40,4 @@ const method =
   'its CPU and memory are those of the processes and of the containers. Latencies include both brokers.';
 
 const profile =
-  '`node bench/profile-compose.ts` shows half of the CPU in the seven services, and half in Kafka, PostgreSQL and RabbitMQ. Each pays for a request rather than a message, and 80 orders spread over a dozen steps make small batches.';
+  '`node bench/profile-compose.ts` shows half of the CPU in the seven services, and half in Kafka, PostgreSQL and RabbitMQ; Docker’s port proxies and health checks take a tenth more, which the table does not count. Each process pays for a request rather than a message, and 80 orders spread over a dozen steps make small batches.';
