@@ -40,7 +40,7 @@ export const growth: Benchmark = async ({ short, say }) => {
     runs: options.runs,
     rows: [...beside(moreOrders, { ratio: 0.9 }), ...beside(moreProducts, { ratio: 0.9 }), ...beside(hot)],
     limits:
-      'With more orders, PostgreSQL has deeper indexes, more to vacuum and less of it in its 32 MB of buffers. Reservations of one product wait for each other: only for the row of what is left of it, from its change until its commit has reached the disk.',
+      'Where the spreads overlap, a ratio shows the noise of the machine, not a difference. With more orders, PostgreSQL has deeper indexes, more to vacuum and less of it in its 32 MB of buffers. Reservations of one product wait for each other: only for the row of what is left of it, from its change until its commit has reached the disk.',
   };
 };
 
