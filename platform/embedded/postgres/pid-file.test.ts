@@ -8,12 +8,12 @@ import { findOrphan } from './pid-file.ts';
 
 /** A process that looks like a server of `folder`, and a pid file in `named` that gives its number. */
 async function served<T>(folder: string, named: string, look: () => T): Promise<T> {
-  const server = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'], {
+  const server = spawn(process.execPath, ['-e', 'console.log("up"); setInterval(() => {}, 1000)'], {
     argv0: 'postgres',
     cwd: folder,
-    stdio: 'ignore',
+    stdio: ['ignore', 'pipe', 'ignore'],
   });
-  await once(server, 'spawn');
+  await once(server.stdout, 'data'); // at `spawn`, /proc may not have its command line yet
   writeFileSync(path.join(named, 'postmaster.pid'), `${server.pid}\n${named}\n`);
   try {
     return look();
