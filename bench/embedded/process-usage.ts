@@ -16,11 +16,8 @@ export function processTreeUsage(roots: number[]): ProcessTreeUsage {
   const family = processTree(roots);
   const usage: ProcessTreeUsage = { nodeCpuMs: 0, otherCpuMs: 0, megabytes: 0, processes: family.length };
   for (const each of family) {
-    const [user, system, waitedUser, waitedSystem] = stat(String(each))
-      .slice(11, 15)
-      .map((ticks) => Number(ticks) * TICK_MS);
-    const own = (user ?? 0) + (system ?? 0);
-    usage.otherCpuMs += (waitedUser ?? 0) + (waitedSystem ?? 0);
+    const { own, endedChildren } = cpuMsOf(String(each));
+    usage.otherCpuMs += endedChildren;
     if (runsNode(each)) usage.nodeCpuMs += own;
     else usage.otherCpuMs += own;
     usage.megabytes += pss(each);
@@ -40,20 +37,27 @@ export interface ThreadUsage {
 /** Every thread of this machine, by its id: Docker's proxies and health checks cost CPU too. */
 export function cpuByThread(): Map<string, ThreadUsage> {
   const threads = new Map<string, ThreadUsage>();
-  const msOf = (ticks: string[]) => ticks.reduce((sum, each) => sum + Number(each) * TICK_MS, 0);
   for (const pid of processTree([1])) {
     const program = nameOf(pid);
-    threads.set(String(pid), { program, thread: 'ended children', ms: msOf(stat(String(pid)).slice(13, 15)) });
+    threads.set(String(pid), { program, thread: 'ended children', ms: cpuMsOf(String(pid)).endedChildren });
     try {
       for (const task of readdirSync(`/proc/${pid}/task`).map((id) => `${pid}/task/${id}`)) {
         const thread = readFileSync(`/proc/${task}/comm`, 'utf8').replace(/[-_#\d]*\n/, '');
-        threads.set(task, { program, thread, ms: msOf(stat(task).slice(11, 13)) });
+        threads.set(task, { program, thread, ms: cpuMsOf(task).own });
       }
     } catch {
       // It has ended meanwhile.
     }
   }
   return threads;
+}
+
+/** @param task a process or a thread, by its path below /proc */
+function cpuMsOf(task: string): { own: number; endedChildren: number } {
+  const [user = 0, system = 0, waitedUser = 0, waitedSystem = 0] = stat(task)
+    .slice(11, 15)
+    .map((ticks) => Number(ticks) * TICK_MS);
+  return { own: user + system, endedChildren: waitedUser + waitedSystem };
 }
 
 function nameOf(pid: number): string {

@@ -6,7 +6,7 @@ import { RetryingClient } from '@tradewind/client/client.ts';
 import { countSettledOrders } from '@tradewind/demo/count-settled-orders.ts';
 import { fetchOutcomes } from '@tradewind/demo/outcomes.ts';
 import { connectWithKubectl } from '@tradewind/kubernetes/connect-with-kubectl.ts';
-import { countInFlight } from '@tradewind/load/load-run.ts';
+import { acknowledgedOrders, countInFlight } from '@tradewind/load/load-run.ts';
 import { machine } from '../harness/results.ts';
 import { highestRate } from '../harness/highest-rate.ts';
 import { capacityPage, capacitySection, type RateMeasurement } from './harness/capacity.ts';
@@ -56,7 +56,7 @@ async function measureRate(rate: number, testBed: KindTestBed, client: RetryingC
   await sleep(MEASURE_MS);
   const [pods, growth] = [usageByWorkload(before, await usageByPod(testBed.cluster)), countInFlight(load) - openBefore];
   await load.stop();
-  await drain(client, settledBefore + load.attempts.filter((each) => each.acknowledgedAt !== undefined).length);
+  await drain(client, settledBefore + acknowledgedOrders(load).length);
   const { latency, perSecond } = await fetchOutcomes(client, run, since);
   const keptUp = latency.p99 <= WITHIN_MS && growth <= Math.max(rate, rate * (MEASURE_MS / 1_000) * GROWTH);
   say(

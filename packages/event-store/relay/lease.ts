@@ -1,6 +1,6 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
-import { CodedError } from '@tradewind/events/errors.ts';
 import type { Outbox, OutboxLane } from '../outbox.ts';
+import { isRefused } from './publish.ts';
 
 interface LaneLeaseOptions {
   outbox: Pick<Outbox, 'acquireLease' | 'releaseLease'>;
@@ -58,7 +58,7 @@ export class LaneLease {
       await publish();
       this.#publishMs = clock.elapsed() - beganAt;
     } catch (error) {
-      if (!(error instanceof CodedError) || error.canRetry) this.#publishMs = 0;
+      if (!isRefused(error)) this.#publishMs = 0;
       throw error;
     } finally {
       ended.abort('published');

@@ -1,6 +1,7 @@
 import { inBatchSpans, type MessagingOperation } from '@tradewind/chassis/message-spans.ts';
 import type { Tracer } from '@tradewind/chassis/tracer.ts';
 import type { Envelope } from '@tradewind/events/envelope.ts';
+import { CodedError } from '@tradewind/events/errors.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
 import type { OutboxRow } from '../outbox.ts';
@@ -51,4 +52,9 @@ export function tracePublishing(publish: PublishRows, tracer: Tracer, system: st
     destination: row.lane === 'log' ? row.topic : row.exchange,
   });
   return (rows) => inBatchSpans(tracer, rows, describe, () => publish(rows));
+}
+
+/** Whether a publish was refused for good, rather than failed by an outage. */
+export function isRefused(error: unknown): boolean {
+  return error instanceof CodedError && !error.canRetry;
 }

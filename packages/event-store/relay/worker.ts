@@ -1,4 +1,3 @@
-import { CodedError } from '@tradewind/events/errors.ts';
 import { settleAll } from '@tradewind/chassis/settle-all.ts';
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { messageFields } from '@tradewind/chassis/log-fields.ts';
@@ -12,7 +11,7 @@ import { LaneLease } from './lease.ts';
 import { Pace, type PaceSettings } from './pace.ts';
 import { ScanCursor } from './scan-cursor.ts';
 import type { RelayCounts } from './metrics.ts';
-import type { PublishRows } from './publish.ts';
+import { isRefused, type PublishRows } from './publish.ts';
 
 export interface RelaySettings extends PaceSettings {
   /** How long a lease lasts unless it is renewed. */
@@ -229,7 +228,7 @@ export class RelayWorker {
       if (free.length > 0) await this.#publish(free);
       return free.map((row) => row.id);
     } catch (error) {
-      if (!(error instanceof CodedError) || error.canRetry) throw error;
+      if (!isRefused(error)) throw error;
       return this.#publishOneByOne(free, blocked);
     }
   }
@@ -245,7 +244,7 @@ export class RelayWorker {
         await this.#publish([row]);
         sent.push(row.id);
       } catch (error) {
-        if (!(error instanceof CodedError) || error.canRetry) throw error;
+        if (!isRefused(error)) throw error;
         blocked.set(key, error);
         logger.error(
           {

@@ -41,9 +41,9 @@ export const outboxBugs: Mutant[] = [
     patches: [
       {
         file: relay,
-        find: `if (!(error instanceof CodedError) || error.canRetry) throw error;
+        find: `if (!isRefused(error)) throw error;
       return this.#publishOneByOne(free, blocked);`,
-        replace: `if (error instanceof CodedError && error.canRetry) return free.map((row) => row.id);
+        replace: `if (!isRefused(error)) return free.map((row) => row.id);
       return this.#publishOneByOne(free, blocked);`,
       },
     ],
