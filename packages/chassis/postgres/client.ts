@@ -1,4 +1,5 @@
 import pg from 'pg';
+import type { Connection } from './connection.ts';
 
 /** PostgreSQL settings by name. */
 export type SessionSettings = Record<string, string>;
@@ -45,8 +46,9 @@ export class PostgresClient extends pg.Client {
  * Applies settings to the rest of a session. They override those of the URL's `options`, the user and the database.
  * They are not startup parameters, because a pooler such as PgBouncer would refuse or drop those.
  */
-export async function applySessionSettings(client: pg.ClientBase, settings: SessionSettings): Promise<void> {
-  await client.query('select set_config(name, value, false) from json_each_text($1) as setting (name, value)', [
-    JSON.stringify(settings),
-  ]);
+export async function applySessionSettings(connection: Connection, settings: SessionSettings): Promise<void> {
+  await connection.query({
+    text: 'select set_config(name, value, false) from json_each_text($1) as setting (name, value)',
+    values: [JSON.stringify(settings)],
+  });
 }

@@ -101,6 +101,23 @@ test('a connection is kept after expected errors only', async () => {
   expect(await processOf(one)).not.toBe(second);
 });
 
+test('a statement that takes too long fails, also in a transaction, and its connection is replaced', async () => {
+  const hasty = pool({ queryTimeoutMs: 2_000 });
+  const first = await processOf(hasty);
+  await expect(
+    hasty.withConnection(async (connection) => {
+      await connection.query('begin');
+      await connection.query('select pg_sleep(6)');
+    }),
+  ).rejects.toThrow('Query read timeout');
+  expect(await processOf(hasty)).not.toBe(first);
+});
+
+test('the stack of an error names who sent the statement', async () => {
+  const divideByZero = async () => void (await pool().query({ text: 'select 1 / 0' }));
+  await expect(divideByZero()).rejects.toMatchObject({ stack: expect.stringContaining('divideByZero') });
+});
+
 test('errors of the server are recognised in any language', async () => {
   const { host, port } = new pg.Client({ connectionString: database.url });
   const server = createServer((client) => {

@@ -1,6 +1,7 @@
 import pg from 'pg';
 import type { WatchConnections } from '../connections.ts';
 import { PostgresClient, applySessionSettings, type PostgresClientOptions, type SessionSettings } from './client.ts';
+import { withQueryTimeout, type Connection } from './connection.ts';
 import { sqlstate } from './errors.ts';
 
 export interface PostgresPoolOptions extends PostgresClientOptions {
@@ -26,6 +27,7 @@ const READ_ONLY = '25006';
 export class PostgresPool {
   readonly #pool: pg.Pool;
   readonly #expected: ReadonlySet<string>;
+  readonly #queryTimeoutMs: number;
   /** Connections made since a server was last found to be read-only. */
   #fresh = new WeakSet<pg.ClientBase>();
   /** Connections that broke, or that the server's answer put in doubt. */
@@ -37,21 +39,23 @@ export class PostgresPool {
     idleTimeoutMs = 0,
     expectedErrors = CONFLICTS,
     watch,
+    queryTimeoutMs,
     ...options
   }: PostgresPoolOptions) {
     this.#expected = new Set(expectedErrors);
+    this.#queryTimeoutMs = queryTimeoutMs;
     this.#pool = new pg.Pool({
       max: connections,
       idleTimeoutMillis: idleTimeoutMs,
       Client: class extends PostgresClient {
         constructor() {
-          super(options);
+          super({ ...options, queryTimeoutMs: 0 });
         }
       },
       // Limits the wait for a free connection, so it must allow for the statements ahead. The client limits
       // connecting.
-      connectionTimeoutMillis: options.queryTimeoutMs,
-      onConnect: (client) => applySessionSettings(client, settings),
+      connectionTimeoutMillis: queryTimeoutMs,
+      onConnect: (client) => applySessionSettings(withQueryTimeout(client, queryTimeoutMs), settings),
     });
     this.#pool.on('error', () => (this.#lost += 1));
     this.#pool.on('connect', (client) => this.#fresh.add(client));
@@ -63,16 +67,16 @@ export class PostgresPool {
 
   /** @throws the driver's error */
   query<Row extends pg.QueryResultRow>(statement: pg.QueryConfig): Promise<pg.QueryResult<Row>> {
-    return this.withConnection((client) => client.query<Row>(statement));
+    return this.withConnection((connection) => connection.query<Row>(statement));
   }
 
   /** Runs `work` on one connection. If `work` fails inside a transaction, closing the connection rolls it back. */
-  async withConnection<T>(work: (client: pg.ClientBase) => Promise<T>): Promise<T> {
+  async withConnection<T>(work: (connection: Connection) => Promise<T>): Promise<T> {
     const client = await this.#connect();
     let broken = false;
     client.on('error', ignore); // the running statement rejects
     try {
-      return await work(client);
+      return await work(withQueryTimeout(client, this.#queryTimeoutMs));
     } catch (error) {
       broken = client.getTransactionStatus() !== 'I' || !this.#expects(error);
       if (broken) this.#lost += 1;

@@ -30,7 +30,7 @@ interface Options<Item, Result> {
  */
 export class GroupSender<Item extends { keys: string[]; locks: number }, Result> {
   readonly #options: Options<Item, Result>;
-  readonly #last = new Map<string, QueuedItem<Item, Result>>();
+  #last = new Map<string, QueuedItem<Item, Result>>();
   #ready: QueuedItem<Item, Result>[] = [];
   #sending = 0;
   #scheduled = false;
@@ -107,6 +107,8 @@ export class GroupSender<Item extends { keys: string[]; locks: number }, Result>
 
   #settle(waiting: QueuedItem<Item, Result>, result: PromiseSettledResult<Result> | undefined): void {
     for (const key of waiting.item.keys) if (this.#last.get(key) === waiting) this.#last.delete(key);
+    // V8 links each table of a map to the next: once one is old, all later ones and their items outlive young collections.
+    if (this.#last.size === 0) this.#last = new Map();
     for (const next of waiting.behind) {
       this.#options.onSettled(waiting.item, next.item);
       next.ahead -= 1;

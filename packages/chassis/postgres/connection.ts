@@ -1,0 +1,38 @@
+import type pg from 'pg';
+
+/** Runs statements, one after another, in one session. */
+export interface Connection {
+  /** @throws the driver's error, or an Error if there is no answer in time */
+  query<Row extends pg.QueryResultRow>(
+    statement: string | pg.QueryConfig | pg.QueryArrayConfig,
+  ): Promise<pg.QueryResult<Row>>;
+}
+
+/**
+ * Limits the time of each statement, in place of the driver's `query_timeout` and promises. For both, the driver assigns
+ * a closure to a property of the query. V8 allocates such a closure in the old generation, from where it keeps all
+ * values and rows alive until the next full collection.
+ * @param client has no `query_timeout`; close it after a timeout, since its statement may still run.
+ * @param timeoutMs 0 for no limit
+ */
+export function withQueryTimeout(client: pg.ClientBase, timeoutMs: number): Connection {
+  const send = <Row extends pg.QueryResultRow>(statement: string | pg.QueryConfig) =>
+    new Promise<pg.QueryResult<Row>>((resolve, reject) => {
+      const timer = timeoutMs > 0 ? setTimeout(() => reject(new Error('Query read timeout')), timeoutMs) : undefined;
+      client.query<Row>(statement, (error: Error | null, result) => {
+        clearTimeout(timer);
+        if (error) reject(error);
+        else resolve(result);
+      });
+    });
+  return {
+    async query<Row extends pg.QueryResultRow>(statement: string | pg.QueryConfig) {
+      try {
+        return await send<Row>(statement);
+      } catch (error) {
+        if (error instanceof Error) Error.captureStackTrace(error); // leads to the caller, not to the socket
+        throw error;
+      }
+    },
+  };
+}
