@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import type { CommandOf } from '@tradewind/events/catalogue/commands.ts';
 import type { Envelope } from '@tradewind/events/envelope.ts';
@@ -305,6 +305,25 @@ test('commands whose commit is not heard of come again, and take effect once', a
   await platform.waitUntilSettled();
   for (const productId of ['tea', 'rum'])
     expect(await product(productId)).toMatchObject({ available: 150, reserved: 0, sold: 50, version: 42 });
+});
+
+test('orders for a product that has run out take one append each, and get it as soon as another replica has more', async () => {
+  await platform.stop();
+  platform = new ServiceTestBed('inventory', topics.inventory);
+  const append = jest.spyOn(platform.ports.store, 'append');
+  await platform.start(inventory);
+  await shelve({ tea: 1, rum: 9 });
+  const reserve = async (orderId: string) => {
+    append.mockClear();
+    await platform.send(stock('ReserveStock', orderId, { tea: 2, rum: 1 }));
+    await platform.waitUntilSettled();
+    return [...(await names(orderId)), append.mock.calls.length];
+  };
+  expect(await reserve('one')).toEqual(['StockRejected', 2]);
+  expect(await reserve('two')).toEqual(['StockRejected', 1]);
+  await platform.ports.store.append([], { levels: [{ name: streamName.product('tea'), expected: 'any', free: 1 }] });
+  expect(await reserve('three')).toEqual(['StockReserved', 1]);
+  expect(await product('tea')).toMatchObject({ available: 0, reserved: 2 });
 });
 
 test('services that cache products are notified when the catalogue changes', async () => {

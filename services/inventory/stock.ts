@@ -19,6 +19,7 @@ import {
   type StockCommand,
 } from './domain/reservation.ts';
 import { findProducts, levelChanges, stillShort, type KeptProduct } from './products.ts';
+import { ScarceProducts } from './scarce-products.ts';
 
 /**
  * Products and reservations. An event changes the units of its products in the same commit, which fails if there are too few.
@@ -30,6 +31,7 @@ export class Stock {
   readonly #reservations: Aggregates<Reservation, ReservationEvent>;
   /** Changes of a product, by its id: they need it as it was read, so orders for it wait. */
   readonly #changing = new KeyedQueue();
+  readonly #scarce = new ScarceProducts();
 
   constructor(store: EventStore, world: { clock: Clock; random: Random }) {
     this.#store = store;
@@ -82,9 +84,11 @@ export class Stock {
   async handle(command: StockCommand, lineage: Lineage, inbox: NonNullable<AppendEffects['inbox']>): Promise<void> {
     await retryOnConflict(this.#world, async (fresh) => {
       const before = await this.#reservation(command, fresh);
-      const products = fresh && command.type === 'ReserveStock' ? await this.#productsOf(command) : undefined;
+      const reads = command.type === 'ReserveStock' && (fresh || this.#scarce.includesAny(command.data.lines));
+      const products = reads ? await this.#productsOf(command) : undefined;
       const productOf = products && ((productId: string) => products.get(productId)?.state ?? { status: 'absent' });
       const { events, dependsOn } = decideStock(command, before.state, productOf);
+      if (reads) this.#scarce.record(command.data.lines, dependsOn);
       const levels = [...levelChanges(events), ...stillShort(dependsOn, products)];
       const write = { stream: before.stream, expected: before.version, events: this.#encode(events, lineage) };
       await this.#changing.settled(command.data.lines.map(({ productId }) => productId));
