@@ -45,4 +45,4 @@ const method =
   'Every side flushes to the disk before it goes on. After each run the books of all are checked.';
 
 const profile =
-  'An order of ours is a dozen commits in seven databases, with a durable log or queue between them; a peer has no such hops. `node bench/profile.ts` shows the cost spread over some ten round trips to PostgreSQL, and no function of ours above 3 %.';
+  'An order of ours is a dozen commits in seven databases, with a durable log or queue between them; a peer has no such hops. `node bench/profile.ts` shows the cost spread over seven round trips to PostgreSQL and some 140 rows written, and no function of ours above 3 %. Its steps wait for each other and for the one thread of Node: a shorter beat of the relay uses more of the processors, and settles no more orders (docs/adr/0010).';

@@ -56,6 +56,13 @@ export const released: Benchmark = async ({ short, say }) => {
           ours: mine.map(cpu),
           peer: { name, values: before.map(cpu) },
         }),
+        row({
+          what: 'memory, all processes (PSS)',
+          unit: 'MB',
+          better: 'lower',
+          ours: mine.map((each) => each.megabytes),
+          peer: { name, values: before.map((each) => each.megabytes) },
+        }),
         ...Object.entries(COUNTS).map(([count, [what, unit]]) =>
           row({
             what: `${what} per order`,

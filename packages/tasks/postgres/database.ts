@@ -1,4 +1,5 @@
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
+import type { Connection } from '@tradewind/chassis/postgres/connection.ts';
 import { CONFLICTS, PostgresPool } from '@tradewind/chassis/postgres/pool.ts';
 import type pg from 'pg';
 import { asTasksError, SESSION_OVER } from './failure.ts';
@@ -46,11 +47,11 @@ export function openTasksDatabase(url: string, connections: number, watch?: Watc
     expectedErrors: [...CONFLICTS, SESSION_OVER],
     watch,
   });
-  const queryableOn = (client: Pick<pg.ClientBase, 'query'>): Queryable => ({
+  const queryableOn = (client: Connection): Queryable => ({
     rows: async <Row extends pg.QueryResultRow>(statement: Statement, values: unknown[] = []) =>
       (await client.query<Row>({ ...statement, values })).rows,
   });
-  const withTasksErrors = <T>(work: (client: pg.ClientBase) => Promise<T>): Promise<T> =>
+  const withTasksErrors = <T>(work: (client: Connection) => Promise<T>): Promise<T> =>
     pool.withConnection(work).catch((error: unknown) => {
       throw asTasksError(error);
     });
