@@ -6,6 +6,7 @@ import { LaneLease } from './lease.ts';
 
 test.each([
   ['a quick publish', 10, undefined, 2],
+  ['one that took a quarter of the lease', 500, undefined, 2],
   ['a slow one', 1_500, undefined, 8],
   ['one that waited out an outage', 30_000, undefined, 12],
   ['a slow one and a refused message', 1_500, 'topic-unknown', 8],

@@ -12,6 +12,8 @@ interface LaneLeaseOptions {
   onTakeover(): void;
 }
 
+/** A broker is slow when a publish takes this share of a lease. A quicker one needs no renewal meanwhile. */
+const SLOW_SHARE = 1 / 3;
 /** A publish is slow rather than hung until it has taken so many times as long as the one before. */
 const PATIENCE = 4;
 /** The one before may have waited out an outage: no publish keeps the lead for more than so many leases. */
@@ -51,7 +53,8 @@ export class LaneLease {
   async holdDuring(publish: () => Promise<unknown>): Promise<void> {
     const { clock, ttlMs } = this.#options;
     const beganAt = clock.elapsed();
-    const patienceMs = Math.min(PATIENCE * this.#publishMs, MAX_LEASES * ttlMs);
+    const isSlow = this.#publishMs >= SLOW_SHARE * ttlMs;
+    const patienceMs = isSlow ? Math.min(PATIENCE * this.#publishMs, MAX_LEASES * ttlMs) : 0;
     const ended = new AbortController();
     const renewing = this.#renewUntil(beganAt + patienceMs, ended.signal);
     try {
