@@ -113,6 +113,13 @@ test('a statement that takes too long fails, also in a transaction, and its conn
   expect(await processOf(hasty)).not.toBe(first);
 });
 
+test('a URL may allow statements more time', async () => {
+  const url = new URL(database.url);
+  url.searchParams.set('query_timeout', '30000');
+  const patient = pool({ url: url.href, queryTimeoutMs: 1_500 });
+  await expect(patient.query({ text: 'select pg_sleep(1.7)' })).resolves.toMatchObject({ rowCount: 1 });
+});
+
 test('the stack of an error names who sent the statement', async () => {
   const divideByZero = async () => void (await pool().query({ text: 'select 1 / 0' }));
   await expect(divideByZero()).rejects.toMatchObject({ stack: expect.stringContaining('divideByZero') });

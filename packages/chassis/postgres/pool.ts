@@ -39,9 +39,10 @@ export class PostgresPool {
     idleTimeoutMs = 0,
     expectedErrors = CONFLICTS,
     watch,
-    queryTimeoutMs,
     ...options
   }: PostgresPoolOptions) {
+    // As with the driver, the URL's own limit comes first.
+    const queryTimeoutMs = Number(URL.parse(options.url)?.searchParams.get('query_timeout')) || options.queryTimeoutMs;
     this.#expected = new Set(expectedErrors);
     this.#queryTimeoutMs = queryTimeoutMs;
     this.#pool = new pg.Pool({
@@ -54,7 +55,7 @@ export class PostgresPool {
       },
       // Limits the wait for a free connection, so it must allow for the statements ahead. The client limits
       // connecting.
-      connectionTimeoutMillis: queryTimeoutMs,
+      connectionTimeoutMillis: options.queryTimeoutMs,
       onConnect: (client) => applySessionSettings(withQueryTimeout(client, queryTimeoutMs), settings),
     });
     this.#pool.on('error', () => (this.#lost += 1));
