@@ -34,6 +34,12 @@ describeWith('helm', () => {
     expect(() => render({ 'min.insync.replicas': 2 })).toThrow('kafka.config has min.insync.replicas');
   });
 
+  test('production gives servers all their threads, also on top of the values for failures', () => {
+    const throttled = /num\.(io|network)\.threads|max\.idle\.interval|\+S 1:1/;
+    expect(JSON.stringify(renderManifests(['values-failures.yaml']))).toMatch(throttled);
+    expect(JSON.stringify(renderManifests(['values-failures.yaml', 'values-production.yaml']))).not.toMatch(throttled);
+  });
+
   test.each(valuesFiles)(
     'Strimzi takes Kafka as it is, and a namespace for restricted pods lets its containers in (%s)',
     (...files) => {

@@ -1,5 +1,5 @@
 # To survive failures: at least two of everything, on three worker nodes. They share the few processors of one machine,
-# so services sample less often and servers have fewer threads. Do not combine it with values-production.yaml.
+# so services sample less often and servers have fewer threads.
 gateway: &twice { replicas: 2, settings: { EVENT_LOOP_SAMPLE_MS: "100" } }
 orders: *twice
 customers: *twice

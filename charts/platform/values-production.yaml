@@ -30,6 +30,7 @@ rabbitmq:
   replicas: 3
   storage: { size: 20Gi }
   memoryHighWatermark: 1GiB
+  schedulers: 0
   resources:
     requests: { cpu: 500m, memory: 1536Mi }
     limits: { memory: 2Gi }
@@ -40,6 +41,8 @@ kafka:
   minInSyncReplicas: 2
   storage: { size: 200Gi }
   heap: 2g
+  # Kafka's own defaults, also on top of values-failures.yaml.
+  config: { num.network.threads: null, num.io.threads: null, metadata.max.idle.interval.ms: null }
   resources:
     requests: { cpu: "1", memory: 4Gi }
     limits: { memory: 6Gi }

@@ -212,7 +212,7 @@ kafka:
     limits: { memory: 768Mi }
   # -- Java heap of each broker.
   heap: 320m
-  # -- Further settings of the brokers, such as `{ num.io.threads: 4 }`. Replication has its own values here, and listeners are Strimzi's.
+  # -- Further settings of the brokers, such as `{ num.io.threads: 4 }`. Those that the chart makes itself are refused (for copies, use `replication` and `minInSyncReplicas`), and listeners are Strimzi's. `null` removes a setting.
   config: {}
   # -- Labels of the nodes that its pods may run on. This, `tolerations`, `affinity`, `priorityClassName` and `topologySpreadConstraints` are those of
   # `global` by default.
