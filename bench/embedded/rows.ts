@@ -46,7 +46,7 @@ function describeLimit(name: string, slices: ProgramMeasurement[]): string {
     `${middle((each) => each.loadCores).toFixed(2)} of ${cpus().length}: ${
       full
         ? 'the processors are full, so what an order costs in CPU decides its rate'
-        : 'the processors were not full, so it waited: for commits to reach the disk, or for other programs on the machine'
+        : 'the rest was idle, or went to the kernel and other programs'
     }.`
   );
 }

@@ -84,7 +84,8 @@ function rows(config: z.ZodObject, wanted: (variable: string) => boolean = () =>
 function valueOf({ default: fallback, enum: choices }: Property, required: boolean): string {
   if (required && fallback === undefined) return '*must be given*';
   const chosen = fallback === undefined ? '' : `\`${String(fallback)}\``;
-  return choices ? `${chosen}; one of ${choices.map((each) => `\`${String(each)}\``).join(', ')}` : chosen;
+  const allowed = choices && `one of ${choices.map((each) => `\`${String(each)}\``).join(', ')}`;
+  return [chosen, allowed].filter(Boolean).join('; ');
 }
 
 function cell(text = ''): string {

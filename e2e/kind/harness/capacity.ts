@@ -28,9 +28,12 @@ An order costs more here than in [the compose topology](benchmarks.md#the-order-
 - With replicas, three brokers store each message, and two pods of a service each make batches of half the size. A pod also reads a saga or
   a customer again after the other one has changed it, and callers probe each pod.
 - On a full node, each step of an order waits for a processor. Pods get them in proportion to their \`resources.requests.cpu\`, so request
-  what the tables show them to use.
+  what the tables show, divided by the number of pods.
 
-To lower the idle cost of a small installation, \`values-failures.yaml\` sets \`EVENT_LOOP_SAMPLE_MS\`, \`rabbitmq.schedulers\` and \`kafka.config\`.
+*One of everything* is the chart's \`values.yaml\`, and *With replicas* its \`values-failures.yaml\`. All nodes share two cores here, so replicas
+only add cost; more cores were not measured. For more orders, add cores first, and start from \`values-production.yaml\`. A topic has four
+partitions, so at most four pods of a service read it. To lower the idle cost of a small installation, copy \`EVENT_LOOP_SAMPLE_MS\`,
+\`rabbitmq.schedulers\` and \`kafka.config\` from \`values-failures.yaml\`.
 `;
 const SECTION = /^(?=## )/m;
 
@@ -98,7 +101,7 @@ function describeLimit(best: RateMeasurement | undefined, processors: number): s
   const share = coresOf(best) / processors;
   return share < SATURATED_SHARE
     ? ''
-    : `, where pods used ${whole(100 * share)} % of the processors, which are the limit`;
+    : `, where pods used ${whole(100 * share)} % of the processors, which they share with Kubernetes and the load: CPU is the limit`;
 }
 
 /** Cores of all pods except the load's, whose Job comes from the CronJob `operator`. */
