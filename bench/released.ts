@@ -5,13 +5,15 @@ import { promisify } from 'node:util';
 import { exportFirstRelease, FIRST_RELEASE } from '../test/first-release.ts';
 import type { Benchmark } from './benchmark.ts';
 import { readActivity } from './embedded/database-activity.ts';
-import type { ProgramMeasurement } from './embedded/measure-program.ts';
+import { rows } from './embedded/rows.ts';
 import { measureInTurns, type Side } from './embedded/turns.ts';
 import { row } from './result.ts';
 
 const run = promisify(execFile);
 const ROOT = path.join(import.meta.dirname, '..');
 const PROGRAM = 'bench/embedded/tradewind.ts';
+/** Of the rows of the order saga. */
+const SHOWN = new Set(['orders settled', 'CPU per order', 'memory, all processes (PSS)']);
 const FULL = { runs: 3, products: 1_000, customers: 500, window: 80, warmUpMs: 4_000, measureMs: 10_000 };
 const SHORT = { runs: 1, products: 50, customers: 30, window: 80, warmUpMs: 500, measureMs: 1_000 };
 
@@ -33,7 +35,6 @@ export const released: Benchmark = async ({ short, say }) => {
         say,
       })
     ).values();
-    const cpu = ({ nodeMs, serverMs }: ProgramMeasurement) => nodeMs + serverMs;
     const name = 'first release';
     return {
       title: 'An order, beside the first release',
@@ -42,27 +43,7 @@ export const released: Benchmark = async ({ short, say }) => {
         'each from an empty database. WAL and rows are PostgreSQL’s own counts for all databases.',
       runs: options.runs,
       rows: [
-        row({
-          what: 'orders settled',
-          unit: '1/s',
-          better: 'higher',
-          ours: mine.map((each) => each.perSecond),
-          peer: { name, values: before.map((each) => each.perSecond) },
-        }),
-        row({
-          what: 'CPU per order',
-          unit: 'ms',
-          better: 'lower',
-          ours: mine.map(cpu),
-          peer: { name, values: before.map(cpu) },
-        }),
-        row({
-          what: 'memory, all processes (PSS)',
-          unit: 'MB',
-          better: 'lower',
-          ours: mine.map((each) => each.megabytes),
-          peer: { name, values: before.map((each) => each.megabytes) },
-        }),
+        ...rows({ ours: mine, peers: new Map([[name, before]]) }, {}).filter(({ what }) => SHOWN.has(what)),
         ...Object.entries(COUNTS).map(([count, [what, unit]]) =>
           row({
             what: `${what} per order`,
