@@ -1,7 +1,7 @@
 import { afterAll, expect, test } from '@jest/globals';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
-import type { Envelope } from '@tradewind/events/envelope.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { openKafkaLog } from '@tradewind/log/kafka/log.ts';
 import { openRabbitTasks } from '@tradewind/tasks/rabbitmq/tasks.ts';
 import { startKafka, startRabbit } from '../test/brokers/containers.ts';

@@ -6,7 +6,7 @@ import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { rabbitDefinitions } from '@tradewind/compose/servers/rabbitmq.ts';
 import { topology as customers } from '@tradewind/customers/messaging/topology.ts';
-import { notificationsQueue, commandQueues } from '@tradewind/events/topology.ts';
+import { notificationsQueue, commandQueues } from '@tradewind/contracts/topology.ts';
 import { topology as inventory } from '@tradewind/inventory/messaging/topology.ts';
 import { topology as notifications } from '@tradewind/notifications/messaging/topology.ts';
 import { topology as orders } from '@tradewind/orders/messaging/topology.ts';

@@ -1,8 +1,9 @@
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom } from '@tradewind/chassis/system/random.ts';
-import type { Envelope } from '@tradewind/events/envelope.ts';
-import { PARTITIONS, topics } from '@tradewind/events/topology.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { topics } from '@tradewind/contracts/topology.ts';
+import { PARTITIONS } from '@tradewind/messages/names.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import { openPostgresLog } from '@tradewind/log/postgres/log.ts';
 import { OrderEvents } from '@tradewind/order-history/contract/order-events.ts';

@@ -1,4 +1,4 @@
-import type { NewEvent } from '@tradewind/events/envelope.ts';
+import type { NewEvent } from '@tradewind/messages/envelope.ts';
 import { randomUUID } from 'node:crypto';
 
 /** An event of the size of a small order's: about 0.9 KB as JSON. */

@@ -10,7 +10,8 @@ import { databaseOwner, postgresRole } from '@tradewind/compose/servers/accounts
 import { rabbitDefinitions } from '@tradewind/compose/servers/rabbitmq.ts';
 import { configurations } from '@tradewind/docs-generator/configurations.ts';
 import { serviceNames } from '@tradewind/access/service-names.ts';
-import { PARTITIONS, topics } from '@tradewind/events/topology.ts';
+import { topics } from '@tradewind/contracts/topology.ts';
+import { PARTITIONS } from '@tradewind/messages/names.ts';
 import { z } from 'zod';
 import { describeWith } from '../../test/describe-with.ts';
 import { renderManifests, valueArguments } from '../test/helm.ts';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import type { Envelope } from '@tradewind/events/envelope.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { waitUntil } from '../../test/wait-until.ts';
 import { releases } from '../releases.ts';
 import { Shop } from './clients/shop.ts';

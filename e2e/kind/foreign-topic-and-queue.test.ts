@@ -9,7 +9,7 @@ const ATTEMPTS = `
   import { readFileSync } from 'node:fs';
   import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
   import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
-  import { commandQueues, topics } from '@tradewind/events/topology.ts';
+  import { commandQueues, topics } from '@tradewind/contracts/topology.ts';
   import { openKafkaLog } from '@tradewind/log/kafka/log.ts';
   import { openRabbitTasks } from '@tradewind/tasks/rabbitmq/tasks.ts';
   const { env } = process;

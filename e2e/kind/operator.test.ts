@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { commandQueues, consumerGroups } from '@tradewind/events/topology.ts';
+import { commandQueues, consumerGroups } from '@tradewind/contracts/topology.ts';
 import { kubectl, kubectlJson } from '@tradewind/kubernetes/kubectl.ts';
 import type { ResilientService } from '@tradewind/operator/resource/resilient-service.ts';
 import { waitUntil } from '../../test/wait-until.ts';

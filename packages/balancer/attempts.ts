@@ -1,6 +1,6 @@
 import type { Readable } from 'node:stream';
 import { httpErrors, type HttpClient, type HttpRequest, type HttpResponse } from '@tradewind/chassis/http/client.ts';
-import { CodedError } from '@tradewind/events/errors.ts';
+import { CodedError } from '@tradewind/messages/errors.ts';
 import { LinkedAbort } from '@tradewind/resilience/linked-abort.ts';
 import { settle, type Call, type Outcome } from '@tradewind/resilience/policy.ts';
 import type { Verdict } from '@tradewind/resilience/retry.ts';

@@ -9,7 +9,7 @@ import { Hedge } from '@tradewind/resilience/hedge.ts';
 import { compose, type Call, type Outcome, type Policy } from '@tradewind/resilience/policy.ts';
 import { RetryBudget } from '@tradewind/resilience/retry-budget.ts';
 import { Retry } from '@tradewind/resilience/retry.ts';
-import { CodedError } from '@tradewind/events/errors.ts';
+import { CodedError } from '@tradewind/messages/errors.ts';
 import { Attempted, Attempts, reads } from './attempts.ts';
 import type { Balancer } from './balancer.ts';
 import type { EndpointStatus } from './endpoint.ts';

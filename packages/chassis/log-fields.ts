@@ -1,4 +1,4 @@
-import type { Lineage } from '@tradewind/events/envelope.ts';
+import type { Lineage } from '@tradewind/messages/envelope.ts';
 
 /** Fields by which a log line is found from a trace. Their names are OpenTelemetry's. */
 export interface TraceFields {

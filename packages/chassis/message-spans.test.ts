@@ -1,6 +1,8 @@
 import { expect, test } from '@jest/globals';
-import { encodeEvent } from '@tradewind/events/codec.ts';
-import type { Envelope } from '@tradewind/events/envelope.ts';
+import { encode } from '@tradewind/messages/codec.ts';
+import { defineMessage } from '@tradewind/messages/define-message.ts';
+import { z } from 'zod';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { continueUnder, inBatchSpans, startMessageSpan, type MessagingOperation } from './message-spans.ts';
 import { noTracer, type SpanEnd, type SpanStart, type Tracer } from './tracer.ts';
 
@@ -16,8 +18,9 @@ function message(orderId: string, traceparent?: string): { envelope: Envelope } 
     correlationid: orderId,
     causationid: 'x',
   };
-  const event = encodeEvent(
-    { type: 'CreditReleased', data: { customerId: 'c-1', orderId, amount: { amount: 1, currency: 'EUR' } } },
+  const event = encode(
+    defineMessage({ type: 'tradewind.credit.released', schema: z.object({ orderId: z.string() }), summary: '' }),
+    { orderId },
     { ...stamp, now: 0, ...(traceparent !== undefined && { traceparent }) },
   );
   return { envelope: { ...event, subject: 's' } };

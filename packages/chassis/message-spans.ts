@@ -1,4 +1,4 @@
-import type { Envelope } from '@tradewind/events/envelope.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { withoutTexts } from './private-texts.ts';
 import { endWith, UnrecordedSpan, type Span, type Tracer } from './tracer.ts';
 

@@ -1,4 +1,4 @@
-import { CodedError } from '@tradewind/events/errors.ts';
+import { CodedError } from '@tradewind/messages/errors.ts';
 import { expect, test } from '@jest/globals';
 import { hideCredentials, hideTexts, withoutTexts } from './private-texts.ts';
 

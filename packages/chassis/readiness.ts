@@ -1,4 +1,4 @@
-import { CodedError } from '@tradewind/events/errors.ts';
+import { CodedError } from '@tradewind/messages/errors.ts';
 import type { Clock } from './clock.ts';
 import type { Service } from './service.ts';
 import type { MissingPart } from './service-report.ts';

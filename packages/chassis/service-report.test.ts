@@ -1,4 +1,4 @@
-import { CodedError } from '@tradewind/events/errors.ts';
+import { CodedError } from '@tradewind/messages/errors.ts';
 import { expect, test } from '@jest/globals';
 import { Gauge, Registry } from 'prom-client';
 import { registerActivity } from './activity.ts';

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
-import { Refusal } from '@tradewind/events/decider.ts';
+import { Refusal } from '@tradewind/messages/decider.ts';
 import { VirtualClock } from '../../test/virtual-clock.ts';
 import { Aggregates } from './aggregates.ts';
 import { expectStream, newEvent, storedResponse } from './contract/harness.ts';

@@ -1,7 +1,7 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
-import { fold, type Decider } from '@tradewind/events/decider.ts';
-import type { Envelope, NewEvent } from '@tradewind/events/envelope.ts';
+import { fold, type Decider } from '@tradewind/messages/decider.ts';
+import type { Envelope, NewEvent } from '@tradewind/messages/envelope.ts';
 import type { AppendEffects, EventStore, LoadedStream, StreamRead, Version } from './port.ts';
 import { retryOnConflict } from './retry-on-conflict.ts';
 

@@ -1,4 +1,4 @@
-import type { Envelope } from '@tradewind/events/envelope.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
 
 /** The rows for one broker. Each has a lane of its own, so that an outage of one does not stop the other. */
 export type OutboxLane = 'log' | 'tasks';

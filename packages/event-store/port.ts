@@ -1,5 +1,5 @@
-import type { NewEvent, Envelope } from '@tradewind/events/envelope.ts';
-import { errorCatalogue } from '@tradewind/events/errors.ts';
+import type { NewEvent, Envelope } from '@tradewind/messages/envelope.ts';
+import { errorCatalogue } from '@tradewind/messages/errors.ts';
 
 /** Number of events in a stream, and so the position of its last event; 0 if it has none. */
 export type Version = number;

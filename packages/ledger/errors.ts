@@ -1,4 +1,4 @@
-import { errorCatalogue } from '@tradewind/events/errors.ts';
+import { errorCatalogue } from '@tradewind/messages/errors.ts';
 
 export const ledgerErrors = errorCatalogue('ledger', {
   'source-unavailable': { title: 'A store that the ledger reads does not answer', canRetry: true },

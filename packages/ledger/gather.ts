@@ -1,8 +1,8 @@
-import { decodeEvent, decodeEventName } from '@tradewind/events/codec.ts';
-import type { Envelope } from '@tradewind/events/envelope.ts';
-import { CodedError } from '@tradewind/events/errors.ts';
-import type { DomainEvent } from '@tradewind/events/catalogue/events.ts';
-import { notificationsQueue, topics } from '@tradewind/events/topology.ts';
+import { decodeEvent, decodeEventName } from '@tradewind/contracts/codec.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { CodedError } from '@tradewind/messages/errors.ts';
+import type { DomainEvent } from '@tradewind/contracts/catalogue.ts';
+import { notificationsQueue, topics } from '@tradewind/contracts/topology.ts';
 import type { LogRecord, PartitionEnds } from '@tradewind/log/port.ts';
 import { tasksErrors, type QueueDepth } from '@tradewind/tasks/port.ts';
 import { storeNames, type LedgerSources, type LedgerObservation } from './ledger-sources.ts';

@@ -1,6 +1,6 @@
-import type { Envelope } from '@tradewind/events/envelope.ts';
-import type { DomainEvent } from '@tradewind/events/catalogue/events.ts';
-import type { Money } from '@tradewind/events/money.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import type { DomainEvent } from '@tradewind/contracts/catalogue.ts';
+import type { Money } from '@tradewind/messages/money.ts';
 import type { Level } from '@tradewind/event-store/port.ts';
 import type { Log, LogRecord } from '@tradewind/log/port.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';

@@ -1,4 +1,4 @@
-import type { EventOf } from '@tradewind/events/catalogue/events.ts';
+import type { EventOf } from '@tradewind/contracts/catalogue.ts';
 import type { LedgerOrders } from './orders.ts';
 
 /** Orders by outcome. */

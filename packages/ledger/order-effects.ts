@@ -1,5 +1,5 @@
-import type { DomainEvent } from '@tradewind/events/catalogue/events.ts';
-import type { Money } from '@tradewind/events/money.ts';
+import type { DomainEvent } from '@tradewind/contracts/catalogue.ts';
+import type { Money } from '@tradewind/messages/money.ts';
 import { Column } from './column.ts';
 import type { Handlers } from './invariant.ts';
 import { digestLines, addDigests } from './lines-digest.ts';

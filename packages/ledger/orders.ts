@@ -1,5 +1,5 @@
-import type { DomainEvent, EventOf } from '@tradewind/events/catalogue/events.ts';
-import type { Money } from '@tradewind/events/money.ts';
+import type { DomainEvent, EventOf } from '@tradewind/contracts/catalogue.ts';
+import type { Money } from '@tradewind/messages/money.ts';
 import { Breaches, type Findings, type Handlers } from './invariant.ts';
 import { digestLines } from './lines-digest.ts';
 

@@ -1,4 +1,4 @@
-import type { DomainEvent } from '@tradewind/events/catalogue/events.ts';
+import type { DomainEvent } from '@tradewind/contracts/catalogue.ts';
 import type { Handlers } from './invariant.ts';
 
 export interface Units {

@@ -1,4 +1,4 @@
-import type { Envelope } from '@tradewind/events/envelope.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { StoreName } from './ledger-sources.ts';
 import type { Handlers } from './invariant.ts';
 import { hashOf } from './hash.ts';

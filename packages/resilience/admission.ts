@@ -1,5 +1,5 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
-import type { CodedError } from '@tradewind/events/errors.ts';
+import type { CodedError } from '@tradewind/messages/errors.ts';
 import type { Call } from './policy.ts';
 import { SharedTimer, type Alarm } from './shared-timer.ts';
 

@@ -1,5 +1,5 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
-import type { CodedError } from '@tradewind/events/errors.ts';
+import type { CodedError } from '@tradewind/messages/errors.ts';
 import { refusal } from './errors.ts';
 import { isRejected, resultOf, settle, type Call, type Operation, type Outcome, type Policy } from './policy.ts';
 import { SlidingWindow, type Tally } from './sliding-window.ts';

@@ -1,4 +1,4 @@
-import { CodedError, errorCatalogue } from '@tradewind/events/errors.ts';
+import { CodedError, errorCatalogue } from '@tradewind/messages/errors.ts';
 
 /** All but `timed-out` mean that the operation was not begun. */
 export const policyErrors = errorCatalogue('resilience', {

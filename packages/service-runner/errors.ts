@@ -1,4 +1,4 @@
-import { errorCatalogue } from '@tradewind/events/errors.ts';
+import { errorCatalogue } from '@tradewind/messages/errors.ts';
 
 export const startupErrors = errorCatalogue('service-runner', {
   'server-refused': { title: 'A server refused the credentials, or its certificate is not trusted', canRetry: false },

@@ -1,5 +1,5 @@
 import { hideCredentials } from '@tradewind/chassis/private-texts.ts';
-import { CodedError } from '@tradewind/events/errors.ts';
+import { CodedError } from '@tradewind/messages/errors.ts';
 
 /** Errors that a restart does not change: settings, credentials, a port that is taken. */
 const PERMANENT_ERRORS = [

@@ -1,6 +1,6 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
-import { CodedError } from '@tradewind/events/errors.ts';
+import { CodedError } from '@tradewind/messages/errors.ts';
 import { startupErrors } from './errors.ts';
 
 /** How long a start waits for servers that do not answer. */

@@ -12,7 +12,7 @@ import {
 import type { ReadableSpan } from '@opentelemetry/sdk-trace';
 import { hideCredentials } from '@tradewind/chassis/private-texts.ts';
 import { UnrecordedSpan, type Span, type SpanEnd, type SpanStart, type Tracer } from '@tradewind/chassis/tracer.ts';
-import { CodedError } from '@tradewind/events/errors.ts';
+import { CodedError } from '@tradewind/messages/errors.ts';
 import type { FinishedSpan } from './finished-span.ts';
 
 export interface OpenTelemetryTracerOptions {

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { noTracer } from '@tradewind/chassis/tracer.ts';
-import { errorCatalogue } from '@tradewind/events/errors.ts';
+import { errorCatalogue } from '@tradewind/messages/errors.ts';
 import type { FinishedSpan } from './finished-span.ts';
 import { openTracer } from './open-tracer.ts';
 

@@ -1,4 +1,4 @@
-import { consumerGroups } from '@tradewind/events/topology.ts';
+import { consumerGroups } from '@tradewind/contracts/topology.ts';
 import type { DatabaseName } from './service-access.ts';
 
 /** Consumer groups of the log that park what they cannot handle, each in its service's own database. */

@@ -1,5 +1,5 @@
 import type { ServiceName } from './service-names.ts';
-import { topics } from '@tradewind/events/topology.ts';
+import { topics } from '@tradewind/contracts/topology.ts';
 
 export const databaseNames = [
   'orders',

@@ -1,6 +1,6 @@
-import { formatMoney } from '@tradewind/events/format-money.ts';
-import { MAX_AMOUNT, type Money } from '@tradewind/events/money.ts';
-import { parseMoney } from '@tradewind/events/parse-money.ts';
+import { formatMoney } from '@tradewind/messages/format-money.ts';
+import { MAX_AMOUNT, type Money } from '@tradewind/messages/money.ts';
+import { parseMoney } from '@tradewind/messages/parse-money.ts';
 import { InvalidArgumentError, Option } from 'commander';
 import { UserError } from './terminal.ts';
 

@@ -1,5 +1,5 @@
-import { formatMoney } from '@tradewind/events/format-money.ts';
-import type { Money } from '@tradewind/events/money.ts';
+import { formatMoney } from '@tradewind/messages/format-money.ts';
+import type { Money } from '@tradewind/messages/money.ts';
 
 /** `1,250` */
 export function formatNumber(value: number): string {

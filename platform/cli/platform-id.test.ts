@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { readableId } from '@tradewind/events/readable-id.ts';
+import { readableId } from '@tradewind/messages/readable-id.ts';
 import { platformId } from './platform-id.ts';
 
 test.each(['o-1', '_.x', 'CA-2016-152156', '#1001', 'ada@example.com', 'Lampe, groß', '国酚'])(

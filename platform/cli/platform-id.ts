@@ -1,5 +1,5 @@
 import { subjectToId } from '@tradewind/chassis/auth/subject.ts';
-import { id } from '@tradewind/events/ids.ts';
+import { id } from '@tradewind/messages/id.ts';
 
 /**
  * The id that the platform knows an order, customer or product of a shop by: the shop's own where it has the form of one, else

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 
 const page = path.join(import.meta.dirname, 'page');
-const events = path.join(import.meta.dirname, '../../packages/events');
+const messages = path.join(import.meta.dirname, '../../packages/messages');
 
 /** The page's files by name, ready to be sent. */
 export type Bundle = Record<'index.html' | 'console.js' | 'console.css', string>;
@@ -21,7 +21,7 @@ export async function bundle(): Promise<Bundle> {
     jsx: 'automatic',
     jsxImportSource: 'preact',
     legalComments: 'none',
-    alias: { '@tradewind/events': events }, // where npm installed Tradewind as a package, no link leads there
+    alias: { '@tradewind/messages': messages }, // where npm installed Tradewind as a package, no link leads there
     tsconfigRaw: {},
   });
   await stop();

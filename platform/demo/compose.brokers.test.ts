@@ -7,7 +7,7 @@ import { createServerAccess, type ServerAccess } from '@tradewind/compose/server
 import { docker } from '@tradewind/compose/servers/docker.ts';
 import { findFreeServerPorts } from '@tradewind/compose/servers/free-ports.ts';
 import { generateServerFiles } from '@tradewind/compose/servers/generate.ts';
-import { exchanges, notificationsQueue, commandQueues, topics } from '@tradewind/events/topology.ts';
+import { exchanges, notificationsQueue, commandQueues, topics } from '@tradewind/contracts/topology.ts';
 import { message, until } from '@tradewind/log/contract/harness.ts';
 import { openKafkaLog } from '@tradewind/log/kafka/log.ts';
 import type { Log } from '@tradewind/log/port.ts';

@@ -2,7 +2,8 @@ import { kafkaAcls, type KafkaAcl } from '@tradewind/compose/servers/kafka.ts';
 import { databaseOwner, postgresRole, userNames } from '@tradewind/compose/servers/accounts.ts';
 import { rabbitDefinitions } from '@tradewind/compose/servers/rabbitmq.ts';
 import { databaseNames } from '@tradewind/access/service-access.ts';
-import { PARTITIONS, topics } from '@tradewind/events/topology.ts';
+import { topics } from '@tradewind/contracts/topology.ts';
+import { PARTITIONS } from '@tradewind/messages/names.ts';
 import { topicSettings } from '@tradewind/log/kafka/topic-settings.ts';
 
 /**

@@ -1,20 +1,19 @@
-import { CONTENT_TYPE } from '@tradewind/events/envelope.ts';
-import { commandDefinitions, type CommandName } from '@tradewind/events/catalogue/commands.ts';
-import type { MessageDefinition } from '@tradewind/events/define-message.ts';
-import { eventDefinitions } from '@tradewind/events/catalogue/events.ts';
-import { customerEventDefinitions } from '@tradewind/events/catalogue/customer-events.ts';
-import { inventoryEventDefinitions } from '@tradewind/events/catalogue/inventory-events.ts';
-import { orderEventDefinitions } from '@tradewind/events/catalogue/order-events.ts';
-import { paymentEventDefinitions } from '@tradewind/events/catalogue/payment-events.ts';
-import { sagaEventDefinitions } from '@tradewind/events/catalogue/saga-events.ts';
+import { definitionsOf } from '@tradewind/contracts/catalogue.ts';
+import { customers } from '@tradewind/contracts/customers.ts';
+import { inventory } from '@tradewind/contracts/inventory.ts';
+import { orders } from '@tradewind/contracts/orders.ts';
+import { payments } from '@tradewind/contracts/payments.ts';
+import { CONTENT_TYPE } from '@tradewind/messages/envelope.ts';
+import { commandDefinitions, type CommandName, eventDefinitions } from '@tradewind/contracts/catalogue.ts';
+import type { MessageDefinition } from '@tradewind/messages/define-message.ts';
 import {
   exchangeDeclaration,
   exchanges,
   notificationsQueue,
-  PARTITIONS,
   commandQueues,
   topics,
-} from '@tradewind/events/topology.ts';
+} from '@tradewind/contracts/topology.ts';
+import { PARTITIONS } from '@tradewind/messages/names.ts';
 import { schemaFile } from './schemas.ts';
 
 interface Channel {
@@ -37,10 +36,10 @@ interface Ref {
 
 /** Facts of each topic; the service of that name writes them. */
 const eventsByTopic: Record<keyof typeof topics, Record<string, MessageDefinition>> = {
-  orders: { ...orderEventDefinitions, ...sagaEventDefinitions },
-  customers: customerEventDefinitions,
-  inventory: inventoryEventDefinitions,
-  payments: paymentEventDefinitions,
+  orders: definitionsOf(orders.events),
+  customers: definitionsOf(customers.events),
+  inventory: definitionsOf(inventory.events),
+  payments: definitionsOf(payments.events),
 };
 /** Services that read all topics, and what for. */
 const topicReaders = { orders: 'Takes each saga forward.', 'order-history': 'Folds orders and their audit trails.' };

@@ -5,7 +5,7 @@ import { listenErrors } from '@tradewind/chassis/http/express/listen.ts';
 import { generalProblems, type ProblemKinds } from '@tradewind/chassis/http/problem.ts';
 import { problems as customers } from '@tradewind/customers/http/problems.ts';
 import { storeErrors } from '@tradewind/event-store/port.ts';
-import { messageErrors, type ErrorCatalogue } from '@tradewind/events/errors.ts';
+import { messageErrors, type ErrorCatalogue } from '@tradewind/messages/errors.ts';
 import { problems as inventory } from '@tradewind/inventory/http/problems.ts';
 import { ledgerErrors } from '@tradewind/ledger/errors.ts';
 import { parkingErrors } from '@tradewind/log/parking/port.ts';

@@ -1,5 +1,5 @@
 import type { ProblemKinds } from '@tradewind/chassis/http/problem.ts';
-import type { ErrorCatalogue } from '@tradewind/events/errors.ts';
+import type { ErrorCatalogue } from '@tradewind/messages/errors.ts';
 import { table } from './table.ts';
 
 /** Statuses after which the same request, under the same key, may succeed. */

@@ -1,8 +1,7 @@
 import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { expect, test } from '@jest/globals';
-import { commandDefinitions } from '@tradewind/events/catalogue/commands.ts';
-import { eventDefinitions } from '@tradewind/events/catalogue/events.ts';
+import { commandDefinitions, eventDefinitions } from '@tradewind/contracts/catalogue.ts';
 
 interface Link {
   text: string;

@@ -1,7 +1,6 @@
-import { commandDefinitions } from '@tradewind/events/catalogue/commands.ts';
-import { envelopeSchema } from '@tradewind/events/envelope-schema.ts';
-import type { MessageDefinition } from '@tradewind/events/define-message.ts';
-import { eventDefinitions } from '@tradewind/events/catalogue/events.ts';
+import { commandDefinitions, eventDefinitions } from '@tradewind/contracts/catalogue.ts';
+import { envelopeSchema } from '@tradewind/messages/envelope-schema.ts';
+import type { MessageDefinition } from '@tradewind/messages/define-message.ts';
 import { z } from 'zod';
 import { json } from './json.ts';
 

@@ -9,7 +9,7 @@ import { localWakeup, type Wakeup } from '@tradewind/chassis/wakeup.ts';
 import type { Outbox } from '@tradewind/event-store/outbox.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import { openPostgresEventStore, type PostgresEventStoreOptions } from '@tradewind/event-store/postgres/store.ts';
-import { topics } from '@tradewind/events/topology.ts';
+import { topics } from '@tradewind/contracts/topology.ts';
 import { migrate as migrateInventory } from '@tradewind/inventory/postgres/migrate.ts';
 import type { ParkingLot } from '@tradewind/log/parking/port.ts';
 import { openPostgresParkingLot } from '@tradewind/log/parking/postgres/lot.ts';

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import type { Envelope } from '@tradewind/events/envelope.ts';
-import { topics } from '@tradewind/events/topology.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { topics } from '@tradewind/contracts/topology.ts';
 import { formatCheckResult } from '@tradewind/ledger/format.ts';
 import { RunningPlatform } from '../../test/running-platform.ts';
 import { runTradewind as onFolder } from '../../test/run-tradewind.ts';

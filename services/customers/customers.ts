@@ -4,10 +4,10 @@ import { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
 import { Aggregates, type VersionedState } from '@tradewind/event-store/aggregates.ts';
 import type { AppendEffects, EventStore } from '@tradewind/event-store/port.ts';
-import { decodeEvent, encodeEvent } from '@tradewind/events/codec.ts';
-import type { Lineage, NewEvent } from '@tradewind/events/envelope.ts';
-import type { CustomerEvent } from '@tradewind/events/catalogue/events.ts';
-import { streamName } from '@tradewind/events/ids.ts';
+import { decodeEvent, encodeEvent } from '@tradewind/contracts/codec.ts';
+import type { Lineage, NewEvent } from '@tradewind/messages/envelope.ts';
+import type { CustomerEvent } from '@tradewind/contracts/catalogue.ts';
+import { streamName } from '@tradewind/contracts/ids.ts';
 import { customer, type Customer, type CustomerCommand } from './domain/customer.ts';
 
 export type LoadedCustomer = VersionedState<Customer>;

@@ -1,4 +1,4 @@
-import { topics } from '@tradewind/events/topology.ts';
+import { topics } from '@tradewind/contracts/topology.ts';
 import { openEventSourcedPorts } from '@tradewind/service-runner/open-ports.ts';
 import { runService } from '@tradewind/service-runner/run.ts';
 import { config } from './config.ts';

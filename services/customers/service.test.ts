@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import type { CommandOf } from '@tradewind/events/catalogue/commands.ts';
-import { streamName } from '@tradewind/events/ids.ts';
-import { commandQueues, topics } from '@tradewind/events/topology.ts';
+import type { CommandOf } from '@tradewind/contracts/catalogue.ts';
+import { streamName } from '@tradewind/contracts/ids.ts';
+import { commandQueues, topics } from '@tradewind/contracts/topology.ts';
 import { loseAppendResponses, ServiceTestBed } from '../../test/service-test-bed.ts';
 import { customers } from './service.ts';
 

@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
-import { id } from '@tradewind/events/ids.ts';
+import { id } from '@tradewind/messages/id.ts';
 import { listen, type ListeningServer } from '@tradewind/chassis/http/express/listen.ts';
 import { createServiceHandler } from '@tradewind/chassis/http/handler.ts';
 import { withHealth } from '@tradewind/chassis/http/health.ts';

@@ -1,6 +1,6 @@
 import type { EventStore, Level, LevelChange, Version } from '@tradewind/event-store/port.ts';
-import { streamName } from '@tradewind/events/ids.ts';
-import type { Money } from '@tradewind/events/money.ts';
+import { streamName } from '@tradewind/contracts/ids.ts';
+import type { Money } from '@tradewind/messages/money.ts';
 import type { Line } from './domain/lines.ts';
 import { movementsOf } from './domain/movements.ts';
 import type { Product, ProductEvent } from './domain/product.ts';

@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
-import type { CommandOf } from '@tradewind/events/catalogue/commands.ts';
-import type { Envelope } from '@tradewind/events/envelope.ts';
-import { streamName } from '@tradewind/events/ids.ts';
-import { exchanges, commandQueues, topics } from '@tradewind/events/topology.ts';
+import type { CommandOf } from '@tradewind/contracts/catalogue.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { streamName } from '@tradewind/contracts/ids.ts';
+import { exchanges, commandQueues, topics } from '@tradewind/contracts/topology.ts';
 import { loseAppendResponses, ServiceTestBed } from '../../test/service-test-bed.ts';
 import { inventory } from './service.ts';
 

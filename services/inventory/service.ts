@@ -5,7 +5,7 @@ import type { EventStore } from '@tradewind/event-store/port.ts';
 import { startRelay } from '@tradewind/event-store/relay/relay.ts';
 import { startPruning } from '@tradewind/event-store/pruning.ts';
 import type { Log } from '@tradewind/log/port.ts';
-import { consumeCommands } from '@tradewind/tasks/commands.ts';
+import { consumeCommands } from '@tradewind/contracts/tasks/commands.ts';
 import { registerQueueMetrics } from '@tradewind/tasks/metrics.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
 import { productQueryRoutes } from './http/product-queries.ts';

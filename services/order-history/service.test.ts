@@ -3,7 +3,7 @@ import { createServiceHandler } from '@tradewind/chassis/http/handler.ts';
 import type { Handler } from '@tradewind/chassis/http/raw.ts';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import type { Service } from '@tradewind/chassis/service.ts';
-import { messageErrors } from '@tradewind/events/errors.ts';
+import { messageErrors } from '@tradewind/messages/errors.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
 import { memoryLog } from '@tradewind/log/memory/log.ts';
 import { memoryParkingLot } from '@tradewind/log/parking/memory/lot.ts';

@@ -1,6 +1,6 @@
 import type { HttpClient } from '@tradewind/chassis/http/client.ts';
 import { storeUnreadyReasons, type Stoppable, type Service, type ServiceRuntime } from '@tradewind/chassis/service.ts';
-import { PARTITIONS } from '@tradewind/events/topology.ts';
+import { PARTITIONS } from '@tradewind/messages/names.ts';
 import { correlationKey } from '@tradewind/log/correlation-key.ts';
 import { measureConsumers } from '@tradewind/log/metrics.ts';
 import { Parking } from '@tradewind/log/parking/parking.ts';

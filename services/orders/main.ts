@@ -1,4 +1,4 @@
-import { topics } from '@tradewind/events/topology.ts';
+import { topics } from '@tradewind/contracts/topology.ts';
 import { openEventSourcedPorts, openParkingLot } from '@tradewind/service-runner/open-ports.ts';
 import { openPeers } from '@tradewind/service-runner/peers.ts';
 import { runService } from '@tradewind/service-runner/run.ts';

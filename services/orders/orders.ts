@@ -4,11 +4,11 @@ import type { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
 import { Aggregates, type VersionedState } from '@tradewind/event-store/aggregates.ts';
 import { storeErrors, type StoredResponse, type EventStore } from '@tradewind/event-store/port.ts';
-import { decodeEvent } from '@tradewind/events/codec.ts';
-import { Refusal } from '@tradewind/events/decider.ts';
-import type { Lineage } from '@tradewind/events/envelope.ts';
-import type { OrderEvent } from '@tradewind/events/catalogue/events.ts';
-import { streamName } from '@tradewind/events/ids.ts';
+import { decodeEvent } from '@tradewind/contracts/codec.ts';
+import { Refusal } from '@tradewind/messages/decider.ts';
+import type { Lineage } from '@tradewind/messages/envelope.ts';
+import type { OrderEvent } from '@tradewind/contracts/catalogue.ts';
+import { streamName } from '@tradewind/contracts/ids.ts';
 import { order, type Order, type OrderCommand } from './domain/order.ts';
 import { MessageFactory } from './messaging/message-factory.ts';
 

@@ -3,19 +3,18 @@ import { createInProcessHttpClient } from '@tradewind/chassis/http/in-process-cl
 import type { Handler } from '@tradewind/chassis/http/raw.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { storeErrors, type EventStore } from '@tradewind/event-store/port.ts';
-import { decodeCommand, encodeEvent } from '@tradewind/events/codec.ts';
-import type { CommandOf } from '@tradewind/events/catalogue/commands.ts';
-import type { Envelope } from '@tradewind/events/envelope.ts';
-import type { DomainEvent } from '@tradewind/events/catalogue/events.ts';
-import { everyStep } from '@tradewind/events/catalogue/saga-events.ts';
-import { streamName } from '@tradewind/events/ids.ts';
+import { decodeCommand, encodeEvent } from '@tradewind/contracts/codec.ts';
+import type { CommandOf, DomainEvent } from '@tradewind/contracts/catalogue.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { everyStep } from '@tradewind/contracts/saga-events.ts';
+import { streamName } from '@tradewind/contracts/ids.ts';
 import {
   exchangeDeclaration,
   exchanges,
   notificationsQueue,
   commandQueues,
   topics,
-} from '@tradewind/events/topology.ts';
+} from '@tradewind/contracts/topology.ts';
 import type { Registry } from 'prom-client';
 import { ServiceTestBed, type TestPorts } from '../../test/service-test-bed.ts';
 import { orders, type OrdersSettings } from './service.ts';

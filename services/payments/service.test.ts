@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import type { CommandOf } from '@tradewind/events/catalogue/commands.ts';
+import type { CommandOf } from '@tradewind/contracts/catalogue.ts';
 import { memoryEventStore } from '@tradewind/event-store/memory/store.ts';
-import { streamName } from '@tradewind/events/ids.ts';
-import { commandQueues, topics } from '@tradewind/events/topology.ts';
+import { streamName } from '@tradewind/contracts/ids.ts';
+import { commandQueues, topics } from '@tradewind/contracts/topology.ts';
 import { loseAppendResponses, ServiceTestBed } from '../../test/service-test-bed.ts';
 import type { ChargeStore } from './provider/charge-store.ts';
 import { createMemoryChargeStore } from './provider/memory/charge-store.ts';

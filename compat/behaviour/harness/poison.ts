@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { expect } from '@jest/globals';
-import type { Envelope } from '@tradewind/events/envelope.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { Shop } from '../clients/shop.ts';
 import type { Publication } from './publish-program.ts';
 import { runProgram } from './run-program.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { id } from '@tradewind/events/ids.ts';
+import { id } from '@tradewind/messages/id.ts';
 import fc from 'fast-check';
 import { subjectToId } from './subject.ts';
 

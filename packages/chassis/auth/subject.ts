@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { id } from '@tradewind/events/ids.ts';
+import { id } from '@tradewind/messages/id.ts';
 
 /** Prefixes of derived ids. A subject that starts with one is escaped too, so that no two subjects share an id. */
 const [ESCAPED_PREFIX, HASHED_PREFIX] = ['_.', '-.'];

@@ -1,4 +1,4 @@
-import { errorCatalogue } from '@tradewind/events/errors.ts';
+import { errorCatalogue } from '@tradewind/messages/errors.ts';
 import type { Caller } from '../http/route.ts';
 
 /** Verifies bearer tokens. */

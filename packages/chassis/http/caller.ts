@@ -1,4 +1,4 @@
-import { id } from '@tradewind/events/ids.ts';
+import { id } from '@tradewind/messages/id.ts';
 import { bearerChallenge } from './bearer-challenge.ts';
 import { Problem } from './problem.ts';
 import type { Caller, Route } from './route.ts';

@@ -1,5 +1,5 @@
 import type { Readable } from 'node:stream';
-import { errorCatalogue } from '@tradewind/events/errors.ts';
+import { errorCatalogue } from '@tradewind/messages/errors.ts';
 
 /** Port for requests to other services: undici in real topologies, calls within the process in the simulation. */
 export interface HttpClient {

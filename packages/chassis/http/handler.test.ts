@@ -1,5 +1,5 @@
-import { errorCatalogue } from '@tradewind/events/errors.ts';
-import { Refusal } from '@tradewind/events/decider.ts';
+import { errorCatalogue } from '@tradewind/messages/errors.ts';
+import { Refusal } from '@tradewind/messages/decider.ts';
 import { expect, test } from '@jest/globals';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';

@@ -1,4 +1,4 @@
-import { CodedError } from '@tradewind/events/errors.ts';
+import { CodedError } from '@tradewind/messages/errors.ts';
 import type { Service } from '../service.ts';
 import type { Handler, RawResponse } from './raw.ts';
 import { jsonResponse } from './json-response.ts';

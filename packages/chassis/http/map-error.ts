@@ -1,5 +1,5 @@
-import { Refusal } from '@tradewind/events/decider.ts';
-import { CodedError } from '@tradewind/events/errors.ts';
+import { Refusal } from '@tradewind/messages/decider.ts';
+import { CodedError } from '@tradewind/messages/errors.ts';
 import { bearerChallenge } from './bearer-challenge.ts';
 import { generalProblems, Problem, type ProblemDetails, type ProblemKind, type ProblemKinds } from './problem.ts';
 import type { RawResponse } from './raw.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { money } from '@tradewind/events/money.ts';
+import { money } from '@tradewind/messages/money.ts';
 import { z } from 'zod';
 import { generateOpenApi as document } from './openapi.ts';
 import type { Service } from '../service.ts';

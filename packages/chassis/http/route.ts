@@ -62,6 +62,10 @@ export interface Route<
   audience: 'public' | 'internal';
   /** Roles that may call it; if empty, everyone may, without a token. Other services always may. */
   roles: Role[];
+  /** With empty `roles`: the gateway asks for a token all the same. */
+  needsToken?: boolean;
+  /** When the gateway has too many requests, it refuses those of a lower priority first. Default 0. */
+  priority?: number;
   /** Requires an `Idempotency-Key` header. */
   idempotent?: boolean;
   /** The route calls `checkVersion`. Other writes refuse `If-Match` with entity tags. */

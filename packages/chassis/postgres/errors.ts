@@ -1,4 +1,4 @@
-import { CodedError, type ErrorCatalogue } from '@tradewind/events/errors.ts';
+import { CodedError, type ErrorCatalogue } from '@tradewind/messages/errors.ts';
 import pg from 'pg';
 
 /** SQLSTATE classes of permanent errors: data exception, integrity violation, syntax or access rule, program limit. */

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect } from '@jest/globals';
-import type { NewEvent, Envelope } from '@tradewind/events/envelope.ts';
-import { CodedError } from '@tradewind/events/errors.ts';
+import type { NewEvent, Envelope } from '@tradewind/messages/envelope.ts';
+import { CodedError } from '@tradewind/messages/errors.ts';
 import type { OutboxLane, Outbox, OutboxRow } from '../outbox.ts';
 import type { StoredResponse, EventStore, OutgoingTask, Version } from '../port.ts';
 

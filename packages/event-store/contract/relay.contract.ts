@@ -3,7 +3,7 @@ import type { Clock } from '@tradewind/chassis/clock.ts';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import type { Stoppable } from '@tradewind/chassis/service.ts';
 import { localWakeup, type Wakeup } from '@tradewind/chassis/wakeup.ts';
-import type { Envelope } from '@tradewind/events/envelope.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { memoryLog } from '@tradewind/log/memory/log.ts';
 import { logErrors, type Log } from '@tradewind/log/port.ts';
 import { memoryTasks } from '@tradewind/tasks/memory/tasks.ts';

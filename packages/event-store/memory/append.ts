@@ -1,4 +1,4 @@
-import type { NewEvent, Envelope } from '@tradewind/events/envelope.ts';
+import type { NewEvent, Envelope } from '@tradewind/messages/envelope.ts';
 import {
   storeErrors,
   type AppendEffects,

@@ -1,4 +1,4 @@
-import type { Envelope } from '@tradewind/events/envelope.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { OutboxLane, OutboxRow } from '../outbox.ts';
 import type { Level, StoredResponse, Snapshot, Timer } from '../port.ts';
 

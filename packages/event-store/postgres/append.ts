@@ -1,5 +1,5 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
-import type { CodedError } from '@tradewind/events/errors.ts';
+import type { CodedError } from '@tradewind/messages/errors.ts';
 import type { OutboxLane } from '../outbox.ts';
 import { storeErrors, type AppendEffects, type StreamWrite, type Version } from '../port.ts';
 import type { Database } from './database.ts';

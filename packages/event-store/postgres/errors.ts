@@ -1,6 +1,6 @@
 import { sqlstate } from '@tradewind/chassis/postgres/errors.ts';
 import { CONFLICTS } from '@tradewind/chassis/postgres/pool.ts';
-import { CodedError } from '@tradewind/events/errors.ts';
+import { CodedError } from '@tradewind/messages/errors.ts';
 import { storeErrors } from '../port.ts';
 
 /** SQLSTATE classes of errors that no retry changes: data exception, integrity violation, program limit exceeded. */

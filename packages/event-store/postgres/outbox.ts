@@ -1,4 +1,4 @@
-import type { Envelope } from '@tradewind/events/envelope.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { EventParts, OutboxLane, Outbox, OutboxRow } from '../outbox.ts';
 import type { Database, Statement } from './database.ts';
 import { HighWaterMark } from './high-water-mark.ts';

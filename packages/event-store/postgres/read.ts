@@ -1,4 +1,4 @@
-import type { Envelope } from '@tradewind/events/envelope.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { Level, Snapshot, LoadedStream, StreamRead } from '../port.ts';
 import { storableJson } from '../storable.ts';
 import type { Database } from './database.ts';

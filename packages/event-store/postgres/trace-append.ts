@@ -1,5 +1,5 @@
 import { endWith, type Tracer } from '@tradewind/chassis/tracer.ts';
-import { CodedError } from '@tradewind/events/errors.ts';
+import { CodedError } from '@tradewind/messages/errors.ts';
 import type { AppendEffects, EventStore, StreamWrite } from '../port.ts';
 
 /** Records a span for each append whose events or commands belong to a trace. */

@@ -1,7 +1,7 @@
 import { inBatchSpans, type MessagingOperation } from '@tradewind/chassis/message-spans.ts';
 import type { Tracer } from '@tradewind/chassis/tracer.ts';
-import type { Envelope } from '@tradewind/events/envelope.ts';
-import { CodedError } from '@tradewind/events/errors.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { CodedError } from '@tradewind/messages/errors.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
 import type { OutboxRow } from '../outbox.ts';

@@ -3,7 +3,7 @@ import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom } from '@tradewind/chassis/system/random.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import { openPostgresEventStore } from '@tradewind/event-store/postgres/store.ts';
-import { topics } from '@tradewind/events/topology.ts';
+import { topics } from '@tradewind/contracts/topology.ts';
 import { openPostgresParkingLot } from '@tradewind/log/parking/postgres/lot.ts';
 import { openPostgresLog } from '@tradewind/log/postgres/log.ts';
 import { openPostgresNotifications } from '@tradewind/notifications/model/postgres/model.ts';

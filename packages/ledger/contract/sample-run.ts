@@ -1,9 +1,9 @@
 import type { Level } from '@tradewind/event-store/port.ts';
-import { encodeCommand, encodeEvent } from '@tradewind/events/codec.ts';
-import type { Envelope } from '@tradewind/events/envelope.ts';
-import type { DomainEvent } from '@tradewind/events/catalogue/events.ts';
-import { streamName } from '@tradewind/events/ids.ts';
-import type { Money } from '@tradewind/events/money.ts';
+import { encodeCommand, encodeEvent } from '@tradewind/contracts/codec.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import type { DomainEvent } from '@tradewind/contracts/catalogue.ts';
+import { streamName } from '@tradewind/contracts/ids.ts';
+import type { Money } from '@tradewind/messages/money.ts';
 import type { BookEntry, NotificationRow, OrderHistoryRow, StoreName } from '../ledger-sources.ts';
 
 /** What stores, log and read models hold after a small run of the platform. Tests change it to break invariants. */

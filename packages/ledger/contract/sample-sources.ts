@@ -1,4 +1,4 @@
-import { notificationsQueue, topics } from '@tradewind/events/topology.ts';
+import { notificationsQueue, topics } from '@tradewind/contracts/topology.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
 import { storeNames, type LedgerSources, type StoreName, type StoreRow, type StoreSource } from '../ledger-sources.ts';
 import { SAMPLE_TIME, type SampleRun } from './sample-run.ts';

@@ -1,7 +1,8 @@
 import type { Outbox } from '@tradewind/event-store/outbox.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
-import type { NewEvent, Envelope } from '@tradewind/events/envelope.ts';
-import { PARTITIONS, topics } from '@tradewind/events/topology.ts';
+import type { NewEvent, Envelope } from '@tradewind/messages/envelope.ts';
+import { topics } from '@tradewind/contracts/topology.ts';
+import { PARTITIONS } from '@tradewind/messages/names.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import type { NotificationModel } from '@tradewind/notifications/model/port.ts';
 import type { ReadModel } from '@tradewind/order-history/read-model/port.ts';

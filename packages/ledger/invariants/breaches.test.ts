@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { streamName } from '@tradewind/events/ids.ts';
+import { streamName } from '@tradewind/contracts/ids.ts';
 import { check } from '../check.ts';
 import { append, level, sampleRun, SAMPLE_TIME, type SampleRun } from '../contract/sample-run.ts';
 import { sampleSources } from '../contract/sample-sources.ts';

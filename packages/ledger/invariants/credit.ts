@@ -1,4 +1,4 @@
-import type { DomainEvent, EventOf } from '@tradewind/events/catalogue/events.ts';
+import type { DomainEvent, EventOf } from '@tradewind/contracts/catalogue.ts';
 import { Breaches, type Invariant } from '../invariant.ts';
 
 interface CustomerCredit {

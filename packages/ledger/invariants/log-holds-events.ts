@@ -1,4 +1,4 @@
-import type { Envelope } from '@tradewind/events/envelope.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
 import { Breaches, type Invariant } from '../invariant.ts';
 import type { ReadStart } from '../read-start.ts';

@@ -1,5 +1,5 @@
-import { commandDefinitions, type CommandOf } from '@tradewind/events/catalogue/commands.ts';
-import type { Envelope } from '@tradewind/events/envelope.ts';
+import { commandDefinitions, type CommandOf } from '@tradewind/contracts/catalogue.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { Column } from '../column.ts';
 import type { NotificationRow } from '../ledger-sources.ts';
 import { Breaches, type Handlers, type Invariant } from '../invariant.ts';

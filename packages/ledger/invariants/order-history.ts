@@ -1,5 +1,5 @@
-import type { DomainEvent } from '@tradewind/events/catalogue/events.ts';
-import { consumerGroups, topics } from '@tradewind/events/topology.ts';
+import type { DomainEvent } from '@tradewind/contracts/catalogue.ts';
+import { consumerGroups, topics } from '@tradewind/contracts/topology.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
 import { Column } from '../column.ts';
 import type { OrderHistoryRow } from '../ledger-sources.ts';

@@ -1,4 +1,4 @@
-import { topics } from '@tradewind/events/topology.ts';
+import { topics } from '@tradewind/contracts/topology.ts';
 import type {
   BookEntry,
   BookSource,

@@ -1,5 +1,5 @@
 import type { Level } from '@tradewind/event-store/port.ts';
-import type { Envelope } from '@tradewind/events/envelope.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { StoreRow, StoreSource } from '../ledger-sources.ts';
 import { snapshot, type Snapshot } from './snapshot.ts';
 

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { memoryEventStore } from '@tradewind/event-store/memory/store.ts';
 import type { Outbox } from '@tradewind/event-store/outbox.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
-import { notificationsQueue, topics } from '@tradewind/events/topology.ts';
+import { notificationsQueue, topics } from '@tradewind/contracts/topology.ts';
 import { memoryLog } from '@tradewind/log/memory/log.ts';
 import { memoryNotifications } from '@tradewind/notifications/model/memory/model.ts';
 import { memoryReadModel } from '@tradewind/order-history/read-model/memory/read-model.ts';

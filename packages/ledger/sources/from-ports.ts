@@ -1,6 +1,6 @@
 import type { Outbox } from '@tradewind/event-store/outbox.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
-import { topics } from '@tradewind/events/topology.ts';
+import { topics } from '@tradewind/contracts/topology.ts';
 import type { ParkingLot } from '@tradewind/log/parking/port.ts';
 import type {
   BookEntry,

@@ -1,4 +1,4 @@
-import type { Envelope } from '@tradewind/events/envelope.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { Log, LogRecord, Message } from '../port.ts';
 
 /** A log under test, with the clients that several processes would have. */

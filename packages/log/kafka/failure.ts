@@ -1,4 +1,4 @@
-import { CodedError } from '@tradewind/events/errors.ts';
+import { CodedError } from '@tradewind/messages/errors.ts';
 import { logErrors } from '../port.ts';
 import type { KafkaErrorCode } from './error-codes.ts';
 import { BrokerConnectionError } from './broker-connection.ts';

@@ -1,4 +1,4 @@
-import { CONTENT_TYPE, type Envelope } from '@tradewind/events/envelope.ts';
+import { CONTENT_TYPE, type Envelope } from '@tradewind/messages/envelope.ts';
 import type { TopicPartition } from '../group/store.ts';
 import { logErrors, MAX_MESSAGE_BYTES, type LogRecord, type Message } from '../port.ts';
 import { unreadableRecord } from '../unreadable.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
-import { errorCatalogue, messageErrors } from '@tradewind/events/errors.ts';
+import { errorCatalogue, messageErrors } from '@tradewind/messages/errors.ts';
 import fc from 'fast-check';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';

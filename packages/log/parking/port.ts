@@ -1,5 +1,5 @@
-import type { Envelope } from '@tradewind/events/envelope.ts';
-import { errorCatalogue } from '@tradewind/events/errors.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { errorCatalogue } from '@tradewind/messages/errors.ts';
 import type { LogRecord } from '../port.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { errorCatalogue, messageErrors } from '@tradewind/events/errors.ts';
+import { errorCatalogue, messageErrors } from '@tradewind/messages/errors.ts';
 import { recordAt } from './contract/lot.contract.ts';
 import { decideRedelivery, dispositionOf } from './redelivery.ts';
 

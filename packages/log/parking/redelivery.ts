@@ -1,4 +1,4 @@
-import { CodedError } from '@tradewind/events/errors.ts';
+import { CodedError } from '@tradewind/messages/errors.ts';
 import type { LogRecord } from '../port.ts';
 import type { RecordLocation } from './port.ts';
 

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from '@jest/globals';
 import type { Clock } from '@tradewind/chassis/clock.ts';
-import type { Envelope } from '@tradewind/events/envelope.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { Delivery, QueueDepth, QueueSpec, Task, Tasks, DeliveryOutcome } from '../port.ts';
 import type { ExchangeKind } from '../routing.ts';
 

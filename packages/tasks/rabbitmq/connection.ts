@@ -3,7 +3,7 @@ import { Socket } from 'node:net';
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
-import type { CodedError } from '@tradewind/events/errors.ts';
+import type { CodedError } from '@tradewind/messages/errors.ts';
 import { backoffDelay } from './backoff.ts';
 import { asTasksError, unavailableError } from './failure.ts';
 import { coalesceWrites } from './coalesce-writes.ts';

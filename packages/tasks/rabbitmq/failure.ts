@@ -1,4 +1,4 @@
-import { CodedError } from '@tradewind/events/errors.ts';
+import { CodedError } from '@tradewind/messages/errors.ts';
 import { tasksErrors } from '../port.ts';
 
 /** What the server said when it closed a channel or refused a connection. */

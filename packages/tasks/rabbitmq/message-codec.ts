@@ -1,5 +1,5 @@
 import type { Message, Options } from 'amqplib';
-import { CONTENT_TYPE, type Envelope } from '@tradewind/events/envelope.ts';
+import { CONTENT_TYPE, type Envelope } from '@tradewind/messages/envelope.ts';
 import { encodeTask } from '../message.ts';
 import { MAX_TASK_BYTES, type DeadLetter, type Delivery, type Task } from '../port.ts';
 

@@ -1,6 +1,6 @@
 import { IllegalOperationError, type Channel } from 'amqplib';
 import type { Clock } from '@tradewind/chassis/clock.ts';
-import { CodedError } from '@tradewind/events/errors.ts';
+import { CodedError } from '@tradewind/messages/errors.ts';
 import type { RabbitConnection } from './connection.ts';
 import { asTasksError, refusalOf } from './failure.ts';
 import { withTimeout } from './timeouts.ts';

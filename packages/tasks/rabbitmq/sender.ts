@@ -1,6 +1,6 @@
 import type { ConfirmChannel, Message } from 'amqplib';
 import type { Clock } from '@tradewind/chassis/clock.ts';
-import type { CodedError } from '@tradewind/events/errors.ts';
+import type { CodedError } from '@tradewind/messages/errors.ts';
 import type { RabbitConnection } from './connection.ts';
 import { asTasksError, refusalOf, unavailableError, type Refusal } from './failure.ts';
 import type { OutgoingMessage } from './message-codec.ts';

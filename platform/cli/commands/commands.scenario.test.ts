@@ -9,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { openBrokers } from '@tradewind/access/brokers.ts';
 import type { Announcement } from '@tradewind/access/connection-info.ts';
 import { readAnnouncement } from '@tradewind/access/data-folder.ts';
-import { exchanges, commandQueues } from '@tradewind/events/topology.ts';
+import { exchanges, commandQueues } from '@tradewind/contracts/topology.ts';
 import { paymentKey } from '@tradewind/payments/provider/port.ts';
 import { openPostgresChargeStore } from '@tradewind/payments/provider/postgres/charge-store.ts';
 import { RunningPlatform, withClient } from '../../../test/running-platform.ts';

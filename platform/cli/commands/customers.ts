@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { subjectToId } from '@tradewind/chassis/auth/subject.ts';
-import type { Money } from '@tradewind/events/money.ts';
-import { readableId } from '@tradewind/events/readable-id.ts';
+import type { Money } from '@tradewind/messages/money.ts';
+import { readableId } from '@tradewind/messages/readable-id.ts';
 import { Option, type Command } from 'commander';
 import { parseAmount, parseCurrency, currencyOption } from '../amount.ts';
 import { apiPath, withApi } from '../api.ts';

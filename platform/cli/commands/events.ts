@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { topics } from '@tradewind/events/topology.ts';
+import { topics } from '@tradewind/contracts/topology.ts';
 import type { Log, LogRecord } from '@tradewind/log/port.ts';
 import { Option, type Command } from 'commander';
 import { withBrokers } from '../brokers.ts';

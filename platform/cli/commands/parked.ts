@@ -1,4 +1,4 @@
-import { consumerGroups } from '@tradewind/events/topology.ts';
+import { consumerGroups } from '@tradewind/contracts/topology.ts';
 import { Argument, Option, type Command } from 'commander';
 import { apiPath, withApi } from '../api.ts';
 import { formatCount, formatNumber } from '../number-format.ts';

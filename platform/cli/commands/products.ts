@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
-import { MAX_STOCK_RECEIPT } from '@tradewind/events/ids.ts';
-import type { Money } from '@tradewind/events/money.ts';
-import { readableId } from '@tradewind/events/readable-id.ts';
+import { MAX_STOCK_RECEIPT } from '@tradewind/contracts/ids.ts';
+import type { Money } from '@tradewind/messages/money.ts';
+import { readableId } from '@tradewind/messages/readable-id.ts';
 import { Option, type Command } from 'commander';
 import { parseAmount, currencyOption } from '../amount.ts';
 import { apiPath, withApi } from '../api.ts';

@@ -1,5 +1,5 @@
-import { formatMoney } from '@tradewind/events/format-money.ts';
-import type { Money } from '@tradewind/events/money.ts';
+import { formatMoney } from '@tradewind/messages/format-money.ts';
+import type { Money } from '@tradewind/messages/money.ts';
 import { MAX_LINES } from '@tradewind/orders/domain/order.ts';
 import { formatNumber } from '../number-format.ts';
 import { platformId } from '../platform-id.ts';

@@ -1,4 +1,4 @@
-import { formatMoney } from '@tradewind/events/format-money.ts';
+import { formatMoney } from '@tradewind/messages/format-money.ts';
 import { amountOf, type OrderBatch } from './assemble-orders.ts';
 import { ProblemGroups, type ProblemGroup } from './problem-groups.ts';
 

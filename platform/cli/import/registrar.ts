@@ -1,5 +1,5 @@
-import { MAX_STOCK_RECEIPT } from '@tradewind/events/ids.ts';
-import type { Money } from '@tradewind/events/money.ts';
+import { MAX_STOCK_RECEIPT } from '@tradewind/contracts/ids.ts';
+import type { Money } from '@tradewind/messages/money.ts';
 import { apiPath, refusalFrom, type OperatorApi } from '../api.ts';
 import type { Named, PastOrder } from './assemble-orders.ts';
 import { LruCache } from './lru-cache.ts';

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { createServer, connect } from 'node:tls';
 import { once } from 'node:events';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { exchanges, commandQueues, topics } from '@tradewind/events/topology.ts';
+import { exchanges, commandQueues, topics } from '@tradewind/contracts/topology.ts';
 import { serviceNames } from '@tradewind/access/service-names.ts';
 import { openPasswords, createScramVerifier, hashRabbitPassword, userNames } from './accounts.ts';
 import { generateServerFiles } from './generate.ts';

@@ -1,7 +1,7 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
-import { exchangeDeclaration } from '@tradewind/events/topology.ts';
+import { exchangeDeclaration } from '@tradewind/contracts/topology.ts';
 import { openRabbitTasks } from '@tradewind/tasks/rabbitmq/tasks.ts';
 import { createVhost, type Vhost } from '../../../test/brokers/vhost.ts';
 import { rabbitDefinitions } from './rabbitmq.ts';

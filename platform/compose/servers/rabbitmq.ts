@@ -1,4 +1,4 @@
-import { commandQueues, exchangeDeclaration, exchanges, notificationsQueue } from '@tradewind/events/topology.ts';
+import { commandQueues, exchangeDeclaration, exchanges, notificationsQueue } from '@tradewind/contracts/topology.ts';
 import { serviceNames, type ServiceName } from '@tradewind/access/service-names.ts';
 import { deadQueue, exchangeOptions } from '@tradewind/tasks/rabbitmq/layout.ts';
 import { serviceAccess } from '@tradewind/access/service-access.ts';

@@ -1,4 +1,4 @@
-import { readableId } from '@tradewind/events/readable-id.ts';
+import { readableId } from '@tradewind/messages/readable-id.ts';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { api } from './api.ts';
 import { formatExactTime, formatMoney } from './format.ts';

@@ -1,4 +1,4 @@
-import { minorUnitDigits } from '@tradewind/events/minor-units.ts';
+import { minorUnitDigits } from '@tradewind/messages/minor-units.ts';
 import type { Money } from './api.ts';
 
 /** As the reader's language writes it, with the digits of ISO 4217: browsers have others for some currencies. */

@@ -1,4 +1,4 @@
-import { readableId } from '@tradewind/events/readable-id.ts';
+import { readableId } from '@tradewind/messages/readable-id.ts';
 import { api } from './api.ts';
 import { formatTime } from './format.ts';
 import { usePolled } from './poll.ts';

@@ -1,4 +1,4 @@
-import { readableId } from '@tradewind/events/readable-id.ts';
+import { readableId } from '@tradewind/messages/readable-id.ts';
 import { useState } from 'preact/hooks';
 import { api, type OrderView } from './api.ts';
 import { formatTime, formatMoney } from './format.ts';

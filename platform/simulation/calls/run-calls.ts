@@ -1,5 +1,5 @@
 import type { HttpClient } from '@tradewind/chassis/http/client.ts';
-import { CodedError } from '@tradewind/events/errors.ts';
+import { CodedError } from '@tradewind/messages/errors.ts';
 import type { Breach } from '../checks/breach.ts';
 import { ActiveFaults } from '../faults/active-faults.ts';
 import type { Scenario, SeedOutcome } from '../scenario.ts';

@@ -1,5 +1,5 @@
-import { decodeEventName } from '@tradewind/events/codec.ts';
-import type { Envelope } from '@tradewind/events/envelope.ts';
+import { decodeEventName } from '@tradewind/contracts/codec.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { orderStatuses, type OrderView } from '@tradewind/order-history/domain/order-view.ts';
 import { streamKindByEvent } from '@tradewind/order-history/domain/order-stream.ts';
 import type { ReadModel } from '@tradewind/order-history/read-model/port.ts';

@@ -1,6 +1,6 @@
 import { parkingGroups } from '@tradewind/access/parking-groups.ts';
 import { memoryEventStore } from '@tradewind/event-store/memory/store.ts';
-import { topics } from '@tradewind/events/topology.ts';
+import { topics } from '@tradewind/contracts/topology.ts';
 import { check } from '@tradewind/ledger/check.ts';
 import {
   bookSource,

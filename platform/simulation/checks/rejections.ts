@@ -1,7 +1,7 @@
 import { availableCredit as creditOf, customer } from '@tradewind/customers/domain/customer.ts';
-import { decodeEvent } from '@tradewind/events/codec.ts';
-import type { EventOf } from '@tradewind/events/catalogue/events.ts';
-import { streamName } from '@tradewind/events/ids.ts';
+import { decodeEvent } from '@tradewind/contracts/codec.ts';
+import type { EventOf } from '@tradewind/contracts/catalogue.ts';
+import { streamName } from '@tradewind/contracts/ids.ts';
 import { evolveProduct, movementsOf } from '@tradewind/inventory/domain/movements.ts';
 import { availableUnits as stockOf, type Product, type ProductEvent } from '@tradewind/inventory/domain/product.ts';
 import type { ReservationEvent } from '@tradewind/inventory/domain/reservation.ts';

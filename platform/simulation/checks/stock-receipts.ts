@@ -1,4 +1,4 @@
-import { decodeEvent, decodeEventName } from '@tradewind/events/codec.ts';
+import { decodeEvent, decodeEventName } from '@tradewind/contracts/codec.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 import type { Breach } from './breach.ts';
 

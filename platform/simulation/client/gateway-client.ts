@@ -1,4 +1,4 @@
-import { CodedError } from '@tradewind/events/errors.ts';
+import { CodedError } from '@tradewind/messages/errors.ts';
 import type { HttpResponse } from '@tradewind/chassis/http/client.ts';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import { sendToAny } from '../ports/http.ts';

@@ -1,5 +1,5 @@
 import type { ParkingGroup } from '@tradewind/access/parking-groups.ts';
-import type { Envelope } from '@tradewind/events/envelope.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { PoisonRecordFault } from '../plan/faults.ts';
 
 interface ActivePoison {

@@ -3,7 +3,7 @@ import type { ServiceName } from '@tradewind/access/service-names.ts';
 import type { OutboxLane } from '@tradewind/event-store/outbox.ts';
 import { storeNames, type StoreName } from '@tradewind/ledger/ledger-sources.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
-import { notificationsQueue, commandQueues } from '@tradewind/events/topology.ts';
+import { notificationsQueue, commandQueues } from '@tradewind/contracts/topology.ts';
 import { between, chance, oneOf, weighted } from './draw.ts';
 
 /** One replica of a service, such as `orders-0`. */

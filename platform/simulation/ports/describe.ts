@@ -1,5 +1,5 @@
 import type { AppendEffects, StreamWrite } from '@tradewind/event-store/port.ts';
-import type { Envelope } from '@tradewind/events/envelope.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
 
 /** The message's type and subject, with the order that it belongs to. */
 export function describeMessage({

@@ -2,7 +2,7 @@ import { withHealth } from '@tradewind/chassis/http/health.ts';
 import { mapParkingGroups, type ParkingGroup } from '@tradewind/access/parking-groups.ts';
 import type { Adapters } from '@tradewind/embedded/adapters.ts';
 import { createService, type ServiceDependencies } from '@tradewind/embedded/services.ts';
-import { topics } from '@tradewind/events/topology.ts';
+import { topics } from '@tradewind/contracts/topology.ts';
 import { memoryEventStore } from '@tradewind/event-store/memory/store.ts';
 import { memoryParkingLot } from '@tradewind/log/parking/memory/lot.ts';
 import { memoryNotifications } from '@tradewind/notifications/model/memory/model.ts';

@@ -1,5 +1,5 @@
 import type { Logger } from '@tradewind/chassis/logger.ts';
-import { CodedError } from '@tradewind/events/errors.ts';
+import { CodedError } from '@tradewind/messages/errors.ts';
 import { pino } from 'pino';
 import type { Trace } from './trace.ts';
 

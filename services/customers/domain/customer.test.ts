@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { fold, Refusal } from '@tradewind/events/decider.ts';
-import type { CustomerEvent } from '@tradewind/events/catalogue/events.ts';
+import { fold, Refusal } from '@tradewind/messages/decider.ts';
+import type { CustomerEvent } from '@tradewind/contracts/catalogue.ts';
 import fc from 'fast-check';
 import { availableCredit, customer, reservedCredit, type Customer, type CustomerCommand } from './customer.ts';
 

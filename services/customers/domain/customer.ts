@@ -1,7 +1,6 @@
-import type { CommandOf } from '@tradewind/events/catalogue/commands.ts';
-import { Refusal, type Decider } from '@tradewind/events/decider.ts';
-import type { CustomerEvent, EventOf } from '@tradewind/events/catalogue/events.ts';
-import type { Money } from '@tradewind/events/money.ts';
+import type { CommandOf, CustomerEvent, EventOf } from '@tradewind/contracts/catalogue.ts';
+import { Refusal, type Decider } from '@tradewind/messages/decider.ts';
+import type { Money } from '@tradewind/messages/money.ts';
 
 export type CustomerCommand =
   | { type: 'RegisterCustomer'; data: { customerId: string; name: string; creditLimit: Money } }

@@ -11,8 +11,8 @@ import {
 import type { Random } from '@tradewind/chassis/random.ts';
 import { IdempotentResponses } from '@tradewind/event-store/idempotent-responses.ts';
 import type { AppendEffects, EventStore } from '@tradewind/event-store/port.ts';
-import { customerId } from '@tradewind/events/ids.ts';
-import { money } from '@tradewind/events/money.ts';
+import { customerId } from '@tradewind/contracts/ids.ts';
+import { money } from '@tradewind/messages/money.ts';
 import { z } from 'zod';
 import type { Customers, LoadedCustomer } from '../customers.ts';
 import type { CustomerCommand } from '../domain/customer.ts';

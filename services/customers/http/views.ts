@@ -1,6 +1,6 @@
 import { Problem } from '@tradewind/chassis/http/problem.ts';
-import { customerId } from '@tradewind/events/ids.ts';
-import { money } from '@tradewind/events/money.ts';
+import { customerId } from '@tradewind/contracts/ids.ts';
+import { money } from '@tradewind/messages/money.ts';
 import { z } from 'zod';
 import type { LoadedCustomer } from '../customers.ts';
 import { availableCredit, reservedCredit } from '../domain/customer.ts';

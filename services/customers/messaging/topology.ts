@@ -1,6 +1,7 @@
-import { PARTITIONS, topics } from '@tradewind/events/topology.ts';
+import { topics } from '@tradewind/contracts/topology.ts';
+import { PARTITIONS } from '@tradewind/messages/names.ts';
 import type { TopicSpec } from '@tradewind/log/port.ts';
-import { commandTopology } from '@tradewind/tasks/commands.ts';
+import { commandTopology } from '@tradewind/contracts/tasks/commands.ts';
 import type { Topology } from '@tradewind/tasks/port.ts';
 
 export const handledCommands = ['ReserveCredit', 'ReleaseCredit', 'UseCredit'] as const;

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { Refusal } from '@tradewind/events/decider.ts';
+import { Refusal } from '@tradewind/messages/decider.ts';
 import { evolveProduct } from './movements.ts';
 import { availableUnits, decideProduct, type Product, type ProductEvent } from './product.ts';
 import type { ReservationEvent } from './reservation.ts';

@@ -1,6 +1,6 @@
-import type { EventOf } from '@tradewind/events/catalogue/events.ts';
-import { Refusal } from '@tradewind/events/decider.ts';
-import type { Money } from '@tradewind/events/money.ts';
+import type { EventOf } from '@tradewind/contracts/catalogue.ts';
+import { Refusal } from '@tradewind/messages/decider.ts';
+import type { Money } from '@tradewind/messages/money.ts';
 
 export type ProductCommand =
   | { type: 'RegisterProduct'; data: { productId: string; name: string; price: Money } }

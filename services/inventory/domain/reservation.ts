@@ -1,6 +1,5 @@
-import type { CommandOf } from '@tradewind/events/catalogue/commands.ts';
-import type { Decider } from '@tradewind/events/decider.ts';
-import type { EventOf } from '@tradewind/events/catalogue/events.ts';
+import type { CommandOf, EventOf } from '@tradewind/contracts/catalogue.ts';
+import type { Decider } from '@tradewind/messages/decider.ts';
 import { unitsByProduct, type Line } from './lines.ts';
 import { availableUnits, type Product } from './product.ts';
 

@@ -5,9 +5,9 @@ import { defineRoute, type RouteRequest, type RouteResponse, type Route } from '
 import type { Random } from '@tradewind/chassis/random.ts';
 import { IdempotentResponses } from '@tradewind/event-store/idempotent-responses.ts';
 import type { AppendEffects, EventStore } from '@tradewind/event-store/port.ts';
-import type { Lineage } from '@tradewind/events/envelope.ts';
-import { MAX_STOCK_RECEIPT, productId } from '@tradewind/events/ids.ts';
-import { money } from '@tradewind/events/money.ts';
+import type { Lineage } from '@tradewind/messages/envelope.ts';
+import { MAX_STOCK_RECEIPT, productId } from '@tradewind/contracts/ids.ts';
+import { money } from '@tradewind/messages/money.ts';
 import { z } from 'zod';
 import type { ProductCommand } from '../domain/product.ts';
 import { catalogueChangedMessage } from '../messaging/catalogue-changed.ts';

@@ -2,7 +2,7 @@ import { cursor } from '@tradewind/chassis/http/fields.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
-import { productId } from '@tradewind/events/ids.ts';
+import { productId } from '@tradewind/contracts/ids.ts';
 import { z } from 'zod';
 import { findProducts, listProducts, type KeptProduct } from '../products.ts';
 import { productCursor } from './cursor.ts';

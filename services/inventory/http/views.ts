@@ -1,5 +1,5 @@
-import { productId } from '@tradewind/events/ids.ts';
-import { money } from '@tradewind/events/money.ts';
+import { productId } from '@tradewind/contracts/ids.ts';
+import { money } from '@tradewind/messages/money.ts';
 import { z } from 'zod';
 import type { KeptProduct } from '../products.ts';
 

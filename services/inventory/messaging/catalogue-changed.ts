@@ -1,7 +1,8 @@
 import type { OutgoingTask } from '@tradewind/event-store/port.ts';
-import { encodeCommand, type EnvelopeAttributes } from '@tradewind/events/codec.ts';
-import { streamName } from '@tradewind/events/ids.ts';
-import { exchanges } from '@tradewind/events/topology.ts';
+import { encodeCommand } from '@tradewind/contracts/codec.ts';
+import type { EnvelopeAttributes } from '@tradewind/messages/codec.ts';
+import { streamName } from '@tradewind/contracts/ids.ts';
+import { exchanges } from '@tradewind/contracts/topology.ts';
 
 /** Makes every replica that caches products drop this one. */
 export function catalogueChangedMessage(

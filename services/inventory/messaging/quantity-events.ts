@@ -1,8 +1,9 @@
 import type { PartsOf } from '@tradewind/event-store/relay/publish.ts';
-import { decodeEvent, decodeEventName, wireType } from '@tradewind/events/codec.ts';
-import { eventDefinitions, type EventName } from '@tradewind/events/catalogue/events.ts';
-import type { Envelope } from '@tradewind/events/envelope.ts';
-import { streamName } from '@tradewind/events/ids.ts';
+import { decodeEvent, decodeEventName } from '@tradewind/contracts/codec.ts';
+import { wireType } from '@tradewind/messages/codec.ts';
+import { eventDefinitions, type EventName } from '@tradewind/contracts/catalogue.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { streamName } from '@tradewind/contracts/ids.ts';
 
 /** The event of a line, by that of the order's reservation. */
 const BY_LINE: Partial<Record<EventName, 'QuantityReserved' | 'QuantityReleased' | 'QuantitySold'>> = {

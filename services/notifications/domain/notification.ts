@@ -1,4 +1,4 @@
-import type { CommandOf } from '@tradewind/events/catalogue/commands.ts';
+import type { CommandOf } from '@tradewind/contracts/catalogue.ts';
 
 export type NotifyCustomer = CommandOf<'NotifyCustomer'>['data'];
 export type NotificationKind = NotifyCustomer['kind'];

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { arbitraryOf } from '@tradewind/events/arbitrary.ts';
-import { commandDefinitions } from '@tradewind/events/catalogue/commands.ts';
-import { cancelReason } from '@tradewind/events/catalogue/order-events.ts';
+import { arbitraryOf } from '@tradewind/messages/arbitrary.ts';
+import { commandDefinitions } from '@tradewind/contracts/catalogue.ts';
+import { cancelReason } from '@tradewind/contracts/saga-events.ts';
 import fc from 'fast-check';
 import { renderNotification } from './templates.ts';
 

@@ -1,4 +1,4 @@
-import { formatMoney } from '@tradewind/events/format-money.ts';
+import { formatMoney } from '@tradewind/messages/format-money.ts';
 import type { NotificationKind, NotifyCustomer } from './notification.ts';
 
 export interface NotificationText {

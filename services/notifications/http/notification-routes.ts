@@ -1,8 +1,8 @@
 import { cursor } from '@tradewind/chassis/http/fields.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import { defineRoute, type Caller, type Route } from '@tradewind/chassis/http/route.ts';
-import { commandDefinitions } from '@tradewind/events/catalogue/commands.ts';
-import { customerId, orderId } from '@tradewind/events/ids.ts';
+import { commandDefinitions } from '@tradewind/contracts/catalogue.ts';
+import { customerId, orderId } from '@tradewind/contracts/ids.ts';
 import { z } from 'zod';
 import type { NotificationModel } from '../model/port.ts';
 import { notificationCursor } from './cursor.ts';

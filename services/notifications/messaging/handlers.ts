@@ -1,6 +1,6 @@
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
-import { notificationsQueue } from '@tradewind/events/topology.ts';
-import { taskHandler } from '@tradewind/tasks/handler.ts';
+import { notificationsQueue } from '@tradewind/contracts/topology.ts';
+import { taskHandler } from '@tradewind/contracts/tasks/handler.ts';
 import type { Consumer, Tasks } from '@tradewind/tasks/port.ts';
 import { Counter } from 'prom-client';
 import { renderNotification } from '../domain/templates.ts';

@@ -1,4 +1,4 @@
-import { exchangeDeclaration, exchanges, notificationsQueue } from '@tradewind/events/topology.ts';
+import { exchangeDeclaration, exchanges, notificationsQueue } from '@tradewind/contracts/topology.ts';
 import type { Topology } from '@tradewind/tasks/port.ts';
 
 export const topology: Topology = {

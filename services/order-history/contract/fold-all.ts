@@ -1,4 +1,4 @@
-import { topics } from '@tradewind/events/topology.ts';
+import { topics } from '@tradewind/contracts/topology.ts';
 import { timeline } from '../domain/timeline.ts';
 import { Projector } from '../messaging/projector.ts';
 import type { ReadModel } from '../read-model/port.ts';

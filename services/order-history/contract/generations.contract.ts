@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { topics } from '@tradewind/events/topology.ts';
+import { topics } from '@tradewind/contracts/topology.ts';
 import { fold } from '../domain/fold.ts';
 import { Projector } from '../messaging/projector.ts';
 import type { Comparison } from '../read-model/comparison.ts';

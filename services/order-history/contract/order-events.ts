@@ -1,8 +1,8 @@
-import { encodeEvent } from '@tradewind/events/codec.ts';
-import type { Envelope } from '@tradewind/events/envelope.ts';
-import type { DomainEvent } from '@tradewind/events/catalogue/events.ts';
-import { streamName } from '@tradewind/events/ids.ts';
-import { topics } from '@tradewind/events/topology.ts';
+import { encodeEvent } from '@tradewind/contracts/codec.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import type { DomainEvent } from '@tradewind/contracts/catalogue.ts';
+import { streamName } from '@tradewind/contracts/ids.ts';
+import { topics } from '@tradewind/contracts/topology.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
 
 export type OrderOutcome = 'placed' | 'confirmed' | 'cancelled' | 'declined' | 'parked';

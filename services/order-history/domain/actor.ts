@@ -1,5 +1,5 @@
-import type { Envelope } from '@tradewind/events/envelope.ts';
-import type { DomainEvent } from '@tradewind/events/catalogue/events.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import type { DomainEvent } from '@tradewind/contracts/catalogue.ts';
 import { toStorableText } from './summary.ts';
 
 /** Who caused an event: `customer:ID`, `operator:NAME`, or else the service that decided, `service:NAME`. */

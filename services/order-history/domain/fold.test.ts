@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { topics } from '@tradewind/events/topology.ts';
-import type { Envelope } from '@tradewind/events/envelope.ts';
+import { topics } from '@tradewind/contracts/topology.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
 import fc from 'fast-check';
 import { foldAll, readEverything } from '../contract/fold-all.ts';
 import {

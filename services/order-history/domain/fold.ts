@@ -1,4 +1,4 @@
-import type { OrderEvent, SagaEvent } from '@tradewind/events/catalogue/events.ts';
+import type { OrderEvent, SagaEvent } from '@tradewind/contracts/catalogue.ts';
 import { findActor } from './actor.ts';
 import type {
   AuditChunk,

@@ -1,5 +1,5 @@
-import type { EventName } from '@tradewind/events/catalogue/events.ts';
-import { streamName } from '@tradewind/events/ids.ts';
+import type { EventName } from '@tradewind/contracts/catalogue.ts';
+import { streamName } from '@tradewind/contracts/ids.ts';
 
 /** The streams that have events of an order, in the order in which they start. */
 export const streamKinds = ['order', 'saga', 'customer', 'reservation', 'payment'] as const;

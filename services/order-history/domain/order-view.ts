@@ -1,5 +1,5 @@
-import type { EventOf } from '@tradewind/events/catalogue/events.ts';
-import type { Money } from '@tradewind/events/money.ts';
+import type { EventOf } from '@tradewind/contracts/catalogue.ts';
+import type { Money } from '@tradewind/messages/money.ts';
 
 export const orderStatuses = ['placed', 'confirmed', 'cancelled'] as const;
 export type OrderStatus = (typeof orderStatuses)[number];

@@ -1,6 +1,6 @@
-import { decodeEvent, decodeEventName, validateEvent } from '@tradewind/events/codec.ts';
-import type { Envelope } from '@tradewind/events/envelope.ts';
-import type { DomainEvent } from '@tradewind/events/catalogue/events.ts';
+import { decodeEvent, decodeEventName, validateEvent } from '@tradewind/contracts/codec.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import type { DomainEvent } from '@tradewind/contracts/catalogue.ts';
 import { streamKey, streamKindByEvent, type OrderStream, type StreamKind } from './order-stream.ts';
 
 /** An event that concerns an order, upcast to its current version, with its position in its stream. */

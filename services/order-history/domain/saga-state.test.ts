@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { SagaEvent } from '@tradewind/events/catalogue/events.ts';
+import type { SagaEvent } from '@tradewind/contracts/catalogue.ts';
 import { evolveSagaState } from './saga-state.ts';
 import type { SagaState } from './order-view.ts';
 

@@ -1,5 +1,5 @@
-import type { EventOf, SagaEvent } from '@tradewind/events/catalogue/events.ts';
-import { sagaStep } from '@tradewind/events/catalogue/saga-events.ts';
+import type { EventOf, SagaEvent } from '@tradewind/contracts/catalogue.ts';
+import { sagaStep } from '@tradewind/contracts/saga-events.ts';
 import type { SagaState } from './order-view.ts';
 
 type Step = EventOf<'SagaStepDone'>['data']['step'];

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { arbitraryOf } from '@tradewind/events/arbitrary.ts';
-import { eventDefinitions, type DomainEvent, type EventName } from '@tradewind/events/catalogue/events.ts';
+import { arbitraryOf } from '@tradewind/messages/arbitrary.ts';
+import { eventDefinitions, type DomainEvent, type EventName } from '@tradewind/contracts/catalogue.ts';
 import fc from 'fast-check';
 import { streamKindByEvent } from './order-stream.ts';
 import { summarizeEvent } from './summary.ts';

@@ -1,6 +1,6 @@
-import type { DomainEvent, EventName, EventOf } from '@tradewind/events/catalogue/events.ts';
-import { formatMoney } from '@tradewind/events/format-money.ts';
-import type { Money } from '@tradewind/events/money.ts';
+import type { DomainEvent, EventName, EventOf } from '@tradewind/contracts/catalogue.ts';
+import { formatMoney } from '@tradewind/messages/format-money.ts';
+import type { Money } from '@tradewind/messages/money.ts';
 import { sagaSteps } from './saga-state.ts';
 
 type Summaries = { [Name in EventName]?: (data: EventOf<Name>['data']) => string };

@@ -1,4 +1,4 @@
-import { decodeEventName } from '@tradewind/events/codec.ts';
+import { decodeEventName } from '@tradewind/contracts/codec.ts';
 import type { AuditChunk, AuditEntry } from './changes.ts';
 import { streamKinds, eventStreamName, type StreamKind } from './order-stream.ts';
 

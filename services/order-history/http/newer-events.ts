@@ -1,6 +1,6 @@
 import type { HttpClient } from '@tradewind/chassis/http/client.ts';
-import type { Envelope } from '@tradewind/events/envelope.ts';
-import { CodedError } from '@tradewind/events/errors.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { CodedError } from '@tradewind/messages/errors.ts';
 import { decodeOrderEvents, type RecordedEvent } from '../domain/recorded-event.ts';
 
 export interface NewerEventsQuery {

@@ -1,7 +1,7 @@
 import { cursor } from '@tradewind/chassis/http/fields.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import { defineRoute, type Caller, type Route } from '@tradewind/chassis/http/route.ts';
-import { customerId, orderId } from '@tradewind/events/ids.ts';
+import { customerId, orderId } from '@tradewind/contracts/ids.ts';
 import { z } from 'zod';
 import { trailAhead } from '../domain/read-ahead.ts';
 import { renderTimeline } from '../domain/timeline-text.ts';

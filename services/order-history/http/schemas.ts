@@ -1,6 +1,6 @@
-import { cancelReason } from '@tradewind/events/catalogue/order-events.ts';
-import { customerId, orderId, productId, quantity } from '@tradewind/events/ids.ts';
-import { money } from '@tradewind/events/money.ts';
+import { cancelReason } from '@tradewind/contracts/saga-events.ts';
+import { customerId, orderId, productId, quantity } from '@tradewind/contracts/ids.ts';
+import { money } from '@tradewind/messages/money.ts';
 import { z } from 'zod';
 import { orderStatuses, sagaStates, type OrderView } from '../domain/order-view.ts';
 

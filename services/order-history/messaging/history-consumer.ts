@@ -1,4 +1,4 @@
-import { consumerGroups } from '@tradewind/events/topology.ts';
+import { consumerGroups } from '@tradewind/contracts/topology.ts';
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { Random } from '@tradewind/chassis/random.ts';

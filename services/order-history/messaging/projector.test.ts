@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { topics } from '@tradewind/events/topology.ts';
+import { topics } from '@tradewind/contracts/topology.ts';
 import { foldAll, readEverything } from '../contract/fold-all.ts';
 import { envelopesOfTopic, toLogRecords, OrderEvents } from '../contract/order-events.ts';
 import { memoryReadModel } from '../read-model/memory/read-model.ts';

@@ -1,4 +1,4 @@
-import { decodeEventName } from '@tradewind/events/codec.ts';
+import { decodeEventName } from '@tradewind/contracts/codec.ts';
 import { recordName } from '@tradewind/log/parking/parking-cache.ts';
 import type { Parking } from '@tradewind/log/parking/parking.ts';
 import type { ParkingLot } from '@tradewind/log/parking/port.ts';

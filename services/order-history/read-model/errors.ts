@@ -1,4 +1,4 @@
-import { errorCatalogue } from '@tradewind/events/errors.ts';
+import { errorCatalogue } from '@tradewind/messages/errors.ts';
 
 export const readModelErrors = errorCatalogue('order-history', {
   'position-moved': { title: 'Another consumer has folded this partition further', canRetry: true },

@@ -1,5 +1,5 @@
 import { settleAll } from '@tradewind/chassis/settle-all.ts';
-import { topics as names } from '@tradewind/events/topology.ts';
+import { topics as names } from '@tradewind/contracts/topology.ts';
 import type { Log, LogRecord, PartitionEnds } from '@tradewind/log/port.ts';
 import { fold } from '../domain/fold.ts';
 import { Projector } from '../messaging/projector.ts';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { topics } from '@tradewind/events/topology.ts';
+import { topics } from '@tradewind/contracts/topology.ts';
 import { memoryLog } from '@tradewind/log/memory/log.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import { testDatabase } from '../../../test/database.ts';

@@ -1,5 +1,4 @@
-import type { CommandOf } from '@tradewind/events/catalogue/commands.ts';
-import type { OrderEvent } from '@tradewind/events/catalogue/events.ts';
+import type { CommandOf, OrderEvent } from '@tradewind/contracts/catalogue.ts';
 
 export interface NotifyCustomerMessage {
   id: string;

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { fold, Refusal } from '@tradewind/events/decider.ts';
-import { eventDefinitions, type OrderEvent } from '@tradewind/events/catalogue/events.ts';
+import { fold, Refusal } from '@tradewind/messages/decider.ts';
+import { eventDefinitions, type OrderEvent } from '@tradewind/contracts/catalogue.ts';
 import { order, type Order, type OrderCommand } from './order.ts';
 
 const line = (productId: string, quantity = 1, amount = 500, currency = 'EUR') => ({

@@ -1,6 +1,6 @@
-import { Refusal, type Decider } from '@tradewind/events/decider.ts';
-import type { EventOf, OrderEvent } from '@tradewind/events/catalogue/events.ts';
-import type { Money } from '@tradewind/events/money.ts';
+import { Refusal, type Decider } from '@tradewind/messages/decider.ts';
+import type { EventOf, OrderEvent } from '@tradewind/contracts/catalogue.ts';
+import type { Money } from '@tradewind/messages/money.ts';
 
 /** Why an order will not be fulfilled. */
 export type CancelReason = EventOf<'OrderCancelled'>['data']['reason'];

@@ -1,4 +1,4 @@
-import type { DomainEvent, EventName } from '@tradewind/events/catalogue/events.ts';
+import type { DomainEvent, EventName } from '@tradewind/contracts/catalogue.ts';
 import type { CancelReason, Order } from './order.ts';
 import type { PendingCommand } from './saga-state.ts';
 import { steps, type SagaOrder, type Step } from './steps.ts';

@@ -1,5 +1,5 @@
-import type { SagaEvent } from '@tradewind/events/catalogue/events.ts';
-import type { Decider } from '@tradewind/events/decider.ts';
+import type { SagaEvent } from '@tradewind/contracts/catalogue.ts';
+import type { Decider } from '@tradewind/messages/decider.ts';
 import type { CancelReason } from './order.ts';
 import {
   completionSteps,

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { fold, Refusal } from '@tradewind/events/decider.ts';
-import { eventDefinitions, type OrderEvent, type SagaEvent } from '@tradewind/events/catalogue/events.ts';
+import { fold, Refusal } from '@tradewind/messages/decider.ts';
+import { eventDefinitions, type OrderEvent, type SagaEvent } from '@tradewind/contracts/catalogue.ts';
 import { order, type Order } from './order.ts';
 import type { AnswerOutcome, SagaInput } from './saga-input.ts';
 import { orderEvents, transition, type SagaTransition, type StepCommand } from './saga.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { fold } from '@tradewind/events/decider.ts';
-import type { DomainEvent, EventOf } from '@tradewind/events/catalogue/events.ts';
-import { sagaStep } from '@tradewind/events/catalogue/saga-events.ts';
+import { fold } from '@tradewind/messages/decider.ts';
+import type { DomainEvent, EventOf } from '@tradewind/contracts/catalogue.ts';
+import { sagaStep } from '@tradewind/contracts/saga-events.ts';
 import { answerTimeout } from './answer-timeout.ts';
 import { toSagaInput, type SagaInput } from './saga-input.ts';
 import { order, type Order } from './order.ts';

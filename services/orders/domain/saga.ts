@@ -1,5 +1,5 @@
-import type { OrderEvent, SagaEvent } from '@tradewind/events/catalogue/events.ts';
-import { fold, Refusal } from '@tradewind/events/decider.ts';
+import type { OrderEvent, SagaEvent } from '@tradewind/contracts/catalogue.ts';
+import { fold, Refusal } from '@tradewind/messages/decider.ts';
 import { order, type CancelReason, type Order, type OrderCommand } from './order.ts';
 import type { SagaInput } from './saga-input.ts';
 import {

@@ -1,7 +1,6 @@
-import type { CommandOf } from '@tradewind/events/catalogue/commands.ts';
-import type { EventName, EventOf } from '@tradewind/events/catalogue/events.ts';
-import { streamName } from '@tradewind/events/ids.ts';
-import type { commandQueues } from '@tradewind/events/topology.ts';
+import type { CommandOf, EventName, EventOf } from '@tradewind/contracts/catalogue.ts';
+import { streamName } from '@tradewind/contracts/ids.ts';
+import type { commandQueues } from '@tradewind/contracts/topology.ts';
 import type { CancelReason } from './order.ts';
 
 export type Step = EventOf<'SagaStepDone'>['data']['step'];

@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { createInProcessHttpClient } from '@tradewind/chassis/http/in-process-client.ts';
 import type { RawRequest } from '@tradewind/chassis/http/raw.ts';
-import { encodeCommand, encodeEvent } from '@tradewind/events/codec.ts';
-import { streamName } from '@tradewind/events/ids.ts';
-import { exchanges, topics } from '@tradewind/events/topology.ts';
+import { encodeCommand, encodeEvent } from '@tradewind/contracts/codec.ts';
+import { streamName } from '@tradewind/contracts/ids.ts';
+import { exchanges, topics } from '@tradewind/contracts/topology.ts';
 import { ServiceTestBed } from '../../../test/service-test-bed.ts';
 import { orders, type OrdersSettings } from '../service.ts';
 

@@ -12,8 +12,8 @@ import {
 import type { Random } from '@tradewind/chassis/random.ts';
 import { IdempotentResponses } from '@tradewind/event-store/idempotent-responses.ts';
 import type { StoredResponse, EventStore } from '@tradewind/event-store/port.ts';
-import { customerId, orderId, productId, quantity } from '@tradewind/events/ids.ts';
-import { money } from '@tradewind/events/money.ts';
+import { customerId, orderId, productId, quantity } from '@tradewind/contracts/ids.ts';
+import { money } from '@tradewind/messages/money.ts';
 import { z } from 'zod';
 import { MAX_LINES } from '../domain/order.ts';
 import type { LoadedOrder, Orders } from '../orders.ts';

@@ -1,9 +1,9 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { HttpClient, HttpResponse } from '@tradewind/chassis/http/client.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
-import { CodedError } from '@tradewind/events/errors.ts';
-import { productId } from '@tradewind/events/ids.ts';
-import { money, type Money } from '@tradewind/events/money.ts';
+import { CodedError } from '@tradewind/messages/errors.ts';
+import { productId } from '@tradewind/contracts/ids.ts';
+import { money, type Money } from '@tradewind/messages/money.ts';
 import { z } from 'zod';
 
 interface PriceCacheSettings {

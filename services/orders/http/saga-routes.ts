@@ -1,7 +1,7 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { encodeCaller } from '@tradewind/chassis/http/caller.ts';
 import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
-import { orderId } from '@tradewind/events/ids.ts';
+import { orderId } from '@tradewind/contracts/ids.ts';
 import { z } from 'zod';
 import type { Sagas } from '../sagas.ts';
 import { toCause } from './views.ts';

@@ -1,6 +1,6 @@
 import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
-import { orderId, streamName } from '@tradewind/events/ids.ts';
+import { orderId, streamName } from '@tradewind/contracts/ids.ts';
 import { z } from 'zod';
 
 const streamSchema = z.strictObject({

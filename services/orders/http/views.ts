@@ -1,7 +1,7 @@
 import type { Cause, LoadedOrder } from '../orders.ts';
 import type { RouteRequest, RouteResponse } from '@tradewind/chassis/http/route.ts';
-import { orderId } from '@tradewind/events/ids.ts';
-import { money } from '@tradewind/events/money.ts';
+import { orderId } from '@tradewind/contracts/ids.ts';
+import { money } from '@tradewind/messages/money.ts';
 import { z } from 'zod';
 
 export const orderAcceptedSchema = z

@@ -1,9 +1,10 @@
 import type { OutgoingTask } from '@tradewind/event-store/port.ts';
-import { encodeCommand, encodeEvent, type EnvelopeAttributes } from '@tradewind/events/codec.ts';
-import type { NewEvent, Lineage } from '@tradewind/events/envelope.ts';
-import type { OrderEvent, SagaEvent } from '@tradewind/events/catalogue/events.ts';
-import { streamName } from '@tradewind/events/ids.ts';
-import { exchanges, commandQueues } from '@tradewind/events/topology.ts';
+import { encodeCommand, encodeEvent } from '@tradewind/contracts/codec.ts';
+import type { EnvelopeAttributes } from '@tradewind/messages/codec.ts';
+import type { NewEvent, Lineage } from '@tradewind/messages/envelope.ts';
+import type { OrderEvent, SagaEvent } from '@tradewind/contracts/catalogue.ts';
+import { streamName } from '@tradewind/contracts/ids.ts';
+import { exchanges, commandQueues } from '@tradewind/contracts/topology.ts';
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
 import type { StepCommand } from '../domain/saga.ts';

@@ -1,5 +1,5 @@
-import { cancelReason } from '@tradewind/events/catalogue/order-events.ts';
-import type { OrderEvent } from '@tradewind/events/catalogue/events.ts';
+import { cancelReason } from '@tradewind/contracts/saga-events.ts';
+import type { OrderEvent } from '@tradewind/contracts/catalogue.ts';
 import type { Registry } from 'prom-client';
 import { findOrCreateCounter } from './saga-metrics.ts';
 

@@ -1,5 +1,5 @@
 import type { Logger } from '@tradewind/chassis/logger.ts';
-import { taskHandler } from '@tradewind/tasks/handler.ts';
+import { taskHandler } from '@tradewind/contracts/tasks/handler.ts';
 import type { Consumer, Tasks } from '@tradewind/tasks/port.ts';
 import type { PriceCache } from '../http/price-cache.ts';
 

@@ -1,7 +1,7 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { shareRead } from '@tradewind/chassis/share-read.ts';
-import type { SagaEvent } from '@tradewind/events/catalogue/events.ts';
-import { compensationStep, everyStep } from '@tradewind/events/catalogue/saga-events.ts';
+import type { SagaEvent } from '@tradewind/contracts/catalogue.ts';
+import { compensationStep, everyStep } from '@tradewind/contracts/saga-events.ts';
 import { Counter, Gauge, type Registry } from 'prom-client';
 import type { WaitingSagas } from './saga-timer.ts';
 

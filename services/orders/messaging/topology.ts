@@ -1,4 +1,5 @@
-import { exchangeDeclaration, exchanges, consumerGroups, PARTITIONS, topics } from '@tradewind/events/topology.ts';
+import { exchangeDeclaration, exchanges, consumerGroups, topics } from '@tradewind/contracts/topology.ts';
+import { PARTITIONS } from '@tradewind/messages/names.ts';
 import type { TopicSpec } from '@tradewind/log/port.ts';
 import type { Topology } from '@tradewind/tasks/port.ts';
 

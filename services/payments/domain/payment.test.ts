@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { fold } from '@tradewind/events/decider.ts';
-import type { PaymentEvent } from '@tradewind/events/catalogue/events.ts';
+import { fold } from '@tradewind/messages/decider.ts';
+import type { PaymentEvent } from '@tradewind/contracts/catalogue.ts';
 import fc from 'fast-check';
 import {
   needsProvider,

@@ -1,6 +1,6 @@
-import type { Decider } from '@tradewind/events/decider.ts';
-import type { EventOf, PaymentEvent } from '@tradewind/events/catalogue/events.ts';
-import type { Money } from '@tradewind/events/money.ts';
+import type { Decider } from '@tradewind/messages/decider.ts';
+import type { EventOf, PaymentEvent } from '@tradewind/contracts/catalogue.ts';
+import type { Money } from '@tradewind/messages/money.ts';
 
 /** The provider's answer to a charge. `closed`: a refund came first, so this key is never charged. */
 export type ChargeResult = { status: 'taken'; reference: string } | { status: 'declined' } | { status: 'closed' };

@@ -1,7 +1,7 @@
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
-import { orderId } from '@tradewind/events/ids.ts';
-import { money } from '@tradewind/events/money.ts';
+import { orderId } from '@tradewind/contracts/ids.ts';
+import { money } from '@tradewind/messages/money.ts';
 import { z } from 'zod';
 import type { LoadedPayment, Payments } from '../payments.ts';
 import { callbackSchema } from '../provider/port.ts';

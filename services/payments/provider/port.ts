@@ -1,7 +1,7 @@
 import { textLine } from '@tradewind/chassis/http/fields.ts';
-import { errorCatalogue } from '@tradewind/events/errors.ts';
-import { orderId } from '@tradewind/events/ids.ts';
-import { money, type Money } from '@tradewind/events/money.ts';
+import { errorCatalogue } from '@tradewind/messages/errors.ts';
+import { orderId } from '@tradewind/contracts/ids.ts';
+import { money, type Money } from '@tradewind/messages/money.ts';
 import { z } from 'zod';
 
 /** Moves the money. It has its own durable records, by idempotency key. */

@@ -1,6 +1,6 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { errorCatalogue, type CodedError } from '@tradewind/events/errors.ts';
+import { errorCatalogue, type CodedError } from '@tradewind/messages/errors.ts';
 import type { Express } from 'express';
 import type { Clock } from '../../clock.ts';
 import type { Stoppable } from '../../service.ts';

@@ -1,6 +1,6 @@
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { createProgress } from '@tradewind/client/progress.ts';
-import type { Money } from '@tradewind/events/money.ts';
+import type { Money } from '@tradewind/messages/money.ts';
 import type { OperatorApi } from '../../api.ts';
 import { ErrorLog } from '../../import/error-log.ts';
 import { Replay } from '../../import/replay.ts';

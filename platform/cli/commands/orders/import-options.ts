@@ -1,5 +1,5 @@
-import { MAX_AMOUNT, type Money } from '@tradewind/events/money.ts';
-import { parseMoney } from '@tradewind/events/parse-money.ts';
+import { MAX_AMOUNT, type Money } from '@tradewind/messages/money.ts';
+import { parseMoney } from '@tradewind/messages/parse-money.ts';
 import { MAX_LINES } from '@tradewind/orders/domain/order.ts';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { DEFAULT_CURRENCY, parseAmount, parseCurrency } from '../../amount.ts';

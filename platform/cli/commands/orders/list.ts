@@ -1,4 +1,4 @@
-import { readableId } from '@tradewind/events/readable-id.ts';
+import { readableId } from '@tradewind/messages/readable-id.ts';
 import { Option, type Command } from 'commander';
 import { withApi } from '../../api.ts';
 import { formatGroupedMoney } from '../../number-format.ts';

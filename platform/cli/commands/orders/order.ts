@@ -1,5 +1,5 @@
-import type { Money } from '@tradewind/events/money.ts';
-import { readableId } from '@tradewind/events/readable-id.ts';
+import type { Money } from '@tradewind/messages/money.ts';
+import { readableId } from '@tradewind/messages/readable-id.ts';
 import { formatGroupedMoney } from '../../number-format.ts';
 import { formatFields } from '../../table.ts';
 

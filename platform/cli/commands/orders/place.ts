@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
-import { quantity as units } from '@tradewind/events/ids.ts';
-import type { Money } from '@tradewind/events/money.ts';
+import { quantity as units } from '@tradewind/contracts/ids.ts';
+import type { Money } from '@tradewind/messages/money.ts';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { withApi } from '../../api.ts';
 import { formatGroupedMoney } from '../../number-format.ts';

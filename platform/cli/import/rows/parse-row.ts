@@ -1,7 +1,7 @@
-import { quantity as units } from '@tradewind/events/ids.ts';
-import { formatMoney } from '@tradewind/events/format-money.ts';
-import { minorUnitDigits } from '@tradewind/events/minor-units.ts';
-import { MAX_AMOUNT, type Money } from '@tradewind/events/money.ts';
+import { quantity as units } from '@tradewind/contracts/ids.ts';
+import { formatMoney } from '@tradewind/messages/format-money.ts';
+import { minorUnitDigits } from '@tradewind/messages/minor-units.ts';
+import { MAX_AMOUNT, type Money } from '@tradewind/messages/money.ts';
 import type { Column, Fields, RawRow } from '../columns/fields.ts';
 import type { DateOrder } from '../columns/shops.ts';
 import { problem, type Problem } from '../problem.ts';

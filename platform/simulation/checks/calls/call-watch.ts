@@ -1,5 +1,5 @@
 import { httpErrors, type HttpClient, type HttpRequest, type HttpResponse } from '@tradewind/chassis/http/client.ts';
-import { CodedError } from '@tradewind/events/errors.ts';
+import { CodedError } from '@tradewind/messages/errors.ts';
 import { policyErrors } from '@tradewind/resilience/errors.ts';
 import type { Breach } from '../breach.ts';
 import type { AttemptEnd, CallEnd, CallRule, ObservedAttempt, ObservedCall } from './observed.ts';

@@ -54,7 +54,7 @@ export const messageBugs: Mutant[] = [
     description: 'a message of an unknown type is retried without limit',
     patches: [
       {
-        file: 'packages/tasks/handler.ts',
+        file: 'packages/tasks/command-handler.ts',
         find: "return { type: 'dead', reason };",
         replace: "return { type: 'retry', reason, uncounted: true };",
       },

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { topics } from '@tradewind/events/topology.ts';
+import { topics } from '@tradewind/contracts/topology.ts';
 import pg from 'pg';
 import { testDatabase } from '../../../../test/database.ts';
 import { foldAll } from '../../contract/fold-all.ts';

@@ -1,0 +1,79 @@
+import type { TopicSpec } from '@tradewind/log/port.ts';
+import { PARTITIONS, topicOf, type Exchange } from '@tradewind/messages/names.ts';
+import type { Topology } from '@tradewind/tasks/port.ts';
+import type { Port } from './part.ts';
+import { hasOwnQueue, type DeclaredService } from './service.ts';
+
+/** What a service may reach. Users, permissions and the settings of each process derive from it. */
+export interface ServiceAccess {
+  /** Its databases, by the environment variable that names each. */
+  databases: Record<string, string>;
+  /** Topics of the log; consumer groups by the beginning of their names. */
+  log?: { writes: string[]; reads: string[]; groups: string[] };
+  /** Queues are its own by the beginning of their names. `publishes` and `binds` name exchanges. */
+  tasks?: { queues: string; publishes: string[]; binds: string[] };
+  /** Services that it asks over HTTP. */
+  calls: string[];
+}
+
+export function accessOf(declared: DeclaredService): ServiceAccess {
+  const { name, needs } = declared;
+  const writes = needs.store ? [topicOf(name)] : [];
+  const reads = unique(needs.reads.map(({ service }) => topicOf(service)));
+  const groups = needs.groups.some((group) => group.name === name)
+    ? [name]
+    : needs.groups.slice(0, 1).map(() => `${name}.`);
+  const publishes = unique(needs.sends.map(({ exchange }) => exchange.name));
+  const binds = unique(needs.handles.map(({ exchange }) => exchange.name));
+  return {
+    databases: databasesOf(declared),
+    ...(writes.length + reads.length > 0 && { log: { writes, reads, groups } }),
+    ...((needs.store || publishes.length + binds.length > 0) && { tasks: { queues: `${name}.`, publishes, binds } }),
+    calls: needs.calls.map(({ service }) => service),
+  };
+}
+
+function databasesOf({ name, needs, ports }: DeclaredService): Record<string, string> {
+  const hasOwn = needs.store || hasParkingLot({ needs }) || ports.some(({ database }) => database === 'service');
+  const ofPorts = ports.filter(({ database }) => database === 'own');
+  return {
+    ...(hasOwn && { DATABASE_URL: databaseName(name) }),
+    ...Object.fromEntries(ofPorts.map((port) => [databaseVariable(port), databaseName(port.name)])),
+  };
+}
+
+/** The name of the database of a service, or of a port that has its own. */
+export function databaseName(name: string): string {
+  return name.replaceAll('-', '_');
+}
+
+/** The environment variable with the URL of a port's database. */
+export function databaseVariable({ name, database }: Port): string {
+  return database === 'own' ? `${databaseName(name).toUpperCase()}_DATABASE_URL` : 'DATABASE_URL';
+}
+
+export function hasParkingLot({ needs }: Pick<DeclaredService, 'needs'>): boolean {
+  return needs.groups.some(({ parks }) => parks);
+}
+
+/** The topics that a service writes or reads. */
+export function topicsOf(declared: DeclaredService): TopicSpec[] {
+  const { writes = [], reads = [] } = accessOf(declared).log ?? {};
+  return unique([...writes, ...reads]).map((name) => ({ name, partitions: PARTITIONS }));
+}
+
+/** The exchanges that a service uses, and the queues of its commands. */
+export function taskTopologyOf({ needs }: DeclaredService): Topology {
+  const exchanges = new Map<string, Exchange>();
+  for (const { exchange } of [...needs.handles, ...needs.sends]) exchanges.set(exchange.name, exchange);
+  const commands = needs.handles.filter(hasOwnQueue);
+  return {
+    exchanges: [...exchanges.values()],
+    queues: commands.map(({ queue }) => ({ name: queue })),
+    bindings: commands.map(({ exchange, queue }) => ({ exchange: exchange.name, queue, pattern: queue })),
+  };
+}
+
+function unique(names: string[]): string[] {
+  return [...new Set(names)];
+}

@@ -1,0 +1,119 @@
+import type { Clock } from '@tradewind/chassis/clock.ts';
+import { httpErrors, type HttpClient } from '@tradewind/chassis/http/client.ts';
+import type { Route } from '@tradewind/chassis/http/route.ts';
+import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
+import type { Service } from '@tradewind/chassis/service.ts';
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { pino } from 'pino';
+import { Registry } from 'prom-client';
+import { accessOf, taskTopologyOf, type ServiceAccess } from './access.ts';
+import { createService } from './runtime/create-service.ts';
+import { SystemMemory } from './runtime/memory-ports.ts';
+import type { DeclaredService } from './service.ts';
+import type { System } from './system.ts';
+
+/** A system as JSON: what the gateway, the charts and tools need to know without loading its code. */
+export interface Manifest {
+  name: string;
+  description?: string;
+  services: ServiceManifest[];
+  routes: PublicRoute[];
+}
+
+export interface ServiceManifest extends ServiceAccess {
+  name: string;
+  /** Whether its own database has an event store. */
+  store: boolean;
+  /** The queues of its commands. */
+  queues: string[];
+  groups: { name: string; parks: boolean }[];
+}
+
+/** A public operation and the service that handles it. */
+export interface PublicRoute {
+  method: Route['method'];
+  /** As in OpenAPI: `/rooms/{roomId}`. */
+  path: string;
+  service: string;
+  /** No token is needed. If there is one, it must be valid. */
+  tokenOptional?: boolean;
+  /** The service answers a repeated `Idempotency-Key` as it did the first time. */
+  idempotent?: boolean;
+  /** When there are too many requests, those of a lower priority are refused first. Default 0. */
+  priority?: number;
+}
+
+/** Paths that the gateway or every service answers itself. */
+const TAKEN_PATH = /^\/(openapi\.json$|calls$|metrics$|(docs|console|health)(\/|$))/;
+
+/** @throws CodedError `declaration-invalid` for routes that cannot all be served */
+export function manifestOf({ name, description, services }: System): Manifest {
+  const routes = services.flatMap((each) => inspect(each).routes.map((route) => ({ service: each.name, route })));
+  checkRoutes(routes);
+  return {
+    name,
+    ...(description !== undefined && { description }),
+    services: services.map(toServiceManifest),
+    routes: routes.filter(({ route }) => route.audience === 'public').map(toPublicRoute),
+  };
+}
+
+/** A service on simulated ports that is never started: it tells its routes and problems, the hand-written ones too. */
+export function inspect(declared: DeclaredService): Pick<Service, 'name' | 'routes' | 'problems'> {
+  const runtime = {
+    clock: stoppedClock,
+    random: seededRandom(0),
+    logger: pino({ level: 'silent' }),
+    metrics: new Registry(),
+  };
+  return createService(declared, new SystemMemory().portsOf(declared, runtime, { http: noHttp }), runtime, {});
+}
+
+const stoppedClock: Clock = {
+  now: () => 0,
+  elapsed: () => 0,
+  sleep: () => new Promise(() => undefined),
+  after: () => () => undefined,
+};
+const noHttp: HttpClient = {
+  send: () => Promise.reject(httpErrors.error('http-unreachable')),
+};
+
+function toServiceManifest(declared: DeclaredService): ServiceManifest {
+  const { name, needs } = declared;
+  return {
+    name,
+    store: needs.store,
+    ...accessOf(declared),
+    queues: taskTopologyOf(declared).queues.map((queue) => queue.name),
+    groups: needs.groups.map((group) => ({ name: group.name, parks: group.parks ?? false })),
+  };
+}
+
+function toPublicRoute({ service, route }: { service: string; route: Route }): PublicRoute {
+  const { method, path, roles, needsToken, idempotent, priority } = route;
+  return {
+    method,
+    path,
+    service,
+    ...(roles.length === 0 && !needsToken && { tokenOptional: true }),
+    ...(idempotent && { idempotent }),
+    ...(priority !== undefined && { priority }),
+  };
+}
+
+/** Two paths that differ only in the names of their parameters are the same. An internal route counts in its service only. */
+function checkRoutes(routes: { service: string; route: Route }[]): void {
+  const seen = new Map<string, string>();
+  for (const { service, route } of routes) {
+    const { method, path, audience } = route;
+    if (TAKEN_PATH.test(path))
+      refuseDeclaration(`${service} has the route ${path}, which the platform needs for itself`);
+    const shape = `${method} ${path.replaceAll(/\{[^}]*\}/g, '{}')}`;
+    for (const key of [`${service} ${shape}`, ...(audience === 'public' ? [shape] : [])]) {
+      const first = seen.get(key);
+      if (first) refuseDeclaration(`${method} ${path} is declared twice: by ${first} and by ${service}`);
+      seen.set(key, service);
+    }
+  }
+}

@@ -1,0 +1,83 @@
+import { Decoder } from '@tradewind/messages/codec.ts';
+import type { CommandType } from '@tradewind/messages/contract.ts';
+import type { Envelope, Lineage } from '@tradewind/messages/envelope.ts';
+import { commandHandler } from '@tradewind/tasks/command-handler.ts';
+import type { Consumer, Delivery } from '@tradewind/tasks/port.ts';
+import { z } from 'zod';
+import type { Part, PartContext } from '../part.ts';
+import { settings } from './settings.ts';
+
+/** A whole number of at least 1, as an environment variable. */
+export const count = z.coerce
+  .number('must be a whole number')
+  .int('must be a whole number')
+  .min(1, 'must be 1 or more');
+
+export const commandSettings = settings({
+  PREFETCH: count.default(20).describe('Commands handled at the same time, for each queue'),
+});
+
+/** What a handler knows of a command besides its data. */
+export interface CommandContext {
+  /** What the events that follow belong to. */
+  lineage: Lineage;
+  /** Committed with those events, or without any, it makes the command take effect once. */
+  inbox: { consumer: string; messageId: string };
+  /** The command may have been handled before, at least in part. */
+  redelivered: boolean;
+}
+
+type Handle<Command extends CommandType> = (
+  command: ReturnType<Command>,
+  context: CommandContext,
+  envelope: Envelope,
+) => Promise<unknown>;
+
+/**
+ * Declares a handler of commands that is written by hand. Unlike an aggregate or a worker, it must itself cope with a
+ * repeated command, and with one that its compensation overtook.
+ */
+export function handler<Command extends CommandType>(
+  commands: readonly Command[],
+  { uses = [], create }: { uses?: readonly Part[]; create(context: PartContext): Handle<Command> },
+): Part<undefined> {
+  return {
+    kind: 'handler',
+    uses: [commandSettings, ...uses],
+    needs: () => ({ handles: commands }),
+    create(context) {
+      const handle = create(context);
+      return { start: () => consumeCommands(context, commands, handle) };
+    },
+  };
+}
+
+/** Consumes the queue of each command. The caller's part uses `commandSettings`. */
+export function consumeCommands<Command extends CommandType>(
+  context: PartContext,
+  commands: readonly Command[],
+  handle: Handle<Command>,
+): Promise<Consumer[]> {
+  const { tasks, runtime } = context;
+  const { PREFETCH: prefetch } = context.use(commandSettings);
+  const decoder = new Decoder(commands);
+  const decode = (envelope: Envelope) => decoder.parse(envelope) as ReturnType<Command>;
+  const tracing = { tracer: runtime.tracer, system: tasks.features.adapter };
+  const consume = (delivery: Delivery) =>
+    commandHandler(
+      decode,
+      async (command, envelope) => void (await handle(command, contextOf(delivery, envelope), envelope)),
+      runtime.logger,
+      tracing,
+    )(delivery);
+  return Promise.all(commands.map(({ queue }) => tasks.consume(queue, { prefetch }, consume)));
+}
+
+function contextOf({ queue, attempt, redelivered }: Delivery, envelope: Envelope): CommandContext {
+  const { id, correlationid, traceparent } = envelope;
+  return {
+    lineage: { correlationid, causationid: id, ...(traceparent !== undefined && { traceparent }) },
+    inbox: { consumer: queue, messageId: id },
+    redelivered: redelivered || attempt > 1,
+  };
+}

@@ -1,0 +1,14 @@
+import { checkName, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import type { Port, PortDefinition } from '../part.ts';
+
+/** Declares a way to the outside, such as a payment provider or tables of your own. `context.use(it)` gives its adapter. */
+export function port<Adapter>(name: string, definition: PortDefinition<Adapter>): Port<Adapter> {
+  checkName('a port', name);
+  if (typeof definition.open !== 'function' || typeof definition.simulate !== 'function')
+    refuseDeclaration(`the port ${name} needs both adapters, open and simulate`);
+  return { ...definition, kind: 'port', name, create: () => ({}) };
+}
+
+export function isPort(part: { kind: string }): part is Port {
+  return part.kind === 'port';
+}

@@ -1,0 +1,49 @@
+import type { Role } from '@tradewind/chassis/http/route.ts';
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { pascalCase } from '@tradewind/messages/names.ts';
+import type { Part } from '../part.ts';
+
+export interface RouteOptions {
+  /** Who may call it; if empty, everyone may, without a token. Default: operators, and with `owner` customers too. */
+  roles?: Extract<Role, 'customer' | 'operator'>[];
+  /** The field that holds a customer's id. A customer reads and writes only what has their own id there. */
+  owner?: string;
+  /** For the API's document. */
+  summary?: string;
+}
+
+/** A route as its target gets it. */
+export interface RouteSpec extends RouteOptions {
+  path: string;
+  /** Names of the path's parameters. */
+  params: string[];
+  operationId: string;
+  roles: NonNullable<RouteOptions['roles']>;
+}
+
+/** Something that a `GET` can show. */
+export interface Readable {
+  get(route: RouteSpec): Part<unknown, never>;
+}
+
+/** Something that a `POST` can start or change. */
+export interface Writable {
+  post(route: RouteSpec): Part<unknown, never>;
+}
+
+/** Declares a `GET` of a view, an aggregate or a saga. */
+export function get(path: string, target: Readable, options: RouteOptions = {}): Part<unknown, never> {
+  if (typeof target?.get !== 'function') refuseDeclaration(`GET ${path} needs a view, an aggregate or a saga to show`);
+  return target.get(toRouteSpec('get', path, options));
+}
+
+export function toRouteSpec(verb: 'get' | 'post', path: string, options: RouteOptions): RouteSpec {
+  if (!/^(\/([\w.~-]+|\{[A-Za-z_]\w*\}))+$/.test(path))
+    refuseDeclaration(`${JSON.stringify(path)} is no path of a route: write it like /rooms/{roomId}`);
+  const { owner, roles = owner === undefined ? ['operator'] : ['customer', 'operator'] } = options;
+  const unknown = roles.find((role) => role !== 'customer' && role !== 'operator');
+  if (unknown) refuseDeclaration(`${path} has the role ${String(unknown)}: there are customer and operator`);
+  if (owner !== undefined && roles.length === 0) refuseDeclaration(`${path} has an owner, so it needs roles`);
+  const params = [...path.matchAll(/\{(\w+)\}/g)].map(([, name = '']) => name);
+  return { ...options, path, params, roles, operationId: verb + pascalCase(path.replaceAll('{', 'by-')) };
+}

@@ -1,0 +1,130 @@
+import { readConfig } from '@tradewind/chassis/config.ts';
+import type { HttpClient } from '@tradewind/chassis/http/client.ts';
+import { storeUnreadyReasons, type Service, type ServiceRuntime, type Stoppable } from '@tradewind/chassis/service.ts';
+import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
+import type { Outbox } from '@tradewind/event-store/outbox.ts';
+import type { EventStore } from '@tradewind/event-store/port.ts';
+import { startPruning } from '@tradewind/event-store/pruning.ts';
+import { startRelay } from '@tradewind/event-store/relay/relay.ts';
+import { measureConsumers } from '@tradewind/log/metrics.ts';
+import type { ParkingLot } from '@tradewind/log/parking/port.ts';
+import type { Log } from '@tradewind/log/port.ts';
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { registerQueueMetrics } from '@tradewind/tasks/metrics.ts';
+import type { Tasks } from '@tradewind/tasks/port.ts';
+import { z } from 'zod';
+import { taskTopologyOf, topicsOf } from '../access.ts';
+import type { CreatedPart, Part, PartContext, Port } from '../part.ts';
+import { isPort } from '../parts/port.ts';
+import { isSettings } from '../parts/settings.ts';
+import type { DeclaredService } from '../service.ts';
+
+/** What a topology gives a service. `accessOf` and `needs` say which of them it must have. */
+export interface ServicePorts {
+  store?: (EventStore & Outbox) | undefined;
+  log?: Log | undefined;
+  tasks?: Tasks | undefined;
+  /** In the service's own database. */
+  lot?: ParkingLot | undefined;
+  http?: HttpClient | undefined;
+  wakeup: Wakeup;
+  /** The adapter of each of the service's own ports. */
+  adapters?: ReadonlyMap<Port, unknown>;
+}
+
+/** Values of a service's settings, by the names of their variables. */
+export type SettingValues = Record<string, unknown>;
+
+/** @throws CodedError `config-invalid` */
+export function readSettings(declared: DeclaredService, env: Record<string, string | undefined>): SettingValues {
+  return readConfig(z.object(declared.settings), env);
+}
+
+/**
+ * Compiles a declaration into the `Service` that every topology runs. It does no I/O.
+ * @param settings as `readSettings` gives them. What is left out has its default.
+ */
+export function createService(
+  declared: DeclaredService,
+  ports: ServicePorts,
+  runtime: ServiceRuntime,
+  settings: SettingValues = readSettings(declared, {}),
+): Service {
+  const created = createParts(declared, ports, runtime, { ...defaultsOf(declared), ...settings });
+  const { store, log, tasks, wakeup } = ports;
+  const { name } = declared;
+  const topology = taskTopologyOf(declared);
+  const topics = topicsOf(declared);
+  if (tasks && topology.queues.length > 0) registerQueueMetrics(topology.queues, { tasks, ...runtime });
+  const partsOf = created.find((each) => each.derivedEvents)?.derivedEvents;
+  const running: Stoppable[] = [];
+  return {
+    name,
+    routes: created.flatMap(({ routes = [] }) => routes),
+    problems: Object.assign({}, ...created.map(({ problems }) => problems)) as Service['problems'],
+    async start() {
+      if (topics.length > 0) await log?.ensureTopics(topics);
+      if (topology.exchanges.length > 0) await tasks?.declare(topology);
+      if (declared.needs.store && store && log && tasks) {
+        running.push(startPruning({ store, ...runtime }));
+        running.push(startRelay({ outbox: store, log, tasks, wakeup, ...runtime, name, ...(partsOf && { partsOf }) }));
+      }
+      for (const each of created) running.push(...((await each.start?.()) ?? []));
+    },
+    async stop() {
+      for (const each of running.splice(0).reverse()) await each.stop();
+    },
+    async unreadyReasons() {
+      const ofStore = declared.needs.store && store ? storeUnreadyReasons(store) : [];
+      const reasons = await Promise.all([ofStore, ...created.map((each) => each.unreadyReasons?.() ?? [])]);
+      return [...new Set(reasons.flat())];
+    },
+  };
+}
+
+/** The values of the settings that have a default. */
+export function defaultsOf({ settings }: DeclaredService): SettingValues {
+  return Object.fromEntries(
+    Object.entries(settings).map(([name, schema]) => [name, z.safeParse(schema, undefined).data]),
+  );
+}
+
+function createParts(
+  declared: DeclaredService,
+  ports: ServicePorts,
+  runtime: ServiceRuntime,
+  settings: SettingValues,
+): CreatedPart[] {
+  const { name, contract, parts, needs } = declared;
+  const created = new Map<Part, CreatedPart>();
+  const given = <T>(port: T | undefined, what: string): T =>
+    port ?? refuseDeclaration(`a part of ${name} uses ${what}, which none of its parts declares`);
+  const log =
+    ports.log && needs.groups.length > 0
+      ? { ...ports.log, subscribe: measureConsumers(ports.log, runtime) }
+      : ports.log;
+  const context: PartContext = {
+    contract,
+    runtime,
+    parts,
+    http: ports.http,
+    get store() {
+      return given(ports.store, 'the event store (store)');
+    },
+    get log() {
+      return given(log, 'the log (reads)');
+    },
+    get tasks() {
+      return given(ports.tasks, 'the work queue (handles, sends)');
+    },
+    get lot() {
+      return given(ports.lot, 'a parking lot (groups)');
+    },
+    use<Value>(part: Part<Value>) {
+      const { value } = given(created.get(part), `the ${part.kind} ${part.name ?? 'part'} (uses)`);
+      return (isSettings(part) ? settings : isPort(part) ? ports.adapters?.get(part) : value) as Value;
+    },
+  };
+  for (const part of parts) created.set(part, part.create(context));
+  return [...created.values()];
+}

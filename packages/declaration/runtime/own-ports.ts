@@ -1,0 +1,47 @@
+import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
+import type { OpenContext, Part, Port } from '../part.ts';
+import { isPort } from '../parts/port.ts';
+import type { DeclaredService } from '../service.ts';
+import type { SettingValues } from './create-service.ts';
+
+/**
+ * Opens the real adapters of a service's own ports, each after those that it uses.
+ * @param open calls `port.open` with what the topology adds, and closes the adapter at the end.
+ */
+export async function openOwnPorts(
+  { ports }: DeclaredService,
+  settings: SettingValues,
+  open: (port: Port, use: OpenContext['use']) => Promise<unknown>,
+): Promise<Map<Port, unknown>> {
+  const adapters = new Map<Port, unknown>();
+  for (const port of ports) adapters.set(port, await open(port, createUse(adapters, settings)));
+  return adapters;
+}
+
+/**
+ * Makes the simulated adapters of a service's own ports.
+ * @param durable state of each port, which the processes of the service share.
+ */
+export function simulateOwnPorts(
+  { ports }: DeclaredService,
+  { runtime, settings, durable }: { runtime: ServiceRuntime; settings: SettingValues; durable: Map<Port, unknown> },
+): Map<Port, unknown> {
+  const adapters = new Map<Port, unknown>();
+  for (const port of ports) {
+    const keep = <State>(create: () => State): State => {
+      if (!durable.has(port)) durable.set(port, create());
+      return durable.get(port) as State;
+    };
+    adapters.set(port, port.simulate({ runtime, durable: keep, use: createUse(adapters, settings) }));
+  }
+  return adapters;
+}
+
+/** Closes an adapter that can be closed. */
+export async function closeAdapter(adapter: unknown): Promise<void> {
+  await (adapter as { close?(): unknown } | undefined)?.close?.();
+}
+
+function createUse(adapters: Map<Port, unknown>, settings: SettingValues): OpenContext['use'] {
+  return <Value>(part: Part<Value>) => (isPort(part) ? adapters.get(part) : settings) as Value;
+}

@@ -1,0 +1,105 @@
+import { nameOf, type Contract } from '@tradewind/messages/contract.ts';
+import { findRepeated, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { commandExchange } from '@tradewind/messages/names.ts';
+import type { z } from 'zod';
+import type { Needs, Part, Port } from './part.ts';
+import { isPort } from './parts/port.ts';
+import { isSettings } from './parts/settings.ts';
+
+/** The needs of all parts of a service, each thing once. */
+export type ServiceNeeds = Required<Omit<Needs, 'storeMigration'>> & Pick<Needs, 'storeMigration'>;
+
+/** A service as data and pure functions. `createService` runs it on the ports of a topology. */
+export interface DeclaredService {
+  readonly kind: 'service';
+  readonly name: string;
+  readonly contract: Contract;
+  /** With those that they use, each after what it uses. */
+  readonly parts: readonly Part[];
+  readonly needs: ServiceNeeds;
+  readonly ports: readonly Port[];
+  /** Schemas of the environment variables that its parts declare. */
+  readonly settings: z.ZodRawShape;
+}
+
+type Unsent<C extends Contract, P extends Part> = Exclude<keyof C['events'], NonNullable<P['emits']>>;
+type AllEventsSent<C extends Contract, P extends Part> = [Unsent<C, P>] extends [never]
+  ? unknown
+  : { 'no part of this service publishes': Unsent<C, P> };
+
+/**
+ * Declares a service: its contract, and the parts that fulfil it. An event that no part publishes is a type error.
+ * @throws CodedError `declaration-invalid`
+ */
+export function service<C extends Contract, P extends Part>(
+  contract: C,
+  listed: readonly P[] & AllEventsSent<C, P>,
+): DeclaredService {
+  if (typeof contract?.service !== 'string') refuseDeclaration('a service needs its contract first, then its parts');
+  const { service: name } = contract;
+  const parts = withUsedParts(name, listed);
+  const repeated = findRepeated(parts.flatMap((each) => (each.name ? [`${each.kind} ${each.name}`] : [])));
+  if (repeated) refuseDeclaration(`${name} declares the ${repeated} twice`);
+  const ofParts = parts.map((each) => each.needs?.(contract) ?? {});
+  checkHandlers(contract, ofParts);
+  const needs = mergeNeeds(contract, ofParts);
+  const foreign = needs.groups.find((group) => group.name !== name && !group.name.startsWith(`${name}.`));
+  if (foreign) refuseDeclaration(`the consumer group ${foreign.name} of ${name} must start with "${name}."`);
+  const settings = Object.assign({}, ...parts.filter(isSettings).map(({ shape }) => shape)) as z.ZodRawShape;
+  return { kind: 'service', name, contract, parts, needs, ports: parts.filter(isPort), settings };
+}
+
+function withUsedParts(name: string, listed: readonly Part[]): Part[] {
+  const all = new Set<Part>();
+  const add = (each: Part): void => {
+    if (typeof each?.create !== 'function') refuseDeclaration(`${name} lists something that is no part of a service`);
+    if (all.has(each)) return;
+    for (const used of each.uses ?? []) add(used);
+    all.add(each);
+  };
+  listed.forEach(add);
+  return [...all];
+}
+
+/** Each command with a queue of its own has one handler, in the service that owns it. */
+function checkHandlers({ service: name, commands }: Contract, ofParts: Needs[]): void {
+  const handled = ofParts.flatMap(({ handles = [] }) => handles).filter(hasOwnQueue);
+  const foreign = handled.find((command) => command.service !== name);
+  if (foreign) refuseDeclaration(`${name} handles ${nameOf(foreign)}, which is a command of another service`);
+  const repeated = findRepeated(handled.map(nameOf));
+  if (repeated) refuseDeclaration(`${repeated} has two handlers`);
+  const names = new Set(handled.map(({ type }) => type));
+  const unhandled = Object.values(commands).find((command) => hasOwnQueue(command) && !names.has(command.type));
+  if (unhandled)
+    refuseDeclaration(`nobody handles the command ${nameOf(unhandled)}: add it to an aggregate or a worker`);
+}
+
+/** Whether a command travels on the exchange of commands, to the queue that has its name. */
+export function hasOwnQueue({ exchange }: { exchange: { name: string } }): boolean {
+  return exchange.name === commandExchange.name;
+}
+
+function mergeNeeds({ events }: Contract, ofParts: Needs[]): ServiceNeeds {
+  const all = <T>(of: (needs: Needs) => readonly T[] | undefined, key: (each: T) => string): T[] => [
+    ...new Map(ofParts.flatMap((needs) => of(needs) ?? []).map((each) => [key(each), each])).values(),
+  ];
+  const storeMigration = ofParts.find((needs) => needs.storeMigration)?.storeMigration;
+  const required = (service: string) =>
+    ofParts.some(({ calls = [] }) => calls.some((call) => call.service === service && !call.optional));
+  return {
+    store: Object.keys(events).length > 0 || ofParts.some((needs) => needs.store),
+    ...(storeMigration && { storeMigration }),
+    handles: all(({ handles }) => handles, nameOf),
+    sends: all(({ sends }) => sends, nameOf),
+    reads: all(({ reads }) => reads, nameOf),
+    awaits: ofParts.flatMap(({ awaits = [] }) => awaits),
+    groups: all(
+      ({ groups }) => groups,
+      ({ name }) => name,
+    ),
+    calls: all(
+      ({ calls }) => calls,
+      ({ service }) => service,
+    ).map(({ service }) => ({ service, optional: !required(service) })),
+  };
+}

@@ -1,0 +1,89 @@
+import { nameOf } from '@tradewind/messages/contract.ts';
+import { checkName, findRepeated, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { accessOf } from './access.ts';
+import { hasOwnQueue, type DeclaredService } from './service.ts';
+
+/** Something that must be true of a whole system. The ledger defines and checks them. */
+export interface SystemInvariant {
+  readonly kind: string;
+}
+
+export interface SystemDefinition {
+  /** Each a service, or the path of the file whose default export it is, relative to the system's file. */
+  services: readonly (string | DeclaredService)[];
+  invariants?: readonly SystemInvariant[];
+  /** For the public API's document. */
+  description?: string;
+}
+
+/** What the file of a system exports. */
+export interface SystemDeclaration extends SystemDefinition {
+  readonly kind: 'system';
+  readonly name: string;
+}
+
+/** A system whose services are loaded, and fit together. */
+export interface System extends Omit<SystemDeclaration, 'services'> {
+  /** In start order: a service comes after those that it sends commands to, where that is possible. */
+  services: readonly DeclaredService[];
+}
+
+/** Declares a system: a list of services. */
+export function system(name: string, definition: SystemDefinition): SystemDeclaration {
+  checkName('a system', name);
+  if (!Array.isArray(definition?.services) || definition.services.length === 0)
+    refuseDeclaration(`the system ${name} needs a list of services`);
+  return { ...definition, kind: 'system', name };
+}
+
+/** Names that the platform has for processes and databases of its own. */
+const RESERVED = ['gateway', 'console', 'brokers', 'platform', 'operator', 'ledger'];
+
+/**
+ * Checks that services fit together. `manifestOf` checks their routes.
+ * @throws CodedError `declaration-invalid`
+ */
+export function assembleSystem(declaration: SystemDeclaration, services: readonly DeclaredService[]): System {
+  const names = services.map(({ name }) => name);
+  const repeated = findRepeated(names);
+  if (repeated) refuseDeclaration(`${declaration.name} has two services that are called ${repeated}`);
+  const databases = services.flatMap((each) => Object.values(accessOf(each).databases));
+  const reserved = [...names, ...databases].find((name) => RESERVED.includes(name));
+  if (reserved) refuseDeclaration(`the platform needs the name ${reserved} for itself: choose another`);
+  const shared = findRepeated(databases);
+  if (shared) refuseDeclaration(`two services or ports would share the database ${shared}: rename one`);
+  const byName = new Map(services.map((each) => [each.name, each]));
+  for (const each of services) checkPartners(each, byName);
+  return { ...declaration, services: inStartOrder(byName) };
+}
+
+function checkPartners({ name, needs }: DeclaredService, all: Map<string, DeclaredService>): void {
+  const isHandled = (command: string) =>
+    [...all.values()].some((each) => each.needs.handles.some((handled) => nameOf(handled) === command));
+  const unhandled = needs.sends.find((command) => hasOwnQueue(command) && !isHandled(nameOf(command)));
+  if (unhandled)
+    refuseDeclaration(`${name} sends ${nameOf(unhandled)}, which nobody handles: add its service to the system`);
+  const unsent = needs.reads.find(({ service, type }) => !all.get(service)?.contract.events[type]);
+  if (unsent)
+    refuseDeclaration(`${name} reads ${nameOf(unsent)}, which nobody publishes: add its service to the system`);
+  const stray = needs.awaits.find(({ command, answer }) => command.service !== answer.service);
+  if (stray)
+    refuseDeclaration(
+      `${name} waits for ${nameOf(stray.answer)} in answer to ${nameOf(stray.command)}, which ${stray.command.service} cannot send`,
+    );
+  const absent = needs.calls.find(({ service }) => !all.has(service));
+  if (absent) refuseDeclaration(`${name} calls ${absent.service}, which is not in the system`);
+}
+
+function inStartOrder(all: Map<string, DeclaredService>): DeclaredService[] {
+  const seen = new Set<DeclaredService>();
+  const ordered: DeclaredService[] = [];
+  const visit = (each: DeclaredService | undefined): void => {
+    if (!each || seen.has(each)) return;
+    seen.add(each);
+    for (const { service } of each.needs.sends) visit(all.get(service));
+    ordered.push(each);
+  };
+  all.forEach(visit);
+  return ordered;
+}

@@ -1,0 +1,31 @@
+import { existsSync } from 'node:fs';
+import path from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import type { DeclaredService } from '../service.ts';
+import { assembleSystem, type System, type SystemDeclaration } from '../system.ts';
+
+/** A system with the absolute path of the file that declares it. */
+export type LoadedSystem = System & { file: string };
+
+/** Loads a system and all of its services. @throws CodedError `declaration-invalid`, or what a file throws */
+export async function loadSystem(given: string): Promise<LoadedSystem> {
+  const file = path.resolve(given);
+  const declaration = await loadDefault<SystemDeclaration>(file, 'system');
+  const services: DeclaredService[] = [];
+  for (const each of declaration.services)
+    services.push(typeof each === 'string' ? await loadService(path.resolve(path.dirname(file), each)) : each);
+  return { ...assembleSystem(declaration, services), file };
+}
+
+/** Loads one service, and none of the others. @throws as `loadSystem` */
+export function loadService(file: string): Promise<DeclaredService> {
+  return loadDefault(file, 'service');
+}
+
+async function loadDefault<T extends { kind: string }>(file: string, kind: T['kind']): Promise<T> {
+  if (!existsSync(file)) refuseDeclaration(`there is no file ${file}, which should declare a ${kind}`);
+  const { default: declared } = (await import(pathToFileURL(file).href)) as { default?: T };
+  if (declared?.kind !== kind) refuseDeclaration(`${file} must end with: export default ${kind}(…)`);
+  return declared;
+}

@@ -1,0 +1,96 @@
+import type { Named } from './contract.ts';
+import type { MessageDefinition } from './define-message.ts';
+import type { Envelope, Lineage, NewEvent } from './envelope.ts';
+import { messageErrors } from './errors.ts';
+
+/** What an envelope needs besides its event or command. */
+export interface EnvelopeAttributes extends Lineage {
+  id: string;
+  source: string;
+  partitionkey: string;
+  /** Epoch milliseconds. */
+  now: number;
+}
+
+/** A message as it is stored and sent, without the rest of its envelope. */
+export type WireMessage = Pick<Envelope, 'type' | 'data'>;
+
+/** What a codec needs to know of a type of message. */
+export interface KnownMessage {
+  /** The name that the domain has for it. */
+  type: string;
+  definition: MessageDefinition;
+}
+
+/** Reads the envelopes of some types of messages. */
+export class Decoder<Known extends KnownMessage = KnownMessage> {
+  readonly #byWireType: Map<string, Known>;
+
+  constructor(messages: Iterable<Known>) {
+    this.#byWireType = new Map([...messages].map((each) => [each.definition.type, each]));
+  }
+
+  /** The type of the message in an envelope, in any version; undefined if it is none of these. */
+  find(message: Pick<Envelope, 'type'>): Known | undefined {
+    return this.#byWireType.get(parseWireType(message.type).type);
+  }
+
+  /**
+   * Upcasts older versions to the current one. The data is trusted, as that of stored events is.
+   * @throws CodedError `message-type-unknown`, `message-from-the-future`
+   */
+  decode(message: WireMessage): Named {
+    const { known, data } = this.#upcast(message);
+    return { type: known.type, data };
+  }
+
+  /**
+   * Upcasts, and checks the data against its schema: for commands, and for events that may not come from a store.
+   * @throws CodedError `message-invalid`, and as `decode`
+   */
+  parse(message: WireMessage): Named {
+    const { known, data } = this.#upcast(message);
+    return { type: known.type, data: parseData(known.definition, data, message.type) };
+  }
+
+  #upcast(message: WireMessage): { known: Known; data: unknown } {
+    const { type, version } = parseWireType(message.type);
+    const known = this.#byWireType.get(type);
+    if (!known || !(version >= 1)) throw messageErrors.error('message-type-unknown', message.type);
+    if (version > known.definition.version) throw messageErrors.error('message-from-the-future', message.type);
+    let data = message.data;
+    for (const step of known.definition.upcasters.slice(version - 1)) data = step(data as never);
+    return { known, data };
+  }
+}
+
+/** The data as its schema leaves it, without unknown fields. @throws CodedError `message-invalid` */
+export function parseData(definition: MessageDefinition, data: unknown, type = wireType(definition)): unknown {
+  const parsed = definition.schema.safeParse(data);
+  if (!parsed.success) throw messageErrors.error('message-invalid', `${type}: ${parsed.error.message}`);
+  return parsed.data;
+}
+
+/** The wire type of a message at its current version, such as `tradewind.rooms.held.v2`. */
+export function wireType(definition: MessageDefinition): string {
+  return `${definition.type}.v${definition.version}`;
+}
+
+/** Splits `tradewind.rooms.held.v2` into its type and its version. */
+export function parseWireType(wire: string): { type: string; version: number } {
+  const at = wire.lastIndexOf('.v');
+  return { type: wire.slice(0, at), version: Number(wire.slice(at + 2)) };
+}
+
+/** Puts data into an envelope, at the current version of its message. The data is not validated. */
+export function encode(definition: MessageDefinition, data: unknown, attributes: EnvelopeAttributes): NewEvent {
+  const { now, ...rest } = attributes;
+  return {
+    specversion: '1.0',
+    type: wireType(definition),
+    time: new Date(now).toISOString(),
+    datacontenttype: 'application/json',
+    ...rest,
+    data,
+  };
+}

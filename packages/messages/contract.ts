@@ -1,0 +1,139 @@
+import type { z } from 'zod';
+import { checkName, findRepeated, refuseDeclaration } from './declaration-error.ts';
+import { defineMessage, type MessageDefinition } from './define-message.ts';
+import { commandExchange, kebabCase, type Exchange } from './names.ts';
+import type { Versioned } from './versions.ts';
+
+/** A message as a contract lists it: its schema, or its schema with details. */
+export type MessageSpec = z.ZodType | DetailedSpec;
+
+export interface DetailedSpec extends Partial<Pick<Versioned, 'earlier'>> {
+  schema: z.ZodType;
+  summary?: string;
+  /** Wire type without its version. Default: `tradewind.SERVICE.NAME`. */
+  type?: string;
+  /** For a command that is broadcast or routed by pattern. It gets no queue: its consumers bind their own. */
+  exchange?: Exchange;
+}
+
+/** An event or a command as the domain sees it. */
+export interface Named<Name extends string = string, Data = unknown> {
+  type: Name;
+  data: Data;
+}
+
+interface MessageType<Name extends string, Data, Service extends string> {
+  /** Makes a message of this type. */
+  (data: Data): Named<Name, Data>;
+  readonly type: Name;
+  readonly service: Service;
+  readonly definition: MessageDefinition;
+}
+
+/* eslint-disable @typescript-eslint/no-explicit-any -- Data is both taken and returned, so only `any` stands for every message. */
+export interface EventType<
+  Name extends string = string,
+  Data = any,
+  Service extends string = string,
+> extends MessageType<Name, Data, Service> {
+  readonly kind: 'event';
+}
+
+export interface CommandType<
+  Name extends string = string,
+  Data = any,
+  Service extends string = string,
+> extends MessageType<Name, Data, Service> {
+  readonly kind: 'command';
+  readonly exchange: Exchange;
+  /** Its queue, which is also its routing key. It counts only on the exchange of commands. */
+  readonly queue: string;
+}
+/* eslint-enable @typescript-eslint/no-explicit-any */
+
+/** The data of a message, at its current version. */
+export type DataOf<Message extends (data: never) => Named> = ReturnType<Message>['data'];
+
+/** All that other services know of a service. */
+export interface Contract<Service extends string = string> {
+  readonly service: Service;
+  readonly commands: Readonly<Record<string, CommandType>>;
+  readonly events: Readonly<Record<string, EventType>>;
+}
+
+/** Any event of a contract, as the domain sees it. */
+export type EventIn<C extends Contract> = ReturnType<C['events'][keyof C['events']]>;
+
+type Specs = Record<string, MessageSpec>;
+type SchemaOf<Spec> = Spec extends z.ZodType ? Spec : Spec extends DetailedSpec ? Spec['schema'] : never;
+type Defined<Spec> = { readonly definition: { schema: SchemaOf<Spec> } };
+type Commands<S extends string, C> = {
+  readonly [N in keyof C & string]: CommandType<N, z.output<SchemaOf<C[N]>>, S> & Defined<C[N]>;
+};
+type Events<S extends string, E> = {
+  readonly [N in keyof E & string]: EventType<N, z.output<SchemaOf<E[N]>>, S> & Defined<E[N]>;
+};
+type None = Record<never, never>;
+
+/** A contract with each of its messages under its name: `rooms.Hold`. */
+export type ContractOf<S extends string, C, E> = Commands<S, C> &
+  Events<S, E> & { readonly service: S; readonly commands: Commands<S, C>; readonly events: Events<S, E> };
+
+/**
+ * Declares the commands that a service takes, and the events that it publishes.
+ * @throws CodedError `declaration-invalid`
+ */
+export function contract<const S extends string, C extends Specs = None, E extends Specs = None>(
+  service: S,
+  messages: { commands?: C; events?: E } = {},
+): ContractOf<S, C, E> {
+  checkName('a service', service);
+  const commands = Object.entries(messages.commands ?? {}).map(([name, spec]) => toCommand(service, name, spec));
+  const events = Object.entries(messages.events ?? {}).map(([name, spec]) => toEvent(service, name, spec));
+  const all = [...commands, ...events];
+  const repeated = findRepeated(all.map(({ type }) => type)) ?? findRepeated(all.map((each) => each.definition.type));
+  if (repeated) refuseDeclaration(`${service} has two messages that are called ${repeated}`);
+  const declared: Contract = { ...byName(all), service, commands: byName(commands), events: byName(events) };
+  return declared as ContractOf<S, C, E>;
+}
+
+function byName<Message extends { type: string }>(messages: Message[]): Record<string, Message> {
+  return Object.fromEntries(messages.map((each) => [each.type, each]));
+}
+
+function toEvent(service: string, name: string, spec: MessageSpec): EventType {
+  return Object.assign(toMessage(service, name, spec), { kind: 'event' as const });
+}
+
+function toCommand(service: string, name: string, spec: MessageSpec): CommandType {
+  const { exchange = commandExchange } = detailsOf(spec);
+  const queue = `${service}.${kebabCase(name)}`;
+  return Object.assign(toMessage(service, name, spec), { kind: 'command' as const, exchange, queue });
+}
+
+function toMessage(service: string, name: string, spec: MessageSpec): MessageType<string, unknown, string> {
+  if (!/^[A-Z][A-Za-z0-9]{0,39}$/.test(name))
+    refuseDeclaration(
+      `${JSON.stringify(name)} cannot name a message of ${service}: use up to 40 letters and digits, a capital first`,
+    );
+  const { schema, earlier = [], summary = '', type = `tradewind.${service}.${kebabCase(name)}` } = detailsOf(spec);
+  if (!isSchema(schema)) refuseDeclaration(`${service}.${name} needs a schema, such as z.object({ … })`);
+  const bare = earlier.findIndex(({ upcast }) => typeof upcast !== 'function');
+  if (bare >= 0) refuseDeclaration(`version ${bare + 2} of ${service}.${name} needs an upcaster from the one before`);
+  const versions = [...earlier.map((each) => each.schema), schema];
+  const definition = defineMessage({ type, schema, summary, versions, upcasters: earlier.map((each) => each.upcast) });
+  return Object.assign((data: unknown) => ({ type: name, data }), { type: name, service, definition });
+}
+
+function detailsOf(spec: MessageSpec): DetailedSpec {
+  return isSchema(spec) ? { schema: spec } : { ...spec };
+}
+
+function isSchema(value: unknown): value is z.ZodType {
+  return typeof value === 'object' && value !== null && 'safeParse' in value;
+}
+
+/** `rooms.Hold`, for messages to people. */
+export function nameOf({ service, type }: Pick<EventType, 'service' | 'type'>): string {
+  return `${service}.${type}`;
+}

@@ -1,0 +1,34 @@
+/** Partitions of each topic. Writers and readers both declare topics, and must agree. */
+export const PARTITIONS = 4;
+
+/** An exchange of the work queue. */
+export interface Exchange {
+  name: string;
+  kind: 'direct' | 'fanout' | 'topic';
+}
+
+/** The exchange of all commands that have a queue of their own. The routing key is the name of that queue. */
+export const commandExchange: Exchange = { name: 'tradewind.commands', kind: 'direct' };
+
+/** The topic that has the events of a service. */
+export function topicOf(service: string): string {
+  return `tradewind.${service}`;
+}
+
+/** The `source` of the messages that a service writes. */
+export function sourceOf(service: string): string {
+  return `/tradewind/${service}`;
+}
+
+/** `reserve-credit` for `ReserveCredit`. */
+export function kebabCase(name: string): string {
+  return name
+    .replaceAll(/([a-z0-9])([A-Z])/g, '$1-$2')
+    .replaceAll(/([A-Z])([A-Z][a-z])/g, '$1-$2')
+    .toLowerCase();
+}
+
+/** `ReserveCredit` for `reserve-credit`. */
+export function pascalCase(name: string): string {
+  return name.replaceAll(/(?:^|[^A-Za-z0-9]+)([A-Za-z0-9]?)/g, (_, first: string) => first.toUpperCase());
+}

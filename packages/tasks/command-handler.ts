@@ -1,0 +1,57 @@
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { CodedError, messageErrors } from '@tradewind/messages/errors.ts';
+import type { Logger } from '@tradewind/chassis/logger.ts';
+import { messageFields } from '@tradewind/chassis/log-fields.ts';
+import { withoutTexts } from '@tradewind/chassis/private-texts.ts';
+import { continueUnder, startMessageSpan } from '@tradewind/chassis/message-spans.ts';
+import { noTracer, type Tracer } from '@tradewind/chassis/tracer.ts';
+import type { Delivery, DeliveryOutcome } from './port.ts';
+import { retryAfterError } from './settlement.ts';
+
+/** Errors such as `store-unavailable` are not the message's fault: they use up none of its attempts. */
+const OUTAGE_CODE = /-unavailable$/;
+
+/**
+ * Makes a queue's handler out of a command's: decodes the command, and turns errors into outcomes. A message that
+ * no schema knows is dead at once. All other errors are retried; an outage uses up no attempt.
+ * @param decode such as `Decoder.parse`.
+ * @param handle gets the envelope with the trace context of its span.
+ */
+export function commandHandler<Command>(
+  decode: (envelope: Envelope) => Command,
+  handle: (command: Command, envelope: Envelope) => Promise<void>,
+  logger: Logger,
+  { tracer = noTracer, system = 'tasks' }: { tracer?: Tracer | undefined; system?: string } = {},
+): (delivery: Delivery) => Promise<DeliveryOutcome> {
+  return async ({ envelope, queue, attempt }) => {
+    const span = startMessageSpan(tracer, envelope, { type: 'process', system, destination: queue });
+    try {
+      await handle(decode(envelope), continueUnder(span, envelope));
+      span.end();
+      return { type: 'done' };
+    } catch (error) {
+      span.end({ error });
+      const outcome = outcomeOfError(error);
+      const expected = error instanceof CodedError && error.canRetry;
+      logger[expected ? 'info' : 'warn'](
+        {
+          err: withoutTexts(error, envelope.data),
+          queue,
+          attempt,
+          message: envelope.id,
+          verdict: outcome.type,
+          ...messageFields(continueUnder(span, envelope)),
+        },
+        'task not done',
+      );
+      return outcome;
+    }
+  };
+}
+
+function outcomeOfError(error: unknown): DeliveryOutcome {
+  if (!(error instanceof CodedError)) return retryAfterError(error);
+  const reason = `${error.code}: ${error.message}`;
+  if (error.code in messageErrors.kinds) return { type: 'dead', reason };
+  return { type: 'retry', reason, uncounted: error.canRetry && OUTAGE_CODE.test(error.code) };
+}

@@ -1,0 +1,52 @@
+import { z } from 'zod';
+import { contract } from '@tradewind/messages/contract.ts';
+import { customerId, orderId } from './ids.ts';
+import { money } from '@tradewind/messages/money.ts';
+
+const credit = z.strictObject({ orderId, customerId, amount: money });
+const forOrder = z.strictObject({ customerId, orderId, amount: money });
+
+export const customers = contract('customers', {
+  commands: {
+    ReserveCredit: { type: 'tradewind.credit.reserve', schema: credit, summary: 'Set credit aside.' },
+    ReleaseCredit: { type: 'tradewind.credit.release', schema: credit, summary: 'Give credit back.' },
+    UseCredit: { type: 'tradewind.credit.use', schema: credit, summary: 'Turn reserved credit into used credit.' },
+  },
+  events: {
+    CustomerRegistered: {
+      type: 'tradewind.customer.registered',
+      schema: z.strictObject({ customerId, name: z.string().min(1).max(200), creditLimit: money }),
+      summary: 'A customer exists, with a credit limit.',
+    },
+    CreditLimitChanged: {
+      type: 'tradewind.customer.credit-limit-changed',
+      schema: z.strictObject({ customerId, creditLimit: money }),
+      summary: 'The limit is now this; it is never below what is reserved and used.',
+    },
+    CreditReserved: {
+      type: 'tradewind.credit.reserved',
+      schema: forOrder,
+      summary: 'Credit is set aside for an order.',
+    },
+    CreditRejected: {
+      type: 'tradewind.credit.rejected',
+      schema: z.strictObject({
+        customerId,
+        orderId,
+        amount: money,
+        reason: z.enum(['customer-unknown', 'credit-insufficient', 'currency-mismatch', 'released-before-reserved']),
+      }),
+      summary: 'Credit was not set aside, and why.',
+    },
+    CreditReleased: {
+      type: 'tradewind.credit.released',
+      schema: forOrder,
+      summary: 'Reserved credit is available again; amount 0 marks a release that came before its reservation.',
+    },
+    CreditUsed: {
+      type: 'tradewind.credit.used',
+      schema: forOrder,
+      summary: 'Reserved credit was turned into used credit.',
+    },
+  },
+});

@@ -1,0 +1,77 @@
+import { z } from 'zod';
+import { contract } from '@tradewind/messages/contract.ts';
+import { orderId, productId, quantity } from './ids.ts';
+import { money } from '@tradewind/messages/money.ts';
+
+const lines = z.array(z.strictObject({ productId, quantity })).max(15);
+const stock = z.strictObject({ orderId, lines: lines.min(1) });
+const ofProduct = z.strictObject({ productId, orderId, quantity });
+
+/**
+ * Two kinds of stream. A reservation's stream (`reservation-{order}`) says what happened to an order's stock. A product's
+ * stream (`product-{product}`) has its registration and deliveries.
+ */
+export const inventory = contract('inventory', {
+  commands: {
+    ReserveStock: { type: 'tradewind.stock.reserve', schema: stock, summary: 'Set all lines aside, or none.' },
+    ReleaseStock: { type: 'tradewind.stock.release', schema: stock, summary: 'Give reserved stock back.' },
+    SellStock: { type: 'tradewind.stock.sell', schema: stock, summary: 'Turn reserved stock into sold stock.' },
+    CatalogueChanged: {
+      type: 'tradewind.catalogue.changed',
+      schema: z.strictObject({ productIds: z.array(productId).max(1000) }),
+      summary: 'Broadcast: caches of these products are stale.',
+      exchange: { name: 'tradewind.broadcast', kind: 'fanout' },
+    },
+  },
+  events: {
+    ProductRegistered: {
+      type: 'tradewind.product.registered',
+      schema: z.strictObject({ productId, name: z.string().min(1).max(200), price: money }),
+      summary: 'A product can be ordered, at this price.',
+    },
+    StockReceived: {
+      type: 'tradewind.stock.received',
+      schema: z.strictObject({ productId, quantity: z.int().min(1).max(1_000_000) }),
+      summary: 'Units arrived and are available.',
+    },
+    StockReserved: {
+      type: 'tradewind.stock.reserved',
+      schema: z.strictObject({ orderId, lines }),
+      summary: 'Every line of the order is set aside.',
+    },
+    StockRejected: {
+      type: 'tradewind.stock.rejected',
+      schema: z.strictObject({
+        orderId,
+        reason: z.enum(['product-unknown', 'stock-insufficient', 'released-before-reserved']),
+        productIds: z.array(productId).max(15),
+      }),
+      summary: 'Nothing was set aside, and why.',
+    },
+    StockReleased: {
+      type: 'tradewind.stock.released',
+      schema: z.strictObject({ orderId, lines }),
+      summary: 'Reserved units are available again; no lines mark a release that came before its reservation.',
+    },
+    StockSold: {
+      type: 'tradewind.stock.sold',
+      schema: z.strictObject({ orderId, lines }),
+      summary: 'Reserved units left with the order.',
+    },
+    QuantityReserved: {
+      type: 'tradewind.product.quantity-reserved',
+      schema: ofProduct,
+      summary: 'A line of StockReserved, which says the same for the whole order. Only where QUANTITY_EVENTS is on.',
+    },
+    QuantityReleased: {
+      type: 'tradewind.product.quantity-released',
+      schema: ofProduct,
+      summary: 'A line of StockReleased, which says the same for the whole order. Only where QUANTITY_EVENTS is on.',
+    },
+    QuantitySold: {
+      type: 'tradewind.product.quantity-sold',
+      schema: ofProduct,
+      summary: 'A line of StockSold, which says the same for the whole order. Only where QUANTITY_EVENTS is on.',
+    },
+  },
+});

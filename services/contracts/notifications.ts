@@ -1,0 +1,21 @@
+import { contract } from '@tradewind/messages/contract.ts';
+import { money } from '@tradewind/messages/money.ts';
+import { z } from 'zod';
+import { customerId, orderId } from './ids.ts';
+
+export const notifications = contract('notifications', {
+  commands: {
+    NotifyCustomer: {
+      type: 'tradewind.notification.send',
+      schema: z.strictObject({
+        orderId,
+        customerId,
+        kind: z.enum(['order-confirmed', 'order-cancelled']),
+        total: money.optional(),
+        reason: z.string().max(500).optional(),
+      }),
+      summary: 'Notify the customer; sent to the topic exchange.',
+      exchange: { name: 'tradewind.notifications', kind: 'topic' },
+    },
+  },
+});
