@@ -1,6 +1,3 @@
-import type { OrderCounts } from './order-counts.ts';
-import type { ParkedRecords } from './parked.ts';
-
 /** What the ledger found. `tradewind ledger check --json` prints it. */
 export interface CheckResult {
   /** No invariant is broken. What is in flight was not checked. */
@@ -8,9 +5,11 @@ export interface CheckResult {
   /** The most that any one invariant could not check yet; 0 when everything has settled. */
   inFlight: number;
   invariants: InvariantResult[];
-  orders: OrderCounts;
+  orders: Record<'placed' | 'confirmed' | 'cancelled' | 'inFlight' | 'parked', number> & {
+    cancelledBecause: Partial<Record<string, number>>;
+  };
   /** By consumer group. Their orders are in flight until an operator redrives the records. */
-  parkedRecords: ParkedRecords[];
+  parkedRecords: { group: string; orders: number; records: number }[];
   /** Records of the log that repeat an event. */
   duplicatesDelivered: number;
 }

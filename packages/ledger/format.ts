@@ -43,7 +43,7 @@ function outcomes({
   duplicatesDelivered,
 }: CheckResult): string {
   const reasons = Object.entries(cancelledBecause)
-    .map(([reason, count]) => `${reason} ${number(count)}`)
+    .map(([reason, count]) => `${reason} ${number(count ?? 0)}`)
     .join(', ');
   const parts = [
     `${number(confirmed)} confirmed`,

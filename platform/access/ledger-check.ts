@@ -1,33 +1,23 @@
 import type { LedgerReport } from '@tradewind/console/status.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
-import { check } from '@tradewind/ledger/check.ts';
-import { postgresSources } from '@tradewind/ledger/postgres/sources.ts';
+import type { System } from '@tradewind/declaration/system.ts';
+import type { SystemCheck } from '@tradewind/ledger/system-check.ts';
 import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import type { BrokerConnections } from './brokers.ts';
-import type { DatabaseName } from './service-access.ts';
 
 /** While queue depths lag, a message in flight may be in none of them: a breach counts if it is still there after this time. */
 const DEPTHS_LAG_MS = 6_000;
 
-/** Asks the ledger, which reads by connections of its own. */
+/** Asks the ledger, which reads by connections of its own. @param url of a database, by the name that `accessOf` gives it. */
 export function createLedgerCheck(
-  url: (name: DatabaseName) => string,
+  system: System,
+  url: (database: string) => string,
   { log, tasks }: Pick<BrokerConnections, 'log' | 'tasks'>,
 ): (acknowledged?: () => Iterable<string>) => Promise<CheckResult> {
-  const sources = postgresSources(
-    {
-      orders: url('orders'),
-      customers: url('customers'),
-      inventory: url('inventory'),
-      payments: url('payments'),
-      provider: url('provider'),
-      order_history: url('order_history'),
-      notifications: url('notifications'),
-    },
-    { log, tasks },
-  );
+  const books = system.invariants?.find((each): each is SystemCheck => each.kind === 'check');
   return async (acknowledged) => {
-    const judge = () => check({ ...sources, ...(acknowledged && { acknowledged }) }, { now: clock.now() });
+    if (!books) throw new Error(`the system ${system.name} declares no invariants`);
+    const judge = () => books.check({ url, log, tasks }, { now: clock.now(), ...(acknowledged && { acknowledged }) });
     const verdict = await judge();
     if (verdict.holds || tasks.features.exactDepths) return verdict;
     await clock.sleep(DEPTHS_LAG_MS);

@@ -1,3 +1,4 @@
+import type { System } from '@tradewind/declaration/system.ts';
 import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { requireDatabaseUrl, openBrokers } from './brokers.ts';
 import type { ConnectionInfo } from './connection-info.ts';
@@ -10,10 +11,10 @@ export interface LedgerConnection {
 }
 
 /** Opens it by users that only read, where the platform has users. */
-export async function openLedger(reach: ConnectionInfo): Promise<LedgerConnection> {
+export async function openLedger(system: System, reach: ConnectionInfo): Promise<LedgerConnection> {
   const brokers = await openBrokers(reach, 'ledger');
   return {
-    check: createLedgerCheck((name) => requireDatabaseUrl(reach.databases, name), brokers),
+    check: createLedgerCheck(system, (name) => requireDatabaseUrl(reach.databases, name), brokers),
     close: () => brokers.close(),
   };
 }

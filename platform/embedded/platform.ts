@@ -38,6 +38,7 @@ import { createService, type ComposedService } from './services.ts';
 import { statusSources } from './status.ts';
 import { openTracers, type Tracers } from './tracers.ts';
 import { toLedgerReport, createLedgerCheck } from '@tradewind/access/ledger-check.ts';
+import { ledgerSystem } from '@tradewind/shop/ledger/system.ts';
 import { recordVerdicts } from '@tradewind/access/ledger-metrics.ts';
 
 export interface PlatformOptions {
@@ -120,7 +121,10 @@ async function startServices(
     const parts = { adapters, history, notifications: notices, provider, tokens, secret, settings, ...world };
     const served = callers.map(({ name, ...its }) => createService(name, { ...parts, ...its }));
     const status = () => readStatus(statusSources(adapters, history));
-    const verdict = recordVerdicts(createLedgerCheck(url, adapters), brokers);
+    const verdict = recordVerdicts(
+      createLedgerCheck(ledgerSystem, (name) => url(name as EmbeddedDatabaseName), adapters),
+      brokers,
+    );
     const components = served.map((each) =>
       createPart(each, places, {
         port: each.service.name === 'gateway' ? port : 0,

@@ -1,6 +1,7 @@
 import type { Platform } from '@tradewind/access/platform.ts';
 import { openBrokers } from '@tradewind/access/brokers.ts';
 import { openLedger } from '@tradewind/access/ledger.ts';
+import { ledgerSystem } from '@tradewind/shop/ledger/system.ts';
 import { fetchOrderCounts, openStatusReader } from '@tradewind/compose/fleet/status-reader.ts';
 import { readGatewayUrl } from './gateway-url.ts';
 import { openIssuerFromFile } from './token-issuer.ts';
@@ -11,7 +12,7 @@ export async function connectFromPod(env: NodeJS.ProcessEnv): Promise<Platform> 
   const origin = readGatewayUrl(env);
   const reach = readConnectionInfo(env);
   const issuer = await openIssuerFromFile(env);
-  const ledger = await openLedger(reach);
+  const ledger = await openLedger(ledgerSystem, reach);
   const brokers = await openBrokers(reach);
   const observer = openStatusReader({
     databases: reach.databases,

@@ -1,6 +1,7 @@
 import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { openLedger } from '@tradewind/access/ledger.ts';
+import { ledgerSystem } from '@tradewind/shop/ledger/system.ts';
 import { serviceNames, type ServiceName } from '@tradewind/access/service-names.ts';
 import { tokenIdentity } from '@tradewind/access/token-identity.ts';
 import { openLocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
@@ -85,7 +86,7 @@ test(`${release.name} is upgraded to today's service by service under load, and 
   }
   const followed = await following;
   const databases = Object.fromEntries(embeddedDatabaseNames.map((name) => [name, databaseUrl(name)]));
-  const ledger = await openLedger({ topology: 'embedded', databases });
+  const ledger = await openLedger(ledgerSystem, { topology: 'embedded', databases });
   const check = () => ledger.check(() => [...acknowledgedOrders(load), ...followed.acknowledged]);
   const verdict = await waitUntilSettled(check, { clock, waitMs: PATIENCE_MS }).finally(() => ledger.close());
   const counts = countAttempts(load.attempts, await findOrders(databases, RUN));

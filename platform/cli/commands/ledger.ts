@@ -57,7 +57,8 @@ export function ledger(program: Command, context: CommandContext): void {
       if (place.type === 'kubernetes')
         return runCommandInCluster(place.cluster, ledgerJob(ids, `${wait}ms`, ...(json ? ['--json'] : [])), context);
       const { openLedger } = await import('@tradewind/access/ledger.ts'); // it takes a while: not for a line of help
-      const opened = await openLedger(await connectionInfoOf(place, context.env));
+      const { ledgerSystem } = await import('@tradewind/shop/ledger/system.ts');
+      const opened = await openLedger(ledgerSystem, await connectionInfoOf(place, context.env));
       const shown = createProgress(context.screen);
       try {
         const verdict = await waitUntilSettled(

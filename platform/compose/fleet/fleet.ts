@@ -14,6 +14,7 @@ import type { Platform } from '@tradewind/access/platform.ts';
 import type { ConnectionInfo } from '@tradewind/access/connection-info.ts';
 import { tokenIdentity } from '@tradewind/access/token-identity.ts';
 import { openLedger } from '@tradewind/access/ledger.ts';
+import { ledgerSystem } from '@tradewind/shop/ledger/system.ts';
 import { writeScrapeTargets } from '@tradewind/access/scrape-targets.ts';
 import { toLedgerReport } from '@tradewind/access/ledger-check.ts';
 import { recordVerdicts } from '@tradewind/access/ledger-metrics.ts';
@@ -73,7 +74,7 @@ export async function startFleet(options: FleetOptions): Promise<Fleet> {
   };
   try {
     const issuer = await openLocalIssuer({ folder, ...tokenIdentity, clock });
-    const ledger = await openLedger(reach);
+    const ledger = await openLedger(ledgerSystem, reach);
     closing.push(() => ledger.close());
     const metrics = new Registry();
     const checkLedger = recordVerdicts((acknowledged) => ledger.check(acknowledged), metrics);

@@ -2,7 +2,7 @@ import type { PlatformStatus } from '@tradewind/console/status.ts';
 import { parkingDatabases } from '@tradewind/access/parking-groups.ts';
 import type { BrokerConnections } from '@tradewind/access/brokers.ts';
 import { readStatus } from '@tradewind/access/read-status.ts';
-import { storeNames } from '@tradewind/ledger/ledger-sources.ts';
+import { storeNames } from '@tradewind/shop/ledger/ledger-sources.ts';
 import { PostgresPool } from '@tradewind/chassis/postgres/pool.ts';
 
 const COUNT_PARKED = "select count(*)::int as records from parking.records where state = 'parked'";

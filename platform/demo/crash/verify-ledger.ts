@@ -1,5 +1,6 @@
 import { readAnnouncement } from '@tradewind/access/data-folder.ts';
 import { openLedger } from '@tradewind/access/ledger.ts';
+import { ledgerSystem } from '@tradewind/shop/ledger/system.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { formatCheckResult } from '@tradewind/ledger/format.ts';
 import { waitUntilSettled } from '@tradewind/ledger/wait.ts';
@@ -18,7 +19,7 @@ export async function verifyLedger(
 ): Promise<boolean> {
   const announced = readAnnouncement(folder);
   if (!announced) throw new Error(`no platform is running on ${folder}`);
-  const ledger = await openLedger(announced);
+  const ledger = await openLedger(ledgerSystem, announced);
   try {
     const verdict = await waitUntilSettled(() => ledger.check(() => acknowledged), { clock, waitMs: SETTLE_WITHIN_MS });
     say(formatCheckResult(verdict));

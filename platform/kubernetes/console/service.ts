@@ -9,6 +9,7 @@ import type { ConsoleSources } from '@tradewind/console/mount.ts';
 import { openBrokers } from '@tradewind/access/brokers.ts';
 import type { ConnectionInfo } from '@tradewind/access/connection-info.ts';
 import { openLedger } from '@tradewind/access/ledger.ts';
+import { ledgerSystem } from '@tradewind/shop/ledger/system.ts';
 import { toLedgerReport } from '@tradewind/access/ledger-check.ts';
 import { recordVerdicts } from '@tradewind/access/ledger-metrics.ts';
 import type { RunnableService } from '@tradewind/service-runner/run.ts';
@@ -40,7 +41,7 @@ export function consoleService({
   metrics,
 }: ConsoleParts): RunnableService & { sources: ConsoleSources } {
   const token = () => issuer.issue({ operator: 'console' });
-  const ledger = openLazily(() => openLedger(reach));
+  const ledger = openLazily(() => openLedger(ledgerSystem, reach));
   const checkLedger = recordVerdicts(async () => (await ledger.get()).check(), metrics);
   const observer = openLazily(() =>
     openConsoleStatusReader(reach, async () => fetchOrderCounts(gateway, await token())),

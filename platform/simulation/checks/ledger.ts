@@ -1,14 +1,14 @@
 import { parkingGroups } from '@tradewind/access/parking-groups.ts';
 import { memoryEventStore } from '@tradewind/event-store/memory/store.ts';
 import { topics } from '@tradewind/contracts/topology.ts';
-import { check } from '@tradewind/ledger/check.ts';
+import { check } from '@tradewind/shop/ledger/check.ts';
 import {
   bookSource,
   notificationsSource,
   orderHistorySource,
   parkedSource,
   storeSource,
-} from '@tradewind/ledger/sources/from-ports.ts';
+} from '@tradewind/shop/ledger/sources/from-ports.ts';
 import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { memoryLog } from '@tradewind/log/memory/log.ts';
 import { memoryParkingLot } from '@tradewind/log/parking/memory/lot.ts';
@@ -16,7 +16,7 @@ import type { Log } from '@tradewind/log/port.ts';
 import { memoryNotifications } from '@tradewind/notifications/model/memory/model.ts';
 import { memoryReadModel } from '@tradewind/order-history/read-model/memory/read-model.ts';
 import { memoryTasks } from '@tradewind/tasks/memory/tasks.ts';
-import type { StoreName } from '@tradewind/ledger/ledger-sources.ts';
+import type { StoreName } from '@tradewind/shop/ledger/ledger-sources.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 
 /** The log without any faults in between. */

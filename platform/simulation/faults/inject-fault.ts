@@ -1,4 +1,4 @@
-import { storeNames } from '@tradewind/ledger/ledger-sources.ts';
+import { storeNames } from '@tradewind/shop/ledger/ledger-sources.ts';
 import { queueChannel } from '@tradewind/tasks/topology.ts';
 import { encodeTask } from '@tradewind/tasks/message.ts';
 import type { Fault, ReplicaId, PoisonRecordFault, RebuildAction, Dependency } from '../plan/faults.ts';

@@ -1,6 +1,6 @@
 import type { ServiceName } from '@tradewind/access/service-names.ts';
 import { groupChannel } from '@tradewind/log/group/member.ts';
-import { storeNames } from '@tradewind/ledger/ledger-sources.ts';
+import { storeNames } from '@tradewind/shop/ledger/ledger-sources.ts';
 import type { Replica } from '../runtime/replica.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 

@@ -1,7 +1,7 @@
 import type { ParkingGroup } from '@tradewind/access/parking-groups.ts';
 import type { ServiceName } from '@tradewind/access/service-names.ts';
 import type { OutboxLane } from '@tradewind/event-store/outbox.ts';
-import { storeNames, type StoreName } from '@tradewind/ledger/ledger-sources.ts';
+import { storeNames, type StoreName } from '@tradewind/shop/ledger/ledger-sources.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
 import { notificationsQueue, commandQueues } from '@tradewind/contracts/topology.ts';
 import { between, chance, oneOf, weighted } from './draw.ts';

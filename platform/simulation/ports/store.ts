@@ -1,6 +1,6 @@
 import type { OutboxLane, Outbox } from '@tradewind/event-store/outbox.ts';
 import type { AppendEffects, EventStore, StreamWrite } from '@tradewind/event-store/port.ts';
-import type { StoreName } from '@tradewind/ledger/ledger-sources.ts';
+import type { StoreName } from '@tradewind/shop/ledger/ledger-sources.ts';
 import { createPortCaller } from '../runtime/port-call.ts';
 import { portOperations } from '../runtime/port-operation.ts';
 import type { SimulatedProcess } from '../runtime/process.ts';

@@ -7,7 +7,7 @@ import { memoryEventStore } from '@tradewind/event-store/memory/store.ts';
 import { memoryParkingLot } from '@tradewind/log/parking/memory/lot.ts';
 import { memoryNotifications } from '@tradewind/notifications/model/memory/model.ts';
 import { memoryReadModel } from '@tradewind/order-history/read-model/memory/read-model.ts';
-import type { StoreName } from '@tradewind/ledger/ledger-sources.ts';
+import type { StoreName } from '@tradewind/shop/ledger/ledger-sources.ts';
 import { servicesHttp } from '../ports/http.ts';
 import { faultyLog } from '../ports/log.ts';
 import { faultyParkingLot } from '../ports/parking-lot.ts';

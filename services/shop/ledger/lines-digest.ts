@@ -1,4 +1,4 @@
-import { hashOfText } from './hash.ts';
+import { hashOfText } from '@tradewind/ledger/hash.ts';
 
 /** 2^39 - 7, a prime. A weight times 10,000 units is still an exact number. */
 const MODULUS = 549_755_813_881;

@@ -22,7 +22,7 @@ import { ParkedCounter } from './parked.ts';
 import { ProductUnits } from './product-units.ts';
 import { ReadStart } from './read-start.ts';
 import { Streams } from './streams.ts';
-import type { InvariantResult, CheckResult } from './check-result.ts';
+import type { InvariantResult, CheckResult } from '@tradewind/ledger/check-result.ts';
 
 /**
  * Reads the whole platform once and checks every invariant. Needs about 1 KB of memory per order.

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { check } from '../check.ts';
 import { execute, openBrokers, writeSampleDatabases, type Databases } from '../contract/databases.ts';
 import { notification, sampleRun } from '../contract/sample-run.ts';
-import type { CheckResult } from '../check-result.ts';
+import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { postgresSources } from './sources.ts';
 
 let written: Awaited<ReturnType<typeof writeSampleDatabases>>;

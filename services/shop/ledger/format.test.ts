@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { check } from './check.ts';
 import { sampleRun, SAMPLE_TIME } from './contract/sample-run.ts';
 import { sampleSources } from './contract/sample-sources.ts';
-import { formatCheckResult } from './format.ts';
+import { formatCheckResult } from '@tradewind/ledger/format.ts';
 
 test('a result is a line an invariant, the orders, and the conclusion', async () => {
   const result = await check(sampleSources(sampleRun()), { now: SAMPLE_TIME });

@@ -1,7 +1,7 @@
 import type { Level } from '@tradewind/event-store/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { StoreRow, StoreSource } from '../ledger-sources.ts';
-import { snapshot, type Snapshot } from './snapshot.ts';
+import { snapshot, type Snapshot } from '@tradewind/ledger/postgres/snapshot.ts';
 
 const ACKNOWLEDGED = `select body->>'orderId' as "orderId" from answers where status = 202 and body->>'orderId' is not null`;
 const EVENTS = `

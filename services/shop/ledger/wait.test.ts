@@ -3,7 +3,7 @@ import type { Clock } from '@tradewind/chassis/clock.ts';
 import { check } from './check.ts';
 import { append, sampleRun, SAMPLE_TIME, type SampleRun } from './contract/sample-run.ts';
 import { sampleSources } from './contract/sample-sources.ts';
-import { waitUntilSettled } from './wait.ts';
+import { waitUntilSettled } from '@tradewind/ledger/wait.ts';
 
 const checkRun = (run: SampleRun) => check(sampleSources(run), { now: SAMPLE_TIME });
 

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { check } from './check.ts';
 import { notification, sampleRun, SAMPLE_TIME, type SampleRun } from './contract/sample-run.ts';
 import { sampleSources } from './contract/sample-sources.ts';
-import { exitCode } from './check-result.ts';
+import { exitCode } from '@tradewind/ledger/check-result.ts';
 
 const NOW = SAMPLE_TIME + 3_600_000;
 const checkRun = (run: SampleRun, acknowledged: string[] = []) =>

@@ -10,7 +10,7 @@ import { openPostgresNotifications } from '@tradewind/notifications/model/postgr
 import { openPostgresReadModel } from '@tradewind/order-history/read-model/postgres/read-model.ts';
 import { openPostgresChargeStore } from '@tradewind/payments/provider/postgres/charge-store.ts';
 import { openPostgresTasks } from '@tradewind/tasks/postgres/tasks.ts';
-import { testDatabase } from '../../../test/database.ts';
+import { testDatabase } from '../../../../test/database.ts';
 import { storeNames } from '../ledger-sources.ts';
 import type { LedgerDatabases } from '../postgres/sources.ts';
 import type { SampleRun } from './sample-run.ts';

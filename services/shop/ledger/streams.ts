@@ -1,7 +1,7 @@
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { StoreName } from './ledger-sources.ts';
 import type { Handlers } from './invariant.ts';
-import { hashOf } from './hash.ts';
+import { hashOf } from '@tradewind/ledger/hash.ts';
 
 /** One stream, folded from its store, and how much of it was found in the log so far. */
 export interface StreamState {

@@ -7,7 +7,7 @@ import { memoryLog } from '@tradewind/log/memory/log.ts';
 import { memoryNotifications } from '@tradewind/notifications/model/memory/model.ts';
 import { memoryReadModel } from '@tradewind/order-history/read-model/memory/read-model.ts';
 import { createMemoryChargeStore } from '@tradewind/payments/provider/memory/charge-store.ts';
-import { VirtualClock } from '../../../test/virtual-clock.ts';
+import { VirtualClock } from '../../../../test/virtual-clock.ts';
 import { check } from '../check.ts';
 import { notification, sampleRun, SAMPLE_TIME, type SampleRun } from '../contract/sample-run.ts';
 import { sampleSources } from '../contract/sample-sources.ts';

@@ -9,7 +9,7 @@ import type {
   ParkedOrder,
   ParkedSource,
 } from '../ledger-sources.ts';
-import { snapshot } from './snapshot.ts';
+import { snapshot } from '@tradewind/ledger/postgres/snapshot.ts';
 
 const BOOK = `
   select order_id, amount::float8 as amount, currency, charges, refunds, floor(extract(epoch from at) * 1000)::float8 as at
