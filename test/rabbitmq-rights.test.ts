@@ -5,12 +5,13 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { rabbitDefinitions } from '@tradewind/compose/servers/rabbitmq.ts';
-import { topology as customers } from '@tradewind/customers/messaging/topology.ts';
+import customers from '@tradewind/customers/service.ts';
 import { notificationsQueue, commandQueues } from '@tradewind/contracts/topology.ts';
-import { topology as inventory } from '@tradewind/inventory/messaging/topology.ts';
-import { topology as notifications } from '@tradewind/notifications/messaging/topology.ts';
-import { topology as orders } from '@tradewind/orders/messaging/topology.ts';
-import { topology as payments } from '@tradewind/payments/messaging/topology.ts';
+import { taskTopologyOf } from '@tradewind/declaration/access.ts';
+import inventory from '@tradewind/inventory/service.ts';
+import notifications from '@tradewind/notifications/service.ts';
+import orders from '@tradewind/orders/service.ts';
+import payments from '@tradewind/payments/service.ts';
 import { DEFAULT_RETRY, type Tasks, type Topology } from '@tradewind/tasks/port.ts';
 import {
   deadQueue,
@@ -81,11 +82,18 @@ test.each([['operator'], ['ledger']])(
 );
 
 test.each<[string, Topology]>([
-  ['customers', customers],
-  ['inventory', inventory],
-  ['payments', payments],
-  ['notifications', notifications],
-  ['orders', orders('orders.catalogue.1')],
+  ['customers', taskTopologyOf(customers)],
+  ['inventory', taskTopologyOf(inventory)],
+  ['payments', taskTopologyOf(payments)],
+  ['notifications', taskTopologyOf(notifications)],
+  [
+    'orders',
+    {
+      ...taskTopologyOf(orders),
+      queues: [{ name: 'orders.catalogue.1', temporary: true }],
+      bindings: [{ exchange: 'tradewind.broadcast', queue: 'orders.catalogue.1', pattern: '' }],
+    },
+  ],
 ])('%s may configure all that it declares, and asks for nothing else', async (user, topology) => {
   expect(
     await overstepped(user, async (tasks) => {

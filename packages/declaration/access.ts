@@ -2,7 +2,7 @@ import type { TopicSpec } from '@tradewind/log/port.ts';
 import { PARTITIONS, topicOf, type Exchange } from '@tradewind/messages/names.ts';
 import type { Topology } from '@tradewind/tasks/port.ts';
 import type { Port } from './part.ts';
-import { hasOwnQueue, type DeclaredService } from './service.ts';
+import { hasOwnQueue, type DeclaredService, type ServiceNeeds } from './service.ts';
 
 /** What a service may reach. Users, permissions and the settings of each process derive from it. */
 export interface ServiceAccess {
@@ -66,12 +66,22 @@ export function topicsOf(declared: DeclaredService): TopicSpec[] {
 export function taskTopologyOf({ needs }: DeclaredService): Topology {
   const exchanges = new Map<string, Exchange>();
   for (const { exchange } of [...needs.handles, ...needs.sends]) exchanges.set(exchange.name, exchange);
-  const commands = needs.handles.filter(hasOwnQueue);
+  const queues = queuesOf(needs);
   return {
     exchanges: [...exchanges.values()],
-    queues: commands.map(({ queue }) => ({ name: queue })),
-    bindings: commands.map(({ exchange, queue }) => ({ exchange: exchange.name, queue, pattern: queue })),
+    queues: queues.map(({ name }) => ({ name })),
+    bindings: queues.flatMap(({ name, command, patterns }) =>
+      patterns.map((pattern) => ({ exchange: command.exchange.name, queue: name, pattern })),
+    ),
   };
+}
+
+/** The durable queues of a service: one for each command on the exchange of commands, and those that its parts name. */
+export function queuesOf({ handles, queues }: ServiceNeeds): ServiceNeeds['queues'] {
+  const own = handles
+    .filter(hasOwnQueue)
+    .map((command) => ({ name: command.queue, command, patterns: [command.queue] }));
+  return [...own, ...queues];
 }
 
 function unique(names: string[]): string[] {

@@ -22,6 +22,11 @@ export interface Needs {
   storeMigration?: (url: string) => Promise<void>;
   /** Commands that the part consumes. The runtime declares their queues, unless they have an exchange of their own. */
   handles?: readonly CommandType[];
+  /**
+   * Durable queues for commands that have an exchange of their own, each bound to it by its patterns. The runtime declares
+   * and measures them. A name starts with that of the service and a dot.
+   */
+  queues?: readonly { name: string; command: CommandType; patterns: readonly string[] }[];
   sends?: readonly CommandType[];
   /** Events that the part reads from the log. */
   reads?: readonly EventType[];

@@ -45,6 +45,8 @@ export function service<C extends Contract, P extends Part>(
   const needs = mergeNeeds(contract, ofParts);
   const foreign = needs.groups.find((group) => group.name !== name && !group.name.startsWith(`${name}.`));
   if (foreign) refuseDeclaration(`the consumer group ${foreign.name} of ${name} must start with "${name}."`);
+  const stray = needs.queues.find((queue) => !queue.name.startsWith(`${name}.`));
+  if (stray) refuseDeclaration(`the queue ${stray.name} of ${name} must start with "${name}."`);
   const settings = Object.assign({}, ...parts.filter(isSettings).map(({ shape }) => shape)) as z.ZodRawShape;
   return { kind: 'service', name, contract, parts, needs, ports: parts.filter(isPort), settings };
 }
@@ -89,7 +91,8 @@ function mergeNeeds({ events }: Contract, ofParts: Needs[]): ServiceNeeds {
   return {
     store: Object.keys(events).length > 0 || ofParts.some((needs) => needs.store),
     ...(storeMigration && { storeMigration }),
-    handles: all(({ handles }) => handles, nameOf),
+    handles: all(({ handles = [], queues = [] }) => [...handles, ...queues.map(({ command }) => command)], nameOf),
+    queues: ofParts.flatMap(({ queues = [] }) => queues),
     sends: all(({ sends }) => sends, nameOf),
     reads: all(({ reads }) => reads, nameOf),
     awaits: ofParts.flatMap(({ awaits = [] }) => awaits),

@@ -3,6 +3,8 @@ import { documents } from './documents.ts';
 import { chartFiles } from './chart-files.ts';
 import { dashboardsForImport } from './dashboards.ts';
 import { copiesAtFormerPaths } from './former-paths.ts';
+import { json } from './json.ts';
+import { manifest } from './shop.ts';
 import { staleIn, write } from './stale.ts';
 
 const root = path.resolve(import.meta.dirname, '../..');
@@ -11,6 +13,7 @@ const generated = Object.entries({
   charts: chartFiles(),
   k8s: dashboardsForImport(),
   platform: copiesAtFormerPaths(),
+  services: new Map([['shop/manifest.json', json(manifest)]]),
 });
 
 if (process.argv.includes('--check')) {

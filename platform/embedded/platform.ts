@@ -18,7 +18,7 @@ import { createCors } from '@tradewind/gateway/express/cors.ts';
 import { mountDocs } from '@tradewind/gateway/express/docs.ts';
 import { openPostgresNotifications } from '@tradewind/notifications/model/postgres/model.ts';
 import { openPostgresReadModel } from '@tradewind/order-history/read-model/postgres/read-model.ts';
-import type { OrdersSettings } from '@tradewind/orders/service.ts';
+import type { OrdersSettings } from '@tradewind/orders/factory.ts';
 import { openPostgresChargeStore } from '@tradewind/payments/provider/postgres/charge-store.ts';
 import { createSimulatedProvider } from '@tradewind/payments/provider/simulated.ts';
 import { Registry } from 'prom-client';

@@ -19,3 +19,6 @@ export const notifications = contract('notifications', {
     },
   },
 });
+
+/** The queue in which the notifications about orders wait. */
+export const notificationsQueue = 'notifications.orders';

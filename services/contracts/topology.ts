@@ -38,5 +38,4 @@ export const commandQueues: Record<DirectedCommand, string> = {
   RefundPayment: 'payments.refund-payment',
 };
 
-/** Notifications' own queue, bound to `order.confirmed.*` and `order.cancelled.*`. */
-export const notificationsQueue = 'notifications.orders';
+export { notificationsQueue } from './notifications.ts';

@@ -2,7 +2,7 @@ import { topics } from '@tradewind/contracts/topology.ts';
 import { openEventSourcedPorts } from '@tradewind/service-runner/open-ports.ts';
 import { runService } from '@tradewind/service-runner/run.ts';
 import { config } from './config.ts';
-import { customers } from './service.ts';
+import { customers } from './factory.ts';
 
 await runService(
   {

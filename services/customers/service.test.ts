@@ -3,7 +3,7 @@ import type { CommandOf } from '@tradewind/contracts/catalogue.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
 import { commandQueues, topics } from '@tradewind/contracts/topology.ts';
 import { loseAppendResponses, ServiceTestBed } from '../../test/service-test-bed.ts';
-import { customers } from './service.ts';
+import { customers } from './factory.ts';
 
 const eur = (amount: number) => ({ amount, currency: 'EUR' });
 const credit = (

@@ -3,7 +3,7 @@ import { openEventSourcedPorts } from '@tradewind/service-runner/open-ports.ts';
 import { runService } from '@tradewind/service-runner/run.ts';
 import { config } from './config.ts';
 import { migrate } from './postgres/migrate.ts';
-import { inventory } from './service.ts';
+import { inventory } from './factory.ts';
 
 await runService(
   {

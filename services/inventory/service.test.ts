@@ -5,7 +5,7 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
 import { exchanges, commandQueues, topics } from '@tradewind/contracts/topology.ts';
 import { loseAppendResponses, ServiceTestBed } from '../../test/service-test-bed.ts';
-import { inventory } from './service.ts';
+import { inventory } from './factory.ts';
 
 type Stock = 'ReserveStock' | 'ReleaseStock' | 'SellStock';
 const stock = (type: Stock, orderId: string, wanted: Record<string, number>): CommandOf<Stock> => ({

@@ -2,7 +2,7 @@ import { openTasks } from '@tradewind/service-runner/open-ports.ts';
 import { runService } from '@tradewind/service-runner/run.ts';
 import { config } from './config.ts';
 import { openPostgresNotifications } from './model/postgres/model.ts';
-import { notifications } from './service.ts';
+import { notifications } from './factory.ts';
 
 await runService(
   {

@@ -12,7 +12,7 @@ import type { Task, Tasks } from '@tradewind/tasks/port.ts';
 import { Registry } from 'prom-client';
 import { VirtualClock } from '../../test/virtual-clock.ts';
 import { memoryNotifications } from './model/memory/model.ts';
-import { notifications } from './service.ts';
+import { notifications } from './factory.ts';
 
 let clock: VirtualClock;
 let tasks: Tasks;

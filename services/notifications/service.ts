@@ -1,44 +1,39 @@
-import { storeUnreadyReasons, type Service, type ServiceRuntime } from '@tradewind/chassis/service.ts';
-import { registerQueueMetrics } from '@tradewind/tasks/metrics.ts';
-import type { Consumer, Tasks } from '@tradewind/tasks/port.ts';
-import { problems } from './http/problems.ts';
+import { storeUnreadyReasons } from '@tradewind/chassis/service.ts';
+import { notifications } from '@tradewind/contracts/notifications.ts';
+import { part } from '@tradewind/declaration/parts/custom.ts';
+import { count } from '@tradewind/declaration/parts/handler.ts';
+import { port } from '@tradewind/declaration/parts/port.ts';
+import { settings } from '@tradewind/declaration/parts/settings.ts';
+import { service } from '@tradewind/declaration/service.ts';
 import { notificationRoutes } from './http/notification-routes.ts';
-import { consumeNotifications } from './messaging/handlers.ts';
-import { topology } from './messaging/topology.ts';
-import type { NotificationModel } from './model/port.ts';
+import { problems } from './http/problems.ts';
+import { consumeNotifications, ordersQueue } from './messaging/handlers.ts';
+import { DurableNotifications, memoryNotifications } from './model/memory/model.ts';
+import { migrate } from './model/postgres/migrate.ts';
+import { openPostgresNotifications } from './model/postgres/model.ts';
 
-export interface NotificationsPorts {
-  tasks: Tasks;
-  model: NotificationModel;
-}
+export const notificationModel = port('notification-model', {
+  database: 'service',
+  migrate,
+  open: ({ url, watch }) => openPostgresNotifications({ url, watch }),
+  simulate: ({ durable }) => memoryNotifications(durable(() => new DurableNotifications())),
+});
 
-export interface NotificationsSettings {
-  /** Messages handled at the same time. Default 50. */
-  prefetch: number;
-}
+const consumerSettings = settings({ PREFETCH: count.default(50).describe('Messages handled at the same time') });
+
+const outcomes = part({
+  uses: [notificationModel, consumerSettings],
+  queues: [ordersQueue],
+  create({ tasks, runtime, use }) {
+    const model = use(notificationModel);
+    return {
+      routes: notificationRoutes(model),
+      problems,
+      start: async () => [await consumeNotifications({ tasks, model, ...runtime }, use(consumerSettings).PREFETCH)],
+      unreadyReasons: () => storeUnreadyReasons(model),
+    };
+  },
+});
 
 /** Notifies customers when an order is confirmed or cancelled. */
-export function notifications(
-  ports: NotificationsPorts,
-  world: ServiceRuntime,
-  settings: Partial<NotificationsSettings> = {},
-): Service {
-  const { tasks, model } = ports;
-  const { prefetch = 50 } = settings;
-  registerQueueMetrics(topology.queues, { tasks, ...world });
-  let consumer: Consumer | undefined;
-  return {
-    name: 'notifications',
-    routes: notificationRoutes(model),
-    problems,
-    async start() {
-      await tasks.declare(topology);
-      consumer = await consumeNotifications({ ...ports, ...world }, prefetch);
-    },
-    async stop() {
-      await consumer?.stop();
-      consumer = undefined;
-    },
-    unreadyReasons: () => storeUnreadyReasons(model),
-  };
-}
+export default service(notifications, [outcomes]);

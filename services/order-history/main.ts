@@ -3,7 +3,7 @@ import { openPeers } from '@tradewind/service-runner/peers.ts';
 import { runService } from '@tradewind/service-runner/run.ts';
 import { config } from './config.ts';
 import { openPostgresReadModel } from './read-model/postgres/read-model.ts';
-import { orderHistory } from './service.ts';
+import { orderHistory } from './factory.ts';
 
 await runService(
   {

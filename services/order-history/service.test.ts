@@ -17,7 +17,7 @@ import { DurableReadModel } from './read-model/memory/generations.ts';
 import { memoryReadModel } from './read-model/memory/read-model.ts';
 import type { ReadModel } from './read-model/port.ts';
 import { catchUpWithLog } from './rebuild/catch-up.ts';
-import { orderHistory } from './service.ts';
+import { orderHistory } from './factory.ts';
 
 let clock: VirtualClock;
 let log: Log;
@@ -34,7 +34,8 @@ beforeEach(async () => {
   model = memoryReadModel();
   metrics = new Registry();
   const world = { clock, random: seededRandom(1), logger: systemLogger({ level: 'silent' }), metrics };
-  service = orderHistory({ log, lot, model }, world);
+  // Tests replace `log.read` while the service runs.
+  service = orderHistory({ log: { ...log, read: (...where) => log.read(...where) }, lot, model }, world);
   handler = createServiceHandler(service, world);
   await service.start();
 });

@@ -1,101 +1,106 @@
-import type { HttpClient } from '@tradewind/chassis/http/client.ts';
-import { storeUnreadyReasons, type Stoppable, type Service, type ServiceRuntime } from '@tradewind/chassis/service.ts';
-import { PARTITIONS } from '@tradewind/messages/names.ts';
+import { storeUnreadyReasons } from '@tradewind/chassis/service.ts';
+import { events } from '@tradewind/contracts/catalogue.ts';
+import { orderHistory } from '@tradewind/contracts/order-history.ts';
+import { part } from '@tradewind/declaration/parts/custom.ts';
+import { count } from '@tradewind/declaration/parts/handler.ts';
+import { port } from '@tradewind/declaration/parts/port.ts';
+import { settings } from '@tradewind/declaration/parts/settings.ts';
+import { service } from '@tradewind/declaration/service.ts';
 import { correlationKey } from '@tradewind/log/correlation-key.ts';
-import { measureConsumers } from '@tradewind/log/metrics.ts';
 import { Parking } from '@tradewind/log/parking/parking.ts';
-import type { ParkingLot } from '@tradewind/log/parking/port.ts';
 import { parkingRoutes } from '@tradewind/log/parking/routes.ts';
-import type { Log } from '@tradewind/log/port.ts';
+import { measureReads } from './http/metrics.ts';
 import { operatorRoutes } from './http/operator-routes.ts';
 import { orderRoutes } from './http/order-routes.ts';
 import { problems } from './http/problems.ts';
 import { rebuildRoutes } from './http/rebuild-routes.ts';
-import { VersionWaiters } from './messaging/version-waiters.ts';
 import { HISTORY_GROUP, startHistoryConsumer } from './messaging/history-consumer.ts';
+import { createReadModelMetrics } from './messaging/metrics.ts';
 import { Projector } from './messaging/projector.ts';
 import { createParkingFilter } from './messaging/record-filter.ts';
-import { createReadModelMetrics } from './messaging/metrics.ts';
-import { measureReads } from './http/metrics.ts';
 import { measureStaleness } from './messaging/staleness.ts';
-import type { ReadModel } from './read-model/port.ts';
-import { historyTopics } from './rebuild/catch-up.ts';
+import { VersionWaiters } from './messaging/version-waiters.ts';
+import { DurableReadModel } from './read-model/memory/generations.ts';
+import { memoryReadModel } from './read-model/memory/read-model.ts';
+import { migrate } from './read-model/postgres/migrate.ts';
+import { openPostgresReadModel } from './read-model/postgres/read-model.ts';
 import { registerRebuildMetrics } from './rebuild/metrics.ts';
 import { RebuildWorker } from './rebuild/rebuild-worker.ts';
 
-/** `lot` is in the same database as `model`. */
-export interface OrderHistoryPorts {
-  log: Log;
-  lot: ParkingLot;
-  model: ReadModel;
-  /** Reaches orders, for the events that a view lacks. Without it, a read shows the view as it is. */
-  http?: HttpClient | undefined;
-}
+export const readModel = port('read-model', {
+  database: 'service',
+  migrate,
+  open: ({ url, watch }) => openPostgresReadModel({ url, watch }),
+  simulate: ({ durable }) => memoryReadModel(durable(() => new DurableReadModel())),
+});
 
-export interface OrderHistorySettings {
-  /** How long a read waits for the version it asks for, in ms. Default 2,000. */
-  readTimeoutMs: number;
-  /** Most records folded in one transaction. Default 1,000. */
-  batchSize: number;
-}
+const historySettings = settings({
+  PATIENCE_MS: count.default(2_000).describe('How long a read waits for the `minVersion` that it asks for'),
+  BATCH: count.default(1_000).describe('Most records folded in one transaction'),
+});
+
+/** Folds the log into the live read model. Its value tells a waiting read that a version has arrived. */
+const projection = part({
+  uses: [readModel, historySettings],
+  reads: Object.values(events),
+  groups: [{ name: HISTORY_GROUP, parks: true }],
+  create({ log, lot, runtime, use }) {
+    const model = use(readModel);
+    const arrivals = new VersionWaiters();
+    const countChanges = createReadModelMetrics(runtime.metrics);
+    const parking = new Parking({ lot, group: HISTORY_GROUP, key: correlationKey, ...runtime });
+    const projector = new Projector(
+      model,
+      log,
+      (changes) => {
+        arrivals.notify(changes);
+        countChanges(changes);
+      },
+      createParkingFilter(parking),
+    );
+    const measured = { ...log, subscribe: measureStaleness(log, runtime) };
+    const batch = use(historySettings).BATCH;
+    return {
+      value: arrivals,
+      routes: parkingRoutes({ lot, group: HISTORY_GROUP, operation: 'History', ...runtime }),
+      start: () => startHistoryConsumer({ log: measured, model, projector, parking, batch, ...runtime }),
+      unreadyReasons: () => storeUnreadyReasons(model),
+    };
+  },
+});
+
+/** A read asks orders for the events that its view lacks. Without that address, it shows the view as it is. */
+const reads = part({
+  uses: [readModel, historySettings, projection],
+  calls: [{ service: 'orders', optional: true }],
+  create({ http, runtime: { clock, logger, metrics }, use }) {
+    if (!http) logger.warn({}, 'ORDERS_URL is not set: a read without minVersion may miss a recent write');
+    const model = use(readModel);
+    const waiting = { arrivals: use(projection), readTimeoutMs: use(historySettings).PATIENCE_MS };
+    return {
+      routes: [
+        ...orderRoutes({ model, http, clock, ...waiting, metrics: measureReads(metrics) }),
+        ...operatorRoutes({ model }),
+      ],
+      problems,
+    };
+  },
+});
+
+const rebuild = part({
+  uses: [readModel],
+  create({ log, lot, runtime, use }) {
+    const rebuilding = new RebuildWorker({ log, lot, model: use(readModel), ...runtime });
+    registerRebuildMetrics(runtime.metrics, rebuilding, runtime.clock);
+    return {
+      routes: rebuildRoutes({ rebuilding }),
+      start() {
+        rebuilding.start();
+        return [rebuilding];
+      },
+    };
+  },
+});
 
 /** Orders as their readers see them, with an audit trail of each, folded from all topics of the log. */
-export function orderHistory(
-  ports: OrderHistoryPorts,
-  world: ServiceRuntime,
-  settings: Partial<OrderHistorySettings> = {},
-): Service {
-  const { log, lot, model, http } = ports;
-  const { readTimeoutMs = 2_000, batchSize = 1_000 } = settings;
-  const arrivals = new VersionWaiters();
-  const count = createReadModelMetrics(world.metrics);
-  const parking = new Parking({ lot, group: HISTORY_GROUP, key: correlationKey, ...world });
-  const projector = new Projector(
-    model,
-    log,
-    (changes) => {
-      arrivals.notify(changes);
-      count(changes);
-    },
-    createParkingFilter(parking),
-  );
-  const subscribe = measureConsumers({ ...log, subscribe: measureStaleness(log, world) }, world);
-  const rebuilding = new RebuildWorker({ ...ports, ...world });
-  registerRebuildMetrics(world.metrics, rebuilding, world.clock);
-  let running: Stoppable[] = [];
-  return {
-    name: 'order-history',
-    problems,
-    routes: [
-      ...orderRoutes({
-        model,
-        http,
-        arrivals,
-        clock: world.clock,
-        readTimeoutMs,
-        metrics: measureReads(world.metrics),
-      }),
-      ...operatorRoutes({ model }),
-      ...rebuildRoutes({ rebuilding }),
-      ...parkingRoutes({ lot, group: HISTORY_GROUP, operation: 'History', ...world }),
-    ],
-    async start() {
-      await log.ensureTopics(historyTopics.map((name) => ({ name, partitions: PARTITIONS })));
-      running = await startHistoryConsumer({
-        log: { ...log, subscribe },
-        model,
-        projector,
-        parking,
-        batch: batchSize,
-        ...world,
-      });
-      rebuilding.start();
-    },
-    async stop() {
-      await rebuilding.stop();
-      for (const each of running.reverse()) await each.stop();
-      running = [];
-    },
-    unreadyReasons: () => storeUnreadyReasons(model),
-  };
-}
+export default service(orderHistory, [projection, reads, rebuild]);

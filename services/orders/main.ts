@@ -3,7 +3,7 @@ import { openEventSourcedPorts, openParkingLot } from '@tradewind/service-runner
 import { openPeers } from '@tradewind/service-runner/peers.ts';
 import { runService } from '@tradewind/service-runner/run.ts';
 import { config } from './config.ts';
-import { orders } from './service.ts';
+import { orders } from './factory.ts';
 
 await runService(
   {

@@ -17,7 +17,7 @@ import {
 } from '@tradewind/contracts/topology.ts';
 import type { Registry } from 'prom-client';
 import { ServiceTestBed, type TestPorts } from '../../test/service-test-bed.ts';
-import { orders, type OrdersSettings } from './service.ts';
+import { orders, type OrdersSettings } from './factory.ts';
 
 type Asked = CommandOf<keyof typeof commandQueues>;
 type Answer = (command: Asked) => DomainEvent[];

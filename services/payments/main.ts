@@ -4,7 +4,7 @@ import { runService } from '@tradewind/service-runner/run.ts';
 import { config } from './config.ts';
 import { openPostgresChargeStore } from './provider/postgres/charge-store.ts';
 import { createSimulatedProvider } from './provider/simulated.ts';
-import { payments } from './service.ts';
+import { payments } from './factory.ts';
 
 await runService(
   {

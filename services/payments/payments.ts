@@ -7,7 +7,7 @@ import { decodeEvent, encodeEvent } from '@tradewind/contracts/codec.ts';
 import type { CommandOf, PaymentEvent } from '@tradewind/contracts/catalogue.ts';
 import type { NewEvent, Lineage } from '@tradewind/messages/envelope.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
-import type { CommandContext } from '@tradewind/contracts/tasks/commands.ts';
+import type { CommandContext } from '@tradewind/declaration/parts/handler.ts';
 import { needsProvider, payment, type Payment, type PaymentCommand } from './domain/payment.ts';
 import { chargeOnce, refundOnce } from './provider/charge-once.ts';
 import type { ProviderCallback, PaymentProvider } from './provider/port.ts';

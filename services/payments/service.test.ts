@@ -8,7 +8,7 @@ import type { ChargeStore } from './provider/charge-store.ts';
 import { createMemoryChargeStore } from './provider/memory/charge-store.ts';
 import { paymentKey, providerErrors, type PaymentProvider } from './provider/port.ts';
 import { createSimulatedProvider, type SimulatedProvider } from './provider/simulated.ts';
-import { payments } from './service.ts';
+import { payments } from './factory.ts';
 
 const eur = (amount: number) => ({ amount, currency: 'EUR' });
 const take = (orderId: string, paymentMethod = 'card-ok'): CommandOf<'TakePayment'> => ({

@@ -1,70 +1,66 @@
-import { storeUnreadyReasons, type Stoppable, type Service, type ServiceRuntime } from '@tradewind/chassis/service.ts';
-import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
-import type { Outbox } from '@tradewind/event-store/outbox.ts';
-import type { EventStore } from '@tradewind/event-store/port.ts';
-import { startRelay } from '@tradewind/event-store/relay/relay.ts';
-import { startPruning } from '@tradewind/event-store/pruning.ts';
-import type { Log } from '@tradewind/log/port.ts';
-import { consumeCommands } from '@tradewind/contracts/tasks/commands.ts';
-import { registerQueueMetrics } from '@tradewind/tasks/metrics.ts';
-import type { Tasks } from '@tradewind/tasks/port.ts';
-import { problems } from './http/problems.ts';
+import { payments } from '@tradewind/contracts/payments.ts';
+import { part } from '@tradewind/declaration/parts/custom.ts';
+import { count, handler } from '@tradewind/declaration/parts/handler.ts';
+import { port } from '@tradewind/declaration/parts/port.ts';
+import { settings } from '@tradewind/declaration/parts/settings.ts';
+import { service } from '@tradewind/declaration/service.ts';
 import { paymentRoutes } from './http/payment-routes.ts';
-import { handledCommands, ownTopics, topology } from './messaging/topology.ts';
+import { problems } from './http/problems.ts';
 import { Payments } from './payments.ts';
+import { createMemoryChargeStore } from './provider/memory/charge-store.ts';
 import type { PaymentProvider } from './provider/port.ts';
+import { openPostgresChargeStore } from './provider/postgres/charge-store.ts';
+import { migrate } from './provider/postgres/migrate.ts';
+import { createSimulatedProvider } from './provider/simulated.ts';
 import { withTimeout } from './provider/with-timeout.ts';
 
-export interface PaymentsPorts {
-  store: EventStore;
-  outbox: Outbox;
-  log: Log;
-  tasks: Tasks;
-  wakeup: Wakeup;
-  provider: PaymentProvider;
-}
+/** No money moves in either adapter: the provider keeps its records in a database of its own, or in memory. */
+export const provider = port<PaymentProvider>('provider', {
+  database: 'own',
+  migrate,
+  async open({ url, watch, runtime }) {
+    const book = await openPostgresChargeStore({ url, watch });
+    const opened = createSimulatedProvider({ book, ...runtime });
+    const endCalls = opened.close.bind(opened);
+    return Object.assign(opened, {
+      close() {
+        endCalls();
+        return book.close();
+      },
+    });
+  },
+  simulate: ({ durable, runtime }) => createSimulatedProvider({ book: durable(createMemoryChargeStore), ...runtime }),
+});
 
-export interface PaymentsSettings {
-  /** Commands handled at the same time, for each queue. */
-  prefetch: number;
-  /** Timeout of each call to the provider. */
-  providerTimeoutMs: number;
-}
+const providerSettings = settings({
+  PROVIDER_TIMEOUT_MS: count.default(3_000).describe('Timeout of each call to the payment provider'),
+});
+
+const charges = part({
+  uses: [provider, providerSettings],
+  create({ store, runtime, use }) {
+    const limited = withTimeout(use(provider), runtime.clock, use(providerSettings).PROVIDER_TIMEOUT_MS);
+    const all = new Payments({ store, provider: limited }, runtime);
+    return {
+      value: all,
+      routes: paymentRoutes(all),
+      problems,
+      start() {
+        const unsubscribe = limited.onCallback((callback) => all.recordCallback(callback));
+        return [{ stop: async () => unsubscribe() }];
+      },
+    };
+  },
+});
+
+const commands = handler([payments.TakePayment, payments.RefundPayment], {
+  uses: [charges],
+  create({ use }) {
+    const all = use(charges);
+    return (command, context) =>
+      command.type === 'TakePayment' ? all.take(command.data, context) : all.refund(command.data.orderId, context);
+  },
+});
 
 /** Charges and refunds orders through a payment provider, as their sagas ask. */
-export function payments(
-  ports: PaymentsPorts,
-  world: ServiceRuntime,
-  settings: Partial<PaymentsSettings> = {},
-): Service {
-  const { store, log, tasks } = ports;
-  const { prefetch = 20, providerTimeoutMs = 3_000 } = settings;
-  const provider = withTimeout(ports.provider, world.clock, providerTimeoutMs);
-  const all = new Payments({ store, provider }, world);
-  registerQueueMetrics(topology.queues, { tasks, ...world });
-  let running: Stoppable[] = [];
-  return {
-    name: 'payments',
-    routes: paymentRoutes(all),
-    problems,
-    async start() {
-      await log.ensureTopics(ownTopics);
-      await tasks.declare(topology);
-      const unsubscribe = provider.onCallback((callback) => all.recordCallback(callback));
-      running = [
-        startPruning({ store, ...world }),
-        startRelay({ ...ports, ...world, name: 'payments' }),
-        { stop: async () => unsubscribe() },
-      ];
-      const consumers = await consumeCommands({ tasks, ...world }, handledCommands, prefetch, (command, context) =>
-        command.type === 'TakePayment' ? all.take(command.data, context) : all.refund(command.data.orderId, context),
-      );
-      running.push(...consumers);
-    },
-    async stop() {
-      for (const each of running.reverse()) await each.stop();
-      running = [];
-    },
-    unreadyReasons: () => storeUnreadyReasons(store),
-  };
-}
+export default service(payments, [commands]);

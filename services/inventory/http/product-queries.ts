@@ -57,6 +57,7 @@ function get(store: EventStore): Route {
     tag: 'Products',
     audience: 'public',
     roles: [],
+    needsToken: true,
     params: z.strictObject({ productId }),
     responses: { 200: { description: 'The product.', schema: productSchema } },
     problems: ['product-unknown'],

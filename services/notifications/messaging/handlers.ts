@@ -1,10 +1,17 @@
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
-import { notificationsQueue } from '@tradewind/contracts/topology.ts';
-import { taskHandler } from '@tradewind/contracts/tasks/handler.ts';
+import { decodeCommand } from '@tradewind/contracts/codec.ts';
+import { notifications, notificationsQueue } from '@tradewind/contracts/notifications.ts';
+import { commandHandler } from '@tradewind/tasks/command-handler.ts';
 import type { Consumer, Tasks } from '@tradewind/tasks/port.ts';
 import { Counter } from 'prom-client';
 import { renderNotification } from '../domain/templates.ts';
 import type { NotificationModel } from '../model/port.ts';
+
+export const ordersQueue = {
+  name: notificationsQueue,
+  command: notifications.NotifyCustomer,
+  patterns: ['order.confirmed.*', 'order.cancelled.*'],
+};
 
 /** Stores each notification once for an order and kind, however often its message is delivered. */
 export function consumeNotifications(
@@ -20,7 +27,8 @@ export function consumeNotifications(
   return tasks.consume(
     notificationsQueue,
     { prefetch },
-    taskHandler<'NotifyCustomer'>(
+    commandHandler(
+      decodeCommand<'NotifyCustomer'>,
       async ({ data }) => {
         const { orderId, customerId, kind } = data;
         const first = await model.keep({ orderId, customerId, kind, ...renderNotification(data), at: clock.now() });

@@ -38,6 +38,7 @@ function get(parts: OrderRoutesParts): Route {
     method: 'GET',
     path: '/orders/{orderId}',
     operationId: 'getOrder',
+    priority: 1,
     summary: 'An order as it stands.',
     tag: 'Orders',
     audience: 'public',

@@ -13,7 +13,7 @@ import { Registry } from 'prom-client';
 import { VirtualClock } from '../../../test/virtual-clock.ts';
 import { OrderEvents, type OrderOutcome, type PublishedEvent } from '../contract/order-events.ts';
 import { memoryReadModel } from '../read-model/memory/read-model.ts';
-import { orderHistory } from '../service.ts';
+import { orderHistory } from '../factory.ts';
 
 let clock: VirtualClock;
 let log: Log;

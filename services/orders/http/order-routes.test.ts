@@ -5,7 +5,7 @@ import { encodeCommand, encodeEvent } from '@tradewind/contracts/codec.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
 import { exchanges, topics } from '@tradewind/contracts/topology.ts';
 import { ServiceTestBed } from '../../../test/service-test-bed.ts';
-import { orders, type OrdersSettings } from '../service.ts';
+import { orders, type OrdersSettings } from '../factory.ts';
 
 let platform: ServiceTestBed;
 /** The products of inventory, and the requests that it got. */

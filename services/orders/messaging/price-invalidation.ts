@@ -1,20 +1,26 @@
-import type { Logger } from '@tradewind/chassis/logger.ts';
-import { taskHandler } from '@tradewind/contracts/tasks/handler.ts';
+import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
+import { decodeCommand } from '@tradewind/contracts/codec.ts';
+import { inventory } from '@tradewind/contracts/inventory.ts';
+import { commandHandler } from '@tradewind/tasks/command-handler.ts';
 import type { Consumer, Tasks } from '@tradewind/tasks/port.ts';
 import type { PriceCache } from '../http/price-cache.ts';
 
 /** Invalidates changed prices. Each replica has a queue of its own for the broadcast. */
-export function startPriceInvalidation(
+export async function startPriceInvalidation(
   tasks: Tasks,
-  queue: string,
   prices: Pick<PriceCache, 'invalidate'>,
-  logger: Logger,
+  { random, logger }: Pick<ServiceRuntime, 'random' | 'logger'>,
 ): Promise<Consumer> {
+  const { exchange } = inventory.CatalogueChanged;
+  const queue = `orders.catalogue.${random.id()}`;
+  await tasks.declare({
+    exchanges: [exchange],
+    queues: [{ name: queue, temporary: true }],
+    bindings: [{ exchange: exchange.name, queue, pattern: '' }],
+  });
   return tasks.consume(
     queue,
     { prefetch: 10 },
-    taskHandler<'CatalogueChanged'>(async ({ data }) => {
-      prices.invalidate(data.productIds);
-    }, logger),
+    commandHandler(decodeCommand<'CatalogueChanged'>, async ({ data }) => prices.invalidate(data.productIds), logger),
   );
 }

@@ -3,6 +3,8 @@ import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
 import type { Stoppable } from '@tradewind/chassis/service.ts';
 import type { Tracer } from '@tradewind/chassis/tracer.ts';
+import { events } from '@tradewind/contracts/catalogue.ts';
+import { topicOf } from '@tradewind/messages/names.ts';
 import { decodeEvent, decodeEventName, validateEvent } from '@tradewind/contracts/codec.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
@@ -12,7 +14,13 @@ import type { Log, LogRecord } from '@tradewind/log/port.ts';
 import { traceHandling } from '@tradewind/log/trace-handling.ts';
 import { toSagaInput, sagaInputEvents } from '../domain/saga-input.ts';
 import type { Sagas } from '../sagas.ts';
-import { SAGA_GROUP, sagaTopics } from './topology.ts';
+
+/** Consumer group of the sagas, and consumer in their inbox. */
+export const SAGA_GROUP = 'orders.saga';
+
+/** The events that take a saga forward. */
+export const sagaInputs = Object.values(events).filter(({ type }) => sagaInputEvents.has(type));
+const sagaTopics = [...new Set(sagaInputs.map(({ service }) => topicOf(service)))];
 
 interface Parts {
   log: Log;
@@ -43,7 +51,7 @@ export async function startSagaConsumer({
   const handle = tracer
     ? traceHandling(handleRecord, { tracer, system: log.features.adapter, group: SAGA_GROUP })
     : handleRecord;
-  const subscription = { group: SAGA_GROUP, topics: sagaTopics.map((each) => each.name) };
+  const subscription = { group: SAGA_GROUP, topics: sagaTopics };
   const reading = await log.subscribe(subscription, (batch) =>
     parking.handleBatch(batch, { width, cares: concernsSaga }, handle),
   );

@@ -1,0 +1,26 @@
+import { count } from '@tradewind/declaration/parts/handler.ts';
+import { settings } from '@tradewind/declaration/parts/settings.ts';
+import { z } from 'zod';
+
+export const ordersSettings = settings({
+  STEP_TIMEOUT_MS: count
+    .default(10_000)
+    .describe(
+      'How long a saga waits for an answer before it sends the command again; up to six times as long while answers are slow',
+    ),
+  REMINDER_MS: count.default(900_000).describe('Interval at which the log repeats that a saga is compensation-failed'),
+  PRICE_TTL_MS: count.default(60_000).describe('How long a cached price is used'),
+  WIDTH: count.default(32).describe('Orders whose messages are handled at the same time, in each partition'),
+  CUSTOMER_ORDER_IDS: z
+    .enum(['uuid', 'any'])
+    .default('uuid')
+    .describe(
+      'The `orderId` that a customer may choose: a random UUID, or any id, such as `cart-42`. Operators may always choose any. All customers share one space of ids, so with `any` a customer can learn from a 409 which ids exist, and can take an id before its owner or an import uses it. Choose `any` only if you trust every client',
+    ),
+  ORDER_LOCATION: z
+    .enum(['plain', 'versioned'])
+    .default('plain')
+    .describe(
+      'The `Location` of a placed or cancelled order: `/orders/ID`, or `/orders/ID?minVersion=N` as in 0.2.0. Choose `versioned` while an order-history or orders of 0.2.0 still runs, or an order-history without `ORDERS_URL`. It breaks clients that take the id from the end of `Location`',
+    ),
+});

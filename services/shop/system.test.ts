@@ -1,0 +1,111 @@
+import { fileURLToPath } from 'node:url';
+import { expect, test } from '@jest/globals';
+import { accessOf, type ServiceAccess } from '@tradewind/declaration/access.ts';
+import { manifestOf, type PublicRoute } from '@tradewind/declaration/manifest.ts';
+import { loadSystem } from '@tradewind/declaration/system/load.ts';
+
+// What the releases have. A service may be added; what is listed here must not change.
+
+const releasedRoutes: PublicRoute[] = [
+  { method: 'POST', path: '/orders', service: 'orders', idempotent: true, priority: 2 },
+  { method: 'POST', path: '/orders/{orderId}/cancel', service: 'orders', idempotent: true, priority: 2 },
+  { method: 'GET', path: '/orders', service: 'order-history' },
+  { method: 'GET', path: '/orders/{orderId}', service: 'order-history', priority: 1 },
+  { method: 'GET', path: '/orders/{orderId}/events', service: 'order-history' },
+  { method: 'POST', path: '/customers', service: 'customers', idempotent: true },
+  { method: 'GET', path: '/customers/{customerId}', service: 'customers' },
+  { method: 'PUT', path: '/customers/{customerId}/credit-limit', service: 'customers' },
+  { method: 'POST', path: '/products', service: 'inventory', idempotent: true },
+  { method: 'GET', path: '/products', service: 'inventory', tokenOptional: true },
+  { method: 'GET', path: '/products/{productId}', service: 'inventory' },
+  { method: 'POST', path: '/products/{productId}/stock', service: 'inventory', idempotent: true },
+  { method: 'GET', path: '/notifications', service: 'notifications' },
+  { method: 'GET', path: '/history/counts', service: 'order-history' },
+  { method: 'GET', path: '/history/rebuild', service: 'order-history' },
+  { method: 'POST', path: '/history/rebuild', service: 'order-history' },
+  { method: 'DELETE', path: '/history/rebuild', service: 'order-history' },
+  { method: 'DELETE', path: '/history/retired', service: 'order-history' },
+  { method: 'GET', path: '/sagas', service: 'orders' },
+  { method: 'POST', path: '/sagas/{orderId}/resume', service: 'orders' },
+  { method: 'GET', path: '/parked/orders.saga', service: 'orders' },
+  { method: 'GET', path: '/parked/orders.saga/{id}', service: 'orders' },
+  { method: 'POST', path: '/parked/orders.saga/redrive', service: 'orders' },
+  { method: 'POST', path: '/parked/orders.saga/{id}/drop', service: 'orders' },
+  { method: 'GET', path: '/parked/order-history', service: 'order-history' },
+  { method: 'GET', path: '/parked/order-history/{id}', service: 'order-history' },
+  { method: 'POST', path: '/parked/order-history/redrive', service: 'order-history' },
+  { method: 'POST', path: '/parked/order-history/{id}/drop', service: 'order-history' },
+];
+
+const allTopics = ['tradewind.orders', 'tradewind.customers', 'tradewind.inventory', 'tradewind.payments'];
+const participant = (name: string, publishes: string[] = []): ServiceAccess => ({
+  databases: { DATABASE_URL: name },
+  log: { writes: [`tradewind.${name}`], reads: [], groups: [] },
+  tasks: { queues: `${name}.`, binds: ['tradewind.commands'], publishes },
+  calls: [],
+});
+const releasedRights: Record<string, ServiceAccess> = {
+  customers: participant('customers'),
+  inventory: participant('inventory', ['tradewind.broadcast']),
+  payments: { ...participant('payments'), databases: { DATABASE_URL: 'payments', PROVIDER_DATABASE_URL: 'provider' } },
+  notifications: {
+    databases: { DATABASE_URL: 'notifications' },
+    tasks: { queues: 'notifications.', binds: ['tradewind.notifications'], publishes: [] },
+    calls: [],
+  },
+  'order-history': {
+    databases: { DATABASE_URL: 'order_history' },
+    log: { writes: [], reads: allTopics, groups: ['order-history'] },
+    calls: ['orders'],
+  },
+  orders: {
+    databases: { DATABASE_URL: 'orders' },
+    log: { writes: ['tradewind.orders'], reads: allTopics, groups: ['orders.'] },
+    tasks: {
+      queues: 'orders.',
+      binds: ['tradewind.broadcast'],
+      publishes: ['tradewind.commands', 'tradewind.notifications'],
+    },
+    calls: ['inventory'],
+  },
+};
+
+const shop = await loadSystem(fileURLToPath(new URL('./system.ts', import.meta.url)));
+const manifest = manifestOf(shop);
+const released = shop.services.filter(({ name }) => name in releasedRights);
+
+test('the released services have the released public routes, and no others', () => {
+  const byOperation = (routes: PublicRoute[]) =>
+    Object.fromEntries(routes.map((each) => [`${each.method} ${each.path}`, each]));
+  expect(byOperation(manifest.routes.filter(({ service }) => service in releasedRights))).toEqual(
+    byOperation(releasedRoutes),
+  );
+});
+
+test('the released services have the released rights, and beyond them read only the topics of added services', () => {
+  const rights = released.map((each) => {
+    const { log, ...rest } = accessOf(each);
+    const reads = allTopics.filter((topic) => log?.reads.includes(topic));
+    return [each.name, { ...rest, ...(log && { log: { ...log, reads } }) }];
+  });
+  expect(Object.fromEntries(rights)).toEqual(releasedRights);
+});
+
+test('the queues and the groups that park keep their released names', () => {
+  const services = manifest.services.filter(({ name }) => name in releasedRights);
+  expect(services.flatMap(({ queues }) => queues).sort()).toEqual([
+    'customers.release-credit',
+    'customers.reserve-credit',
+    'customers.use-credit',
+    'inventory.release-stock',
+    'inventory.reserve-stock',
+    'inventory.sell-stock',
+    'notifications.orders',
+    'payments.refund-payment',
+    'payments.take-payment',
+  ]);
+  expect(services.flatMap(({ groups }) => groups)).toEqual([
+    { name: 'order-history', parks: true },
+    { name: 'orders.saga', parks: true },
+  ]);
+});
