@@ -166,9 +166,10 @@ lint: ## types, eslint, arrows, dead code, stale documents
 	@./scripts/install complete
 	@npm run --silent lint
 
-docs: ## write the generated documents (schemas, AsyncAPI, errors, features, configuration, dashboards, what the charts know of services, their READMEs)
+docs: ## write the generated documents (schemas, AsyncAPI, errors, features, configuration, dashboards, what the charts know of services, their READMEs, the types of the import `tradewind`)
 	@./scripts/install complete
 	@$(NODE) platform/docs-generator/generate.ts
+	@$(NODE) scripts/library.ts
 	@./scripts/chart-readmes
 
 schemas: ## write JSON schemas of the kinds that the charts make, as the running cluster has them, into charts/test/schemas (CLUSTER=name)

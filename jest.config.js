@@ -13,8 +13,12 @@ export default {
       },
     ],
   },
+  moduleNameMapper: {
+    '^tradewind$': '<rootDir>/platform/library/index.ts',
+    '^tradewind/(.+\\.ts)$': '<rootDir>/packages/$1',
+  },
   testMatch: [
-    '<rootDir>/{packages,services,platform,operator,charts,compat/surface,test,e2e/harness,e2e/kind/harness}/**/*.test.ts',
+    '<rootDir>/{packages,services,platform,examples,operator,charts,compat/surface,test,e2e/harness,e2e/kind/harness}/**/*.test.ts',
   ],
   testPathIgnorePatterns: [
     '/node_modules/',

@@ -3,7 +3,7 @@ import base from './jest.config.js';
 /** Tests that start a whole platform, without containers: `make test-scenarios`. */
 export default {
   ...base,
-  testMatch: ['<rootDir>/{packages,services,platform,operator,charts,test}/**/*.scenario.test.ts'],
+  testMatch: ['<rootDir>/{packages,services,platform,examples,operator,charts,test}/**/*.scenario.test.ts'],
   testPathIgnorePatterns: ['/node_modules/', '<rootDir>/.tradewind/'],
   maxWorkers: 2,
 };

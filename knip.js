@@ -8,6 +8,7 @@ export default {
     '.': {
       entry: [
         'test/**/*.{js,ts}',
+        'examples/**/*.ts',
         'platform/docs-generator/generate.ts',
         'jest.compat.config.js',
         'compat/behaviour/**/*.compat.ts',
@@ -41,6 +42,7 @@ export default {
     },
     'platform/cli': { entry: ['main.ts', '**/*.test.ts'], ignoreBinaries: ['mkfifo'] },
     operator: { entry: ['main.ts', 'explain/main.ts', '**/*.test.ts'] },
+    'platform/library': { entry: ['index.ts', '**/*.test.ts'], ignore: ['generated/**'] },
     'platform/node': { entry: ['hooks.js'], ignoreDependencies: ['node'] },
   },
   ignoreWorkspaces: ['bench'],

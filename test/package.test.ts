@@ -29,6 +29,10 @@ test('the package holds what runs, and no tests', () => {
       'compose.yaml',
       'platform/cli/tradewind',
       'platform/console/page/main.tsx',
+      'platform/library/generated/index.js',
+      'platform/library/generated/types.d.ts',
+      'packages/messages/contract.ts',
+      'services/contracts/orders.ts',
       'platform/node/choose',
       'platform/node/hooks.js',
       'packages/log/postgres/migrations/001_log.sql',
@@ -36,18 +40,18 @@ test('the package holds what runs, and no tests', () => {
     ]),
   );
   expect(
-    files.filter((file) => /\.test\.|contract|Dockerfile|\/dist\/|^(bench|charts|docs|e2e|test)\//.test(file)),
+    files.filter((file) => /\.(test|contract)\.|\/(contract|dist|released)\/|Dockerfile|^(bench|charts|docs|e2e|test)\//.test(file)),
   ).toEqual([]);
 });
 
 test('it depends on what its workspaces depend on, at the same versions', () => {
-  // Node comes with a clone only, and types are for whoever compiles.
+  // Node comes with a clone only.
   const shipped = files
     .filter((file) => /^\w+\/[\w-]+\/package\.json$/.test(file) && file !== 'platform/node/package.json')
     .map(manifest);
   const wanted = shipped
     .flatMap(({ dependencies = {} }) => Object.entries(dependencies))
-    .filter(([name]) => !/^@(tradewind|types)\//.test(name));
+    .filter(([name]) => !name.startsWith('@tradewind/'));
   expect(manifest('package.json').dependencies).toEqual(Object.fromEntries(wanted));
   expect(shipped.length).toBeGreaterThan(15);
 });

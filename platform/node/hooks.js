@@ -1,6 +1,6 @@
 // @ts-check
 import { readdirSync, readFileSync } from 'node:fs';
-import { registerHooks, stripTypeScriptTypes } from 'node:module';
+import module from 'node:module';
 import path from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
@@ -8,25 +8,45 @@ const ROOT = path.resolve(import.meta.dirname, '../..');
 /** @param {string[]} names */
 const folder = (...names) => pathToFileURL(path.join(ROOT, ...names, path.sep)).href;
 const root = folder();
-const packages = new Map(
+const workspaces = new Map(
   ['packages', 'services', 'platform'].flatMap((group) =>
     readdirSync(path.join(ROOT, group)).map((name) => [`@tradewind/${name}`, folder(group, name)]),
   ),
 );
+const installed = root.includes('/node_modules/');
 
-// Beneath node_modules Node strips no types, and no links lead to the workspaces: both is done here, as each file is loaded.
-registerHooks({
-  resolve(specifier, context, nextResolve) {
-    const [, name = '', file = ''] = /^(@tradewind\/[^/]+)\/(.+)$/.exec(specifier) ?? [];
-    const place = packages.get(name);
-    return nextResolve(place ? new URL(file, place).href : specifier, context);
-  },
-  load(url, context, nextLoad) {
-    if (!url.startsWith(root) || !url.endsWith('.ts')) return nextLoad(url, context);
-    return {
-      format: 'module',
-      source: stripTypeScriptTypes(readFileSync(fileURLToPath(url), 'utf8')),
-      shortCircuit: true,
-    };
-  },
+/**
+ * Leads `tradewind` to this copy, whichever file imports it: a second copy would have classes of its own, and a `Refusal`
+ * of one is none for the other. Beneath node_modules it also stands in for the links to the workspaces, but only in our
+ * own files, since a user may have installed the packages of `make packages` under the same names.
+ * @param {string} specifier
+ * @param {string | undefined} importer
+ */
+function redirect(specifier, importer) {
+  if (specifier === 'tradewind') return `${root}platform/library/index.ts`;
+  if (/^tradewind\/.+\.ts$/.test(specifier)) return `${root}packages/${specifier.slice('tradewind/'.length)}`;
+  if (!installed || !importer?.startsWith(root)) return specifier;
+  const [, name = '', file = ''] = /^(@tradewind\/[^/]+)\/(.+)$/.exec(specifier) ?? [];
+  const place = workspaces.get(name);
+  return place ? new URL(file, place).href : specifier;
+}
+
+/**
+ * Strips types, which Node.js does not do beneath node_modules.
+ * @type {import('node:module').LoadHookSync}
+ */
+function load(url, context, nextLoad) {
+  if (!url.startsWith(root) || !url.endsWith('.ts')) return nextLoad(url, context);
+  return {
+    format: 'module',
+    source: module.stripTypeScriptTypes(readFileSync(fileURLToPath(url), 'utf8')),
+    shortCircuit: true,
+  };
+}
+
+if (!module.registerHooks)
+  throw new Error(`To import tradewind, Node.js 22.22 or 24.6 or newer is needed, and this is ${process.version}`);
+module.registerHooks({
+  resolve: (specifier, context, nextResolve) => nextResolve(redirect(specifier, context.parentURL), context),
+  ...(installed && { load }),
 });

@@ -1,0 +1,31 @@
+// What `import … from 'tradewind'` gives. After a change, `make docs` writes generated/ anew.
+
+export { z } from 'zod';
+
+// What services know of each other.
+export {
+  contract,
+  type CommandType,
+  type Contract,
+  type DataOf,
+  type EventType,
+} from '@tradewind/messages/contract.ts';
+export { versions } from '@tradewind/messages/versions.ts';
+export { id } from '@tradewind/messages/id.ts';
+export { money, type Money } from '@tradewind/messages/money.ts';
+export type { Duration } from '@tradewind/messages/duration.ts';
+
+// A system, its services, and their parts.
+export { system } from '@tradewind/declaration/system.ts';
+export { service } from '@tradewind/declaration/service.ts';
+export { get } from '@tradewind/declaration/routes/route.ts';
+export { port } from '@tradewind/declaration/parts/port.ts';
+export { settings } from '@tradewind/declaration/parts/settings.ts';
+export { Refusal } from '@tradewind/messages/decider.ts';
+
+// Parts that are written by hand.
+export { part } from '@tradewind/declaration/parts/custom.ts';
+export { handler, type CommandContext } from '@tradewind/declaration/parts/handler.ts';
+export type { Part, PartContext, Port } from '@tradewind/declaration/part.ts';
+export { defineRoute, type Caller } from '@tradewind/chassis/http/route.ts';
+export { Problem } from '@tradewind/chassis/http/problem.ts';
