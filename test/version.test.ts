@@ -43,7 +43,7 @@ test.each([
 });
 
 test("the API's OpenAPI document has the version of the release", () => {
-  expect(mergeDocuments([], []).info.version).toBe(version);
+  expect(mergeDocuments([], { name: 'any', routes: [] }).info.version).toBe(version);
 });
 
 test('the changelog has a section for this version, then one for each earlier release', () => {

@@ -18,12 +18,13 @@ import { build, deploy, loadArtifacts, pipelineFor, syncFiles, type SkaffoldTarg
 /** Does what skaffold.yaml says with docker, kind, helm and kubectl, on the installed release, and rolls back at the end. */
 const target: SkaffoldTarget = { context: 'kind-tradewind', ...resolveCluster('kind', process.env) };
 const WITHIN_MS = 60_000;
-const TITLE = 'services/gateway/http/openapi.ts';
+const TITLE = 'packages/gateway/http/openapi.ts';
+const TITLE_LINE = '      title,\n';
 const ORDERS = 'services/orders/service.ts';
 const OPERATOR = 'operator/metrics.ts';
 const HEALTH = 'packages/chassis/http/health.ts';
 const source = (file: string) => readFileSync(path.join(ROOT, file), 'utf8');
-const titled = (title: string) => source(TITLE).replace("title: 'Tradewind'", `title: '${title}'`);
+const titled = (title: string) => source(TITLE).replace(TITLE_LINE, `      title: '${title}',\n`);
 const lively = (status: string) => source(HEALTH).replace("status: 'live'", `status: '${status}'`);
 
 let before: number;
@@ -238,12 +239,12 @@ describe('the whole platform', () => {
   test('a file that is new is put there, and one that was deleted goes', async () => {
     const gateway = await openPortForward(target, 'gateway', 8080);
     try {
-      const fresh = 'services/gateway/http/fresh/title.ts';
+      const fresh = 'packages/gateway/http/fresh/title.ts';
       await syncFiles(target, config, tags, [
-        { file: fresh, text: "export const title: string = 'from a new file';\n" },
+        { file: fresh, text: "export const freshTitle: string = 'from a new file';\n" },
         {
           file: TITLE,
-          text: `import { title } from './fresh/title.ts';\n${source(TITLE).replace("title: 'Tradewind'", 'title')}`,
+          text: `import { freshTitle } from './fresh/title.ts';\n${source(TITLE).replace(TITLE_LINE, '      title: freshTitle,\n')}`,
         },
       ]);
       await untilAnswers(gateway.origin, '/openapi.json', titleOf, 'from a new file');

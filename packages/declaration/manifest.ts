@@ -13,9 +13,7 @@ import type { DeclaredService } from './service.ts';
 import type { System } from './system.ts';
 
 /** A system as JSON: what the gateway, the charts and tools need to know without loading its code. */
-export interface Manifest {
-  name: string;
-  description?: string;
+export interface Manifest extends Pick<System, 'name' | 'title' | 'description' | 'correlatedBy' | 'counts'> {
   services: ServiceManifest[];
   routes: PublicRoute[];
 }
@@ -47,14 +45,20 @@ export interface PublicRoute {
 const TAKEN_PATH = /^\/(openapi\.json$|calls$|metrics$|(docs|console|health)(\/|$))/;
 
 /** @throws CodedError `declaration-invalid` for routes that cannot all be served */
-export function manifestOf({ name, description, services }: System): Manifest {
+export function manifestOf({ name, title, description, correlatedBy, counts, services }: System): Manifest {
   const routes = services.flatMap((each) => inspect(each).routes.map((route) => ({ service: each.name, route })));
   checkRoutes(routes);
+  const offered = routes.filter(({ route }) => route.audience === 'public').map(toPublicRoute);
+  if (counts !== undefined && !offered.some(({ method, path }) => method === 'GET' && path === counts))
+    refuseDeclaration(`${name} has its counts at ${counts}, but no service has a public GET of that path`);
   return {
     name,
+    ...(title !== undefined && { title }),
     ...(description !== undefined && { description }),
+    ...(correlatedBy !== undefined && { correlatedBy }),
+    ...(counts !== undefined && { counts }),
     services: services.map(toServiceManifest),
-    routes: routes.filter(({ route }) => route.audience === 'public').map(toPublicRoute),
+    routes: offered,
   };
 }
 

@@ -12,8 +12,16 @@ export interface SystemDefinition {
   /** Each a service, or the path of the file whose default export it is, relative to the system's file. */
   services: readonly (string | DeclaredService)[];
   invariants?: readonly SystemInvariant[];
+  /** For the public API's document. Default: the system's name. */
+  title?: string;
   /** For the public API's document. */
   description?: string;
+  /** A parameter of paths, such as `bookingId`. The gateway logs its value as the `correlation_id` of a request. */
+  correlatedBy?: string;
+  /** The path of a public `GET` that counts things by state, as `{ "bookings": { "open": 3 } }`. `tradewind status` shows them. */
+  counts?: string;
+  /** The services that get several processes with `REPLICAS`. Default: all. */
+  replicated?: readonly string[];
 }
 
 /** What the file of a system exports. */
@@ -52,6 +60,8 @@ export function assembleSystem(declaration: SystemDeclaration, services: readonl
   if (reserved) refuseDeclaration(`the platform needs the name ${reserved} for itself: choose another`);
   const shared = findRepeated(databases);
   if (shared) refuseDeclaration(`two services or ports would share the database ${shared}: rename one`);
+  const unknown = declaration.replicated?.find((name) => !names.includes(name));
+  if (unknown) refuseDeclaration(`${declaration.name} lists ${unknown} as replicated, which is none of its services`);
   const byName = new Map(services.map((each) => [each.name, each]));
   for (const each of services) checkPartners(each, byName);
   return { ...declaration, services: inStartOrder(byName) };

@@ -148,7 +148,6 @@ export const tasksConfig = {
 
 export type ProcessConfig = Settings<typeof processConfig>;
 export type PeersConfig = Settings<typeof peersConfig>;
-export type DatabaseConfig = Settings<typeof databaseConfig>;
 export type LogConfig = Settings<typeof logConfig>;
 export type TasksConfig = Settings<typeof tasksConfig>;
 type Settings<Shape extends z.ZodRawShape> = z.infer<z.ZodObject<Shape>>;

@@ -1,8 +1,13 @@
 import { readConfig } from '@tradewind/chassis/config.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
+import { databaseVariable, hasParkingLot } from '@tradewind/declaration/access.ts';
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import { migrate as migrateStore } from '@tradewind/event-store/postgres/migrate.ts';
+import { migrate as migrateParking } from '@tradewind/log/parking/postgres/migrate.ts';
 import { z } from 'zod';
 import { processConfig } from './config.ts';
+import { databasesConfigOf } from './declared-config.ts';
 import { exitWithError } from './exit-with-error.ts';
 import { retryUntilOpen, createRetryWindow } from './startup-retry.ts';
 import { checkDatabase } from './postgres/check-database.ts';
@@ -10,31 +15,21 @@ import { checkDatabase } from './postgres/check-database.ts';
 const { LOG_LEVEL, START_WITHIN_MS } = processConfig;
 const settingsSchema = z.object({ LOG_LEVEL, START_WITHIN_MS });
 
-/** What `runMigration` needs to migrate the databases of a service. */
-export interface MigrationDefinition<Config extends z.ZodObject> {
-  name: string;
-  /** Environment variables that name the databases. */
-  config: Config;
-  /** Migrations in their order, each with the URL of its database. */
-  steps(config: z.infer<Config>): [url: string, migrate: (url: string) => Promise<void>][];
-}
-
 /**
  * Migrates the databases of one service before the service starts; otherwise it does so itself. Processes that migrate at
  * the same time wait for each other. The process also waits for a server that does not answer: SIGTERM ends that wait, but
  * never a migration in flight. If it fails, one line on standard error says why: exit code 2 if another attempt would not
  * help, otherwise 1.
  */
-export async function runMigration<Config extends z.ZodObject>(
-  { name, config, steps }: MigrationDefinition<Config>,
-  env: Record<string, string | undefined>,
-): Promise<void> {
+export async function runMigration(declared: DeclaredService, env: Record<string, string | undefined>): Promise<void> {
+  const { name } = declared;
   try {
-    const databases = readConfig(config, env);
+    const databases = readConfig(z.object(databasesConfigOf(declared)), env);
     const settings = readConfig(settingsSchema, env);
     const logger = systemLogger({ service: name, level: settings.LOG_LEVEL });
     const retryWindow = createRetryWindow(settings.START_WITHIN_MS, { clock, logger });
-    for (const [url, migrate] of steps(databases)) {
+    for (const { variable, migrate } of migrationsOf(declared)) {
+      const url = databases[variable] ?? '';
       await retryUntilOpen('PostgreSQL', () => checkDatabase(url), retryWindow);
       await migrate(url);
     }
@@ -42,4 +37,17 @@ export async function runMigration<Config extends z.ZodObject>(
   } catch (error) {
     exitWithError(`${name}, migrating`, error);
   }
+}
+
+/** The migrations of a service in their order, each with the variable that names its database. */
+function migrationsOf(declared: DeclaredService): { variable: string; migrate(url: string): Promise<void> }[] {
+  const { needs, ports } = declared;
+  const variable = 'DATABASE_URL';
+  return [
+    ...(needs.store ? [{ variable, migrate: needs.storeMigration ?? migrateStore }] : []),
+    ...(hasParkingLot(declared) ? [{ variable, migrate: migrateParking }] : []),
+    ...ports.flatMap((port) =>
+      port.database && port.migrate ? [{ variable: databaseVariable(port), migrate: port.migrate }] : [],
+    ),
+  ];
 }

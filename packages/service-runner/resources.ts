@@ -13,12 +13,14 @@ export class ServiceResources {
   /** The service's name. */
   readonly name: string;
   readonly runtime: ServiceRuntime;
-  readonly wakeup: Wakeup = localWakeup();
+  readonly wakeup: Wakeup;
   readonly watch: WatchConnections;
   readonly #retryWindow: StartupRetryWindow;
   readonly #opened: Closable[] = [];
 
-  constructor(name: string, world: ServiceRuntime, retryWindow: StartupRetryWindow) {
+  /** @param wakeup is shared where several services are in one process. */
+  constructor(name: string, world: ServiceRuntime, retryWindow: StartupRetryWindow, wakeup = localWakeup()) {
+    this.wakeup = wakeup;
     this.name = name;
     this.runtime = world;
     this.watch = watchConnections(world.metrics);

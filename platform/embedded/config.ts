@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { readConfig } from '@tradewind/chassis/config.ts';
 import { readWholeNumber } from '@tradewind/host/read-whole-number.ts';
-import { config as gateway } from '@tradewind/gateway/config.ts';
+import { gatewayConfigOf } from '@tradewind/gateway/config.ts';
 import { config as orders } from '@tradewind/orders/config.ts';
 import type { OrdersApiSettings } from '@tradewind/compose/fleet/environment.ts';
 
@@ -20,7 +20,7 @@ export interface EmbeddedConfig {
  */
 export function embeddedConfig(env: NodeJS.ProcessEnv): EmbeddedConfig {
   const port = readWholeNumber(env, 'PORT', { fallback: 8080, low: 0, high: 65_535 });
-  const { CORS_ORIGINS: corsOrigins } = readConfig(gateway.pick({ CORS_ORIGINS: true }), env);
+  const { CORS_ORIGINS: corsOrigins } = readConfig(gatewayConfigOf({ services: [] }).pick({ CORS_ORIGINS: true }), env);
   const ordersApi = readConfig(orders.pick({ CUSTOMER_ORDER_IDS: true, ORDER_LOCATION: true }), env);
   const telemetry = Object.fromEntries(
     Object.entries(env).flatMap(([name, value]) => (name.startsWith('OTEL_') && value ? [[name, value]] : [])),

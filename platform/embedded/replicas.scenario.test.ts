@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { RetryingClient } from '@tradewind/client/client.ts';
 import type { GatewayStatus, ReplicaAction, ReplicaStatus } from '@tradewind/console/status.ts';
-import { routes } from '@tradewind/gateway/routes.ts';
+import manifest from '@tradewind/shop/manifest.json' with { type: 'json' };
 import { anyOrderIds, expectOwnOrderIdAccepted, expectOwnWritesShown } from '../../test/own-writes.ts';
 import { runTradewind } from '../../test/run-tradewind.ts';
 import { RunningPlatform } from '../../test/running-platform.ts';
@@ -149,7 +149,7 @@ test('the gateway repeats only writes that a service answers once for each Idemp
   );
   expect(once.length).toBeGreaterThan(3);
   expect(
-    routes
+    manifest.routes
       .filter(({ idempotent }) => idempotent)
       .map(({ method, path }) => `${method} ${path}`)
       .sort(),

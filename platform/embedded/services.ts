@@ -9,7 +9,8 @@ import type { Random } from '@tradewind/chassis/random.ts';
 import type { Service, ServiceRuntime } from '@tradewind/chassis/service.ts';
 import type { Tracer } from '@tradewind/chassis/tracer.ts';
 import { customers } from '@tradewind/customers/factory.ts';
-import { gateway } from '@tradewind/gateway/service.ts';
+import { gateway, type GatewayManifest } from '@tradewind/gateway/service.ts';
+import manifest from '@tradewind/shop/manifest.json' with { type: 'json' };
 import { inventory } from '@tradewind/inventory/factory.ts';
 import type { NotificationModel } from '@tradewind/notifications/model/port.ts';
 import { notifications } from '@tradewind/notifications/factory.ts';
@@ -66,7 +67,7 @@ const serviceFactories: Record<ServiceName, (parts: ServiceDependencies, world: 
         world,
         parts.settings,
       ),
-    gateway: ({ http, tokens }, world) => gateway({ http, tokens }, world),
+    gateway: ({ http, tokens }, world) => gateway(manifest as GatewayManifest, { http, tokens }, world),
   };
 
 function eventSourcedPorts({ adapters: { stores, log, tasks, wakeup } }: ServiceDependencies, name: EventStoreName) {

@@ -8,8 +8,9 @@ const ROOT = path.resolve(import.meta.dirname, '../..');
 /** @param {string[]} names */
 const folder = (...names) => pathToFileURL(path.join(ROOT, ...names, path.sep)).href;
 const root = folder();
+// Where two folders have one name, as the gateways do, the later group has it.
 const workspaces = new Map(
-  ['packages', 'services', 'platform'].flatMap((group) =>
+  ['services', 'packages', 'platform'].flatMap((group) =>
     readdirSync(path.join(ROOT, group)).map((name) => [`@tradewind/${name}`, folder(group, name)]),
   ),
 );

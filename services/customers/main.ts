@@ -1,17 +1,4 @@
-import { topics } from '@tradewind/contracts/topology.ts';
-import { openEventSourcedPorts } from '@tradewind/service-runner/open-ports.ts';
-import { runService } from '@tradewind/service-runner/run.ts';
-import { config } from './config.ts';
-import { customers } from './factory.ts';
+import { runDeclared } from '@tradewind/service-runner/run-declared.ts';
+import service from './service.ts';
 
-await runService(
-  {
-    name: 'customers',
-    config,
-    open: async (settings, resources) =>
-      customers(await openEventSourcedPorts(settings, resources, { topic: topics.customers }), resources.runtime, {
-        prefetch: settings.PREFETCH,
-      }),
-  },
-  process.env,
-);
+await runDeclared(service, process.env);

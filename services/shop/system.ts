@@ -1,7 +1,11 @@
 import { system } from '@tradewind/declaration/system.ts';
 
-export default system('shop', {
+export default system('tradewind-shop', {
+  title: 'Tradewind',
   description: 'Orders, customers, products and notifications.',
+  correlatedBy: 'orderId',
+  counts: '/history/counts',
+  replicated: ['orders', 'order-history'],
   services: [
     '../customers/service.ts',
     '../inventory/service.ts',

@@ -1,9 +1,4 @@
-import { databaseConfig } from '@tradewind/service-runner/config.ts';
 import { runMigration } from '@tradewind/service-runner/migrate.ts';
-import { z } from 'zod';
-import { migrate } from '../postgres/migrate.ts';
+import service from '../service.ts';
 
-await runMigration(
-  { name: 'inventory', config: z.object(databaseConfig), steps: ({ DATABASE_URL }) => [[DATABASE_URL, migrate]] },
-  process.env,
-);
+await runMigration(service, process.env);

@@ -8,6 +8,7 @@ import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
+import { sampleManifest } from './contract/sample-manifest.ts';
 import { gateway } from './service.ts';
 
 /** What reached the service behind the gateway: method, path and length of the body. */
@@ -32,7 +33,11 @@ beforeAll(async () => {
   await once(service.listen(0, '127.0.0.1'), 'listening');
   const tokens = { verify: () => Promise.resolve({ role: 'customer' as const, customerId: 'c-1' }) };
   const runtime = { clock, random, logger: pino({ level: 'silent' }), metrics: new Registry() };
-  front = await listen(gateway({ http, tokens }, runtime).handler, { port: 0, clock, headersTimeoutMs: 100 });
+  front = await listen(gateway(sampleManifest, { http, tokens }, runtime).handler, {
+    port: 0,
+    clock,
+    headersTimeoutMs: 100,
+  });
 });
 beforeEach(() => {
   reached = [];

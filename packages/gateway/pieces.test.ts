@@ -10,6 +10,7 @@ import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
+import { sampleManifest } from './contract/sample-manifest.ts';
 import { gateway } from './service.ts';
 
 /** A service that answers as the test says, behind a gateway. */
@@ -30,7 +31,7 @@ beforeAll(async () => {
   await once(service.listen(0, '127.0.0.1'), 'listening');
   const runtime = { clock, random, logger: pino({ level: 'silent' }), metrics };
   const tokens = { verify: () => Promise.resolve({ role: 'customer' as const, customerId: 'c-1' }) };
-  const proxy = gateway({ http, tokens }, runtime, { services: ['orders'] });
+  const proxy = gateway({ ...sampleManifest, services: [{ name: 'orders' }] }, { http, tokens }, runtime);
   front = await listen(withHealth(proxy.handler, proxy), { port: 0, clock });
 });
 beforeEach(() => {

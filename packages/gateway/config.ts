@@ -1,7 +1,15 @@
 import { defaultClaims } from '@tradewind/chassis/auth/claims.ts';
-import { addressesOf, count, databaseConfig, peersConfig, processConfig } from '@tradewind/service-runner/config.ts';
+import {
+  addressesOf,
+  count,
+  databaseConfig,
+  peersConfig,
+  peerVariable,
+  processConfig,
+} from '@tradewind/service-runner/config.ts';
 import { z } from 'zod';
 import { isProxyList } from './http/client-address.ts';
+import type { GatewaySettings } from './service.ts';
 
 /** Origins as browsers send them. Mobile apps have schemes of their own, such as `capacitor://localhost`. */
 const corsOrigins = z
@@ -28,16 +36,7 @@ const trustedProxies = z
   )
   .refine(isProxyList, 'must be addresses or ranges such as 10.0.0.0/8, separated by commas');
 
-/** Environment variables of the process. */
-export const config = z.object({
-  ...processConfig,
-  ...peersConfig,
-  ORDERS_URL: addressesOf('orders'),
-  CUSTOMERS_URL: addressesOf('customers'),
-  INVENTORY_URL: addressesOf('inventory'),
-  PAYMENTS_URL: addressesOf('payments'),
-  NOTIFICATIONS_URL: addressesOf('notifications'),
-  ORDER_HISTORY_URL: addressesOf('order-history'),
+const identityConfig = {
   TOKENS_JWKS_URL: z.url('must be a URL').optional().describe("URL of the token issuer's keys (JSON Web Key Set)"),
   TOKENS_JWKS_FILE: z.string().optional().describe('File with the keys, in place of `TOKENS_JWKS_URL`'),
   TOKENS_JWKS_KEPT_MS: count
@@ -74,6 +73,10 @@ export const config = z.object({
     .describe(
       'Origin of the console, to serve it under `/console`. It gives operator tokens to everyone who opens it, so only operators may reach this port. It is not served if the platform has a second issuer',
     ),
+};
+
+/** The variables that say how requests are admitted. A platform on one machine passes them on to its gateway. */
+export const admissionConfig = {
   CORS_ORIGINS: corsOrigins
     .optional()
     .describe(
@@ -87,8 +90,32 @@ export const config = z.object({
   DEADLINE_MS: count.default(10_000).describe('Deadline of each request, from its arrival'),
   RATE_PER_SECOND: count.default(2_000).describe('Requests per second of one caller'),
   RATE_BURST: count.default(4_000).describe('Burst of requests that one caller may send'),
-  RATE_LIMIT_DATABASE_URL: databaseConfig.DATABASE_URL.optional().describe(
-    'PostgreSQL database in which all gateways count the requests of a caller together. Without it, and while it does not answer, each gateway counts for itself',
-  ),
   IN_FLIGHT: count.default(1_000).describe('Concurrent requests of all callers'),
-});
+};
+
+/** Environment variables of the gateway's process. It has an address for each service of the system. */
+export function gatewayConfigOf({ services }: { services: { name: string }[] }) {
+  const addresses: object = Object.fromEntries(services.map(({ name }) => [peerVariable(name), addressesOf(name)]));
+  return z.object({
+    ...processConfig,
+    ...peersConfig,
+    ...addresses,
+    ...identityConfig,
+    ...admissionConfig,
+    RATE_LIMIT_DATABASE_URL: databaseConfig.DATABASE_URL.optional().describe(
+      'PostgreSQL database in which all gateways count the requests of a caller together. Without it, and while it does not answer, each gateway counts for itself',
+    ),
+  });
+}
+
+export type AdmissionConfig = z.infer<z.ZodObject<typeof admissionConfig>>;
+
+/** The settings of `gateway` that these variables give. */
+export function toGatewaySettings(config: AdmissionConfig): Omit<GatewaySettings, 'bodyLimit'> {
+  return {
+    timeoutMs: config.DEADLINE_MS,
+    maxInFlight: config.IN_FLIGHT,
+    proxies: config.TRUSTED_PROXIES,
+    rate: { perSecond: config.RATE_PER_SECOND, burst: config.RATE_BURST },
+  };
+}

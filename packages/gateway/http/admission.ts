@@ -3,9 +3,9 @@ import { encodeCaller } from '@tradewind/chassis/http/caller.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { RawRequest } from '@tradewind/chassis/http/raw.ts';
 import type { Caller } from '@tradewind/chassis/http/route.ts';
+import type { PublicRoute } from '@tradewind/declaration/manifest.ts';
 import type { RateLimiter } from '@tradewind/resilience/rate-limiter.ts';
 import type { Rate } from '@tradewind/resilience/token-buckets.ts';
-import type { GatewayRoute } from '../routes.ts';
 import { authenticate } from './authenticate.ts';
 import { clientNetwork } from './client-address.ts';
 import { createRateLimitHeaders } from './rate-limit-headers.ts';
@@ -32,7 +32,7 @@ interface Arrival {
  */
 export function createAdmission({ tokens, limiter, rate, bodyLimit }: AdmissionOptions) {
   const describeLimit = createRateLimitHeaders(rate);
-  return async (entry: GatewayRoute, { headers, body }: RawRequest, { client, limits }: Arrival): Promise<Caller> => {
+  return async (entry: PublicRoute, { headers, body }: RawRequest, { client, limits }: Arrival): Promise<Caller> => {
     const caller = await authenticate(headers['authorization'], tokens);
     if (caller.role === 'anonymous' && !entry.tokenOptional)
       throw new Problem('token-missing', 'This needs a bearer token.');

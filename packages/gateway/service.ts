@@ -10,16 +10,19 @@ import { answerUnrouted, createRouter, splitTarget } from '@tradewind/chassis/ht
 import type { TraceContext } from '@tradewind/chassis/http/trace-context.ts';
 import { traceFields } from '@tradewind/chassis/log-fields.ts';
 import type { Service, ServiceRuntime } from '@tradewind/chassis/service.ts';
+import type { Manifest, PublicRoute } from '@tradewind/declaration/manifest.ts';
 import { RateLimiter, type SharedRateLimit } from '@tradewind/resilience/rate-limiter.ts';
 import type { Rate } from '@tradewind/resilience/token-buckets.ts';
 import { createAdmission } from './http/admission.ts';
 import { describeCalls } from './http/calls.ts';
-import { createPublicDocument } from './http/openapi.ts';
+import { createPublicDocument, type PublicApi } from './http/openapi.ts';
 import { createClientAddress } from './http/client-address.ts';
 import { toServiceHeaders } from './http/headers.ts';
 import { Places } from './http/places.ts';
 import { createReadinessCheck } from './http/readiness.ts';
-import { routes, type GatewayRoute } from './routes.ts';
+
+/** What the gateway reads of a system's manifest. */
+export type GatewayManifest = PublicApi & Pick<Manifest, 'correlatedBy'> & { services: { name: string }[] };
 
 export interface GatewayPorts {
   http: HttpClient;
@@ -37,9 +40,6 @@ export interface GatewaySettings {
   maxInFlight: number;
   /** In bytes. */
   bodyLimit: number;
-  routes: GatewayRoute[];
-  /** Services whose readiness is checked. */
-  services: string[];
   /** Proxies whose `X-Forwarded-For` is trusted, as in `createClientAddress`. */
   proxies: string[];
 }
@@ -49,8 +49,6 @@ const DEFAULTS: GatewaySettings = {
   rate: { perSecond: 2_000, burst: 4_000 },
   maxInFlight: 1_000,
   bodyLimit: 100 * 1024,
-  routes,
-  services: [...new Set(routes.map((route) => route.service)), 'payments'], // has no public route
   proxies: [],
 };
 
@@ -62,19 +60,25 @@ const LOG_INTERVAL_MS = 1_000;
  * bodies.
  */
 export function gateway(
+  manifest: GatewayManifest,
   { http, tokens, sharedRate }: GatewayPorts,
   runtime: ServiceRuntime,
   settings: Partial<GatewaySettings> = {},
 ): Service & { handler: Handler } {
-  const { timeoutMs, rate, maxInFlight, bodyLimit, routes: table, services, proxies } = { ...DEFAULTS, ...settings };
+  const { timeoutMs, rate, maxInFlight, bodyLimit, proxies } = { ...DEFAULTS, ...settings };
+  const { routes, services, correlatedBy } = manifest;
   const { clock, logger } = runtime;
   const limiter = new RateLimiter({ clock, rate, ...(sharedRate && { shared: sharedRate }) });
   const admit = createAdmission({ tokens, limiter, rate, bodyLimit });
   const places = new Places(maxInFlight);
   const clientAddress = createClientAddress(proxies);
-  const document = createPublicDocument({ http, clock, routes: table });
-  const readiness = createReadinessCheck(services, http, clock);
-  const find = createRouter<RoutedOperation>([...table, ...ownOperations]);
+  const document = createPublicDocument({ http, clock, api: manifest });
+  const readiness = createReadinessCheck(
+    services.map(({ name }) => name),
+    http,
+    clock,
+  );
+  const find = createRouter<RoutedOperation>([...routes, ...ownOperations]);
   registerKeyMetrics(tokens, runtime.metrics);
   const loggedAt = new Map<string, number>();
   let id: string | undefined;
@@ -98,7 +102,7 @@ export function gateway(
   };
 
   const forward = async (
-    entry: GatewayRoute,
+    entry: PublicRoute,
     raw: RawRequest,
     { trace, deadline, limits }: { trace: TraceContext; deadline: number; limits: Record<string, string> },
   ): Promise<RawResponse> => {
@@ -124,7 +128,7 @@ export function gateway(
     const limits = {};
     return {
       operation,
-      correlationId: params['orderId'],
+      correlationId: correlatedBy === undefined ? undefined : params[correlatedBy],
       headers: limits,
       respond: (trace, now) =>
         isServiceRoute(operation)
@@ -172,9 +176,9 @@ const ownOperations = [
   { method: 'GET', path: '/calls' },
 ] as const;
 
-type RoutedOperation = GatewayRoute | (typeof ownOperations)[number];
+type RoutedOperation = PublicRoute | (typeof ownOperations)[number];
 
-function isServiceRoute(entry: RoutedOperation): entry is GatewayRoute {
+function isServiceRoute(entry: RoutedOperation): entry is PublicRoute {
   return 'service' in entry;
 }
 
@@ -184,7 +188,7 @@ function jsonResponse(body: string): RawResponse {
 
 /** When the client leaves, what only reads is aborted. A write goes on, so that its effect is not left half known. */
 function toServiceRequest(
-  { service, idempotent, priority }: GatewayRoute,
+  { service, idempotent, priority }: PublicRoute,
   { method, path, body, signal }: RawRequest,
   more: Pick<HttpRequest, 'headers' | 'deadline' | 'client'>,
 ): HttpRequest {

@@ -20,7 +20,8 @@ import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import { z } from 'zod';
 import { mountDocs } from './express/docs.ts';
-import { gateway, type GatewaySettings } from './service.ts';
+import { sampleManifest } from './contract/sample-manifest.ts';
+import { gateway, type GatewayManifest, type GatewaySettings } from './service.ts';
 
 const identity = { issuer: 'tradewind-test', audience: 'tradewind', clock };
 const world = (): ServiceRuntime => ({ clock, random, logger: pino({ level: 'silent' }), metrics: new Registry() });
@@ -101,8 +102,10 @@ beforeEach(() => {
 async function standing<T>(
   use: (url: string, port: number) => Promise<T>,
   settings: Partial<GatewaySettings> = {},
+  manifest: Partial<GatewayManifest> = {},
 ): Promise<T> {
   const service = gateway(
+    { ...sampleManifest, ...manifest },
     { http, tokens: createJoseTokenVerifier({ ...identity, keys: { jwks: issuer.jwks } }) },
     world(),
     settings,
@@ -494,7 +497,8 @@ test('it is ready once a service was, and stays ready when all are down: a 503 t
         json: { status: 'ready', services: { late: 'unreachable' } },
       });
     },
-    { services: ['late'] },
+    {},
+    { services: [{ name: 'late' }] },
   );
   services.delete('late');
 });

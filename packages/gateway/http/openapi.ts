@@ -3,7 +3,7 @@ import type { HttpClient } from '@tradewind/chassis/http/client.ts';
 import type { JsonSchema, OpenApiDocument, Operation } from '@tradewind/chassis/http/openapi/document.ts';
 import { describeProblems } from '@tradewind/chassis/http/openapi/problems.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
-import type { GatewayRoute } from '../routes.ts';
+import type { Manifest, PublicRoute } from '@tradewind/declaration/manifest.ts';
 
 const FETCH_TIMEOUT_MS = 2_000;
 const CACHE_TTL_MS = 30_000;
@@ -11,6 +11,8 @@ const CACHE_TTL_MS = 30_000;
 const INCOMPLETE_CACHE_TTL_MS = 2_000;
 
 const REFERENCE = /"#\/components\/schemas\/([^"]+)"/g;
+
+export type PublicApi = Pick<Manifest, 'name' | 'title' | 'description' | 'routes'>;
 
 interface ServiceDocument {
   service: string;
@@ -25,13 +27,13 @@ interface ServiceDocument {
 export function createPublicDocument({
   http,
   clock,
-  routes,
+  api,
 }: {
   http: HttpClient;
   clock: Clock;
-  routes: GatewayRoute[];
+  api: PublicApi;
 }): () => Promise<string> {
-  const services = [...new Set(routes.map((route) => route.service))];
+  const services = [...new Set(api.routes.map((route) => route.service))];
   const latest = new Map<string, OpenApiDocument>();
   let cached: { json: string; until: number } | undefined;
   let pending: Promise<string> | undefined;
@@ -41,12 +43,13 @@ export function createPublicDocument({
       services.map((service) => fetchDocument(http, service, clock.now() + FETCH_TIMEOUT_MS)),
     );
     for (const [index, document] of answers.entries()) if (document) latest.set(services[index] ?? '', document);
-    if (latest.size === 0) throw new Problem('service-unavailable', 'No service has sent its OpenAPI document yet.');
+    if (latest.size === 0 && services.length > 0)
+      throw new Problem('service-unavailable', 'No service has sent its OpenAPI document yet.');
     const sources = services.flatMap((service) => {
       const document = latest.get(service);
       return document ? [{ service, document }] : [];
     });
-    const json = JSON.stringify(mergeDocuments(sources, routes));
+    const json = JSON.stringify(mergeDocuments(sources, api));
     cached = { json, until: clock.elapsed() + (answers.every(Boolean) ? CACHE_TTL_MS : INCOMPLETE_CACHE_TTL_MS) };
     return json;
   };
@@ -80,14 +83,16 @@ async function fetchDocument(
 }
 
 /** Merges the operations that are public and have a route in the gateway. */
-export function mergeDocuments(sources: ServiceDocument[], routes: GatewayRoute[]): OpenApiDocument {
+export function mergeDocuments(
+  sources: ServiceDocument[],
+  { name, title = name, description = '', routes }: PublicApi,
+): OpenApiDocument {
   const merged: OpenApiDocument = {
     openapi: '3.1.0',
     info: {
-      title: 'Tradewind',
+      title,
       version: '0.3.0',
-      description:
-        'Orders, customers, products and notifications. Errors are problem details (RFC 9457) with a stable `code`.',
+      description: `${description} Errors are problem details (RFC 9457) with a stable \`code\`.`.trimStart(),
     },
     paths: {},
     components: { schemas: {}, securitySchemes: {} },
@@ -108,13 +113,13 @@ export function mergeDocuments(sources: ServiceDocument[], routes: GatewayRoute[
     .flatMap((operation) => operation.tags);
   return {
     ...merged,
-    tags: [...new Set(tags)].map((name) => ({ name })),
+    tags: [...new Set(tags)].map((tag) => ({ name: tag })),
     components: { ...merged.components, schemas: findReferencedSchemas(merged) },
   };
 }
 
 /** The gateway demands a token for all routes but `tokenOptional` ones, even if the service does not. */
-function withGatewaySecurity(operation: Operation, { tokenOptional = false }: GatewayRoute): Operation {
+function withGatewaySecurity(operation: Operation, { tokenOptional = false }: PublicRoute): Operation {
   if (tokenOptional) return operation;
   return {
     ...operation,

@@ -3,9 +3,9 @@ import { generateOpenApi as document } from '@tradewind/chassis/http/openapi.ts'
 import { createInProcessHttpClient } from '@tradewind/chassis/http/in-process-client.ts';
 import type { OpenApiDocument } from '@tradewind/chassis/http/openapi/document.ts';
 import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
+import type { PublicRoute } from '@tradewind/declaration/manifest.ts';
 import { z } from 'zod';
 import { mergeDocuments, createPublicDocument } from './openapi.ts';
-import type { GatewayRoute } from '../routes.ts';
 
 const operation = (path: string, item: z.ZodType, more: Partial<Route> = {}): Route =>
   defineRoute({
@@ -25,7 +25,7 @@ const described = (...routes: Route[]): OpenApiDocument =>
   document({ routes, problems: {} }, { title: '', version: '' });
 const named = (id: string, shape: z.core.$ZodLooseShape) => z.strictObject(shape).meta({ id });
 
-const table: GatewayRoute[] = [
+const table: PublicRoute[] = [
   { method: 'GET', path: '/a', service: 'one' },
   { method: 'GET', path: '/b', service: 'two' },
 ];
@@ -45,25 +45,28 @@ test('the public document has the operations that are public and routed, each fr
       { service: 'one', document: one },
       { service: 'two', document: two },
     ],
-    table,
+    { name: 'sample', routes: table },
   );
   expect(Object.keys(merged.paths)).toEqual(['/a', '/b']);
   expect(Object.keys(merged.components.schemas)).toEqual(['ItemA', 'ItemB', 'Problem']);
   expect(merged.tags).toEqual([{ name: 'a' }, { name: 'b' }]);
   expect(
-    mergeDocuments([{ service: 'two', document: two }], [{ method: 'GET', path: '/a', service: 'two' }]).paths,
+    mergeDocuments([{ service: 'two', document: two }], {
+      name: 'sample',
+      routes: [{ method: 'GET', path: '/a', service: 'two' }],
+    }).paths,
   ).toEqual({});
 });
 
 test('an operation is documented with a token if its route needs one, whatever its service says', () => {
   const free = described(operation('/a', z.string(), { roles: [] }), operation('/b', z.string(), { roles: [] }));
-  const { paths } = mergeDocuments(
-    [{ service: 'one', document: free }],
-    [
+  const { paths } = mergeDocuments([{ service: 'one', document: free }], {
+    name: 'sample',
+    routes: [
       { method: 'GET', path: '/a', service: 'one' },
       { method: 'GET', path: '/b', service: 'one', tokenOptional: true },
     ],
-  );
+  });
   const refusals = { 'token-invalid': expect.anything(), 'token-missing': expect.anything() };
   expect(paths).toMatchObject({
     '/a': {
@@ -83,7 +86,7 @@ test('two services may have different schemas of the same name', () => {
       { service: 'one', document: one },
       { service: 'two', document: twin },
     ],
-    table,
+    { name: 'sample', routes: table },
   );
   expect(merged.components.schemas).toMatchObject({
     ItemA: { properties: { x: {} } },
@@ -109,7 +112,7 @@ test('documents are fetched again after a while, sooner if one is missing; the l
     },
     clock,
   );
-  const get = createPublicDocument({ http, clock, routes: table });
+  const get = createPublicDocument({ http, clock, api: { name: 'sample', routes: table } });
   const paths = async () => Object.keys((JSON.parse(await get()) as OpenApiDocument).paths);
 
   expect(await Promise.all([paths(), paths()])).toEqual([['/a'], ['/a']]);

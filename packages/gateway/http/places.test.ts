@@ -1,12 +1,12 @@
 import { expect, test } from '@jest/globals';
-import { routes } from '../routes.ts';
+import { sampleManifest } from '../contract/sample-manifest.ts';
 import { Places } from './places.ts';
 
 test('when there are too many requests, orders are still placed and cancelled, and lists are refused', () => {
   const places = new Places(10);
   const leave = Array.from({ length: 10 }, () => places.enter());
   const getsIn = (method: string, path: string): boolean => {
-    const route = routes.find((each) => each.method === method && each.path === path);
+    const route = sampleManifest.routes.find((each) => each.method === method && each.path === path);
     try {
       places.enter(route?.priority)();
       return true;

@@ -1,0 +1,57 @@
+import { databaseVariable, hasParkingLot } from '@tradewind/declaration/access.ts';
+import type { OpenContext, Port } from '@tradewind/declaration/part.ts';
+import type { ServicePorts, SettingValues } from '@tradewind/declaration/runtime/create-service.ts';
+import { closeAdapter, openOwnPorts } from '@tradewind/declaration/runtime/own-ports.ts';
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import { openPostgresEventStore } from '@tradewind/event-store/postgres/store.ts';
+import { openPostgresParkingLot } from '@tradewind/log/parking/postgres/lot.ts';
+import { topicOf } from '@tradewind/messages/names.ts';
+import type { ServiceResources } from './resources.ts';
+
+export interface StorageOptions {
+  /** The URL of a database, by the variable that names it. */
+  url(variable: string): string;
+  settings: SettingValues;
+  /** All services are in this process, so the store wakes no other process. */
+  embedded?: boolean;
+}
+
+/**
+ * Opens what a service has for itself in every topology: its event store, its parking lot and its own ports.
+ * @throws CodedError `server-refused` · `server-unreachable`, or what an adapter throws
+ */
+export async function openStorage(
+  declared: DeclaredService,
+  { url, settings, embedded = false }: StorageOptions,
+  resources: ServiceResources,
+): Promise<Pick<ServicePorts, 'store' | 'lot' | 'adapters'>> {
+  const { name, needs } = declared;
+  const { wakeup, watch, runtime } = resources;
+  const openStore = (own: string) =>
+    openPostgresEventStore({
+      url: own,
+      topic: topicOf(name),
+      name,
+      clock: runtime.clock,
+      tracer: runtime.tracer,
+      wakeup,
+      watch,
+      ...(needs.storeMigration && { migrate: needs.storeMigration }),
+      ...(embedded && { notify: false }),
+    });
+  const openPort = async (port: Port, use: OpenContext['use']) => {
+    const open = async (own: string) => {
+      const adapter = await port.open({ runtime, url: own, watch, use });
+      return { adapter, close: () => closeAdapter(adapter) };
+    };
+    const opening = port.database
+      ? resources.openDatabase(url(databaseVariable(port)), open)
+      : resources.open(port.name, () => open(''));
+    return (await opening).adapter;
+  };
+  const store = needs.store ? await resources.openDatabase(url('DATABASE_URL'), openStore) : undefined;
+  const lot = hasParkingLot(declared)
+    ? await resources.openDatabase(url('DATABASE_URL'), (own) => openPostgresParkingLot({ url: own, watch }))
+    : undefined;
+  return { store, lot, adapters: await openOwnPorts(declared, settings, openPort) };
+}

@@ -1,0 +1,43 @@
+import { accessOf } from '@tradewind/declaration/access.ts';
+import { createService, type ServicePorts, type SettingValues } from '@tradewind/declaration/runtime/create-service.ts';
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import { peerVariable, type LogConfig, type PeersConfig, type ProcessConfig, type TasksConfig } from './config.ts';
+import { configOf } from './declared-config.ts';
+import { openLog } from './open-log.ts';
+import { openStorage } from './open-storage.ts';
+import { openTasks } from './open-tasks.ts';
+import { openPeers } from './peers.ts';
+import type { ServiceResources } from './resources.ts';
+import { runService } from './run.ts';
+
+/** `configOf` has the variables of each port that the service needs, and no other port is opened. */
+type Config = ProcessConfig & PeersConfig & LogConfig & TasksConfig & SettingValues;
+
+/** Runs a declared service as this process, as `runService` does. */
+export function runDeclared(declared: DeclaredService, env: Record<string, string | undefined>): Promise<void> {
+  return runService(
+    {
+      name: declared.name,
+      config: configOf(declared),
+      open: async (config, resources) =>
+        createService(declared, await openPorts(declared, config as Config, resources), resources.runtime, config),
+    },
+    env,
+  );
+}
+
+async function openPorts(
+  declared: DeclaredService,
+  config: Config,
+  resources: ServiceResources,
+): Promise<ServicePorts> {
+  const access = accessOf(declared);
+  const hasPeers = access.calls.some((service) => config[peerVariable(service)] !== undefined);
+  const http = hasPeers ? await openPeers(config, resources) : undefined;
+  const [storage, log, tasks] = await Promise.all([
+    openStorage(declared, { url: (variable) => String(config[variable]), settings: config }, resources),
+    access.log && openLog(config, resources),
+    access.tasks && openTasks(config, resources),
+  ]);
+  return { ...storage, log, tasks, http, wakeup: resources.wakeup };
+}
