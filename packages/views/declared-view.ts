@@ -1,0 +1,60 @@
+import type { Part } from '@tradewind/declaration/part.ts';
+import type { Readable } from '@tradewind/declaration/routes/route.ts';
+import type { z } from 'zod';
+import type { FieldValue } from './definition.ts';
+import type { Fold } from './fold/fold.ts';
+
+export type AnyRow = Record<string, unknown>;
+
+/** A view as it is declared: a part of a service, and something that a `GET` can show. */
+export interface View<Row = AnyRow, By extends string = string> extends Part<ViewReader<Row, By>, never>, Readable {
+  readonly kind: 'view';
+  readonly name: string;
+  readonly version: number;
+  readonly row: z.ZodObject;
+  /** The name of the field that is the key, unless a function makes the key. */
+  readonly keyField: string | undefined;
+  readonly by: readonly string[];
+  readonly fold: Fold;
+}
+
+/**
+ * What other parts get from `context.use(view)`.
+ * Its methods throw CodedError `view-behind`, `view-rebuilding` and `view-unavailable` (all canRetry).
+ */
+export interface ViewReader<Row = AnyRow, By extends string = string> {
+  get(key: string | number, options?: ReadOptions<By>): Promise<Row | undefined>;
+  /** Rows in the order of their keys. */
+  list(options?: ListOptions<By>): Promise<Page<Row>>;
+}
+
+export interface ReadOptions<By extends string = string> {
+  /** Only rows that have these values. */
+  where?: { [Field in By]?: FieldValue | undefined };
+  /** The token of a write that the answer must show. */
+  after?: string | undefined;
+  /** Epoch milliseconds at which to stop waiting for `after`, if that is before the usual limit. */
+  deadline?: number;
+}
+
+export interface ListOptions<By extends string = string> extends ReadOptions<By> {
+  /** `nextCursor` of the previous page. */
+  cursor?: string | undefined;
+  /** Default 50. */
+  limit?: number;
+}
+
+export interface Page<Row> {
+  items: Row[];
+  /** Absent on the last page. */
+  nextCursor?: string;
+}
+
+export function isView(part: { kind: string }): part is View {
+  return part.kind === 'view';
+}
+
+/** The consumer group of one version of a view. Its records are parked under the same name. */
+export function groupOf(service: string, { name, version }: Pick<View, 'name' | 'version'>): string {
+  return `${service}.view.${name}.v${version}`;
+}

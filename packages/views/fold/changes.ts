@@ -1,0 +1,120 @@
+import type { LogRecord } from '@tradewind/log/port.ts';
+import type { Fold, Step } from './fold.ts';
+import { storableName } from './terms.ts';
+
+/** What a record asks of a view, before any row is known. */
+export interface Intent {
+  /** Its stream, as `streamOf` names it, and its version there. */
+  stream: string;
+  version: number;
+  /** Undefined if the view skips the event. */
+  step: Step | undefined;
+}
+
+/** Rows by key, and the last version that was folded of each stream. What is missing does not exist. */
+export interface Known {
+  rows: Map<string, string>;
+  streams: Map<string, number>;
+}
+
+/** A value before and after a batch. A store applies it only if `before` is still true. */
+export interface Change<Value> {
+  key: string;
+  before: Value;
+  after: Value;
+}
+
+export interface Folded {
+  rows: Change<string | undefined>[];
+  streams: Change<number>[];
+  /** How many of the intents are done. If that is not all of them, the next one failed with `error`. */
+  count: number;
+  error?: unknown;
+  /** Events that a handler ran for, and events that had been folded before. */
+  applied: number;
+  duplicates: number;
+}
+
+/** Names a stream among those of all services. */
+export function streamOf(topic: string, stream: string): string {
+  return storableName(`${topic}/${stream}`);
+}
+
+/**
+ * Skipped events count for their stream too, because the token of a write may name one. An event that the relay
+ * derived has no version: it is a stream of its own, by its id.
+ * @returns undefined if nothing is to be remembered of the record
+ */
+export function intentOf(fold: Fold, { topic, envelope }: Pick<LogRecord, 'topic' | 'envelope'>): Intent | undefined {
+  const step = stepOrFailure(fold, envelope);
+  const { streamversion: version, subject, id } = envelope;
+  if (version !== undefined) return { stream: streamOf(topic, subject), version, step };
+  return step && { stream: storableName(`${topic}#${id}`), version: 1, step };
+}
+
+/** The failure is put off until the step is applied, so that the events before it are folded, and a duplicate is skipped. */
+function stepOrFailure(fold: Fold, envelope: LogRecord['envelope']): Step | undefined {
+  try {
+    return fold.stepOf(envelope);
+  } catch (error) {
+    return {
+      key: '',
+      apply() {
+        throw error;
+      },
+    };
+  }
+}
+
+/** Folds events in order, each once, up to the first that fails. `known` has their rows and streams, and stays as it is. */
+export function foldIntents(intents: readonly (Intent | undefined)[], known: Known): Folded {
+  const rows = new Map<string, string | undefined>();
+  const streams = new Map<string, number>();
+  const tally: Omit<Folded, 'rows' | 'streams'> = { count: 0, applied: 0, duplicates: 0 };
+  const take = ({ stream, version, step }: Intent): void => {
+    if (version <= (streams.get(stream) ?? known.streams.get(stream) ?? 0)) return void (tally.duplicates += 1);
+    if (step) {
+      rows.set(step.key, step.apply(rows.has(step.key) ? rows.get(step.key) : known.rows.get(step.key)));
+      tally.applied += 1;
+    }
+    streams.set(stream, version);
+  };
+  try {
+    for (const intent of intents) {
+      if (intent) take(intent);
+      tally.count += 1;
+    }
+  } catch (error) {
+    tally.error = error;
+  }
+  return {
+    ...tally,
+    rows: [...rows]
+      .map(([key, after]) => ({ key, before: known.rows.get(key), after }))
+      .filter(({ before, after }) => before !== after),
+    streams: [...streams].map(([key, after]) => ({ key, before: known.streams.get(key) ?? 0, after })),
+  };
+}
+
+/**
+ * Folds records into rows that are kept in memory, as a view does into its store: for tests and audits.
+ * @returns `known`, which it has changed
+ * @throws what the first event that cannot be folded throws; `known` then has the events before it
+ */
+export function foldRecords(
+  fold: Fold,
+  records: readonly Pick<LogRecord, 'topic' | 'envelope'>[],
+  known: Known = { rows: new Map(), streams: new Map() },
+): Known {
+  const folded = foldIntents(
+    records.map((record) => intentOf(fold, record)),
+    known,
+  );
+  for (const { key, after } of folded.streams) known.streams.set(key, after);
+  for (const { key, after } of folded.rows) {
+    if (after === undefined) known.rows.delete(key);
+    else known.rows.set(key, after);
+  }
+  if (folded.count < records.length) throw folded.error;
+  return known;
+}

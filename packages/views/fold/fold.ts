@@ -1,0 +1,116 @@
+import { Decoder } from '@tradewind/messages/codec.ts';
+import { nameOf, type EventType } from '@tradewind/messages/contract.ts';
+import { findRepeated, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { topicOf } from '@tradewind/messages/names.ts';
+import { z } from 'zod';
+import type { AnyDefinition, EventFacts } from '../definition.ts';
+import { viewErrors } from '../errors.ts';
+
+/** The pure core of a view. It does not recognise a repeated event: `foldRecords` does. */
+export interface Fold {
+  /** The events that have a handler. */
+  readonly events: readonly EventType[];
+  /** The topics that have those events. */
+  readonly topics: readonly string[];
+  /**
+   * What an event does to the view, after upcasting.
+   * @returns undefined if the view skips the event
+   * @throws CodedError `view-key-invalid` · `view-fold-failed` · `message-from-the-future`
+   */
+  stepOf(envelope: Envelope): Step | undefined;
+}
+
+/** The effect of one event on one row. */
+export interface Step {
+  key: string;
+  /**
+   * Rows are JSON text, so that a handler cannot change one in place. `undefined` stands for no row.
+   * @throws CodedError `view-fold-failed` · `view-row-invalid`
+   */
+  apply(row: string | undefined): string | undefined;
+}
+
+/** A key must fit into an entry of a PostgreSQL index, and into a URL. */
+export const MAX_KEY_LENGTH = 256;
+
+/** @throws CodedError `declaration-invalid` */
+export function createFold(view: string, { from, row: schema, key, on }: AnyDefinition): Fold {
+  const offered = [...new Set(from)].flatMap(({ events }) => Object.values(events));
+  const handled = Object.entries(on).map(([name, handle]) => {
+    if (typeof handle !== 'function') refuseDeclaration(`the view ${view} needs a function for ${name}`);
+    const event = findEvent(view, name, offered);
+    return { event, handle, type: event.type, definition: event.definition };
+  });
+  const events = handled.map(({ event }) => event);
+  const repeated = findRepeated(events.map(nameOf));
+  if (repeated) refuseDeclaration(`the view ${view} has two handlers for ${repeated}`);
+  const decoder = new Decoder(handled);
+  return {
+    events,
+    topics: [...new Set(events.map(({ service }) => topicOf(service)))],
+    stepOf(envelope) {
+      const found = decoder.find(envelope);
+      if (!found) return undefined;
+      const { service, type } = found.event;
+      const subject = `${view}, on ${service}.${type}`;
+      const facts: EventFacts = { service, type, stream: envelope.subject, time: envelope.time };
+      const data = decoder.decode(envelope).data as never;
+      const chosen = guarded(subject, () => (typeof key === 'string' ? data[key] : key(data, facts)));
+      if (chosen === undefined && typeof key !== 'string') return undefined;
+      return {
+        key: toKey(subject, chosen),
+        apply(before) {
+          const row = (before === undefined ? undefined : JSON.parse(before)) as never;
+          const after = guarded(subject, () => toJson(found.handle(row, data, facts)));
+          return after === undefined ? undefined : toRow(subject, schema, after);
+        },
+      };
+    },
+  };
+}
+
+function findEvent(view: string, name: string, offered: EventType[]): EventType {
+  const [event, other] = offered.filter((each) => each.type === name || nameOf(each) === name);
+  if (!event) refuseDeclaration(`the view ${view} handles ${name}, which is no event of the contracts in its "from"`);
+  if (other)
+    refuseDeclaration(`${name} is ambiguous in the view ${view}: write '${nameOf(event)}' or '${nameOf(other)}'`);
+  return event;
+}
+
+/** A pure function fails the same way each time, so its error must never count as an outage. */
+function guarded<Result>(subject: string, work: () => Result): Result {
+  try {
+    return work();
+  } catch (error) {
+    const reason = error instanceof Error ? (error.stack ?? error.message) : String(error);
+    throw viewErrors.error('view-fold-failed', `${subject}: ${reason}`, { cause: error });
+  }
+}
+
+function toJson(result: unknown): unknown {
+  if (result instanceof Promise) {
+    result.catch(() => undefined);
+    throw new TypeError('a handler must return its row, not a promise');
+  }
+  return result === undefined ? undefined : JSON.parse(JSON.stringify(result));
+}
+
+function toRow(subject: string, schema: z.ZodObject, value: unknown): string {
+  const parsed = guarded(subject, () => schema.safeParse(value));
+  if (!parsed.success) throw viewErrors.error('view-row-invalid', `${subject}: ${z.prettifyError(parsed.error)}`);
+  return JSON.stringify(parsed.data);
+}
+
+function toKey(subject: string, value: unknown): string {
+  const key = Number.isFinite(value) ? String(value) : value;
+  if (typeof key === 'string' && isKey(key)) return key;
+  throw viewErrors.error(
+    'view-key-invalid',
+    `${subject}: a key is a number, or text of 1 to ${MAX_KEY_LENGTH} characters without NUL`,
+  );
+}
+
+export function isKey(text: string): boolean {
+  return text.length > 0 && text.length <= MAX_KEY_LENGTH && text.isWellFormed() && !text.includes('\0');
+}

@@ -1,0 +1,12 @@
+import { port } from '@tradewind/declaration/parts/port.ts';
+import { DurableViews, memoryViewStore } from './memory/store.ts';
+import type { ViewStore } from './port.ts';
+import { migrateViews, openPostgresViewStore } from './postgres/store.ts';
+
+/** The store that all views of a service share: the schema `views` in the service's database. */
+export const viewStore = port<ViewStore>('views', {
+  database: 'service',
+  migrate: migrateViews,
+  open: ({ url, watch }) => openPostgresViewStore({ url, watch }),
+  simulate: ({ durable }) => memoryViewStore(durable(() => new DurableViews())),
+});

@@ -1,0 +1,140 @@
+import {
+  compareKeys,
+  partitionName,
+  type Changes,
+  type CommitResult,
+  type Position,
+  type RowQuery,
+  type Snapshot,
+  type StoredCatalogue,
+  type StoredRow,
+  type ViewStore,
+  type ViewVersion,
+} from '../port.ts';
+
+class MemoryGeneration {
+  readonly rows = new Map<string, { row: string; terms: string[] }>();
+  /** Keys by term. */
+  readonly index = new Map<string, Set<string>>();
+  readonly streams = new Map<string, number>();
+  readonly positions = new Map<string, Position>();
+
+  check({ positions, streams, rows }: Changes): CommitResult {
+    if (positions.some((each) => (this.positions.get(partitionName(each))?.next ?? 0) !== each.from))
+      return 'overtaken';
+    const holds =
+      streams.every(({ key, before }) => (this.streams.get(key) ?? 0) === before) &&
+      rows.every(({ key, before }) => this.rows.get(key)?.row === before);
+    return holds ? 'committed' : 'conflict';
+  }
+
+  apply({ positions, streams, rows }: Changes): void {
+    for (const { topic, partition, next } of positions)
+      this.positions.set(partitionName({ topic, partition }), { topic, partition, next });
+    for (const { key, after } of streams) this.streams.set(key, after);
+    for (const { key, after, terms } of rows) {
+      for (const term of this.rows.get(key)?.terms ?? []) this.index.get(term)?.delete(key);
+      if (after === undefined) this.rows.delete(key);
+      else this.rows.set(key, { row: after, terms });
+      for (const term of terms) this.index.set(term, (this.index.get(term) ?? new Set<string>()).add(key));
+    }
+  }
+
+  find(query: RowQuery): StoredRow[] {
+    const keys = 'key' in query ? [query.key] : this.#keysOf(query);
+    return keys.flatMap((key) => {
+      const found = this.rows.get(key);
+      return found ? [{ key, row: found.row }] : [];
+    });
+  }
+
+  sortedPositions(): Position[] {
+    return structuredClone([...this.positions.values()]).sort(
+      (a, b) => compareKeys(a.topic, b.topic) || a.partition - b.partition,
+    );
+  }
+
+  #keysOf({ terms: [first, ...others], afterKey, limit }: Exclude<RowQuery, { key: string }>): string[] {
+    return [...(first === undefined ? this.rows.keys() : (this.index.get(first) ?? []))]
+      .filter((key) => compareKeys(key, afterKey) > 0 && others.every((term) => this.index.get(term)?.has(key)))
+      .sort(compareKeys)
+      .slice(0, limit);
+  }
+}
+
+/** What survives a crash. */
+export class DurableViews {
+  /** As JSON, by view and version. */
+  readonly catalogues = new Map<string, Map<number, string>>();
+  readonly generations = new Map<string, MemoryGeneration>();
+}
+
+/** Views in memory. Every operation is atomic. */
+export function memoryViewStore<Notes>(durable = new DurableViews()): ViewStore<Notes> {
+  const { catalogues, generations } = durable;
+  const parse = (text: string) => ({ live: undefined, ...JSON.parse(text) }) as StoredCatalogue<Notes>;
+  const catalogueOf = ({ view, version }: ViewVersion) => {
+    const text = catalogues.get(view)?.get(version);
+    return text === undefined ? undefined : parse(text);
+  };
+  const named = (generation: string) => generations.get(generation) ?? new MemoryGeneration();
+  const liveOf = (of: ViewVersion) => {
+    const live = catalogueOf(of)?.live;
+    return live === undefined ? undefined : named(live);
+  };
+  return {
+    catalogues: async (view) =>
+      [...(catalogues.get(view)?.values() ?? [])].map(parse).sort((a, b) => b.version - a.version),
+    async saveCatalogue({ view, version }, { live, writable, notes }, revision) {
+      if ((catalogueOf({ view, version })?.revision ?? 0) !== revision) return false;
+      const text = JSON.stringify({ version, revision: revision + 1, live, writable, notes });
+      catalogues.set(view, (catalogues.get(view) ?? new Map<number, string>()).set(version, text));
+      return true;
+    },
+    async load(generation, wanted) {
+      const { rows, streams } = named(generation);
+      return {
+        rows: pick(wanted.keys, (key) => rows.get(key)?.row),
+        streams: pick(wanted.streams, (stream) => streams.get(stream)),
+      };
+    },
+    async commit(of, generation, changes) {
+      if (!catalogueOf(of)?.writable.includes(generation)) return 'closed';
+      const kept = named(generation);
+      const result = kept.check(changes);
+      if (result !== 'committed') return result;
+      kept.apply(changes);
+      generations.set(generation, kept);
+      return result;
+    },
+    positions: async (generation) => named(generation).sortedPositions(),
+    countRows: async (generation) => named(generation).rows.size,
+    purge: async (generation) => void generations.delete(generation),
+    read: async (of, query) => liveOf(of)?.find(query),
+    streamVersion: async (of, stream) => liveOf(of)?.streams.get(stream) ?? 0,
+    snapshot: async (generation) => snapshotOf(generation, named(generation)),
+    ping: async () => undefined,
+    close: async () => undefined,
+  };
+}
+
+function pick<Value>(keys: string[], find: (key: string) => Value | undefined): Map<string, Value> {
+  return new Map(
+    keys.flatMap((key) => {
+      const value = find(key);
+      return value === undefined ? [] : [[key, value] as const];
+    }),
+  );
+}
+
+function snapshotOf(generation: string, kept: MemoryGeneration): Snapshot {
+  const rows = kept.find({ terms: [], afterKey: '', limit: Infinity });
+  return {
+    generation,
+    positions: kept.sortedPositions(),
+    async *rows() {
+      yield* rows;
+    },
+    close: async () => undefined,
+  };
+}

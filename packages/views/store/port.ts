@@ -1,0 +1,110 @@
+import type { Change, Known } from '../fold/changes.ts';
+
+/**
+ * Keeps the views of one service. Each version of a view has a catalogue, which names its generations; a generation
+ * has rows, an index, the versions of streams, and positions in the log.
+ * Every method may throw CodedError `view-unavailable` (canRetry).
+ */
+export interface ViewStore<Notes = unknown> {
+  /** The catalogues of all versions of a view, the highest version first. */
+  catalogues(view: string): Promise<StoredCatalogue<Notes>[]>;
+
+  /**
+   * Stores a catalogue if it is still at `revision`, which is 0 for a new one. Once this resolves, no commit changes a
+   * generation that the catalogue does not list as writable.
+   * @returns whether it was stored
+   */
+  saveCatalogue(of: ViewVersion, catalogue: Catalogue<Notes>, revision: number): Promise<boolean>;
+
+  /** Those of the rows and streams that exist, as they were at one moment. */
+  load(generation: string, wanted: { keys: string[]; streams: string[] }): Promise<Known>;
+
+  /** Applies all changes or none. */
+  commit(of: ViewVersion, generation: string, changes: Changes): Promise<CommitResult>;
+
+  /** Sorted by topic and partition. A partition that is not listed stands at 0. */
+  positions(generation: string): Promise<Position[]>;
+
+  countRows(generation: string): Promise<number>;
+
+  /** Deletes all of a generation that is no longer writable. */
+  purge(generation: string): Promise<void>;
+
+  /** Rows of the live generation in the order of their keys. @returns undefined if the version has no live generation */
+  read(of: ViewVersion, query: RowQuery): Promise<StoredRow[] | undefined>;
+
+  /** The last version of a stream that the live generation has folded; 0 if there is none. */
+  streamVersion(of: ViewVersion, stream: string): Promise<number>;
+
+  /** A generation as it is now, which later commits do not change. */
+  snapshot(generation: string): Promise<Snapshot>;
+
+  ping(): Promise<void>;
+  close(): Promise<void>;
+}
+
+export interface ViewVersion {
+  view: string;
+  version: number;
+}
+
+export interface Catalogue<Notes = unknown> {
+  /** The generation that is read. */
+  live: string | undefined;
+  /** The generations that take commits. */
+  writable: string[];
+  /** JSON that the store does not look into. */
+  notes: Notes;
+}
+
+export interface StoredCatalogue<Notes = unknown> extends Catalogue<Notes> {
+  version: number;
+  revision: number;
+}
+
+/** The next offset to fold. */
+export interface Position {
+  topic: string;
+  partition: number;
+  next: number;
+}
+
+export interface Changes {
+  positions: (Position & { from: number })[];
+  streams: Change<number>[];
+  /** `terms` are those of the row after the change. */
+  rows: (Change<string | undefined> & { terms: string[] })[];
+}
+
+/**
+ * `closed`: the generation is not writable. `overtaken`: a position is not at its `from`. `conflict`: a row or a stream
+ * is not as it was `before`.
+ */
+export type CommitResult = 'committed' | 'closed' | 'overtaken' | 'conflict';
+
+/** One row by its key, or the rows after a key that have all of the terms. The index of the first term is used. */
+export type RowQuery = { key: string } | { terms: string[]; afterKey: string; limit: number };
+
+export interface StoredRow {
+  key: string;
+  /** JSON. */
+  row: string;
+}
+
+export interface Snapshot {
+  readonly generation: string;
+  /** The rows are the fold of the log up to here, without the records that are parked or dropped. */
+  readonly positions: Position[];
+  /** All rows in the order of `compareKeys`, fetched a page at a time. */
+  rows(): AsyncIterable<StoredRow>;
+  close(): Promise<void>;
+}
+
+/** The order of keys: by their bytes in UTF-8. */
+export function compareKeys(a: string, b: string): number {
+  return a === b ? 0 : Buffer.compare(Buffer.from(a), Buffer.from(b));
+}
+
+export function partitionName({ topic, partition }: Pick<Position, 'topic' | 'partition'>): string {
+  return `${topic}/${partition}`;
+}

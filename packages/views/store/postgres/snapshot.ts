@@ -1,0 +1,66 @@
+import { applySessionSettings, PostgresClient } from '@tradewind/chassis/postgres/client.ts';
+import type pg from 'pg';
+import type { Position, Snapshot, StoredRow, ViewVersion } from '../port.ts';
+import { QUERY_TIMEOUT_MS, rethrow, SETTINGS } from './connection.ts';
+import * as sql from './statements.ts';
+
+const PAGE_SIZE = 1_000;
+/** A snapshot waits while its reader folds the log. The limit ends that of a process which hangs. */
+const MAX_IDLE = '15min';
+
+/** A read-only transaction on a connection of its own. */
+interface Reading {
+  query<Row extends pg.QueryResultRow>(statement: sql.Statement, values: unknown[]): Promise<Row[]>;
+  close(): Promise<void>;
+}
+
+/** A generation as it is now. */
+export function openSnapshot(url: string, generation: string): Promise<Snapshot> {
+  return beginReading(url, (reading) => snapshotOf(reading, generation));
+}
+
+/** The live generation as it is now. It needs only the right to read. @returns undefined if there is none */
+export function openLiveSnapshot(url: string, { view, version }: ViewVersion): Promise<Snapshot | undefined> {
+  return beginReading(url, async (reading) => {
+    const catalogues = await reading.query<{ version: number; live: string | null }>(sql.CATALOGUES, [view]);
+    const live = catalogues.find((each) => each.version === version)?.live;
+    if (live) return snapshotOf(reading, live);
+    await reading.close();
+    return undefined;
+  });
+}
+
+async function beginReading<Result>(url: string, begin: (reading: Reading) => Promise<Result>): Promise<Result> {
+  const client = new PostgresClient({ url, queryTimeoutMs: QUERY_TIMEOUT_MS });
+  client.on('error', () => undefined);
+  await client.connect().catch(rethrow);
+  try {
+    await applySessionSettings(client, SETTINGS);
+    await client.query(
+      `begin isolation level repeatable read read only; set local idle_in_transaction_session_timeout = '${MAX_IDLE}'`,
+    );
+    return await begin({
+      query: async <Row extends pg.QueryResultRow>(statement: sql.Statement, values: unknown[]) =>
+        (await client.query<Row>({ ...statement, values }).catch(rethrow)).rows,
+      close: () => client.end(),
+    });
+  } catch (error) {
+    await client.end();
+    return rethrow(error);
+  }
+}
+
+async function snapshotOf({ query, close }: Reading, generation: string): Promise<Snapshot> {
+  return {
+    generation,
+    positions: await query<Position>(sql.POSITIONS, [generation]),
+    async *rows() {
+      for (let afterKey: string | undefined = ''; afterKey !== undefined;) {
+        const page: StoredRow[] = await query<StoredRow>(sql.PAGE, [generation, afterKey, PAGE_SIZE]);
+        yield* page;
+        afterKey = page[PAGE_SIZE - 1]?.key;
+      }
+    },
+    close,
+  };
+}

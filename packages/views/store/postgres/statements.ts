@@ -1,0 +1,93 @@
+/** Each connection prepares a statement once. */
+export interface Statement {
+  name: string;
+  text: string;
+}
+
+function statement(name: string, text: string): Statement {
+  return { name: `views-${name}`, text };
+}
+
+export const CATALOGUES = statement(
+  'catalogues',
+  'select version, revision, live, writable, notes from views.catalogues where view = $1 order by version desc',
+);
+
+export const CREATE_CATALOGUE = statement(
+  'create-catalogue',
+  'insert into views.catalogues values ($1, $2, $3::int + 1, $4, $5, $6) on conflict do nothing returning revision',
+);
+
+export const UPDATE_CATALOGUE = statement(
+  'update-catalogue',
+  `update views.catalogues set revision = revision + 1, live = $4, writable = $5, notes = $6
+  where view = $1 and version = $2 and revision = $3 returning revision`,
+);
+
+/** `limit 1` keeps each lookup one probe of the primary key, whatever the statistics say of a new generation. */
+export const LOAD = statement(
+  'load',
+  `select wanted.key, found.data::text as row, null::float8 as version from unnest($2::text[]) as wanted(key),
+    lateral (select data from views.rows where generation = $1 and key = wanted.key limit 1) as found
+  union all
+  select wanted.key, null, found.version from unnest($3::text[]) as wanted(key),
+    lateral (select version from views.streams where generation = $1 and stream = wanted.key limit 1) as found`,
+);
+
+export const COMMIT = statement('commit', 'select views.commit_batch($1, $2, $3, $4, $5, $6)');
+
+export const POSITIONS = statement(
+  'positions',
+  'select topic, partition, next::float8 from views.positions where generation = $1 order by topic, partition',
+);
+
+export const COUNT_ROWS = statement('count', 'select count(*)::float8 as rows from views.rows where generation = $1');
+
+/** Deletes up to `$2` entries from each table, so that no statement takes long. */
+export const PURGE = statement(
+  'purge',
+  `with ${['rows', 'terms', 'streams', 'positions']
+    .map(
+      (table) => `gone_${table} as (delete from views.${table}
+        where ctid = any (array(select ctid from views.${table} where generation = $1 limit $2)) returning 1)`,
+    )
+    .join(', ')}
+  select exists (table gone_rows union all table gone_terms union all table gone_streams) as more`,
+);
+
+/** Finds the live generation and reads it in one snapshot. A live generation without matches gives one row of nulls. */
+function ofLive(name: string, rows: string): Statement {
+  return statement(
+    name,
+    `select found.key, found.data::text as row from views.catalogues c left join lateral (${rows}) as found on true
+    where c.view = $1 and c.version = $2 and c.live is not null order by found.key`,
+  );
+}
+
+export const READ_KEY = ofLive(
+  'key',
+  'select key, data from views.rows where generation = c.live and key = $3 limit 1',
+);
+
+export const READ_ALL = ofLive(
+  'all',
+  'select key, data from views.rows where generation = c.live and key > $3 order by key limit $4',
+);
+
+export const READ_TERMS = ofLive(
+  'terms',
+  `select t.key, r.data from views.terms t,
+    lateral (select data, terms from views.rows where generation = c.live and key = t.key limit 1) as r
+  where t.generation = c.live and t.term = $5 and t.key > $3 and r.terms @> $6::text[] order by t.key limit $4`,
+);
+
+export const STREAM_VERSION = statement(
+  'stream-version',
+  `select version::float8 from views.streams
+  where generation = (select live from views.catalogues where view = $1 and version = $2) and stream = $3`,
+);
+
+export const PAGE = statement(
+  'page',
+  'select key, data::text as row from views.rows where generation = $1 and key > $2 order by key limit $3',
+);

@@ -1,0 +1,99 @@
+import type { WatchConnections } from '@tradewind/chassis/connections.ts';
+import { sqlstate } from '@tradewind/chassis/postgres/errors.ts';
+import { migrate } from '@tradewind/chassis/postgres/migrate.ts';
+import { PostgresPool } from '@tradewind/chassis/postgres/pool.ts';
+import type pg from 'pg';
+import type { Known } from '../../fold/changes.ts';
+import type { CommitResult, RowQuery, StoredCatalogue, ViewStore } from '../port.ts';
+import { QUERY_TIMEOUT_MS, rethrow, SETTINGS } from './connection.ts';
+import { openSnapshot } from './snapshot.ts';
+import * as sql from './statements.ts';
+
+const CONNECTIONS = 4;
+const PURGE_BATCH_SIZE = 10_000;
+
+/** What `views.commit_batch` raises, by SQLSTATE. */
+const REFUSALS: Record<string, CommitResult> = {
+  TW001: 'closed',
+  TW002: 'overtaken',
+  '40001': 'conflict',
+  '40P01': 'conflict',
+};
+
+/** Brings the schema `views` up to date. @throws CodedError `view-unavailable` */
+export function migrateViews(url: string): Promise<void> {
+  return migrate({ url, folder: new URL('./migrations', import.meta.url), table: 'view_migrations' }).catch(rethrow);
+}
+
+/** Opens the views in a service's database, after migrating their tables. @throws CodedError `view-unavailable` */
+export async function openPostgresViewStore<Notes>({
+  url,
+  watch,
+}: {
+  url: string;
+  watch?: WatchConnections;
+}): Promise<ViewStore<Notes>> {
+  await migrateViews(url);
+  const pool = new PostgresPool({
+    url,
+    connections: CONNECTIONS,
+    settings: SETTINGS,
+    queryTimeoutMs: QUERY_TIMEOUT_MS,
+    idleTimeoutMs: 60_000,
+    expectedErrors: Object.keys(REFUSALS),
+    watch,
+  });
+  const query = async <Row extends pg.QueryResultRow>(statement: sql.Statement, values: unknown[]) =>
+    (await pool.query<Row>({ ...statement, values }).catch(rethrow)).rows;
+  return {
+    catalogues: async (view) =>
+      (await query<StoredCatalogue<Notes>>(sql.CATALOGUES, [view])).map((each) => ({
+        ...each,
+        live: each.live ?? undefined,
+      })),
+    async saveCatalogue({ view, version }, { live, writable, notes }, revision) {
+      const statement = revision === 0 ? sql.CREATE_CATALOGUE : sql.UPDATE_CATALOGUE;
+      return (await query(statement, [view, version, revision, live, writable, JSON.stringify(notes)])).length > 0;
+    },
+    load: async (generation, { keys, streams }) => toKnown(await query(sql.LOAD, [generation, keys, streams])),
+    commit({ view, version }, generation, { positions, streams, rows }) {
+      const values = [view, version, generation, ...[positions, streams, rows].map((each) => JSON.stringify(each))];
+      return pool.query({ ...sql.COMMIT, values }).then(
+        () => 'committed',
+        (error: unknown) => REFUSALS[sqlstate(error) ?? ''] ?? rethrow(error),
+      );
+    },
+    positions: (generation) => query(sql.POSITIONS, [generation]),
+    countRows: async (generation) => (await query<{ rows: number }>(sql.COUNT_ROWS, [generation]))[0]?.rows ?? 0,
+    async purge(generation) {
+      for (let more = true; more;)
+        more = (await query<{ more: boolean }>(sql.PURGE, [generation, PURGE_BATCH_SIZE]))[0]?.more ?? false;
+    },
+    async read({ view, version }, wanted) {
+      const [statement, values] = toStatement(wanted);
+      const found = await query<{ key: string | null; row: string }>(statement, [view, version, ...values]);
+      return found.length === 0 ? undefined : found.flatMap(({ key, row }) => (key === null ? [] : [{ key, row }]));
+    },
+    streamVersion: async ({ view, version }, stream) =>
+      (await query<{ version: number }>(sql.STREAM_VERSION, [view, version, stream]))[0]?.version ?? 0,
+    snapshot: (generation) => openSnapshot(url, generation),
+    ping: () => pool.ping().catch(rethrow),
+    close: () => pool.close(),
+  };
+}
+
+function toStatement(query: RowQuery): [sql.Statement, unknown[]] {
+  if ('key' in query) return [sql.READ_KEY, [query.key]];
+  const { terms, afterKey, limit } = query;
+  const [first, ...others] = terms;
+  return first === undefined ? [sql.READ_ALL, [afterKey, limit]] : [sql.READ_TERMS, [afterKey, limit, first, others]];
+}
+
+function toKnown(found: { key: string; row: string | null; version: number }[]): Known {
+  const known: Known = { rows: new Map(), streams: new Map() };
+  for (const { key, row, version } of found) {
+    if (row === null) known.streams.set(key, version);
+    else known.rows.set(key, row);
+  }
+  return known;
+}
