@@ -2,6 +2,7 @@ import { lastFaultEndsAt } from './plan/faults.ts';
 import { WORKLOAD_MS } from './plan/workload.ts';
 import { createPlan, type Plan } from './plan/plan.ts';
 import type { Scenario, SeedOutcome } from './scenario.ts';
+import { shop, type SimulatedSystem } from './simulated-system.ts';
 import { fewerReplicas } from './shrink/fewer-replicas.ts';
 import { SimulatedUsers } from './client/simulated-users.ts';
 import type { Breach } from './checks/breach.ts';
@@ -27,8 +28,11 @@ export const platformScenario: Scenario<Plan> = {
 };
 
 /** Plays a plan to its end. An error of the simulation itself is reported as a breach too. */
-export async function runSimulation(plan: Plan, { traced = false }: { traced?: boolean } = {}): Promise<SeedOutcome> {
-  const simulation = new Simulation(plan, { traced });
+export async function runSimulation(
+  plan: Plan,
+  { traced = false, system = shop }: { traced?: boolean; system?: SimulatedSystem } = {},
+): Promise<SeedOutcome> {
+  const simulation = new Simulation(plan, { traced, system });
   try {
     return await runPlan(simulation, plan);
   } catch (error) {

@@ -1,4 +1,3 @@
-import { parkingGroups } from '@tradewind/access/parking-groups.ts';
 import { memoryEventStore } from '@tradewind/event-store/memory/store.ts';
 import { topics } from '@tradewind/contracts/topology.ts';
 import { check } from '@tradewind/shop/ledger/check.ts';
@@ -48,7 +47,10 @@ export function checkLedger(simulation: Simulation, acknowledged: ReadonlySet<st
       notifications: notificationsSource(memoryNotifications(durable.notifications)),
       parked: parkedSource(
         Object.fromEntries(
-          parkingGroups.map((group) => [group, memoryParkingLot({ clock, durable: durable.parkingLots[group] })]),
+          Object.entries(durable.parkingLots).map(([group, kept]) => [
+            group,
+            memoryParkingLot({ clock, durable: kept }),
+          ]),
         ),
       ),
       acknowledged: () => acknowledged,

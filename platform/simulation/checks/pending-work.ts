@@ -1,4 +1,3 @@
-import { parkingGroups, type ParkingGroup } from '@tradewind/access/parking-groups.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 
 /** What keeps the platform from being at rest; empty when no store, log or queue has anything in flight. */
@@ -60,8 +59,8 @@ function isCompensationFailed(data: unknown): boolean {
 }
 
 /** Consumer groups that have parked records, with the orders of these: they wait for an operator. */
-export function parkedKeysByGroup({ durable }: Simulation): { group: ParkingGroup; keys: string[] }[] {
-  return parkingGroups
-    .map((group) => ({ group, keys: [...durable.parkingLots[group].group(group).keys.keys()] }))
+export function parkedKeysByGroup({ durable }: Simulation): { group: string; keys: string[] }[] {
+  return Object.entries(durable.parkingLots)
+    .map(([group, lot]) => ({ group, keys: [...lot.group(group).keys.keys()] }))
     .filter(({ keys }) => keys.length > 0);
 }

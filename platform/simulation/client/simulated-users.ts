@@ -1,4 +1,3 @@
-import type { ParkingGroup } from '@tradewind/access/parking-groups.ts';
 import type { RebuildAction } from '../plan/faults.ts';
 import type { Catalogue, PlannedOrder, WorkloadStep } from '../plan/workload.ts';
 import type { Breach } from '../checks/breach.ts';
@@ -96,7 +95,7 @@ export class SimulatedUsers {
   }
 
   /** An operator redrives parked records. */
-  redrive(group: ParkingGroup): void {
+  redrive(group: string): void {
     this.#start(async () => {
       const reply = await this.#client.send({
         method: 'POST',

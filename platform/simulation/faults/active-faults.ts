@@ -1,5 +1,6 @@
 import type { OutboxLane } from '@tradewind/event-store/outbox.ts';
-import type { FaultKind, Dependency } from '../plan/faults.ts';
+import type { FaultKind } from '../plan/faults.ts';
+import type { Dependency } from '../plan/targets.ts';
 import type { PortOperation } from '../runtime/port-operation.ts';
 import { PoisonRecords } from './poison-records.ts';
 

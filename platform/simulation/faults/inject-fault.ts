@@ -1,8 +1,7 @@
-import { storeNames } from '@tradewind/shop/ledger/ledger-sources.ts';
 import { queueChannel } from '@tradewind/tasks/topology.ts';
 import { encodeTask } from '@tradewind/tasks/message.ts';
-import type { Fault, ReplicaId, PoisonRecordFault, RebuildAction, Dependency } from '../plan/faults.ts';
-import type { ParkingGroup } from '@tradewind/access/parking-groups.ts';
+import type { Fault, ReplicaId, PoisonRecordFault, RebuildAction } from '../plan/faults.ts';
+import { faultTargetsOf, type Dependency } from '../plan/targets.ts';
 import { faultSource } from '../runtime/trace.ts';
 import { expireGroupLeases, presumeDead } from './presumed-dead.ts';
 import type { Replica } from '../runtime/replica.ts';
@@ -14,14 +13,8 @@ export interface FaultContext {
   simulation: Simulation;
   supervisor: Supervisor;
   rebuild(how?: RebuildAction): void;
-  redrive(group: ParkingGroup): void;
+  redrive(group: string): void;
 }
-
-const DATABASES: Dependency[] = [
-  ...storeNames.map((name): Dependency => `store:${name}`),
-  'model:order-history',
-  'model:notifications',
-];
 
 /** Injects a fault now; one that lasts heals by itself. */
 export function injectFault(fault: Fault, means: FaultContext): void {
@@ -120,7 +113,12 @@ function injectDependencyFault(fault: DependencyFault, means: FaultContext): voi
     case 'outage':
       return injectOutage([fault.target], fault.ms, means.simulation, fault.kind);
     case 'postgres-down':
-      return injectOutage(DATABASES, fault.ms, means.simulation, fault.kind);
+      return injectOutage(
+        faultTargetsOf(means.simulation.system.manifest).databases,
+        fault.ms,
+        means.simulation,
+        fault.kind,
+      );
     case 'lost-answers':
       return void scheduler.after(fault.ms * 1_000, activeFaults.loseAnswers(fault.target, fault.every));
     case 'duplicates':
@@ -187,7 +185,7 @@ function moveRelayLease(
   { kind, store, lane }: Extract<Fault, { kind: 'relay-moved' }>,
   { durable, clock, activeFaults }: Simulation,
 ): void {
-  const { leases } = durable.stores[store];
+  const { leases } = durable.of(store).store;
   const lease = leases.get(lane);
   if (!lease) return;
   activeFaults.countInjected(kind);

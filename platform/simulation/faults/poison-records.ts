@@ -1,4 +1,3 @@
-import type { ParkingGroup } from '@tradewind/access/parking-groups.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { PoisonRecordFault } from '../plan/faults.ts';
 
@@ -15,13 +14,13 @@ export class PoisonRecords {
   readonly #now = new Map<string, ActivePoison>();
   readonly #ever = new Set<string>();
 
-  begin(group: ParkingGroup, orderId: string, poison: ActivePoison): void {
+  begin(group: string, orderId: string, poison: ActivePoison): void {
     this.#now.set(`${group} ${orderId}`, poison);
     this.#ever.add(`${group} ${orderId}`);
   }
 
   /** As an upgrade of the service does. */
-  end(group: ParkingGroup, orderId: string): void {
+  end(group: string, orderId: string): void {
     this.#now.delete(`${group} ${orderId}`);
   }
 
@@ -50,12 +49,7 @@ export class PoisonRecords {
     return { ...holder, envelope: { ...envelope, type: newer ? `${type}${FUTURE_VERSION}` : type } };
   }
 
-  hasBug(group: ParkingGroup, orderId: string): boolean {
+  hasBug(group: string, orderId: string): boolean {
     return this.#now.get(`${group} ${orderId}`)?.as === 'bug';
   }
-}
-
-/** The consumer group of the service that runs on a machine. */
-export function groupOfMachine(machine: string): ParkingGroup {
-  return machine.startsWith('order-history') ? 'order-history' : 'orders.saga';
 }

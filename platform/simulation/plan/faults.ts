@@ -1,20 +1,16 @@
-import type { ParkingGroup } from '@tradewind/access/parking-groups.ts';
-import type { ServiceName } from '@tradewind/access/service-names.ts';
 import type { OutboxLane } from '@tradewind/event-store/outbox.ts';
-import { storeNames, type StoreName } from '@tradewind/shop/ledger/ledger-sources.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
-import { notificationsQueue, commandQueues } from '@tradewind/contracts/topology.ts';
 import { between, chance, oneOf, weighted } from './draw.ts';
+import { GATEWAY, type Dependency, type FaultTargets } from './targets.ts';
 
 /** One replica of a service, such as `orders-0`. */
 export interface ReplicaId {
-  service: ServiceName;
+  service: string;
   index: number;
 }
 
-/** What a port connects to, and what may be down. */
-export type Dependency =
-  `store:${StoreName}` | OutboxLane | 'model:order-history' | 'model:notifications' | 'provider' | 'http' | 'tokens';
+/** How many replicas each service has. */
+type Replicas = Record<string, number>;
 
 /**
  * A fault that lasts heals by itself. `calls` counts port calls from the fault's instant on, so that it can hit between
@@ -48,9 +44,9 @@ type UntimedFault =
   /** The broker presumes a consumer dead, and redelivers its unacknowledged tasks to any consumer. */
   | { kind: 'redelivery'; replica: ReplicaId }
   /** Another relay takes the lease, while this one believes that it still leads. */
-  | { kind: 'relay-moved'; store: StoreName; lane: OutboxLane }
+  | { kind: 'relay-moved'; store: string; lane: OutboxLane }
   /** A group's leases end while its members believe that they hold them. */
-  | { kind: 'leases-lost'; group: 'orders.saga' | 'order-history' }
+  | { kind: 'leases-lost'; group: string }
   /** An operator rebuilds the read model, or starts over, goes back, or discards the rebuild. */
   | { kind: 'rebuild'; how?: RebuildAction }
   /** A message of an unknown type is in a queue. */
@@ -68,7 +64,7 @@ export type Fault = { at: number } & UntimedFault;
  */
 export interface PoisonRecordFault {
   kind: 'poison-record';
-  group: ParkingGroup;
+  group: keyof typeof POISONED_EVENT_TYPES;
   orderId: string;
   as: `tradewind.${string}` | 'bug';
   ms: number;
@@ -77,8 +73,6 @@ export interface PoisonRecordFault {
 
 export type FaultKind = Fault['kind'];
 export type RebuildAction = 'from-scratch' | 'back' | 'discard' | 'drop-old';
-
-const READ_MODELS = ['model:order-history', 'model:notifications'] as const;
 
 /** Poison records have a function of their own. */
 const FAULT_WEIGHTS: Record<Exclude<FaultKind, 'poison-record'>, number> = {
@@ -102,26 +96,26 @@ const FAULT_WEIGHTS: Record<Exclude<FaultKind, 'poison-record'>, number> = {
   poison: 2,
 };
 
-/** Orders has the most to break. */
-const SERVICE_WEIGHTS: Record<ServiceName, number> = {
+/** Orders has the most to break. A service that is not listed has the usual weight. */
+const SERVICE_WEIGHTS: Record<string, number> = {
   orders: 30,
   payments: 16,
-  inventory: 14,
-  customers: 14,
-  'order-history': 14,
   notifications: 6,
   gateway: 6,
 };
+const USUAL_SERVICE_WEIGHT = 14;
 
 const LAST_FAULT_AT_MS = 6_500;
 
-export function drawFaults(random: Random, replicas: Record<ServiceName, number>): Fault[] {
-  return Array.from({ length: between(random, 10, 17) }, () => drawFault(random, replicas)).sort((a, b) => a.at - b.at);
+export function drawFaults(random: Random, replicas: Replicas, targets: FaultTargets): Fault[] {
+  return Array.from({ length: between(random, 10, 17) }, () => drawFault(random, replicas, targets)).sort(
+    (a, b) => a.at - b.at,
+  );
 }
 
-function drawFault(random: Random, replicas: Record<ServiceName, number>): Fault {
-  const service = weighted(random, SERVICE_WEIGHTS);
-  const replica = { service, index: between(random, 0, replicas[service] - 1) };
+function drawFault(random: Random, replicas: Replicas, targets: FaultTargets): Fault {
+  const weights = targets.services.map((name) => [name, SERVICE_WEIGHTS[name] ?? USUAL_SERVICE_WEIGHT] as const);
+  const replica = drawReplica(random, weighted(random, Object.fromEntries(weights)), replicas);
   const kind = weighted(random, FAULT_WEIGHTS);
   const at = chance(random, 0.5)
     ? between(random, 0, LAST_FAULT_AT_MS)
@@ -130,12 +124,16 @@ function drawFault(random: Random, replicas: Record<ServiceName, number>): Fault
     at,
     ...(kind === 'presumed-dead'
       ? drawPresumedDead(random, replica, replicas)
-      : (drawProcessFault(random, kind, replica) ?? drawDependencyFault(random, kind))),
+      : (drawProcessFault(random, kind, replica) ?? drawDependencyFault(random, kind, targets))),
   };
 }
 
+function drawReplica(random: Random, service: string, replicas: Replicas): ReplicaId {
+  return { service, index: between(random, 0, (replicas[service] ?? 1) - 1) };
+}
+
 /** A rebuild of the read model, crashes of the processes that do it, and an operator who changes their mind. */
-export function drawRebuilds(random: Random, replicas: Record<ServiceName, number>): Fault[] {
+export function drawRebuilds(random: Random, replicas: Replicas): Fault[] {
   if (chance(random, 0.5)) return [];
   const at = between(random, 0, LAST_FAULT_AT_MS - 1_500);
   const rebuild = (after: number, how?: RebuildAction): Fault => ({
@@ -146,7 +144,7 @@ export function drawRebuilds(random: Random, replicas: Record<ServiceName, numbe
   const crash = (after: number): Fault => ({
     at: at + after,
     kind: 'crash',
-    replica: { service: 'order-history', index: between(random, 0, replicas['order-history'] - 1) },
+    replica: drawReplica(random, 'order-history', replicas),
     calls: between(random, 1, 120),
     after: chance(random, 0.5),
     silent: false,
@@ -195,7 +193,7 @@ function drawProcessFault(
   }
 }
 
-function drawPresumedDead(random: Random, replica: ReplicaId, replicas: Record<ServiceName, number>): UntimedFault {
+function drawPresumedDead(random: Random, replica: ReplicaId, replicas: Replicas): UntimedFault {
   return {
     kind: 'presumed-dead',
     replica: pickReplicated(random, replica, replicas),
@@ -205,24 +203,29 @@ function drawPresumedDead(random: Random, replica: ReplicaId, replicas: Record<S
 }
 
 /** A replica of a service that has another one to take over; `replica` if no service has two. */
-function pickReplicated(random: Random, replica: ReplicaId, replicas: Record<ServiceName, number>): ReplicaId {
-  const services = (Object.keys(SERVICE_WEIGHTS) as ServiceName[]).filter(
-    (name) => name !== 'gateway' && replicas[name] > 1,
-  );
+function pickReplicated(random: Random, replica: ReplicaId, replicas: Replicas): ReplicaId {
+  const services = Object.keys(replicas).filter((name) => name !== GATEWAY && replicas[name] !== 1);
   return services.length === 0 ? replica : { service: oneOf(random, services), index: between(random, 0, 1) };
 }
 
 /** A fault of a dependency of the processes. */
-function drawDependencyFault(random: Random, kind: keyof typeof FAULT_WEIGHTS): UntimedFault {
+function drawDependencyFault(
+  random: Random,
+  kind: keyof typeof FAULT_WEIGHTS,
+  { stores, databases, groups, queues }: FaultTargets,
+): UntimedFault {
   const lane = oneOf(random, ['log', 'tasks'] as const);
-  const store = oneOf(random, storeNames);
+  const store = oneOf(random, stores);
   const times = between(random, 1, 6);
   const target = oneOf<Dependency>(random, [
     `store:${store}`,
     `store:${store}`,
     lane,
     lane,
-    oneOf(random, READ_MODELS),
+    oneOf(
+      random,
+      databases.filter((name) => name.startsWith('model:')),
+    ),
     'provider',
     oneOf(random, ['provider', 'http', 'tokens'] as const),
   ]);
@@ -238,11 +241,11 @@ function drawDependencyFault(random: Random, kind: keyof typeof FAULT_WEIGHTS): 
     case 'relay-moved':
       return { kind, store, lane };
     case 'leases-lost':
-      return { kind, group: oneOf(random, ['orders.saga', 'order-history'] as const) };
+      return { kind, group: oneOf(random, groups) };
     case 'rebuild':
       return { kind };
     case 'poison':
-      return { kind, queue: oneOf(random, [...Object.values(commandQueues), notificationsQueue]) };
+      return { kind, queue: oneOf(random, queues) };
     default:
       return { kind: 'outage', target, ms: between(random, 100, 4_000) };
   }

@@ -1,4 +1,3 @@
-import { serviceNames } from '@tradewind/access/service-names.ts';
 import { createServicesClient } from '@tradewind/balancer/services-client.ts';
 import type { HttpClient, HttpRequest, HttpResponse } from '@tradewind/chassis/http/client.ts';
 import { httpErrors } from '@tradewind/chassis/http/client.ts';
@@ -19,7 +18,7 @@ const operations = portOperations('http', { reading: [], changing: ['send'] });
 export function servicesHttp(simulation: Simulation, process: SimulatedProcess): HttpClient {
   const originsOf = (service: string) => simulation.replicasOf(service).map(({ name }) => name);
   const endpoints = Object.fromEntries(
-    serviceNames.map((service) => [service, originsOf(service).map((origin) => ({ origin }))]),
+    simulation.system.services.map(({ name: service }) => [service, originsOf(service).map((origin) => ({ origin }))]),
   );
   const views = new Map<string, ServiceView>();
   const watch = new CallWatch({

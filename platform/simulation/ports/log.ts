@@ -3,7 +3,6 @@ import { memoryLog } from '@tradewind/log/memory/log.ts';
 import { logErrors, type Log, type LogRecord, type Message, type Position } from '@tradewind/log/port.ts';
 import { deliver, createPortCaller, type PortCaller } from '../runtime/port-call.ts';
 import { portOperations } from '../runtime/port-operation.ts';
-import { groupOfMachine } from '../faults/poison-records.ts';
 import type { SimulatedProcess } from '../runtime/process.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 import { faultyMethods } from './faulty-methods.ts';
@@ -21,8 +20,11 @@ const groupOperations = portOperations('log', {
 /** It counts as changing: a batch that was handled may be delivered again, as after a lost answer. */
 const { handle: handleOperation } = portOperations('log', { reading: [], changing: ['handle'] });
 
-/** A process's log, and the log's deliveries to its consumers. */
-export function faultyLog(simulation: Simulation, process: SimulatedProcess): Log {
+/**
+ * A process's log, and the log's deliveries to its consumers.
+ * @param ownGroup the group whose poison records the process also sees when it reads without a subscription.
+ */
+export function faultyLog(simulation: Simulation, process: SimulatedProcess, ownGroup = ''): Log {
   const callPort = createPortCaller(process);
   const log = memoryLog({
     clock: process.trueClock,
@@ -34,7 +36,8 @@ export function faultyLog(simulation: Simulation, process: SimulatedProcess): Lo
   const {
     machine: { name },
   } = process;
-  const asRead = (record: LogRecord) => simulation.activeFaults.poisonRecords.read(groupOfMachine(name), name, record);
+  const asRead = (group: string) => (record: LogRecord) =>
+    simulation.activeFaults.poisonRecords.read(group, name, record);
   return {
     features: log.features,
     ...faultyMethods(callPort, log, operations),
@@ -51,7 +54,7 @@ export function faultyLog(simulation: Simulation, process: SimulatedProcess): Lo
           log.subscribe(subscription, (batch) =>
             deliver(process, {
               operation: handleOperation,
-              work: () => consume(batch.map(asRead)),
+              work: () => consume(batch.map(asRead(subscription.group))),
               about: () => describeBatch(subscription.group, batch),
               onLostAnswer: () => Promise.reject(logErrors.error('log-unavailable', 'the position was not committed')),
             }),
@@ -59,7 +62,7 @@ export function faultyLog(simulation: Simulation, process: SimulatedProcess): Lo
         () => subscription.group,
       ),
     read: (topic, partition, from, limit) =>
-      callPort(operations.read, async () => (await log.read(topic, partition, from, limit)).map(asRead)),
+      callPort(operations.read, async () => (await log.read(topic, partition, from, limit)).map(asRead(ownGroup))),
     close: () => log.close(),
   };
 }

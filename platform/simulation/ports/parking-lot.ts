@@ -1,6 +1,5 @@
-import type { ParkingGroup } from '@tradewind/access/parking-groups.ts';
 import type { ParkingLot } from '@tradewind/log/parking/port.ts';
-import type { Dependency } from '../plan/faults.ts';
+import type { Dependency } from '../plan/targets.ts';
 import { createPortCaller } from '../runtime/port-call.ts';
 import { portOperations } from '../runtime/port-operation.ts';
 import type { SimulatedProcess } from '../runtime/process.ts';
@@ -14,19 +13,14 @@ const operationsOn = (target: Dependency) =>
     changing: ['park', 'redrive', 'claim', 'markHandled', 'fail', 'drop'],
   });
 
-const operationsByGroup: Record<ParkingGroup, ReturnType<typeof operationsOn>> = {
-  'orders.saga': operationsOn('store:orders'),
-  'order-history': operationsOn('model:order-history'),
-};
-
 /** A process's parking lot. */
 export function faultyParkingLot(
   simulation: Simulation,
   process: SimulatedProcess,
   lot: ParkingLot,
-  name: ParkingGroup,
+  database: Dependency,
 ): ParkingLot {
-  const operations = operationsByGroup[name];
+  const operations = operationsOn(database);
   const callPort = createPortCaller(process);
   const { poisonRecords } = simulation.activeFaults;
   const about = (_group: string, id: string) => id;

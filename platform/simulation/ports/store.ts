@@ -1,6 +1,5 @@
 import type { OutboxLane, Outbox } from '@tradewind/event-store/outbox.ts';
 import type { AppendEffects, EventStore, StreamWrite } from '@tradewind/event-store/port.ts';
-import type { StoreName } from '@tradewind/shop/ledger/ledger-sources.ts';
 import { createPortCaller } from '../runtime/port-call.ts';
 import { portOperations } from '../runtime/port-operation.ts';
 import type { SimulatedProcess } from '../runtime/process.ts';
@@ -8,7 +7,7 @@ import type { Simulation } from '../runtime/simulation.ts';
 import { describeAppend } from './describe.ts';
 import { faultyMethods } from './faulty-methods.ts';
 
-const operationsOn = (name: StoreName) =>
+const operationsOn = (name: string) =>
   portOperations(`store:${name}`, {
     reading: [
       'load',
@@ -35,21 +34,14 @@ const operationsOn = (name: StoreName) =>
     ],
   });
 
-const operationsByStore: Record<StoreName, ReturnType<typeof operationsOn>> = {
-  orders: operationsOn('orders'),
-  customers: operationsOn('customers'),
-  inventory: operationsOn('inventory'),
-  payments: operationsOn('payments'),
-};
-
 /** A process's event store. */
 export function faultyStore(
   simulation: Simulation,
   process: SimulatedProcess,
   store: EventStore & Outbox,
-  name: StoreName,
+  name: string,
 ): EventStore & Outbox {
-  const operations = operationsByStore[name];
+  const operations = operationsOn(name);
   const callPort = createPortCaller(process);
   const removals = new Map<OutboxLane, Promise<unknown>>();
   const faulty = faultyMethods(callPort, store, operations, {
@@ -115,10 +107,10 @@ function isHitByBug(
 async function removeWithCheck(
   { durable, portBreaches }: Simulation,
   store: Outbox,
-  name: StoreName,
+  name: string,
   { lane, epoch, ids }: { lane: OutboxLane; epoch: number; ids: number[] },
 ): Promise<boolean> {
-  const leads = durable.stores[name].leases.get(lane)?.epoch;
+  const leads = durable.of(name).store.leases.get(lane)?.epoch;
   const removed = await store.removePublished(lane, epoch, ids);
   if (removed && leads !== epoch)
     portBreaches.push({

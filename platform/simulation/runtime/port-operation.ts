@@ -5,7 +5,7 @@ import type { CodedError } from '@tradewind/messages/errors.ts';
 import { logErrors } from '@tradewind/log/port.ts';
 import { providerErrors } from '@tradewind/payments/provider/port.ts';
 import { tasksErrors } from '@tradewind/tasks/port.ts';
-import type { Dependency } from '../plan/faults.ts';
+import type { Dependency } from '../plan/targets.ts';
 
 /** A method of a port, and the errors that its caller gets when it fails. */
 export interface PortOperation {

@@ -1,8 +1,10 @@
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
-import { serviceNames } from '@tradewind/access/service-names.ts';
+import type { SettingValues } from '@tradewind/declaration/runtime/create-service.ts';
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { createSimulatedProvider, type SimulatedProvider } from '@tradewind/payments/provider/simulated.ts';
 import type { Plan } from '../plan/plan.ts';
+import type { SimulatedSystem } from '../simulated-system.ts';
 import type { Breach } from '../checks/breach.ts';
 import { createClock } from '../time/process-clock.ts';
 import { Scheduler } from '../time/scheduler.ts';
@@ -18,7 +20,8 @@ import { Trace } from './trace.ts';
 export class Simulation {
   readonly seed: number;
   readonly scheduler = new Scheduler();
-  readonly durable = new DurableStorage();
+  readonly system: SimulatedSystem;
+  readonly durable: DurableStorage;
   readonly activeFaults = new ActiveFaults();
   readonly wakeups = new SimulatedWakeups(this.scheduler);
   readonly trace: Trace;
@@ -28,8 +31,8 @@ export class Simulation {
   readonly uncheckedOrders = new Set<string>();
   readonly logger: Logger;
   readonly replicas: Replica[];
-  /** Settings of the orders service. */
-  readonly settings: { stepTimeoutMs: number };
+  /** Settings that differ from their defaults, for each service that has them. */
+  readonly settings: SettingValues;
   /** The payment provider is an external service: it does not crash. */
   readonly provider: SimulatedProvider;
   /** The true time. */
@@ -38,13 +41,18 @@ export class Simulation {
     later: (us, task) => this.scheduler.after(us, task),
   });
 
-  constructor({ seed, replicas, stepTimeoutMs }: Plan, { traced }: { traced: boolean }) {
+  constructor(
+    { seed, replicas, stepTimeoutMs }: Plan,
+    { traced, system }: { traced: boolean; system: SimulatedSystem },
+  ) {
     this.seed = seed;
-    this.settings = { stepTimeoutMs };
+    this.system = system;
+    this.durable = new DurableStorage(system);
+    this.settings = { STEP_TIMEOUT_MS: stepTimeoutMs };
     this.trace = new Trace(() => this.scheduler.now, traced);
     this.logger = createTraceLogger(this.trace);
-    this.replicas = serviceNames
-      .flatMap((service) => Array.from({ length: replicas[service] }, (_, index) => ({ service, index })))
+    this.replicas = Object.entries(replicas)
+      .flatMap(([service, length]) => Array.from({ length }, (_, index) => ({ service, index })))
       .map((id, index) => new Replica(id, index));
     this.provider = createSimulatedProvider({
       book: this.durable.providerBook,
@@ -59,6 +67,11 @@ export class Simulation {
       subject: name,
       detail: error instanceof Error ? (error.stack ?? error.message) : String(error),
     });
+  }
+
+  /** @returns undefined for the gateway */
+  declarationOf(service: string): DeclaredService | undefined {
+    return this.system.services.find(({ name }) => name === service);
   }
 
   replicasOf(service: string): Replica[] {

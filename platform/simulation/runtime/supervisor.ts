@@ -1,21 +1,5 @@
 import { withHealth } from '@tradewind/chassis/http/health.ts';
-import { mapParkingGroups, type ParkingGroup } from '@tradewind/access/parking-groups.ts';
-import type { Adapters } from '@tradewind/embedded/adapters.ts';
-import { createService, type ServiceDependencies } from '@tradewind/embedded/services.ts';
-import { topics } from '@tradewind/contracts/topology.ts';
-import { memoryEventStore } from '@tradewind/event-store/memory/store.ts';
-import { memoryParkingLot } from '@tradewind/log/parking/memory/lot.ts';
-import { memoryNotifications } from '@tradewind/notifications/model/memory/model.ts';
-import { memoryReadModel } from '@tradewind/order-history/read-model/memory/read-model.ts';
-import type { StoreName } from '@tradewind/shop/ledger/ledger-sources.ts';
-import { servicesHttp } from '../ports/http.ts';
-import { faultyLog } from '../ports/log.ts';
-import { faultyParkingLot } from '../ports/parking-lot.ts';
-import { faultyNotifications, faultyReadModel } from '../ports/read-models.ts';
-import { faultyProvider } from '../ports/provider.ts';
-import { faultyStore } from '../ports/store.ts';
-import { faultyTasks } from '../ports/tasks.ts';
-import { plainTextTokens } from '../ports/tokens.ts';
+import { composeProcess } from './compose-process.ts';
 import { SimulatedProcess } from './process.ts';
 import type { RunningService, Replica } from './replica.ts';
 import type { Simulation } from './simulation.ts';
@@ -37,8 +21,7 @@ export class Supervisor {
     if (replica.running) return;
     const { trace } = this.#simulation;
     const process = new SimulatedProcess(replica, (replica.runs += 1), this.#simulation);
-    const { composition, connection } = composeService(this.#simulation, process);
-    const { service, handler } = createService(replica.id.service, composition);
+    const { service, handler, connection } = composeProcess(this.#simulation, process, replica.id.service);
     const running: RunningService = { process, service, tasks: connection };
     replica.running = running;
     trace.note(process, 'starts');
@@ -98,58 +81,4 @@ export class Supervisor {
     this.#simulation.trace.note(process, 'has ended');
     this.#simulation.scheduler.after(downMs * 1_000, () => this.start(replica));
   }
-}
-
-function composeService(
-  simulation: Simulation,
-  process: SimulatedProcess,
-): { composition: ServiceDependencies; connection: RunningService['tasks'] } {
-  const { durable, logger } = simulation;
-  const wakeup = simulation.wakeups.forProcess(process);
-  const store = (name: StoreName) =>
-    faultyStore(
-      simulation,
-      process,
-      memoryEventStore({ topic: topics[name], name, clock: process.trueClock, wakeup, durable: durable.stores[name] }),
-      name,
-    );
-  const lot = (group: ParkingGroup) =>
-    faultyParkingLot(
-      simulation,
-      process,
-      memoryParkingLot({ clock: process.trueClock, durable: durable.parkingLots[group] }),
-      group,
-    );
-  const { tasks, connection } = faultyTasks(simulation, process);
-  const history = memoryReadModel(durable.history);
-  process.atEnd(() => void history.close());
-  const adapters: Adapters = {
-    stores: {
-      orders: store('orders'),
-      customers: store('customers'),
-      inventory: store('inventory'),
-      payments: store('payments'),
-    },
-    log: faultyLog(simulation, process),
-    parkingLots: mapParkingGroups(lot),
-    tasks,
-    wakeup,
-    close: () => Promise.resolve(),
-  };
-  return {
-    connection,
-    composition: {
-      adapters,
-      logger,
-      clock: process.clock,
-      random: process.random,
-      settings: simulation.settings,
-      history: faultyReadModel(simulation, process, history),
-      notifications: faultyNotifications(process, memoryNotifications(durable.notifications)),
-      provider: faultyProvider(simulation, process),
-      http: servicesHttp(simulation, process),
-      tokens: plainTextTokens(process),
-      secret: 'known to the services',
-    },
-  };
 }
