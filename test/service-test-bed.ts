@@ -1,15 +1,21 @@
+import type { HttpClient } from '@tradewind/chassis/http/client.ts';
 import { createServiceHandler } from '@tradewind/chassis/http/handler.ts';
 import type { Handler } from '@tradewind/chassis/http/raw.ts';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
-import type { Service, ServiceRuntime } from '@tradewind/chassis/service.ts';
+import type { Service } from '@tradewind/chassis/service.ts';
 import { localWakeup, type Wakeup } from '@tradewind/chassis/wakeup.ts';
+import type { Port } from '@tradewind/declaration/part.ts';
+import { createService, defaultsOf, type SettingValues } from '@tradewind/declaration/runtime/create-service.ts';
+import { simulateOwnPorts } from '@tradewind/declaration/runtime/own-ports.ts';
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import { topicOf } from '@tradewind/messages/names.ts';
 import { memoryEventStore } from '@tradewind/event-store/memory/store.ts';
 import type { Outbox } from '@tradewind/event-store/outbox.ts';
 import { storeErrors, type EventStore } from '@tradewind/event-store/port.ts';
 import { decodeEvent, encodeCommand } from '@tradewind/contracts/codec.ts';
 import type { CommandOf, DomainEvent } from '@tradewind/contracts/catalogue.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
-import { exchanges, commandQueues, type topics } from '@tradewind/contracts/topology.ts';
+import { exchanges, commandQueues } from '@tradewind/contracts/topology.ts';
 import { memoryLog } from '@tradewind/log/memory/log.ts';
 import { memoryParkingLot } from '@tradewind/log/parking/memory/lot.ts';
 import type { ParkingLot } from '@tradewind/log/parking/port.ts';
@@ -22,13 +28,22 @@ import { VirtualClock } from './virtual-clock.ts';
 
 export interface TestPorts {
   store: EventStore & Outbox;
-  outbox: Outbox;
   log: Log;
   lot: ParkingLot;
   tasks: Tasks;
   wakeup: Wakeup;
 }
 export type Directed = CommandOf<keyof typeof commandQueues>;
+
+/** What differs for one replica. */
+export interface ReplicaOptions {
+  settings?: SettingValues;
+  /** Wraps the store that all replicas share. */
+  store?(shared: TestPorts['store']): TestPorts['store'];
+  http?: HttpClient;
+  /** In the place of the simulated adapters of the service's own ports. */
+  adapters?: [Port, unknown][];
+}
 
 interface ServiceRequest {
   caller?: string;
@@ -54,25 +69,29 @@ export function loseAppendResponses<Store extends EventStore>(store: Store, nth:
   };
 }
 
-/** One event-sourced service, or several replicas of it, on memory adapters and virtual time. */
+/** One declared service with an event store, or several replicas of it, on memory adapters and virtual time. */
 export class ServiceTestBed {
   readonly clock = new VirtualClock();
   readonly random = seededRandom(7);
   readonly ports: TestPorts;
-  readonly #name: keyof typeof topics;
+  /** Of the replica that started last. */
+  metrics = new Registry();
+  readonly #declared: DeclaredService;
+  readonly #durable = new Map<Port, unknown>();
   readonly #topic: string;
   readonly #services: Service[] = [];
   readonly #handlers: Handler[] = [];
 
-  constructor(name: keyof typeof topics, topic: string) {
-    this.#name = name;
+  constructor(declared: DeclaredService) {
+    const { name } = declared;
+    const topic = topicOf(name);
+    this.#declared = declared;
     this.#topic = topic;
     const { clock, random } = this;
     const wakeup = localWakeup();
     const store = memoryEventStore({ topic, name, clock, wakeup });
     this.ports = {
       store,
-      outbox: store,
       log: memoryLog({ clock, wakeup }),
       lot: memoryParkingLot({ clock }),
       tasks: memoryTasks({ clock, random, wakeup }),
@@ -81,15 +100,30 @@ export class ServiceTestBed {
   }
 
   /** Starts another replica. */
-  async start(make: (ports: TestPorts, world: ServiceRuntime) => Service): Promise<Service> {
-    const world = {
+  async start({
+    settings = {},
+    store = (shared) => shared,
+    http,
+    adapters = [],
+  }: ReplicaOptions = {}): Promise<Service> {
+    const declared = this.#declared;
+    this.metrics = new Registry();
+    const runtime = {
       clock: this.clock,
       random: this.random,
       logger: pino({ level: 'silent' }),
-      metrics: new Registry(),
+      metrics: this.metrics,
     };
-    const service = make(this.ports, world);
-    this.#handlers.push(createServiceHandler(service, world));
+    const values = { ...defaultsOf(declared), ...settings };
+    const simulated = simulateOwnPorts(declared, { runtime, settings: values, durable: this.#durable });
+    const ports = {
+      ...this.ports,
+      store: store(this.ports.store),
+      http,
+      adapters: new Map([...simulated, ...adapters]),
+    };
+    const service = createService(declared, ports, runtime, values);
+    this.#handlers.push(createServiceHandler(service, runtime));
     await service.start();
     this.#services.push(service);
     return service;
@@ -132,7 +166,7 @@ export class ServiceTestBed {
   waitUntilSettled(): Promise<void> {
     return this.clock.until(async () => {
       const depths = await this.ports.tasks.depths();
-      const backlogs = await Promise.all([this.ports.outbox.backlog('log'), this.ports.outbox.backlog('tasks')]);
+      const backlogs = await Promise.all([this.ports.store.backlog('log'), this.ports.store.backlog('tasks')]);
       return (
         depths.every(({ ready, unsettled, retrying }) => [ready, unsettled, retrying].every((count) => count === 0)) &&
         backlogs.every(({ rows }) => rows === 0)
@@ -163,7 +197,7 @@ export class ServiceTestBed {
     { caller = 'operator:olga', key, body, headers: more, replica = 0 }: ServiceRequest = {},
   ) {
     const handler = this.#handlers[replica];
-    if (!handler) throw new Error(`${this.#name} has not been started`);
+    if (!handler) throw new Error(`${this.#declared.name} has not been started`);
     const headers = {
       ...(caller && { 'x-caller': caller }),
       ...(key !== undefined && { 'idempotency-key': key }),

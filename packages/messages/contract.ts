@@ -14,6 +14,14 @@ export interface DetailedSpec extends Partial<Pick<Versioned, 'earlier'>> {
   type?: string;
   /** For a command that is broadcast or routed by pattern. It gets no queue: its consumers bind their own. */
   exchange?: Exchange;
+  /** For such a command: how its senders form its routing key. Only documents use it. */
+  routingKey?: RoutingKey;
+}
+
+/** A routing key such as `due.{branch}`, with the meaning of each parameter. */
+export interface RoutingKey {
+  template: string;
+  parameters: Record<string, { description: string; enum?: string[] }>;
 }
 
 /** An event or a command as the domain sees it. */
@@ -48,6 +56,7 @@ export interface CommandType<
   readonly exchange: Exchange;
   /** Its queue, which is also its routing key. It counts only on the exchange of commands. */
   readonly queue: string;
+  readonly routingKey?: RoutingKey | undefined;
 }
 /* eslint-enable @typescript-eslint/no-explicit-any */
 
@@ -106,9 +115,9 @@ function toEvent(service: string, name: string, spec: MessageSpec): EventType {
 }
 
 function toCommand(service: string, name: string, spec: MessageSpec): CommandType {
-  const { exchange = commandExchange } = detailsOf(spec);
+  const { exchange = commandExchange, routingKey } = detailsOf(spec);
   const queue = `${service}.${kebabCase(name)}`;
-  return Object.assign(toMessage(service, name, spec), { kind: 'command' as const, exchange, queue });
+  return Object.assign(toMessage(service, name, spec), { kind: 'command' as const, exchange, queue, routingKey });
 }
 
 function toMessage(service: string, name: string, spec: MessageSpec): MessageType<string, unknown, string> {

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { asyncApi } from './asyncapi.ts';
+import { asyncApiOf } from '@tradewind/declaration/documents/asyncapi.ts';
+import { messageSchemasOf } from '@tradewind/declaration/documents/message-schemas.ts';
 import { catalogues, problems } from './catalogues.ts';
 import { configurationPage } from './configuration.ts';
 import { errorsPage } from './errors.ts';
@@ -9,13 +10,15 @@ import type { KeptResults } from '@tradewind/simulation/mutants/results.ts';
 import { mutants } from '@tradewind/simulation/mutants/list.ts';
 import { json } from './json.ts';
 import { plantedBugsPage } from './planted-bugs.ts';
-import { schemaFiles } from './schemas.ts';
+import { shop } from './shop.ts';
+
+const LICENSE = { name: 'Apache-2.0', url: 'https://www.apache.org/licenses/LICENSE-2.0' };
 
 /** Every generated document, by its path below docs/. */
 export function documents(): Map<string, string> {
   return new Map([
-    ...[...schemaFiles()].map(([name, content]) => [`schemas/${name}`, content] as const),
-    ['asyncapi.json', json(asyncApi(ownVersion()))],
+    ...[...messageSchemasOf(shop)].map(([name, schema]) => [`schemas/${name}`, json(schema)] as const),
+    ['asyncapi.json', json(asyncApiOf(shop, { title: 'Tradewind messages', version: ownVersion(), license: LICENSE }))],
     ['errors.md', errorsPage(problems, catalogues)],
     ['features.md', featuresPage()],
     ['configuration.md', configurationPage(configurations)],

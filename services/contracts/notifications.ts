@@ -16,6 +16,13 @@ export const notifications = contract('notifications', {
       }),
       summary: 'Notify the customer; sent to the topic exchange.',
       exchange: { name: 'tradewind.notifications', kind: 'topic' },
+      routingKey: {
+        template: 'order.{outcome}.{customer}',
+        parameters: {
+          outcome: { enum: ['confirmed', 'cancelled'], description: 'What became of the order.' },
+          customer: { description: 'Customer id as one word: dots become underscores.' },
+        },
+      },
     },
   },
 });

@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import type { CommandOf } from '@tradewind/contracts/catalogue.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
-import { commandQueues, topics } from '@tradewind/contracts/topology.ts';
+import { commandQueues } from '@tradewind/contracts/topology.ts';
 import { loseAppendResponses, ServiceTestBed } from '../../test/service-test-bed.ts';
-import { customers } from './factory.ts';
+import customers from './service.ts';
 
 const eur = (amount: number) => ({ amount, currency: 'EUR' });
 const credit = (
@@ -14,8 +14,8 @@ const credit = (
 let platform: ServiceTestBed;
 
 beforeEach(async () => {
-  platform = new ServiceTestBed('customers', topics.customers);
-  await platform.start(customers);
+  platform = new ServiceTestBed(customers);
+  await platform.start();
 });
 afterEach(() => platform.stop());
 
@@ -55,7 +55,7 @@ test('a credit limit is changed only if the customer is still as it was read', a
       headers: { 'if-match': headers['etag'] ?? '' },
       ...more,
     });
-  await platform.start(customers);
+  await platform.start();
   const both = await Promise.all([change(200), change(300, { replica: 1 })]);
   expect(both.map(({ status }) => status).sort()).toEqual([200, 412]);
   expect(both.find(({ status }) => status === 412)?.body).toMatchObject({ code: 'precondition-failed' });
@@ -123,7 +123,7 @@ test('an event tells whose story it belongs to and what caused it', async () => 
 });
 
 test('commands that come many times, to two replicas at once, take effect once', async () => {
-  await platform.start(customers);
+  await platform.start();
   await register(100);
   const orders = Array.from({ length: 12 }, (_, index) => `order-${index}`);
   const reservations = orders.map((order) => credit('ReserveCredit', order, 10));
@@ -144,7 +144,7 @@ test('commands that come many times, to two replicas at once, take effect once',
 
 test('commands whose commit is not heard of come again, and take effect once', async () => {
   await register(200);
-  await platform.start((ports, world) => customers({ ...ports, store: loseAppendResponses(ports.store, 2) }, world));
+  await platform.start({ store: (store) => loseAppendResponses(store, 2) });
   const orders = Array.from({ length: 20 }, (_, index) => `order-${index}`);
   await platform.send(...orders.map((order) => credit('ReserveCredit', order, 10)));
   await platform.waitUntilSettled();

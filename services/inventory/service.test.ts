@@ -3,9 +3,9 @@ import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import type { CommandOf } from '@tradewind/contracts/catalogue.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
-import { exchanges, commandQueues, topics } from '@tradewind/contracts/topology.ts';
+import { exchanges, commandQueues } from '@tradewind/contracts/topology.ts';
 import { loseAppendResponses, ServiceTestBed } from '../../test/service-test-bed.ts';
-import { inventory } from './factory.ts';
+import inventory from './service.ts';
 
 type Stock = 'ReserveStock' | 'ReleaseStock' | 'SellStock';
 const stock = (type: Stock, orderId: string, wanted: Record<string, number>): CommandOf<Stock> => ({
@@ -15,8 +15,8 @@ const stock = (type: Stock, orderId: string, wanted: Record<string, number>): Co
 let platform: ServiceTestBed;
 
 beforeEach(async () => {
-  platform = new ServiceTestBed('inventory', topics.inventory);
-  await platform.start(inventory);
+  platform = new ServiceTestBed(inventory);
+  await platform.start();
 });
 afterEach(() => platform.stop());
 
@@ -98,8 +98,8 @@ test('an order is reserved, then sold, in one event each that counts for all its
 
 test('who reads the log by product gets an event for each line', async () => {
   await platform.stop();
-  platform = new ServiceTestBed('inventory', topics.inventory);
-  await platform.start((ports, world) => inventory(ports, world, { quantityEvents: true }));
+  platform = new ServiceTestBed(inventory);
+  await platform.start({ settings: { QUANTITY_EVENTS: 'true' } });
   await shelve({ tea: 5, rum: 5 });
   await platform.send(stock('ReserveStock', 'one', { tea: 2, rum: 1 }));
   await platform.waitUntilSettled();
@@ -136,17 +136,18 @@ test('a command is remembered once it is handled, though it led to nothing', asy
 
 test('an order that is short is refused at the first look, though others buy the product meanwhile', async () => {
   await platform.stop();
-  platform = new ServiceTestBed('inventory', topics.inventory);
+  platform = new ServiceTestBed(inventory);
   let othersBuy = false;
-  await platform.start((ports, world) => {
-    const { store } = ports;
-    const findLevels: typeof store.findLevels = async (wanted) => {
-      const found = await store.findLevels(wanted);
-      const bought = { name: streamName.product('tea'), expected: 'any' as const, free: -1, held: 1 };
-      if (othersBuy) await store.append([], { levels: [bought] });
-      return found;
-    };
-    return inventory({ ...ports, store: { ...store, findLevels } }, world);
+  await platform.start({
+    store: (store) => ({
+      ...store,
+      async findLevels(wanted) {
+        const found = await store.findLevels(wanted);
+        const bought = { name: streamName.product('tea'), expected: 'any' as const, free: -1, held: 1 };
+        if (othersBuy) await store.append([], { levels: [bought] });
+        return found;
+      },
+    }),
   });
   await shelve({ tea: 50 });
   othersBuy = true;
@@ -159,18 +160,19 @@ test('an order that is short is refused at the first look, though others buy the
 
 test('an order is not refused for want of units that arrive at that moment', async () => {
   await platform.stop();
-  platform = new ServiceTestBed('inventory', topics.inventory);
+  platform = new ServiceTestBed(inventory);
   let isLate = false;
-  await platform.start((ports, world) => {
-    const { store } = ports;
-    const findLevels: typeof store.findLevels = async (wanted) => {
-      const found = await store.findLevels(wanted);
-      const arrives = { name: streamName.product('tea'), expected: 'any' as const, free: 20 };
-      if (isLate) await store.append([], { levels: [arrives] });
-      isLate = false;
-      return found;
-    };
-    return inventory({ ...ports, store: { ...store, findLevels } }, world);
+  await platform.start({
+    store: (store) => ({
+      ...store,
+      async findLevels(wanted) {
+        const found = await store.findLevels(wanted);
+        const arrives = { name: streamName.product('tea'), expected: 'any' as const, free: 20 };
+        if (isLate) await store.append([], { levels: [arrives] });
+        isLate = false;
+        return found;
+      },
+    }),
   });
   await shelve({ tea: 50 });
   isLate = true;
@@ -210,7 +212,7 @@ test('a release that overtakes its reservation bars it', async () => {
 });
 
 test('overlapping orders of fifteen lines, each command twice and at two replicas, take all lines or none', async () => {
-  await platform.start(inventory);
+  await platform.start();
   const random = seededRandom(3);
   const shelf = Object.fromEntries(Array.from({ length: 20 }, (_, index) => [`p-${index}`, 12]));
   await shelve(shelf);
@@ -263,7 +265,7 @@ function add(totals: Record<string, number>, wanted: Record<string, number>): vo
 }
 
 test('units that arrive or come back can be ordered at once, at every replica', async () => {
-  await platform.start(inventory);
+  await platform.start();
   await shelve({ tea: 1 });
   const reserve = async (orderId: string, units: number) => {
     await platform.send(stock('ReserveStock', orderId, { tea: units }));
@@ -295,7 +297,7 @@ test('deliveries of a product that sells fast all arrive', async () => {
 
 test('commands whose commit is not heard of come again, and take effect once', async () => {
   await shelve({ tea: 200, rum: 200 });
-  await platform.start((ports, world) => inventory({ ...ports, store: loseAppendResponses(ports.store, 2) }, world));
+  await platform.start({ store: (store) => loseAppendResponses(store, 2) });
   const orders = Array.from({ length: 20 }, (_, index) => `o-${index}`);
   await platform.send(...orders.map((order) => stock('ReserveStock', order, { tea: 5, rum: 5 })));
   await platform.waitUntilSettled();
@@ -309,9 +311,9 @@ test('commands whose commit is not heard of come again, and take effect once', a
 
 test('orders for a product that has run out take one append each, and get it as soon as another replica has more', async () => {
   await platform.stop();
-  platform = new ServiceTestBed('inventory', topics.inventory);
+  platform = new ServiceTestBed(inventory);
   const append = jest.spyOn(platform.ports.store, 'append');
-  await platform.start(inventory);
+  await platform.start();
   await shelve({ tea: 1, rum: 9 });
   const reserve = async (orderId: string) => {
     append.mockClear();

@@ -7,12 +7,14 @@ import { systemLogger } from '@tradewind/chassis/system/logger.ts';
 import { encodeCommand } from '@tradewind/contracts/codec.ts';
 import type { CommandOf } from '@tradewind/contracts/catalogue.ts';
 import { exchanges, notificationsQueue } from '@tradewind/contracts/topology.ts';
+import { localWakeup } from '@tradewind/chassis/wakeup.ts';
+import { createService } from '@tradewind/declaration/runtime/create-service.ts';
 import { memoryTasks } from '@tradewind/tasks/memory/tasks.ts';
 import type { Task, Tasks } from '@tradewind/tasks/port.ts';
 import { Registry } from 'prom-client';
 import { VirtualClock } from '../../test/virtual-clock.ts';
 import { memoryNotifications } from './model/memory/model.ts';
-import { notifications } from './factory.ts';
+import notifications, { notificationModel } from './service.ts';
 
 let clock: VirtualClock;
 let tasks: Tasks;
@@ -23,9 +25,9 @@ beforeEach(async () => {
   clock = new VirtualClock();
   const random = seededRandom(3);
   tasks = memoryTasks({ clock, random });
-  const model = memoryNotifications();
+  const ports = { tasks, wakeup: localWakeup(), adapters: new Map([[notificationModel, memoryNotifications()]]) };
   const world = () => ({ clock, random, logger: systemLogger({ level: 'silent' }), metrics: new Registry() });
-  services = [notifications({ tasks, model }, world()), notifications({ tasks, model }, world())];
+  services = [createService(notifications, ports, world()), createService(notifications, ports, world())];
   for (const service of services) await service.start();
   handler = createServiceHandler(services[0] as Service, world());
 });

@@ -17,7 +17,7 @@ import { DurableReadModel } from './read-model/memory/generations.ts';
 import { memoryReadModel } from './read-model/memory/read-model.ts';
 import type { ReadModel } from './read-model/port.ts';
 import { catchUpWithLog } from './rebuild/catch-up.ts';
-import { orderHistory } from './factory.ts';
+import { createHistory } from './contract/create-history.ts';
 
 let clock: VirtualClock;
 let log: Log;
@@ -35,7 +35,7 @@ beforeEach(async () => {
   metrics = new Registry();
   const world = { clock, random: seededRandom(1), logger: systemLogger({ level: 'silent' }), metrics };
   // Tests replace `log.read` while the service runs.
-  service = orderHistory({ log: { ...log, read: (...where) => log.read(...where) }, lot, model }, world);
+  service = createHistory({ log: { ...log, read: (...where) => log.read(...where) }, lot, model }, world);
   handler = createServiceHandler(service, world);
   await service.start();
 });
@@ -144,7 +144,7 @@ test('the audit trail too is waited for, by who just wrote', async () => {
 });
 
 test('who asks for a version that another replica folds is answered soon after', async () => {
-  const other = orderHistory(
+  const other = createHistory(
     { log: memoryLog({ clock }), lot, model },
     { clock, random: seededRandom(2), logger: systemLogger({ level: 'silent' }), metrics: new Registry() },
   );
@@ -331,7 +331,7 @@ test('a restart goes on where the read model is, not where the log believes the 
   await settled();
   await service.stop();
   const lost = memoryReadModel();
-  service = orderHistory(
+  service = createHistory(
     { log, lot, model: lost },
     { clock, random: seededRandom(1), logger: systemLogger({ level: 'silent' }), metrics: new Registry() },
   );
@@ -398,7 +398,7 @@ test('a rebuild whose process ends continues in the next, and every replica can 
   const durable = new DurableReadModel();
   await catchUpWithLog(memoryReadModel(durable), log);
   const lost = memoryReadModel(durable);
-  const first = orderHistory({ log: stuck, lot, model: lost }, world);
+  const first = createHistory({ log: stuck, lot, model: lost }, world);
   await first.start();
   await createServiceHandler(
     first,
@@ -417,7 +417,7 @@ test('a rebuild whose process ends continues in the next, and every replica can 
     body: Buffer.from(''),
   };
   const metrics = new Registry();
-  const next = orderHistory({ log, lot, model: memoryReadModel(durable) }, { ...world, metrics });
+  const next = createHistory({ log, lot, model: memoryReadModel(durable) }, { ...world, metrics });
   const shown = async (...registries: Registry[]) =>
     Promise.all(
       registries.map(async (registry) =>
@@ -555,7 +555,7 @@ test('events that a database refuses are parked with their order, and those arou
       return model.apply(changes, advance);
     },
   };
-  service = orderHistory(
+  service = createHistory(
     { log, lot, model: spoilt },
     { clock, random: seededRandom(1), logger: systemLogger({ level: 'silent' }), metrics: new Registry() },
   );

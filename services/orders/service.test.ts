@@ -1,23 +1,17 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { createInProcessHttpClient } from '@tradewind/chassis/http/in-process-client.ts';
 import type { Handler } from '@tradewind/chassis/http/raw.ts';
-import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
-import { storeErrors, type EventStore } from '@tradewind/event-store/port.ts';
+import { storeErrors } from '@tradewind/event-store/port.ts';
 import { decodeCommand, encodeEvent } from '@tradewind/contracts/codec.ts';
 import type { CommandOf, DomainEvent } from '@tradewind/contracts/catalogue.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { everyStep } from '@tradewind/contracts/saga-events.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
-import {
-  exchangeDeclaration,
-  exchanges,
-  notificationsQueue,
-  commandQueues,
-  topics,
-} from '@tradewind/contracts/topology.ts';
-import type { Registry } from 'prom-client';
-import { ServiceTestBed, type TestPorts } from '../../test/service-test-bed.ts';
-import { orders, type OrdersSettings } from './factory.ts';
+import { exchanges, notificationsQueue, commandQueues, topics } from '@tradewind/contracts/topology.ts';
+import { notifications } from '@tradewind/contracts/notifications.ts';
+import { commandExchange } from '@tradewind/messages/names.ts';
+import { ServiceTestBed, type ReplicaOptions, type TestPorts } from '../../test/service-test-bed.ts';
+import orders from './service.ts';
 
 type Asked = CommandOf<keyof typeof commandQueues>;
 type Answer = (command: Asked) => DomainEvent[];
@@ -39,7 +33,6 @@ const willing: { [Name in Asked['type']]: (orderId: string) => DomainEvent } = {
 };
 
 let platform: ServiceTestBed;
-let registry: Registry;
 /** Ids of the commands that were delivered, in order. */
 let asked: string[];
 let traces: Set<string | undefined>;
@@ -77,7 +70,7 @@ async function say(
 async function startParticipants({ tasks }: TestPorts): Promise<void> {
   const queues = Object.values(commandQueues);
   await tasks.declare({
-    exchanges: [exchangeDeclaration('commands'), exchangeDeclaration('notifications')],
+    exchanges: [commandExchange, notifications.NotifyCustomer.exchange],
     queues: [...queues, notificationsQueue].map((name) => ({ name })),
     bindings: [
       ...queues.map((name) => ({ exchange: exchanges.commands, queue: name, pattern: name })),
@@ -115,28 +108,24 @@ const inventory: Handler = async () => ({
   body: JSON.stringify({ items: [{ productId: 'p1', name: 'Tea', price }] }),
 });
 
-type Options = Partial<OrdersSettings> & { change?: (store: EventStore) => EventStore; held?: () => boolean };
+type Store = TestPorts['store'];
+type Options = Pick<ReplicaOptions, 'settings'> & { change?: (store: Store) => Store; held?: () => boolean };
 /** `held`: while true, committed events do not reach the log. */
-const make =
-  ({ change = (store) => store, held = () => false, ...settings }: Options = {}) =>
-  (ports: TestPorts, world: ServiceRuntime) => {
-    registry = world.metrics;
-    const outbox = differing(ports.outbox, {
-      scan: async (lane, floor, limit) => (lane === 'log' && held() ? [] : ports.outbox.scan(lane, floor, limit)),
-    });
-    return orders(
-      { ...ports, outbox, store: change(ports.store), http: createInProcessHttpClient(() => inventory, world.clock) },
-      world,
-      settings,
-    );
-  };
+const make = ({ change = (store) => store, held = () => false, settings = {} }: Options = {}): ReplicaOptions => ({
+  settings,
+  http: createInProcessHttpClient(() => inventory, platform.clock),
+  store: (store) =>
+    differing(change(store), {
+      scan: async (lane, floor, limit) => (lane === 'log' && held() ? [] : store.scan(lane, floor, limit)),
+    }),
+});
 
 /** A port with some calls replaced. */
 const differing = <Port extends object>(port: Port, calls: Partial<Port>): Port =>
   new Proxy(port, { get: (real, name) => Reflect.get(name in calls ? calls : real, name) as unknown });
 
 beforeEach(async () => {
-  platform = new ServiceTestBed('orders', topics.orders);
+  platform = new ServiceTestBed(orders);
   [asked, traces, told, said, instead] = [[], new Set(), [], [], {}];
   await startParticipants(platform.ports);
 });
@@ -163,7 +152,7 @@ const reached = (type: DomainEvent['type'], orderId = 'o1') =>
 const notified = () => told.map(({ data }) => (data as CommandOf<'NotifyCustomer'>['data']).kind);
 const timers = () => platform.ports.store.dueTimers(Number.MAX_SAFE_INTEGER, 10);
 const metric = async (name: string) =>
-  (await registry.getSingleMetric(name)?.get())?.values.map(({ value, labels }) => ({ value, labels }));
+  (await platform.metrics.getSingleMetric(name)?.get())?.values.map(({ value, labels }) => ({ value, labels }));
 
 test('an order is secured, confirmed, settled and told of, once, though every fact comes twice', async () => {
   await platform.start(make());
@@ -341,7 +330,7 @@ test('a step whose timer was set by a clock that was hours ahead times out as if
 test('a settling step that goes unheard is asked for until it is done, with growing patience', async () => {
   let heard = 0;
   instead.SellStock = ({ data: { orderId } }) => ((heard += 1) < 7 ? [] : [willing.SellStock(orderId)]);
-  await platform.start(make({ stepTimeoutMs: 500 }));
+  await platform.start(make({ settings: { STEP_TIMEOUT_MS: 500 } }));
   const begun = platform.clock.now();
   await place();
   await ended();
@@ -356,7 +345,7 @@ test('a refund that fails permanently parks the saga until an operator resumes i
   instead.RefundPayment = ({ data: { orderId } }) => [
     { type: 'RefundFailed', data: { orderId, detail: 'account closed' } },
   ];
-  await platform.start(make({ reminderMs: 15_000 }));
+  await platform.start(make({ settings: { REMINDER_MS: 15_000 } }));
   await place();
   await platform.clock.until(() => asked.includes('o1:take-payment'));
   expect(await platform.request('POST', '/sagas/o1/resume')).toMatchObject({
@@ -412,7 +401,7 @@ test('a refund that fails permanently parks the saga until an operator resumes i
 
 test('a store that loses its answers after the commit makes nothing happen twice', async () => {
   let appends = 0;
-  const losing = (store: EventStore) =>
+  const losing = (store: Store) =>
     differing(store, {
       async append(...call) {
         const versions = await store.append(...call);
@@ -434,7 +423,7 @@ test('a store that loses its answers after the commit makes nothing happen twice
 
 test('facts that concern no saga cost no call of the store', async () => {
   const calls: string[] = [];
-  const counting = (store: EventStore) =>
+  const counting = (store: Store) =>
     new Proxy(store, {
       get(real, name) {
         if (typeof name === 'string' && ['append', 'load'].includes(name)) calls.push(name);

@@ -8,7 +8,7 @@ import type { ChargeStore } from './provider/charge-store.ts';
 import { createMemoryChargeStore } from './provider/memory/charge-store.ts';
 import { paymentKey, providerErrors, type PaymentProvider } from './provider/port.ts';
 import { createSimulatedProvider, type SimulatedProvider } from './provider/simulated.ts';
-import { payments } from './factory.ts';
+import payments, { provider as providerPort } from './service.ts';
 
 const eur = (amount: number) => ({ amount, currency: 'EUR' });
 const take = (orderId: string, paymentMethod = 'card-ok'): CommandOf<'TakePayment'> => ({
@@ -34,11 +34,11 @@ const observed = (): PaymentProvider => ({
   refund: (key) => provider.refund(key),
   onCallback: (listener) => provider.onCallback(listener),
 });
-const start = () => platform.start((ports, world) => payments({ ...ports, provider: observed() }, world));
+const start = () => platform.start({ adapters: [[providerPort, observed()]] });
 beforeEach(async () => {
   charged = [];
   instead = {};
-  platform = new ServiceTestBed('payments', topics.payments);
+  platform = new ServiceTestBed(payments);
   book = createMemoryChargeStore();
   provider = createSimulatedProvider({ book, clock: platform.clock, random: platform.random });
   await start();
@@ -117,9 +117,7 @@ test('commands that come many times, to two replicas at once, move money once', 
 });
 
 test('commands whose commit is not heard of come again, and move money once', async () => {
-  await platform.start((ports, world) =>
-    payments({ ...ports, store: loseAppendResponses(ports.store, 2), provider: observed() }, world),
-  );
+  await platform.start({ store: (store) => loseAppendResponses(store, 2), adapters: [[providerPort, observed()]] });
   const orders = Array.from({ length: 12 }, (_, index) => `o-${index}`);
   await platform.send(...orders.map((order) => take(order)));
   await platform.waitUntilSettled();

@@ -40,9 +40,7 @@ export function composeProcess(simulation: Simulation, process: SimulatedProcess
   const http = signCallers(servicesHttp(simulation, process), SECRET);
   const declared = simulation.declarationOf(name);
   if (!declared) {
-    const { routes, services } = simulation.system.manifest;
-    const settings = { routes, services: services.map((each) => each.name) };
-    const service = gateway({ http, tokens: plainTextTokens(process) }, runtime, settings);
+    const service = gateway(simulation.system.manifest, { http, tokens: plainTextTokens(process) }, runtime);
     return { service, handler: service.handler, connection };
   }
   const access = accessOf(declared);

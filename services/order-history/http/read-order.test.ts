@@ -13,7 +13,7 @@ import { Registry } from 'prom-client';
 import { VirtualClock } from '../../../test/virtual-clock.ts';
 import { OrderEvents, type OrderOutcome, type PublishedEvent } from '../contract/order-events.ts';
 import { memoryReadModel } from '../read-model/memory/read-model.ts';
-import { orderHistory } from '../factory.ts';
+import { createHistory } from '../contract/create-history.ts';
 
 let clock: VirtualClock;
 let log: Log;
@@ -38,7 +38,7 @@ const workingOrders: Handler = ({ path }) => {
 async function start(http: HttpClient | undefined): Promise<void> {
   metrics = new Registry();
   const world = { clock, random: seededRandom(1), logger: systemLogger({ level: 'silent' }), metrics };
-  service = orderHistory({ log, lot: memoryParkingLot({ clock }), model: memoryReadModel(), http }, world);
+  service = createHistory({ log, lot: memoryParkingLot({ clock }), model: memoryReadModel(), http }, world);
   handler = createServiceHandler(service, world);
   await service.start();
 }

@@ -3,9 +3,9 @@ import { createInProcessHttpClient } from '@tradewind/chassis/http/in-process-cl
 import type { RawRequest } from '@tradewind/chassis/http/raw.ts';
 import { encodeCommand, encodeEvent } from '@tradewind/contracts/codec.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
-import { exchanges, topics } from '@tradewind/contracts/topology.ts';
+import { exchanges } from '@tradewind/contracts/topology.ts';
 import { ServiceTestBed } from '../../../test/service-test-bed.ts';
-import { orders, type OrdersSettings } from '../factory.ts';
+import orders from '../service.ts';
 
 let platform: ServiceTestBed;
 /** The products of inventory, and the requests that it got. */
@@ -23,19 +23,16 @@ beforeEach(async () => {
   ]);
   asked = [];
   inventory = 'up';
-  platform = new ServiceTestBed('orders', topics.orders);
+  platform = new ServiceTestBed(orders);
   await startReplica();
 });
 afterEach(() => platform.stop());
 
-const startReplica = (settings: Partial<OrdersSettings> = {}) =>
-  platform.start((ports, world) =>
-    orders(
-      { ...ports, http: createInProcessHttpClient(() => (inventory === 'down' ? undefined : answer), world.clock) },
-      world,
-      settings,
-    ),
-  );
+const startReplica = (settings = {}) =>
+  platform.start({
+    settings,
+    http: createInProcessHttpClient(() => (inventory === 'down' ? undefined : answer), platform.clock),
+  });
 
 async function answer(request: RawRequest) {
   asked.push(request);
@@ -147,7 +144,7 @@ test('a customer may choose an id that nobody guesses, and takes or finds no oth
 });
 
 test('where any id is allowed, a customer may choose cart-42, and OpenAPI tells the rule in force', async () => {
-  await startReplica({ customerOrderIds: 'any' });
+  await startReplica({ CUSTOMER_ORDER_IDS: 'any' });
   const placeAs = (caller: string, orderId: string, replica = 1) =>
     platform.request('POST', '/orders', { caller, key: orderId, body: { ...order(['tea', 1]), orderId }, replica });
   expect(await placeAs('customer:ada', 'cart-42', 0)).toMatchObject({
@@ -169,7 +166,7 @@ test('where any id is allowed, a customer may choose cart-42, and OpenAPI tells 
 });
 
 test('a versioned Location names the version, and a repeated request gets the Location of its first answer', async () => {
-  await startReplica({ orderLocation: 'versioned' });
+  await startReplica({ ORDER_LOCATION: 'versioned' });
   const body = { ...order(['tea', 1]), orderId: 'o1', customerId: 'ada' };
   const locationOf = async (path: string, request: { key: string; body?: object; replica: number }) =>
     (await platform.request('POST', path, request)).headers['location'];

@@ -1,0 +1,149 @@
+import { nameOf, type CommandType } from '@tradewind/messages/contract.ts';
+import { PARTITIONS, topicOf, type Exchange } from '@tradewind/messages/names.ts';
+import { hasOwnQueue, type DeclaredService } from '../service.ts';
+import type { System } from '../system.ts';
+import type { Message } from './message-schemas.ts';
+
+/** A topic, a queue or an exchange, with who sends to it and who receives from it. */
+export interface Channel {
+  id: string;
+  /** Fields of an AsyncAPI channel, without its messages. */
+  fields: { address: string | null; title: string; description: string; parameters?: object; bindings: object };
+  messages: Message[];
+  operations: { id: string; action: 'send' | 'receive'; summary: string; messages: Message[] }[];
+}
+
+export function channelsOf({ services }: System): Channel[] {
+  const commands = services.flatMap(({ contract }) => Object.values(contract.commands));
+  const routed = Map.groupBy(
+    commands.filter((command) => !hasOwnQueue(command)),
+    ({ exchange }) => exchange.name,
+  );
+  return [
+    ...services.flatMap((owner) => topicChannel(owner, services)),
+    ...commands.filter(hasOwnQueue).map((command) => queueChannel(command, services)),
+    ...[...routed.values()].flatMap((each) => exchangeChannel(each, services)),
+  ];
+}
+
+/** A reader gets every event of the topic, also those that it skips. */
+function topicChannel({ name, contract }: DeclaredService, services: readonly DeclaredService[]): Channel[] {
+  const messages = Object.values(contract.events);
+  if (messages.length === 0) return [];
+  const topic = topicOf(name);
+  const readers = services.flatMap((reader): Channel['operations'] => {
+    const read = reader.needs.reads.filter(({ service }) => service === name).map(({ type }) => type);
+    const summary =
+      read.length < messages.length ? `Reads ${read.join(', ')}, and skips the rest.` : 'Reads every event.';
+    return read.length > 0 ? [{ id: `${reader.name}.reads.${name}`, action: 'receive', summary, messages }] : [];
+  });
+  const fields = {
+    address: topic,
+    title: `Facts of ${name}`,
+    description: 'Ordered by partition key; at least once, first occurrences in the order of each stream.',
+    bindings: { kafka: { topic, partitions: PARTITIONS, bindingVersion: '0.5.0' } },
+  };
+  const summary = `Publishes what ${name} decided.`;
+  return [
+    {
+      id: topic,
+      fields,
+      messages,
+      operations: [{ id: `${name}.publishes`, action: 'send', summary, messages }, ...readers],
+    },
+  ];
+}
+
+function queueChannel(command: CommandType, services: readonly DeclaredService[]): Channel {
+  const { queue, exchange, type, definition } = command;
+  const senders = services.filter(({ needs }) => includes(needs.sends, command));
+  return {
+    id: queue,
+    fields: {
+      address: queue,
+      title: type,
+      description: `Bound to the direct exchange ${exchange.name} by the queue's own name; retries wait in ${queue}.retry, dead letters in ${queue}.dead.`,
+      bindings: {
+        amqp: {
+          is: 'queue',
+          queue: { name: queue, durable: true, exclusive: false, autoDelete: false },
+          bindingVersion: '0.3.0',
+        },
+      },
+    },
+    messages: [command],
+    operations: [
+      ...senders.map(({ name, needs }) => ({
+        id: `${name}.sends.${shortName(command, needs.sends)}`,
+        action: 'send' as const,
+        summary: definition.summary,
+        messages: [command],
+      })),
+      ...handlersOf(command, services),
+    ],
+  };
+}
+
+/** What a service does when it sends to an exchange of this kind. */
+const VERBS: Record<Exchange['kind'], string> = { fanout: 'broadcasts', topic: 'notifies', direct: 'routes' };
+
+/** @param commands all that travel on one exchange, which is not that of commands */
+function exchangeChannel(commands: CommandType[], services: readonly DeclaredService[]): Channel[] {
+  const [first] = commands;
+  if (!first) return [];
+  const { name, kind } = first.exchange;
+  const key = commands.every(({ routingKey }) => routingKey?.template === first.routingKey?.template)
+    ? first.routingKey
+    : undefined;
+  const queues = services
+    .flatMap(({ needs }) => needs.queues)
+    .filter(({ command }) => command.exchange.name === name)
+    .map((queue) => `the queue ${queue.name} takes ${queue.patterns.join(', ')}`);
+  const fields = {
+    address: key?.template ?? null,
+    title: commands.map(({ type }) => type).join(', '),
+    description: `The ${kind} exchange ${name}; ${queues.join('; ') || 'each consumer binds a queue of its own'}.`,
+    ...(key && { parameters: key.parameters }),
+    bindings: {
+      amqp: {
+        is: 'routingKey',
+        exchange: { name, type: kind, durable: true, autoDelete: false },
+        bindingVersion: '0.3.0',
+      },
+    },
+  };
+  const operations = [
+    ...services.flatMap((each) => sendingTo(first.exchange, each)),
+    ...commands.flatMap((command) => handlersOf(command, services)),
+  ];
+  return [{ id: name, fields, messages: commands, operations }];
+}
+
+function sendingTo({ name, kind }: Exchange, sender: DeclaredService): Channel['operations'] {
+  const ofKind = sender.needs.sends.filter((command) => !hasOwnQueue(command) && command.exchange.kind === kind);
+  const messages = ofKind.filter(({ exchange }) => exchange.name === name);
+  if (messages.length === 0) return [];
+  const id = `${sender.name}.${VERBS[kind]}${messages.length < ofKind.length ? `.${name}` : ''}`;
+  return [{ id, action: 'send', summary: messages.map(({ definition }) => definition.summary).join(' '), messages }];
+}
+
+function handlersOf(command: CommandType, services: readonly DeclaredService[]): Channel['operations'] {
+  return services
+    .filter(({ needs }) => includes(needs.handles, command))
+    .map(({ name, needs }) => ({
+      id: `${name}.handles.${shortName(command, needs.handles)}`,
+      action: 'receive',
+      summary: command.definition.summary,
+      messages: [command],
+    }));
+}
+
+/** `Hold`, or `rooms.Hold` if another service among these has a message of that name. */
+export function shortName(message: Message, among: readonly Message[]): string {
+  const isShared = among.some(({ type, service }) => type === message.type && service !== message.service);
+  return isShared ? nameOf(message) : message.type;
+}
+
+function includes(messages: readonly Message[], wanted: Message): boolean {
+  return messages.some((each) => nameOf(each) === nameOf(wanted));
+}

@@ -1,0 +1,37 @@
+import type { CommandType, EventType } from '@tradewind/messages/contract.ts';
+import { envelopeSchema } from '@tradewind/messages/envelope-schema.ts';
+import { z } from 'zod';
+import type { System } from '../system.ts';
+
+export const ENVELOPE_FILE = 'envelope.json';
+
+export type Message = EventType | CommandType;
+
+/** The events of all services, then their commands. */
+export function messagesOf({ services }: System): Message[] {
+  const contracts = services.map(({ contract }) => contract);
+  return [
+    ...contracts.flatMap(({ events }) => Object.values(events)),
+    ...contracts.flatMap(({ commands }) => Object.values(commands)),
+  ];
+}
+
+/** Every version of a message, since an old event stays in the log as it was written. */
+export function versionsOf({ definition }: Message): { version: number; wireType: string; schema: z.ZodType }[] {
+  return definition.versions.map((schema, index) => ({
+    version: index + 1,
+    wireType: `${definition.type}.v${index + 1}`,
+    schema,
+  }));
+}
+
+/** By file name: the JSON Schema of the data of each version of each message, and that of the envelope around it. */
+export function messageSchemasOf(system: System): Map<string, object> {
+  const files = new Map<string, object>([[ENVELOPE_FILE, { title: 'Envelope', ...z.toJSONSchema(envelopeSchema) }]]);
+  for (const message of messagesOf(system))
+    for (const { wireType, schema } of versionsOf(message)) {
+      const { $schema, ...rest } = z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' });
+      files.set(`${wireType}.json`, { $schema, title: message.type, description: message.definition.summary, ...rest });
+    }
+  return files;
+}

@@ -1,0 +1,17 @@
+import type { ServiceRuntime, Service } from '@tradewind/chassis/service.ts';
+import { localWakeup } from '@tradewind/chassis/wakeup.ts';
+import { createService, type ServicePorts } from '@tradewind/declaration/runtime/create-service.ts';
+import type { ReadModel } from '../read-model/port.ts';
+import orderHistory, { readModel } from '../service.ts';
+
+/** The service on the ports of a test. */
+export function createHistory(
+  { model, ...ports }: Pick<ServicePorts, 'log' | 'lot' | 'http'> & { model: ReadModel },
+  runtime: ServiceRuntime,
+): Service {
+  return createService(
+    orderHistory,
+    { ...ports, wakeup: localWakeup(), adapters: new Map([[readModel, model]]) },
+    runtime,
+  );
+}
