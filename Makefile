@@ -9,8 +9,6 @@ export SEED SEEDS FROM ORDER TRACE THREADS MUTANTS ORDERS REPLICAS PORT DATA ONC
 CLUSTER ?= tradewind
 TAG ?= dev
 KUBE_CONTEXT = kind-$(CLUSTER)
-# Packages that are of use elsewhere.
-BLOCKS := events log tasks event-store chassis resilience
 INTO ?= .packages
 IMAGES := gateway orders customers inventory payments notifications order-history platform
 STRIMZI := 1.2.0
@@ -97,11 +95,9 @@ simulate: ## all services on virtual time, crashed by seed: docs/simulation.md (
 	@./scripts/install $(if $(COVERAGE),complete,production)
 	@$(if $(COVERAGE),node_modules/.bin/c8) $(NODE) platform/simulation/main.ts
 
-packages: ## pack what is of use elsewhere: events, log, tasks, event-store, chassis, resilience (INTO=folder)
+packages: ## pack what is of use elsewhere: messages, events, log, tasks, event-store, chassis, resilience (INTO=folder)
 	@./scripts/install complete
-	@$(NODE) scripts/compile.ts $(BLOCKS)
-	@mkdir -p $(INTO)
-	@npm pack --silent --ignore-scripts $(BLOCKS:%=--workspace packages/%) --pack-destination $(INTO)
+	@$(NODE) scripts/pack-blocks.ts $(INTO)
 	@echo 'Install them all together: npm install $(abspath $(INTO))/tradewind-*.tgz'
 
 test: ## the quick tests: all that needs neither a container nor a whole platform (ONLY=path)

@@ -1,50 +1,63 @@
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { InstallFolder, ROOT } from './install-folder.ts';
 
-const blocks = ['events', 'log', 'tasks', 'event-store', 'chassis', 'resilience'];
+const blocks = ['log', 'tasks', 'event-store', 'chassis', 'resilience'];
+const read = (...names: string[]) => readFileSync(path.join(ROOT, ...names), 'utf8');
+const releasedProgram = read('test/packages/released-program.ts.txt');
+const examples = new Map([
+  ...['messages', ...blocks].map((name) => [name, exampleIn(`packages/${name}`)] as const),
+  ['events', exampleIn('services/shop/released/events')],
+]);
 
 let elsewhere: InstallFolder;
 beforeAll(() => {
   elsewhere = new InstallFolder();
   execFileSync('make', ['packages', `INTO=${elsewhere.folder}`], { cwd: ROOT, stdio: 'inherit' });
-  elsewhere.install();
-  for (const name of blocks) writeFileSync(path.join(elsewhere.folder, `${name}.ts`), exampleOf(name));
+  elsewhere.write('released.ts', releasedProgram);
+  for (const [name, example] of examples) elsewhere.write(`${name}.ts`, example);
 });
 afterAll(() => elsewhere.remove());
 
-function exampleOf(name: string): string {
-  const [, example] =
-    /^```ts\n(.*?)^```$/ms.exec(readFileSync(path.join(ROOT, 'packages', name, 'README.md'), 'utf8')) ?? [];
-  if (example === undefined) throw new Error(`the README of ${name} has no example`);
+function exampleIn(folder: string): string {
+  const [, example] = /^```ts\n(.*?)^```$/ms.exec(read(folder, 'README.md')) ?? [];
+  if (example === undefined) throw new Error(`the README of ${folder} has no example`);
   return example;
 }
 
-test("the READMEs' examples fit the packages' types", () => {
-  writeFileSync(path.join(elsewhere.folder, 'package.json'), JSON.stringify({ type: 'module' }));
-  const options = ['--strict', '--noEmit', '--module', 'nodenext', '--target', 'es2024', '--types', 'node'];
-  expect(
-    elsewhere.run(
-      process.execPath,
-      path.join(ROOT, 'node_modules/typescript/bin/tsc'),
-      ...options,
-      ...blocks.map((name) => `${name}.ts`),
-    ),
-  ).toBe('');
-});
-
-test.each(blocks)('the example of %s prints what its comments say', (name) => {
-  const said = [...exampleOf(name).matchAll(/(?:^|; )\/\/ (.*)$/gm)].map(([, line]) => line);
+function expectToPrintItsComments(file: string, program: string): void {
+  const said = [...program.matchAll(/(?:^|; )\/\/ (.*)$/gm)].map(([, line]) => line);
   expect(said).not.toEqual([]);
-  expect(elsewhere.run(process.execPath, `${name}.ts`).trimEnd().split('\n')).toEqual(said);
+  expect(elsewhere.run(process.execPath, file).trimEnd().split('\n')).toEqual(said);
+}
+
+test('a program of release 0.2.0 runs on the six tarballs that it names', () => {
+  elsewhere.install(...elsewhere.tarballs(`tradewind-{events,${blocks.join()}}-*`));
+  expectToPrintItsComments('released.ts', releasedProgram);
 });
 
-test('npm packs the same in the folder of a package', () => {
-  const again = path.join(elsewhere.folder, 'again');
-  mkdirSync(again);
-  execFileSync('npm', ['pack', '--silent', '--pack-destination', again], { cwd: path.join(ROOT, 'packages/events') });
-  const [file = ''] = readdirSync(again);
-  expect(readFileSync(path.join(again, file)).equals(readFileSync(path.join(elsewhere.folder, file)))).toBe(true);
+describe('with all tarballs', () => {
+  beforeAll(() => elsewhere.install(...elsewhere.tarballs('*')));
+
+  test("that program and the READMEs' examples fit the packages' types", () => {
+    const options = ['--strict', '--module', 'nodenext', '--target', 'es2024', '--types', 'node'];
+    expect(
+      elsewhere.typeErrors(...options, 'released.ts', ...[...examples.keys()].map((name) => `${name}.ts`)),
+    ).toEqual([]);
+  });
+
+  test.each([...examples])('the example of %s prints what its comments say', (name, example) =>
+    expectToPrintItsComments(`${name}.ts`, example),
+  );
+
+  test('the old import paths and the new ones lead to the same classes', () => {
+    const program = `
+      for (const [file, name] of [['errors', 'CodedError'], ['decider', 'Refusal']]) {
+        const [old, now] = await Promise.all(['events', 'messages'].map((each) => import(\`@tradewind/\${each}/\${file}.js\`)));
+        console.log(old[name] === now[name] && now[name].name);
+      }`;
+    expect(elsewhere.run(process.execPath, '--input-type=module', '--eval', program)).toBe('CodedError\nRefusal\n');
+  });
 });

@@ -7,7 +7,7 @@ let elsewhere: InstallFolder;
 beforeAll(() => {
   elsewhere = new InstallFolder();
   execFileSync('npm', ['pack', '--silent', '--pack-destination', elsewhere.folder], { cwd: ROOT });
-  elsewhere.install();
+  elsewhere.install(...elsewhere.tarballs('*'));
 });
 afterAll(() => elsewhere.remove());
 

@@ -150,9 +150,9 @@ export const plantedBreaks: PlantedBreak[] = [
   },
   {
     name: 'an import path',
-    files: 'packages/resilience/package.json',
-    from: '"./*.js":',
-    to: '"./lib/*.js":',
+    files: 'scripts/pack-blocks.ts',
+    from: "'./*.js':",
+    to: "'./lib/*.js':",
     reported: /^exports: @tradewind\/resilience\/retry\.js: is gone$/,
   },
 ];

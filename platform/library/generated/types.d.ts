@@ -1043,8 +1043,16 @@ declare module 'tradewind/declaration/system.ts' {
     /** Each a service, or the path of the file whose default export it is, relative to the system's file. */
     services: readonly (string | DeclaredService)[];
     invariants?: readonly SystemInvariant[];
+    /** For the public API's document. Default: the system's name. */
+    title?: string;
     /** For the public API's document. */
     description?: string;
+    /** A parameter of paths, such as `bookingId`. The gateway logs its value as the `correlation_id` of a request. */
+    correlatedBy?: string;
+    /** The path of a public `GET` that counts things by state, as `{ "bookings": { "open": 3 } }`. `tradewind status` shows them. */
+    counts?: string;
+    /** The services that get several processes with `REPLICAS`. Default: all. */
+    replicated?: readonly string[];
   }
   /** What the file of a system exports. */
   export interface SystemDeclaration extends SystemDefinition {
@@ -2076,6 +2084,16 @@ declare module 'tradewind/messages/contract.ts' {
     type?: string;
     /** For a command that is broadcast or routed by pattern. It gets no queue: its consumers bind their own. */
     exchange?: Exchange;
+    /** For such a command: how its senders form its routing key. Only documents use it. */
+    routingKey?: RoutingKey;
+  }
+  /** A routing key such as `due.{branch}`, with the meaning of each parameter. */
+  export interface RoutingKey {
+    template: string;
+    parameters: Record<string, {
+      description: string;
+      enum?: string[];
+    }>;
   }
   /** An event or a command as the domain sees it. */
   export interface Named<Name extends string = string, Data = unknown> {
@@ -2097,6 +2115,7 @@ declare module 'tradewind/messages/contract.ts' {
     readonly exchange: Exchange;
     /** Its queue, which is also its routing key. It counts only on the exchange of commands. */
     readonly queue: string;
+    readonly routingKey?: RoutingKey | undefined;
   }
   /** The data of a message, at its current version. */
   export type DataOf<Message extends (data: never) => Named> = ReturnType<Message>['data'];
@@ -2422,7 +2441,6 @@ declare module 'tradewind/service-runner/config.ts' {
   };
   export type ProcessConfig = Settings<typeof processConfig>;
   export type PeersConfig = Settings<typeof peersConfig>;
-  export type DatabaseConfig = Settings<typeof databaseConfig>;
   export type LogConfig = Settings<typeof logConfig>;
   export type TasksConfig = Settings<typeof tasksConfig>;
   type Settings<Shape extends z.ZodRawShape> = z.infer<z.ZodObject<Shape>>;

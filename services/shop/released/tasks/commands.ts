@@ -1,8 +1,8 @@
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { Tracer } from '@tradewind/chassis/tracer.ts';
-import type { CommandOf } from '../catalogue.ts';
+import type { CommandOf } from '../events/catalogue/commands.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
-import { commandQueues, exchangeDeclaration, exchanges } from '../topology.ts';
+import { commandQueues, exchangeDeclaration, exchanges } from '../events/topology.ts';
 import { taskHandler } from './handler.ts';
 import type { Consumer, Delivery, Tasks, Topology } from '@tradewind/tasks/port.ts';
 

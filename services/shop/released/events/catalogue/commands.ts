@@ -1,0 +1,1 @@
+export { commandDefinitions, type CommandName, type CommandOf } from '@tradewind/contracts/catalogue.ts';

@@ -1,0 +1,1 @@
+export { fold, Refusal, type Decider } from '@tradewind/messages/decider.ts';

@@ -1,0 +1,1 @@
+export { defineMessage, type MessageDefinition } from '@tradewind/messages/define-message.ts';

@@ -1,0 +1,1 @@
+export { envelopeSchema } from '@tradewind/messages/envelope-schema.ts';

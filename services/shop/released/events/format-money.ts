@@ -1,0 +1,1 @@
+export { formatMoney } from '@tradewind/messages/format-money.ts';

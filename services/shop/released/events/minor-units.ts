@@ -1,0 +1,1 @@
+export { minorUnitDigits } from '@tradewind/messages/minor-units.ts';

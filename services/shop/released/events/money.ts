@@ -1,0 +1,1 @@
+export { MAX_AMOUNT, money, type Money } from '@tradewind/messages/money.ts';

@@ -1,0 +1,1 @@
+export { parseMoney } from '@tradewind/messages/parse-money.ts';

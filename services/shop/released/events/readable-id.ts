@@ -1,0 +1,1 @@
+export { readableId } from '@tradewind/messages/readable-id.ts';
