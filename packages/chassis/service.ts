@@ -22,6 +22,8 @@ export interface Service {
   routes: Route[];
   /** Problems of its routes, by code. */
   problems: ProblemKinds;
+  /** The parameter of its paths whose value the logs of a request show as `correlation_id`. */
+  correlatedBy?: string | undefined;
   /** Subscribes and starts background work. Rejects if a port does not answer. */
   start(): Promise<void>;
   /** Accepts no new work, finishes what is in progress, and releases leases. */

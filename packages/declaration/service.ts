@@ -9,8 +9,13 @@ import { isSettings } from './parts/settings.ts';
 /** The needs of all parts of a service, each thing once. */
 export type ServiceNeeds = Required<Omit<Needs, 'storeMigration'>> & Pick<Needs, 'storeMigration'>;
 
+export interface ServiceOptions {
+  /** The parameter of its paths, such as `bookingId`, whose value the logs of a request show as `correlation_id`. */
+  readonly correlatedBy?: string;
+}
+
 /** A service as data and pure functions. `createService` runs it on the ports of a topology. */
-export interface DeclaredService {
+export interface DeclaredService extends ServiceOptions {
   readonly kind: 'service';
   readonly name: string;
   readonly contract: Contract;
@@ -34,6 +39,7 @@ type AllEventsSent<C extends Contract, P extends Part> = [Unsent<C, P>] extends 
 export function service<C extends Contract, P extends Part>(
   contract: C,
   listed: readonly P[] & AllEventsSent<C, P>,
+  options: ServiceOptions = {},
 ): DeclaredService {
   if (typeof contract?.service !== 'string') refuseDeclaration('a service needs its contract first, then its parts');
   const { service: name } = contract;
@@ -48,7 +54,7 @@ export function service<C extends Contract, P extends Part>(
   const stray = needs.queues.find((queue) => !queue.name.startsWith(`${name}.`));
   if (stray) refuseDeclaration(`the queue ${stray.name} of ${name} must start with "${name}."`);
   const settings = Object.assign({}, ...parts.filter(isSettings).map(({ shape }) => shape)) as z.ZodRawShape;
-  return { kind: 'service', name, contract, parts, needs, ports: parts.filter(isPort), settings };
+  return { ...options, kind: 'service', name, contract, parts, needs, ports: parts.filter(isPort), settings };
 }
 
 function withUsedParts(name: string, listed: readonly Part[]): Part[] {

@@ -1,6 +1,6 @@
 /**
- * Where a message comes from: what caused it, and which order and trace it belongs to.
- * `correlationid` is the order's id (or the aggregate's own, where no order is involved);
+ * Where a message comes from: what caused it, and which process and trace it belongs to.
+ * `correlationid` is the id of the saga that it takes part in, or that of its aggregate where no saga is involved;
  * `causationid` is the id of the message or request that led to this one.
  */
 export interface Lineage {
@@ -17,11 +17,11 @@ export const CONTENT_TYPE = 'application/cloudevents+json';
 export interface Envelope<Data = unknown> extends Lineage {
   specversion: '1.0';
   id: string;
-  /** The service that wrote it, such as `/tradewind/orders`. */
+  /** The service that wrote it, such as `/tradewind/rooms`. */
   source: string;
-  /** Versioned wire type, such as `tradewind.order.placed.v1`. */
+  /** Versioned wire type, such as `tradewind.rooms.held.v1`. */
   type: string;
-  /** The stream of an event, such as `order-7f3a`; the target of a command. */
+  /** The stream of an event, such as `room-12`; the target of a command. */
   subject: string;
   /** RFC 3339, UTC, milliseconds. */
   time: string;

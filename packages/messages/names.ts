@@ -20,7 +20,7 @@ export function sourceOf(service: string): string {
   return `/tradewind/${service}`;
 }
 
-/** `reserve-credit` for `ReserveCredit`. */
+/** `hold-room` for `HoldRoom`. */
 export function kebabCase(name: string): string {
   return name
     .replaceAll(/([a-z0-9])([A-Z])/g, '$1-$2')
@@ -28,7 +28,7 @@ export function kebabCase(name: string): string {
     .toLowerCase();
 }
 
-/** `ReserveCredit` for `reserve-credit`. */
+/** `HoldRoom` for `hold-room`. */
 export function pascalCase(name: string): string {
   return name.replaceAll(/(?:^|[^A-Za-z0-9]+)([A-Za-z0-9]?)/g, (_, first: string) => first.toUpperCase());
 }

@@ -1,41 +1,39 @@
-import type { CommandName } from './catalogue.ts';
+import { commandExchange, topicOf } from '@tradewind/messages/names.ts';
+import { commands, events, type CommandName, type EventName } from './catalogue.ts';
+import { inventory } from './inventory.ts';
+import { notifications } from './notifications.ts';
 
-/** The topics of the log: one for each service that has events of its own. */
-export const topics = {
-  orders: 'tradewind.orders',
-  customers: 'tradewind.customers',
-  inventory: 'tradewind.inventory',
-  payments: 'tradewind.payments',
-} as const;
+// The names that follow from the contracts, for code that is bound to the shop: its ledger, its commands and its tests.
+
+/** The topics of the log, by the service that writes each. */
+export const topics = Object.fromEntries(
+  Object.values(events).map(({ service }) => [service, topicOf(service)]),
+) as Record<(typeof events)[EventName]['service'], string>;
 
 /** Consumer groups of the log: the sagas, and the read model of order-history. */
 export const consumerGroups = { sagas: 'orders.saga', history: 'order-history' } as const;
 
+const declarations = {
+  commands: commandExchange,
+  broadcast: inventory.CatalogueChanged.exchange,
+  notifications: notifications.NotifyCustomer.exchange,
+};
+
 export const exchanges = {
-  commands: 'tradewind.commands',
-  broadcast: 'tradewind.broadcast',
-  notifications: 'tradewind.notifications',
-} as const;
+  commands: declarations.commands.name,
+  broadcast: declarations.broadcast.name,
+  notifications: declarations.notifications.name,
+};
 
-const exchangeTypes = { commands: 'direct', broadcast: 'fanout', notifications: 'topic' } as const;
-
-/** The declaration of an exchange, for the services that use it and the definitions that a server loads. */
 export function exchangeDeclaration(name: keyof typeof exchanges) {
-  return { name: exchanges[name], kind: exchangeTypes[name] };
+  return declarations[name];
 }
 
-type DirectedCommand = Exclude<CommandName, 'NotifyCustomer' | 'CatalogueChanged'>;
-
-/** The queue of each directed command; its routing key on `tradewind.commands` is the same. */
-export const commandQueues: Record<DirectedCommand, string> = {
-  ReserveCredit: 'customers.reserve-credit',
-  ReleaseCredit: 'customers.release-credit',
-  UseCredit: 'customers.use-credit',
-  ReserveStock: 'inventory.reserve-stock',
-  ReleaseStock: 'inventory.release-stock',
-  SellStock: 'inventory.sell-stock',
-  TakePayment: 'payments.take-payment',
-  RefundPayment: 'payments.refund-payment',
-};
+/** The queue of each command that travels on the exchange of commands; its routing key is the same. */
+export const commandQueues = Object.fromEntries(
+  Object.values(commands)
+    .filter(({ exchange }) => exchange === commandExchange)
+    .map(({ type, queue }) => [type, queue]),
+) as Record<Exclude<CommandName, 'NotifyCustomer' | 'CatalogueChanged'>, string>;
 
 export { notificationsQueue } from './notifications.ts';

@@ -103,4 +103,4 @@ const rebuild = part({
 });
 
 /** Orders as their readers see them, with an audit trail of each, folded from all topics of the log. */
-export default service(orderHistory, [projection, reads, rebuild]);
+export default service(orderHistory, [projection, reads, rebuild], { correlatedBy: 'orderId' });

@@ -91,4 +91,4 @@ const ordersWithSaga = part({
 });
 
 /** Orders, and the saga that confirms or cancels each. */
-export default service(orders, [ordersWithSaga]);
+export default service(orders, [ordersWithSaga], { correlatedBy: 'orderId' });

@@ -63,4 +63,4 @@ const commands = handler([payments.TakePayment, payments.RefundPayment], {
 });
 
 /** Charges and refunds orders through a payment provider, as their sagas ask. */
-export default service(payments, [commands]);
+export default service(payments, [commands], { correlatedBy: 'orderId' });

@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { expect, test } from '@jest/globals';
 import { accessOf, type ServiceAccess } from '@tradewind/declaration/access.ts';
-import { manifestOf, type PublicRoute } from '@tradewind/declaration/manifest.ts';
+import { inspect, manifestOf, type PublicRoute } from '@tradewind/declaration/manifest.ts';
 import { loadSystem } from '@tradewind/declaration/system/load.ts';
 
 // What the releases have. A service may be added; what is listed here must not change.
@@ -107,5 +107,14 @@ test('the queues and the groups that park keep their released names', () => {
   expect(services.flatMap(({ groups }) => groups)).toEqual([
     { name: 'order-history', parks: true },
     { name: 'orders.saga', parks: true },
+  ]);
+});
+
+test("a service with a route about one order logs its requests under the order's id", () => {
+  const aboutOrders = released.filter((each) => inspect(each).routes.some(({ path }) => path.includes('{orderId}')));
+  expect(aboutOrders.map(({ name, correlatedBy }) => [name, correlatedBy])).toEqual([
+    ['payments', 'orderId'],
+    ['order-history', 'orderId'],
+    ['orders', 'orderId'],
   ]);
 });

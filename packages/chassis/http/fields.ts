@@ -16,7 +16,7 @@ export function textLine(maxLength: number) {
   return visible(z.string().regex(pattern, `Give it 1 to ${maxLength} characters, none of them a control character.`));
 }
 
-/** Display name of a customer or product. */
+/** Display name of a person or a thing. */
 export const name = textLine(200);
 
 /** Position of the next page in a list. */

@@ -7,7 +7,7 @@ import type { Handler, RawResponse } from './raw.ts';
 import { answerUnrouted, createRouter, splitTarget } from './router.ts';
 import { defineRoute, type RouteResponse, type Route } from './route.ts';
 
-type ServedService = Pick<Service, 'name' | 'routes' | 'problems'>;
+type ServedService = Pick<Service, 'name' | 'routes' | 'problems' | 'correlatedBy'>;
 
 export interface HandlerSettings {
   /** Deadline of requests without `x-deadline`, in ms from their arrival. */
@@ -24,6 +24,7 @@ export function createServiceHandler(
   runtime: ServiceRuntime,
   { defaultTimeoutMs }: HandlerSettings = { defaultTimeoutMs: 10_000 },
 ): Handler {
+  const { correlatedBy } = service;
   const find = createRouter([...service.routes, openApiRoute(service)]);
   return createBaseHandler(service, runtime, (raw) => {
     const { path, query } = splitTarget(raw.path);
@@ -32,7 +33,7 @@ export function createServiceHandler(
     const { entry, params } = match;
     return {
       operation: entry,
-      correlationId: params['orderId'],
+      correlationId: correlatedBy === undefined ? undefined : params[correlatedBy],
       respond: (trace, now) =>
         invoke(raw, { route: entry, params, query, trace, now, defaultTimeoutMs }).then((response) =>
           applyPreconditions(raw, renderResponse(response)),

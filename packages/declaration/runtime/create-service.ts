@@ -60,6 +60,7 @@ export function createService(
   const running: Stoppable[] = [];
   return {
     name,
+    correlatedBy: declared.correlatedBy,
     routes: created.flatMap(({ routes = [] }) => routes),
     problems: Object.assign({}, ...created.map(({ problems }) => problems)) as Service['problems'],
     async start() {

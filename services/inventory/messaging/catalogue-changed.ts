@@ -2,16 +2,16 @@ import type { OutgoingTask } from '@tradewind/event-store/port.ts';
 import { encodeCommand } from '@tradewind/contracts/codec.ts';
 import type { EnvelopeAttributes } from '@tradewind/messages/codec.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
-import { exchanges } from '@tradewind/contracts/topology.ts';
+import { inventory } from '@tradewind/contracts/inventory.ts';
 
 /** Makes every replica that caches products drop this one. */
 export function catalogueChangedMessage(
   productId: string,
   stamp: Omit<EnvelopeAttributes, 'partitionkey'>,
 ): OutgoingTask {
-  const command = { type: 'CatalogueChanged' as const, data: { productIds: [productId] } };
+  const command = inventory.CatalogueChanged({ productIds: [productId] });
   return {
-    exchange: exchanges.broadcast,
+    exchange: inventory.CatalogueChanged.exchange.name,
     routingKey: '',
     envelope: encodeCommand(command, { ...stamp, partitionkey: productId }, streamName.product(productId)),
   };
