@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { formatCheckResult } from '@tradewind/ledger/format.ts';
 import type { CheckResult } from '@tradewind/ledger/check-result.ts';
+import { asShopResult } from '@tradewind/shop/ledger/summary.ts';
 import { waitUntilSettled } from '@tradewind/ledger/wait.ts';
 import { countAttempts, type AttemptCounts } from '@tradewind/load/attempts.ts';
 import type { ReadCounts } from '@tradewind/load/read-load.ts';
@@ -181,10 +182,11 @@ export class FaultExperiment {
 }
 
 /** Totals since the platform started. */
-function countersOf({
-  duplicatesDelivered,
-  orders: { cancelledBecause },
-}: CheckResult): Pick<ExperimentResult, 'delivered' | 'givenUp'> {
+function countersOf(result: CheckResult): Pick<ExperimentResult, 'delivered' | 'givenUp'> {
+  const {
+    duplicatesDelivered,
+    orders: { cancelledBecause },
+  } = asShopResult(result);
   return { delivered: duplicatesDelivered, givenUp: cancelledBecause['step-timed-out'] ?? 0 };
 }
 

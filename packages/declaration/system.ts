@@ -1,4 +1,4 @@
-import { nameOf } from '@tradewind/messages/contract.ts';
+import { nameOf, type Contract } from '@tradewind/messages/contract.ts';
 import { checkName, findRepeated, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { accessOf } from './access.ts';
 import { hasOwnQueue, type DeclaredService } from './service.ts';
@@ -6,6 +6,8 @@ import { hasOwnQueue, type DeclaredService } from './service.ts';
 /** Something that must be true of a whole system. The ledger defines and checks them. */
 export interface SystemInvariant {
   readonly kind: string;
+  /** The services whose events it reads. */
+  readonly from: readonly Contract[];
 }
 
 export interface SystemDefinition {
@@ -64,6 +66,7 @@ export function assembleSystem(declaration: SystemDeclaration, services: readonl
   if (unknown) refuseDeclaration(`${declaration.name} lists ${unknown} as replicated, which is none of its services`);
   const byName = new Map(services.map((each) => [each.name, each]));
   for (const each of services) checkPartners(each, byName);
+  checkInvariants(declaration, byName);
   return { ...declaration, services: inStartOrder(byName) };
 }
 
@@ -83,6 +86,13 @@ function checkPartners({ name, needs }: DeclaredService, all: Map<string, Declar
     );
   const absent = needs.calls.find(({ service }) => !all.has(service));
   if (absent) refuseDeclaration(`${name} calls ${absent.service}, which is not in the system`);
+}
+
+function checkInvariants({ name, invariants = [] }: SystemDeclaration, all: Map<string, DeclaredService>): void {
+  if (!Array.isArray(invariants) || invariants.some((each: SystemInvariant) => !Array.isArray(each?.from)))
+    refuseDeclaration(`the invariants of ${name} must be a list, each made by invariant(…) or audit(…)`);
+  const absent = invariants.flatMap(({ from }: SystemInvariant) => from).find(({ service }) => !all.has(service));
+  if (absent) refuseDeclaration(`an invariant of ${name} reads ${absent.service}, which is not in the system`);
 }
 
 function inStartOrder(all: Map<string, DeclaredService>): DeclaredService[] {

@@ -1,29 +1,33 @@
-/** What the ledger found. `tradewind ledger check --json` prints it. */
+/** What the ledger found. `tradewind ledger check --json` prints it, with the fields that the system's audits add. */
 export interface CheckResult {
   /** No invariant is broken. What is in flight was not checked. */
   holds: boolean;
   /** The most that any one invariant could not check yet; 0 when everything has settled. */
   inFlight: number;
+  /** First those that hold always, then those that hold once something has settled. */
   invariants: InvariantResult[];
-  orders: Record<'placed' | 'confirmed' | 'cancelled' | 'inFlight' | 'parked', number> & {
-    cancelledBecause: Partial<Record<string, number>>;
-  };
-  /** By consumer group. Their orders are in flight until an operator redrives the records. */
-  parkedRecords: { group: string; orders: number; records: number }[];
+  /** By consumer group. Their keys are in flight until an operator redrives the records. */
+  parkedRecords: { group: string; keys: number; records: number }[];
   /** Records of the log that repeat an event. */
   duplicatesDelivered: number;
+  /** The lines of the report between the invariants and the conclusion. */
+  summary: string[];
 }
 
 export interface InvariantResult {
   name: string;
+  /** What must be true, in a sentence. */
   says: string;
+  /** `always`: at any time. `settled`: once the work on a thing has ended; until then the thing is in flight. */
   kind: 'always' | 'settled';
   holds: boolean;
-  /** How many of `of` were checked. */
+  /** How many of `of` were checked: `500 customers`. */
   judged: number;
   of: string;
   inFlight: number;
-  /** The count of all, and the first ten with their stream or order id. */
+  /** How many were not checked since their saga waits for a time or an outside event. They are not in flight. */
+  waiting?: number;
+  /** The count of all, and the first ten with their stream, key or id. */
   breaches: { count: number; first: { subject: string; detail: string }[] };
 }
 

@@ -2,31 +2,29 @@ import type { InvariantResult, CheckResult } from './check-result.ts';
 
 const SHOWN = 3;
 
-/** One line per invariant, then the orders, then the conclusion; no line break at the end. */
+/** One line per invariant, then the summary, then the conclusion; no line break at the end. */
 export function formatCheckResult(result: CheckResult): string {
   const width = Math.max(...result.invariants.map((each) => each.name.length));
   const judged = Math.max(...result.invariants.map((each) => counted(each).length));
-  return [
-    ...result.invariants.map((each) => line(each, width, judged)),
-    '',
-    outcomes(result),
-    ...result.parkedRecords.map(
-      ({ group, orders, records }) =>
-        `Parked by ${group}: ${number(records)} ${records === 1 ? 'record' : 'records'} of ${number(orders)} ${orders === 1 ? 'order' : 'orders'}, in flight until redriven (tradewind parked list).`,
-    ),
-    conclusion(result),
-  ].join('\n');
+  return [...result.invariants.map((each) => line(each, width, judged)), '', ...result.summary, conclusion(result)]
+    .map(printable)
+    .join('\n');
 }
 
 function line(invariant: InvariantResult, width: number, judged: number): string {
-  const { holds, name, inFlight, says } = invariant;
+  const { holds, name, inFlight, waiting = 0, says } = invariant;
   const start = `${holds ? '✓' : '✗'} ${name.padEnd(width)}  ${counted(invariant).padStart(judged)}`;
-  const waiting = inFlight > 0 ? `  in flight ${number(inFlight)}` : '';
-  return `${start}  ${holds ? says : broken(invariant)}${waiting}`;
+  const flying = inFlight > 0 ? `  in flight ${number(inFlight)}` : '';
+  return `${start}  ${holds ? says : broken(invariant)}${flying}${waiting > 0 ? `  waiting ${number(waiting)}` : ''}`;
 }
 
 function counted({ judged, of }: InvariantResult): string {
-  return `${number(judged)} ${judged === 1 ? of.replace(/s$/, '') : of}`;
+  return formatCount(judged, of);
+}
+
+/** `1 stream`, `1,200 streams`. */
+export function formatCount(count: number, plural: string): string {
+  return `${number(count)} ${count === 1 ? plural.replace(/s$/, '') : plural}`;
 }
 
 function broken({ breaches: { count, first } }: InvariantResult): string {
@@ -38,19 +36,14 @@ function broken({ breaches: { count, first } }: InvariantResult): string {
   return `${number(count)} ${count === 1 ? 'breach' : 'breaches'}: ${shown}${more}`;
 }
 
-function outcomes({
-  orders: { placed, confirmed, cancelled, cancelledBecause, inFlight, parked },
-  duplicatesDelivered,
-}: CheckResult): string {
-  const reasons = Object.entries(cancelledBecause)
-    .map(([reason, count]) => `${reason} ${number(count ?? 0)}`)
-    .join(', ');
-  const parts = [
-    `${number(confirmed)} confirmed`,
-    `${number(cancelled)} cancelled${reasons ? ` (${reasons})` : ''}`,
-    `${number(inFlight)} in flight${parked > 0 ? `, ${number(parked)} of them parked` : ''}`,
-  ];
-  return `${number(placed)} ${placed === 1 ? 'order' : 'orders'}: ${parts.join(', ')}. Duplicates delivered: ${number(duplicatesDelivered)}.`;
+/** The summary of a system whose audits give none. */
+export function defaultSummary({ duplicatesDelivered, parkedRecords }: CheckResult): string[] {
+  return [`Duplicates delivered: ${number(duplicatesDelivered)}.`, ...parkedRecords.map((each) => formatParked(each))];
+}
+
+/** @param keysAre what the keys of the group's records name, in the plural. */
+export function formatParked({ group, keys, records }: CheckResult['parkedRecords'][number], keysAre = 'keys'): string {
+  return `Parked by ${group}: ${formatCount(records, 'records')} of ${formatCount(keys, keysAre)}, in flight until redriven (tradewind parked list).`;
 }
 
 function conclusion({ holds, inFlight, invariants }: CheckResult): string {
@@ -64,4 +57,9 @@ function conclusion({ holds, inFlight, invariants }: CheckResult): string {
 
 function number(value: number): string {
   return value.toLocaleString('en-US');
+}
+
+/** Keys and details come from stored data, which must neither begin a line nor command the terminal. */
+function printable(text: string): string {
+  return text.replaceAll(/\p{Cc}/gu, (character) => `\\x${character.charCodeAt(0).toString(16).padStart(2, '0')}`);
 }

@@ -90,7 +90,7 @@ test('orders with events that nobody can handle wait, the others flow, and once 
   const verdict = await running.platform.checkLedger(() => running.acknowledged);
   expect({
     holds: verdict.holds,
-    parked: verdict.parkedRecords.map(({ group, orders }) => [group, orders]).sort(),
+    parked: verdict.parkedRecords.map(({ group, keys }) => [group, keys]).sort(),
   }).toEqual({
     holds: true,
     parked: [

@@ -22,6 +22,7 @@ export { get } from '@tradewind/declaration/routes/route.ts';
 export { port } from '@tradewind/declaration/parts/port.ts';
 export { settings } from '@tradewind/declaration/parts/settings.ts';
 export { Refusal } from '@tradewind/messages/decider.ts';
+export { invariant } from '@tradewind/ledger/invariant.ts';
 
 // Parts that are written by hand.
 export { part } from '@tradewind/declaration/parts/custom.ts';
@@ -29,3 +30,8 @@ export { handler, type CommandContext } from '@tradewind/declaration/parts/handl
 export type { Part, PartContext, Port } from '@tradewind/declaration/part.ts';
 export { defineRoute, type Caller } from '@tradewind/chassis/http/route.ts';
 export { Problem } from '@tradewind/chassis/http/problem.ts';
+
+// Invariants that are written by hand.
+export { audit, type Finding } from '@tradewind/ledger/audit.ts';
+export { Breaches } from '@tradewind/ledger/breaches.ts';
+export type { OwnSource } from '@tradewind/ledger/sources.ts';

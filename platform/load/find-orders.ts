@@ -1,5 +1,5 @@
 import { postgresBook } from '@tradewind/shop/ledger/postgres/read-models.ts';
-import { postgresStore } from '@tradewind/shop/ledger/postgres/store.ts';
+import { postgresStore } from '@tradewind/ledger/postgres/store.ts';
 import type { StoredOrders } from './attempts.ts';
 
 const PLACED = /^tradewind\.order\.placed\./;

@@ -1,4 +1,5 @@
 import { system } from '@tradewind/declaration/system.ts';
+import { shopInvariants } from './ledger/invariants.ts';
 
 export default system('tradewind-shop', {
   title: 'Tradewind',
@@ -14,4 +15,5 @@ export default system('tradewind-shop', {
     '../order-history/service.ts',
     '../orders/service.ts',
   ],
+  invariants: shopInvariants,
 });

@@ -39,6 +39,13 @@ export class SystemMemory {
     return kept;
   }
 
+  /** The state that the simulated adapter of a port gets from `durable`. `create` must make it as the port does. */
+  keptBy<State>(service: string, port: Port, create: () => State): State {
+    const { ports } = this.of(service);
+    if (!ports.has(port)) ports.set(port, create());
+    return ports.get(port) as State;
+  }
+
   /** The ports of one process of a service, with the simulated adapters of its own ports. */
   portsOf(
     declared: DeclaredService,

@@ -6,8 +6,8 @@ const FETCH = 2_000;
 
 /** One database as of one instant. */
 export interface Snapshot {
-  /** Rows of a query, fetched in batches. */
-  rows<Row extends pg.QueryResultRow>(query: string): AsyncIterable<Row>;
+  /** Rows of a query, fetched in batches. Read one query to its end before the next. */
+  rows<Row extends pg.QueryResultRow>(query: string, values?: unknown[]): AsyncIterable<Row>;
 }
 
 /**
@@ -25,7 +25,7 @@ export async function* snapshot<T>(url: string, read: (from: Snapshot) => AsyncI
       idle_in_transaction_session_timeout: '0',
     });
     await client.query('begin isolation level repeatable read read only');
-    yield* read({ rows: (query) => rowsOf(client, query) });
+    yield* read({ rows: (query, values = []) => rowsOf(client, query, values) });
   } catch (cause) {
     if (!isOfServer(cause)) throw cause;
     throw ledgerErrors.error(
@@ -38,8 +38,12 @@ export async function* snapshot<T>(url: string, read: (from: Snapshot) => AsyncI
   }
 }
 
-async function* rowsOf<Row extends pg.QueryResultRow>(client: PostgresClient, query: string): AsyncIterable<Row> {
-  await client.query(`declare reading no scroll cursor for ${query}`);
+async function* rowsOf<Row extends pg.QueryResultRow>(
+  client: PostgresClient,
+  query: string,
+  values: unknown[],
+): AsyncIterable<Row> {
+  await client.query(`declare reading no scroll cursor for ${query}`, values);
   for (;;) {
     const { rows } = await client.query<Row>(`fetch ${FETCH} from reading`);
     yield* rows;

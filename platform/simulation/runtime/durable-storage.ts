@@ -7,6 +7,7 @@ import { notificationModel } from '@tradewind/notifications/service.ts';
 import { DurableReadModel } from '@tradewind/order-history/read-model/memory/generations.ts';
 import { readModel } from '@tradewind/order-history/service.ts';
 import { createMemoryChargeStore } from '@tradewind/payments/provider/memory/charge-store.ts';
+import { provider } from '@tradewind/payments/service.ts';
 
 /** By name. The names that the checks of the shop use are always there. */
 type Named<Known extends string, Value> = Record<Known, Value> & Record<string, Value>;
@@ -30,6 +31,7 @@ export class DurableStorage extends SystemMemory {
     this.stores = Object.fromEntries(stores) as DurableStorage['stores'];
     this.parkingLots = Object.fromEntries(lots) as DurableStorage['parkingLots'];
     this.of('order-history').ports.set(readModel, this.history);
+    this.of('payments').ports.set(provider, this.providerBook);
     this.of('notifications').ports.set(notificationModel, this.notifications);
   }
 }

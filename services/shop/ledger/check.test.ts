@@ -1,12 +1,12 @@
 import { expect, test } from '@jest/globals';
-import { check } from './check.ts';
+import { checkShop, NOT_CONCERNED } from './contract/check-shop.ts';
 import { notification, sampleRun, SAMPLE_TIME, type SampleRun } from './contract/sample-run.ts';
 import { sampleSources } from './contract/sample-sources.ts';
 import { exitCode } from '@tradewind/ledger/check-result.ts';
 
 const NOW = SAMPLE_TIME + 3_600_000;
 const checkRun = (run: SampleRun, acknowledged: string[] = []) =>
-  check({ ...sampleSources(run), acknowledged: () => acknowledged }, { now: NOW });
+  checkShop(sampleSources(run), { now: NOW, acknowledged: () => acknowledged });
 const resultOf = async (run: SampleRun, name: string) =>
   (await checkRun(run)).invariants.find((each) => each.name === name);
 
@@ -31,7 +31,7 @@ test('a whole run holds; the order whose saga has not ended is in flight', async
 
 test('every invariant has judged something: none holds for want of looking', async () => {
   const { invariants } = await checkRun(sampleRun());
-  expect(invariants.filter((each) => each.judged === 0)).toEqual([]);
+  expect(invariants.filter((each) => each.judged === 0).map(({ name }) => name)).toEqual(NOT_CONCERNED);
 });
 
 test('nothing is in flight once every saga has ended', async () => {
@@ -60,7 +60,7 @@ test('what is placed and logged while the ledger reads breaks nothing', async ()
   const { events } = run.stores.orders;
   run.stores.orders.events = events.filter((event) => event.correlationid !== 'o-flying');
   run.stores.orders.acknowledged.pop();
-  const result = await check(sampleSources(run), { now: SAMPLE_TIME });
+  const result = await checkShop(sampleSources(run), { now: SAMPLE_TIME });
   expect(result.invariants.filter((each) => !each.holds)).toEqual([]);
 });
 

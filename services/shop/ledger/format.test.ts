@@ -1,17 +1,17 @@
 import { expect, test } from '@jest/globals';
-import { check } from './check.ts';
+import { checkShop } from './contract/check-shop.ts';
 import { sampleRun, SAMPLE_TIME } from './contract/sample-run.ts';
 import { sampleSources } from './contract/sample-sources.ts';
 import { formatCheckResult } from '@tradewind/ledger/format.ts';
 
 test('a result is a line an invariant, the orders, and the conclusion', async () => {
-  const result = await check(sampleSources(sampleRun()), { now: SAMPLE_TIME });
+  const result = await checkShop(sampleSources(sampleRun()), { now: SAMPLE_TIME });
   const lines = formatCheckResult(result).split('\n');
   expect(lines).toHaveLength(result.invariants.length + 3);
   expect(lines[0]).toBe(
     '✓ streams-gap-free                           16 streams  the versions of each stream have no gap',
   );
-  expect(lines[7]).toBe(
+  expect(lines).toContain(
     "✓ sagas-end                                    3 orders  each saga ends once, with its order's outcome  in flight 1",
   );
   expect(lines.slice(-3)).toEqual([
@@ -24,7 +24,7 @@ test('a result is a line an invariant, the orders, and the conclusion', async ()
 test('a breach names what broke on its one line', async () => {
   const run = sampleRun();
   run.history.splice(0);
-  const lines = formatCheckResult(await check(sampleSources(run), { now: SAMPLE_TIME })).split('\n');
+  const lines = formatCheckResult(await checkShop(sampleSources(run), { now: SAMPLE_TIME })).split('\n');
   expect(lines.filter((line) => line.startsWith('✗'))).toEqual([
     '✗ order-history-equals-log                     3 orders  3 breaches: o-sold: has no row; o-short: has no row; o-late: has no row  in flight 1',
   ]);
@@ -33,7 +33,7 @@ test('a breach names what broke on its one line', async () => {
 
 test('of many breaches the first are shown and the rest are counted', async () => {
   const acknowledged = () => Array.from({ length: 1_200 }, (_, index) => `lost-${index}`);
-  const text = formatCheckResult(await check({ ...sampleSources(sampleRun()), acknowledged }, { now: SAMPLE_TIME }));
+  const text = formatCheckResult(await checkShop(sampleSources(sampleRun()), { now: SAMPLE_TIME, acknowledged }));
   expect(text).toContain(
     '1,200 breaches: lost-0: was acknowledged, but does not exist; lost-1: was acknowledged, but does not exist; lost-2: was acknowledged, but does not exist; and 1,197 more',
   );
@@ -42,12 +42,18 @@ test('of many breaches the first are shown and the rest are counted', async () =
 test('an order with parked records is in flight, and counted on a line of its own', async () => {
   const run = sampleRun();
   run.history.splice(0, 1);
-  const parked = {
-    async *orders() {
-      yield { group: 'order-history', orderId: 'o-sold', records: 2 };
-    },
-  };
-  const result = await check({ ...sampleSources(run), parked }, { now: SAMPLE_TIME });
+  async function* setAside() {
+    for (const offset of [0, 1])
+      yield {
+        group: 'order-history',
+        key: 'o-sold',
+        state: 'parked' as const,
+        topic: 'tradewind.orders',
+        partition: 0,
+        offset,
+      };
+  }
+  const result = await checkShop({ ...sampleSources(run), setAside }, { now: SAMPLE_TIME });
   expect(result).toMatchObject({ holds: true, parkedRecords: [{ group: 'order-history', orders: 1, records: 2 }] });
   expect(result.invariants.find(({ name }) => name === 'order-history-equals-log')).toMatchObject({
     judged: 2,
@@ -56,5 +62,5 @@ test('an order with parked records is in flight, and counted on a line of its ow
   expect(formatCheckResult(result).split('\n').at(-2)).toBe(
     'Parked by order-history: 2 records of 1 order, in flight until redriven (tradewind parked list).',
   );
-  expect((await check(sampleSources(run), { now: SAMPLE_TIME })).holds).toBe(false);
+  expect((await checkShop(sampleSources(run), { now: SAMPLE_TIME })).holds).toBe(false);
 });

@@ -15,7 +15,7 @@ export interface OrderCounts {
 
 export function countOrders(orders: LedgerOrders): OrderCounts {
   const outcomes: OrderCounts = { placed: 0, confirmed: 0, cancelled: 0, cancelledBecause: {}, inFlight: 0, parked: 0 };
-  for (const { placed, outcome, reason, parked } of orders.all()) {
+  for (const [, { placed, outcome, reason, parked }] of orders.all()) {
     if (placed > 0) outcomes.placed += 1;
     if (!outcome) outcomes.inFlight += 1;
     else outcomes[outcome] += 1;

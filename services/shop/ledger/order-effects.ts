@@ -1,67 +1,59 @@
 import type { DomainEvent } from '@tradewind/contracts/catalogue.ts';
 import type { Money } from '@tradewind/messages/money.ts';
-import { Column } from './column.ts';
-import type { Handlers } from './invariant.ts';
 import { digestLines, addDigests } from './lines-digest.ts';
-import type { LedgerOrder, LedgerOrders } from './orders.ts';
 
-/** What customers, inventory and payments did for each order: sums of money, digests of lines. */
-export class OrderEffects {
-  readonly creditReserved = new Column();
-  readonly creditReleased = new Column();
-  readonly creditUsed = new Column();
-  readonly stockReserved = new Column();
-  readonly stockReleased = new Column();
-  readonly stockSold = new Column();
-  /** How often a payment was taken. */
-  readonly payments = new Column();
-  readonly paid = new Column();
-  readonly refunded = new Column();
-  /** How many amounts were in another currency than the order. */
-  readonly foreign = new Column();
-  readonly #orders: LedgerOrders;
+/** What customers, inventory and payments did for an order: sums of money, digests of lines. */
+export type OrderEffects = ReturnType<typeof noEffects>;
 
-  readonly on: Handlers = {
-    event: ({ store, event }) => {
-      if (store === 'orders' || !event || !('orderId' in event.data)) return;
-      const order = this.#orders.get(event.data.orderId);
-      if (order) this.#take(order, event);
-    },
+export function noEffects() {
+  return {
+    creditReserved: 0,
+    creditReleased: 0,
+    creditUsed: 0,
+    /** Credit was reserved while a reservation was open, for whichever customer. */
+    reservedTwice: false,
+    stockReserved: 0,
+    stockReleased: 0,
+    stockSold: 0,
+    /** How often a payment was taken. */
+    payments: 0,
+    paid: 0,
+    refunded: 0,
+    /** An amount was in another currency than the order. */
+    foreign: false,
   };
-
-  constructor(orders: LedgerOrders) {
-    this.#orders = orders;
-  }
-
-  #take(order: LedgerOrder, event: DomainEvent): void {
-    switch (event.type) {
-      case 'CreditReserved':
-        return this.#money(this.creditReserved, order, event.data.amount);
-      case 'CreditReleased':
-        return this.#money(this.creditReleased, order, event.data.amount);
-      case 'CreditUsed':
-        return this.#money(this.creditUsed, order, event.data.amount);
-      case 'StockReserved':
-        return addLines(this.stockReserved, order, event.data.lines);
-      case 'StockReleased':
-        return addLines(this.stockReleased, order, event.data.lines);
-      case 'StockSold':
-        return addLines(this.stockSold, order, event.data.lines);
-      case 'PaymentTaken':
-        this.payments.add(order, 1);
-        return this.#money(this.paid, order, event.data.amount);
-      case 'PaymentRefunded':
-        return this.#money(this.refunded, order, event.data.amount);
-      default:
-    }
-  }
-
-  #money(column: Column, order: LedgerOrder, { amount, currency }: Money): void {
-    column.add(order, amount);
-    if (amount > 0 && currency !== order.total.currency) this.foreign.add(order, 1);
-  }
 }
 
-function addLines(column: Column, order: LedgerOrder, more: { productId: string; quantity: number }[]): void {
-  column.set(order, addDigests(column.get(order), digestLines(more)));
+export function addEffect({ effects, total }: { effects: OrderEffects; total: Money }, event: DomainEvent): void {
+  const addMoney = (
+    to: `credit${'Reserved' | 'Released' | 'Used'}` | 'paid' | 'refunded',
+    { amount, currency }: Money,
+  ) => {
+    effects[to] += amount;
+    if (amount > 0 && currency !== total.currency) effects.foreign = true;
+  };
+  const addLines = (to: `stock${'Reserved' | 'Released' | 'Sold'}`, lines: Parameters<typeof digestLines>[0]) => {
+    effects[to] = addDigests(effects[to], digestLines(lines));
+  };
+  switch (event.type) {
+    case 'CreditReserved':
+      effects.reservedTwice ||= effects.creditReserved > effects.creditReleased + effects.creditUsed;
+      return addMoney('creditReserved', event.data.amount);
+    case 'CreditReleased':
+      return addMoney('creditReleased', event.data.amount);
+    case 'CreditUsed':
+      return addMoney('creditUsed', event.data.amount);
+    case 'StockReserved':
+      return addLines('stockReserved', event.data.lines);
+    case 'StockReleased':
+      return addLines('stockReleased', event.data.lines);
+    case 'StockSold':
+      return addLines('stockSold', event.data.lines);
+    case 'PaymentTaken':
+      effects.payments += 1;
+      return addMoney('paid', event.data.amount);
+    case 'PaymentRefunded':
+      return addMoney('refunded', event.data.amount);
+    default:
+  }
 }

@@ -1,13 +1,13 @@
 import type { DomainEvent, EventOf } from '@tradewind/contracts/catalogue.ts';
+import type { AuditContext, Finding } from '@tradewind/ledger/audit.ts';
+import { Breaches } from '@tradewind/ledger/breaches.ts';
+import type { StateTable } from '@tradewind/ledger/states.ts';
 import type { Money } from '@tradewind/messages/money.ts';
-import { Breaches, type Findings, type Handlers } from './invariant.ts';
 import { digestLines } from './lines-digest.ts';
+import { noEffects, type OrderEffects } from './order-effects.ts';
 
-/** One order, folded from the store of orders. Small, since there may be hundreds of thousands. */
+/** All that the ledger knows of one order. The store of orders is read first, so an order that ended there is final everywhere. */
 export interface LedgerOrder {
-  /** Index of the order in every `Column`. */
-  index: number;
-  id: string;
   /** How often each happened; more than once is a breach. */
   placed: number;
   confirmed: number;
@@ -20,36 +20,53 @@ export interface LedgerOrder {
   total: Money;
   /** Products and quantities, see `digestLines`. */
   lines: number;
-  /** Version of the order's own stream. */
-  version: number;
+  effects: OrderEffects;
+  /** What the payment provider's book has. */
+  book?: { charges: number; charged: number; refunded: number; foreign: boolean };
+  /** The fold of the order's own stream in the log, with the place of its last record. */
+  logged?: { version: number; status: string; total: number; partition: number; offset: number };
+  /** What order-history has: how many rows, and whether it has parked a record of the order. */
+  historyRows?: number;
+  historyParked?: true;
+  /** How often the customer was told each outcome, and whether a notification is in an outbox or a dead letter. */
+  toldConfirmed?: number;
+  toldCancelled?: number;
+  notificationWaits?: true;
 }
 
-const NOTHING: Money = { amount: 0, currency: '' };
+/** The part of a finding that counts. */
+export type Tally = Pick<Finding, 'breaches' | 'judged' | 'of' | 'inFlight'>;
 
-/** Folds the store of orders. It is read before all others, so an order that ended here is final everywhere. */
+/** The orders that the store of orders knows. */
 export class LedgerOrders {
-  readonly #byId = new Map<string, LedgerOrder>();
+  readonly #byId: StateTable<LedgerOrder>;
 
-  readonly on: Handlers = {
-    event: ({ store, envelope, event }) => {
-      if (store !== 'orders' || !event) return;
-      const order = this.#order(envelope.subject.slice(envelope.subject.indexOf('-') + 1));
-      if (event.type === 'OrderPlaced' || event.type === 'OrderConfirmed' || event.type === 'OrderCancelled')
-        order.version += 1;
-      evolve(order, event);
-    },
-  };
-
-  get size(): number {
-    return this.#byId.size;
+  constructor(context: AuditContext) {
+    this.#byId = context.table();
   }
 
-  all(): Iterable<LedgerOrder> {
-    return this.#byId.values();
+  /** Folds an event of the store of orders. */
+  take(stream: string, event: DomainEvent): void {
+    const id = stream.slice(stream.indexOf('-') + 1);
+    const order = this.#byId.get(id) ?? newOrder();
+    evolve(order, event);
+    this.#byId.set(id, order);
   }
 
-  get(id: string): LedgerOrder | undefined {
-    return this.#byId.get(id);
+  /** Changes an order, if there is one. */
+  update(id: string, change: (order: LedgerOrder) => void): void {
+    const order = this.#byId.get(id);
+    if (!order) return;
+    change(order);
+    this.#byId.set(id, order);
+  }
+
+  all(): Iterable<[id: string, order: LedgerOrder]> {
+    return this.#byId.entries();
+  }
+
+  timesPlaced(id: string): number {
+    return this.#byId.get(id)?.placed ?? 0;
   }
 
   /**
@@ -57,44 +74,31 @@ export class LedgerOrders {
    * @param findProblem what is wrong with an order, if anything
    * @param outcome checks only orders that ended this way
    */
-  check(findProblem: (order: LedgerOrder) => string | undefined, outcome?: LedgerOrder['outcome']): Findings {
-    const breaches = new Breaches();
-    let judged = 0;
-    for (const order of this.#byId.values()) {
+  check(findProblem: (order: LedgerOrder) => string | undefined, outcome?: LedgerOrder['outcome']): Tally {
+    const tally = { breaches: new Breaches(), judged: 0, of: outcome ? `${outcome} orders` : 'orders', inFlight: 0 };
+    for (const [id, order] of this.all()) {
+      if (!order.outcome) tally.inFlight += 1;
       if (outcome && order.outcome !== outcome) continue;
-      if (order.outcome) judged += 1;
+      if (order.outcome) tally.judged += 1;
       const problem = findProblem(order);
-      if (problem) breaches.add(order.id, problem);
+      if (problem) tally.breaches.add(id, problem);
     }
-    return { breaches, judged, of: outcome ? `${outcome} orders` : 'orders', inFlight: this.inFlight };
+    return tally;
   }
+}
 
-  get inFlight(): number {
-    let count = 0;
-    for (const order of this.#byId.values()) if (!order.outcome) count += 1;
-    return count;
-  }
-
-  #order(id: string): LedgerOrder {
-    let order = this.#byId.get(id);
-    if (!order) {
-      order = {
-        index: this.#byId.size,
-        id,
-        placed: 0,
-        confirmed: 0,
-        cancelled: 0,
-        sagaStarted: 0,
-        sagaEnded: 0,
-        parked: false,
-        total: NOTHING,
-        lines: 0,
-        version: 0,
-      };
-      this.#byId.set(id, order);
-    }
-    return order;
-  }
+function newOrder(): LedgerOrder {
+  return {
+    placed: 0,
+    confirmed: 0,
+    cancelled: 0,
+    sagaStarted: 0,
+    sagaEnded: 0,
+    parked: false,
+    total: { amount: 0, currency: '' },
+    lines: 0,
+    effects: noEffects(),
+  };
 }
 
 function evolve(order: LedgerOrder, event: DomainEvent): void {

@@ -1,5 +1,5 @@
-import type { System } from '@tradewind/declaration/system.ts';
-import { shopInvariants } from './invariants.ts';
+import { fileURLToPath } from 'node:url';
+import { loadSystem } from '@tradewind/declaration/system/load.ts';
 
-/** The shop as the ledger needs it, for callers that have not loaded the shop's declaration. */
-export const ledgerSystem: System = { kind: 'system', name: 'shop', services: [], invariants: shopInvariants };
+/** The shop, for callers that have not loaded its declaration. */
+export const ledgerSystem = await loadSystem(fileURLToPath(new URL('../system.ts', import.meta.url)));

@@ -1,11 +1,11 @@
 import { expect, test } from '@jest/globals';
 import type { Clock } from '@tradewind/chassis/clock.ts';
-import { check } from './check.ts';
+import { checkShop } from './contract/check-shop.ts';
 import { append, sampleRun, SAMPLE_TIME, type SampleRun } from './contract/sample-run.ts';
 import { sampleSources } from './contract/sample-sources.ts';
 import { waitUntilSettled } from '@tradewind/ledger/wait.ts';
 
-const checkRun = (run: SampleRun) => check(sampleSources(run), { now: SAMPLE_TIME });
+const checkRun = (run: SampleRun) => checkShop(sampleSources(run), { now: SAMPLE_TIME });
 
 /** A clock that can run something while others sleep. */
 function clockWith(meanwhile: (now: number) => void): Clock & { slept: number } {

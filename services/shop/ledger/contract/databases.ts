@@ -11,12 +11,10 @@ import { openPostgresReadModel } from '@tradewind/order-history/read-model/postg
 import { openPostgresChargeStore } from '@tradewind/payments/provider/postgres/charge-store.ts';
 import { openPostgresTasks } from '@tradewind/tasks/postgres/tasks.ts';
 import { testDatabase } from '../../../../test/database.ts';
-import { storeNames } from '../ledger-sources.ts';
-import type { LedgerDatabases } from '../postgres/sources.ts';
-import type { SampleRun } from './sample-run.ts';
+import { storeNames, type SampleRun } from './sample-run.ts';
 import { writeBook, writeHistory, writeLog, writeNotifications, writeStore } from './write-sample.ts';
 
-export type Databases = LedgerDatabases & { brokers: string };
+export type Databases = Record<(typeof names)[number], string>;
 const names = [...storeNames, 'provider', 'order_history', 'notifications', 'brokers'] as const;
 const world = { clock: systemClock, random: systemRandom, wakeup: localWakeup() };
 

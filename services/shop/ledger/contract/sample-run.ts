@@ -4,7 +4,10 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { DomainEvent } from '@tradewind/contracts/catalogue.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
 import type { Money } from '@tradewind/messages/money.ts';
-import type { BookEntry, NotificationRow, OrderHistoryRow, StoreName } from '../ledger-sources.ts';
+import type { BookEntry, NotificationRow, OrderHistoryRow } from '../sources/readers.ts';
+
+export const storeNames = ['orders', 'customers', 'inventory', 'payments'] as const;
+export type StoreName = (typeof storeNames)[number];
 
 /** What stores, log and read models hold after a small run of the platform. Tests change it to break invariants. */
 export interface SampleRun {

@@ -1,12 +1,21 @@
 import { notificationsQueue, topics } from '@tradewind/contracts/topology.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
-import { storeNames, type LedgerSources, type StoreName, type StoreRow, type StoreSource } from '../ledger-sources.ts';
-import { SAMPLE_TIME, type SampleRun } from './sample-run.ts';
+import type { LedgerSources, StoreRow, StoreSource } from '@tradewind/ledger/sources.ts';
+import type { ShopReaders } from '../sources/readers.ts';
+import { SAMPLE_TIME, storeNames, type SampleRun, type StoreName } from './sample-run.ts';
 
 /** The run as sources of the ledger, without any adapter. */
 export function sampleSources(run: SampleRun): LedgerSources {
+  const readers: ShopReaders = {
+    provider: { entries: () => list(run.book) },
+    orderHistory: {
+      positions: () => Promise.resolve([{ partition: 0, next: run.folded }]),
+      rows: () => list(run.history),
+    },
+    notifications: { rows: () => list(run.notifications) },
+  };
   return {
-    stores: Object.fromEntries(storeNames.map((name) => [name, storeOf(run, name)])) as Record<StoreName, StoreSource>,
+    store: (name) => storeOf(run, name as StoreName),
     log: {
       ends: (topic) => Promise.resolve([{ partition: 0, first: 0, next: recordsOf(run, topic).length }]),
       read: (topic, _, from, limit) => Promise.resolve(recordsOf(run, topic).slice(from, from + limit)),
@@ -29,17 +38,18 @@ export function sampleSources(run: SampleRun): LedgerSources {
           })),
         ),
     },
-    provider: { entries: () => list(run.book) },
-    orderHistory: {
-      positions: () => Promise.resolve([{ partition: 0, next: run.folded }]),
-      rows: () => list(run.history),
-    },
-    notifications: { rows: () => list(run.notifications) },
+    setAside: () => list([]),
+    open: <Reader>() => readers as Reader,
   };
 }
 
 function storeOf(run: SampleRun, name: StoreName): StoreSource {
-  return { read: () => list(rowsOf(run, name)) };
+  const heads = new Map(run.stores[name].events.map(({ subject, streamversion = 0 }) => [subject, streamversion]));
+  const streams = [...heads].map(([stream, version]) => ({ stream, version }));
+  return {
+    read: () => list(rowsOf(run, name)),
+    streams: (prefix) => list(streams.filter(({ stream }) => stream.startsWith(prefix))),
+  };
 }
 
 function rowsOf(run: SampleRun, name: StoreName): StoreRow[] {
@@ -51,7 +61,7 @@ function rowsOf(run: SampleRun, name: StoreName): StoreRow[] {
       .map((event) => ({ type: 'unpublished' as const, stream: event.subject, version: event.streamversion ?? 0 })),
     ...Object.values(name === 'inventory' ? run.levels : {}).map((level) => ({ type: 'level' as const, level })),
     ...unsent.map((message) => ({ type: 'unsent' as const, message })),
-    ...acknowledged.map((orderId) => ({ type: 'acknowledged' as const, orderId })),
+    ...acknowledged.map((orderId) => ({ type: 'response' as const, status: 202, body: { orderId }, at: SAMPLE_TIME })),
   ];
 }
 

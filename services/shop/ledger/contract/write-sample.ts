@@ -7,8 +7,7 @@ import type { Log } from '@tradewind/log/port.ts';
 import type { NotificationModel } from '@tradewind/notifications/model/port.ts';
 import type { ReadModel } from '@tradewind/order-history/read-model/port.ts';
 import type { ChargeStore } from '@tradewind/payments/provider/charge-store.ts';
-import { storeNames, type StoreName } from '../ledger-sources.ts';
-import { SAMPLE_TIME, type SampleRun } from './sample-run.ts';
+import { SAMPLE_TIME, storeNames, type SampleRun, type StoreName } from './sample-run.ts';
 
 /** Writes a run's events, levels, responses and outbox rows to a store. */
 export async function writeStore(run: SampleRun, name: StoreName, store: EventStore & Outbox): Promise<void> {

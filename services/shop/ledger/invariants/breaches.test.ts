@@ -1,9 +1,10 @@
 import { expect, test } from '@jest/globals';
 import { streamName } from '@tradewind/contracts/ids.ts';
-import { check } from '../check.ts';
-import { append, level, sampleRun, SAMPLE_TIME, type SampleRun } from '../contract/sample-run.ts';
+import { checkShop, NOT_CONCERNED } from '../contract/check-shop.ts';
+import { append, level, sampleRun, SAMPLE_TIME, storeNames, type SampleRun } from '../contract/sample-run.ts';
 import { sampleSources } from '../contract/sample-sources.ts';
-import { storeNames } from '../ledger-sources.ts';
+import { createSpillFile } from '@tradewind/ledger/system/spill-file.ts';
+import { States } from '@tradewind/ledger/states.ts';
 
 const eur = (amount: number) => ({ amount, currency: 'EUR' });
 
@@ -168,6 +169,20 @@ const breaks: Break[] = [
     broken: { 'cancelled-orders-hold-nothing': 'o-late' },
   },
   {
+    what: 'a cancelled order had credit of two customers reserved',
+    how: (run) => {
+      const data = { customerId: 'c-2', orderId: 'o-short', amount: eur(1) };
+      append(run, 'customers', streamName.customer('c-2'), [
+        { type: 'CustomerRegistered', data: { customerId: 'c-2', name: 'Bo', creditLimit: eur(9) } },
+        { type: 'CreditReserved', data },
+        { type: 'CreditReleased', data },
+      ]);
+      const { events } = run.stores.customers;
+      events.unshift(...events.splice(-3, 2));
+    },
+    broken: { 'cancelled-orders-hold-nothing': 'o-short' },
+  },
+  {
     what: 'a cancelled order still holds stock',
     how: (run) => {
       never(run, 'reservation-o-late:2');
@@ -271,20 +286,25 @@ const breaks: Break[] = [
   },
 ];
 
-test.each(breaks)('$what', async ({ how, broken }) => {
+test.each(breaks)('$what, which is also found with one state in memory', async ({ how, broken }) => {
   const run = sampleRun();
   how(run);
-  const { invariants } = await check(sampleSources(run), { now: SAMPLE_TIME + 3_600_000 });
-  const found = invariants
+  const now = SAMPLE_TIME + 3_600_000;
+  const result = await checkShop(sampleSources(run), { now });
+  const found = result.invariants
     .filter((each) => !each.holds)
     .map(({ name, breaches }) => [name, breaches.first[0]?.subject]);
   expect(Object.fromEntries(found)).toEqual(broken);
+
+  const spill = createSpillFile();
+  const states = new States({ maxStates: 1, spill });
+  expect(await checkShop(sampleSources(run), { now, states }).finally(spill.close)).toEqual(result);
 });
 
 test('every invariant is broken by one of these', async () => {
-  const { invariants } = await check(sampleSources(sampleRun()), { now: SAMPLE_TIME });
+  const { invariants } = await checkShop(sampleSources(sampleRun()), { now: SAMPLE_TIME });
   const broken = new Set(breaks.flatMap((each) => Object.keys(each.broken)));
-  expect(invariants.map((each) => each.name).filter((name) => !broken.has(name))).toEqual([]);
+  expect(invariants.map((each) => each.name).filter((name) => !broken.has(name))).toEqual(NOT_CONCERNED);
 });
 
 function find(run: SampleRun, id: string) {

@@ -1,125 +1,74 @@
-import type { DomainEvent, EventOf } from '@tradewind/contracts/catalogue.ts';
-import { Breaches, type Invariant } from '../invariant.ts';
+import { customers } from '@tradewind/contracts/customers.ts';
+import { streamName } from '@tradewind/contracts/ids.ts';
+import { invariant } from '@tradewind/ledger/invariant.ts';
+import type { Money } from '@tradewind/messages/money.ts';
 
-interface CustomerCredit {
+interface Credit {
   limit: number;
-  available: number;
   reserved: number;
   used: number;
-  currency: string;
-  broken: boolean;
+  /** Of the customer's first event. */
+  currency?: string;
+  /** Credit that is reserved, and neither released nor used yet, by the order's stream. It is changed in place. */
+  open: Record<string, number>;
+  problem?: string;
 }
-type OrderCreditEvent = EventOf<'CreditReserved' | 'CreditReleased' | 'CreditUsed'>;
+interface OrderCredit {
+  orderId: string;
+  amount: Money;
+}
 
-/**
- * For each customer, after each event: limit = available + reserved + used, and nothing is negative. The credit that is
- * released or used is what was reserved for that order.
- */
-export class CreditAddsUp implements Invariant {
-  readonly name = 'credit-adds-up';
-  readonly kind = 'always';
-  readonly says = 'credit limit = available + reserved + used, nothing negative';
-  readonly #customers = new Map<string, CustomerCredit>();
-  /** Credit that is reserved, and neither released nor used yet, by order. */
-  readonly #open = new Map<string, { customerId: string; amount: number }>();
-  readonly #breaches = new Breaches();
+const initial: Credit = { limit: 0, reserved: 0, used: 0, open: {} };
 
-  readonly on = { event: ({ event }: { event?: DomainEvent }) => this.#event(event) };
+/** For each customer, after each event. The credit that is released or used is what was reserved for that order. */
+export const creditAddsUp = invariant('credit limit = available + reserved + used, nothing negative', {
+  name: 'credit-adds-up',
+  of: 'customers',
+  from: [customers],
+  // A release of 0 only marks that it came before its reservation.
+  key: (data, { type }) =>
+    type === 'CreditReleased' && 'amount' in data && data.amount.amount === 0
+      ? []
+      : streamName.customer(data.customerId),
+  initial,
+  on: {
+    CustomerRegistered: (credit, { creditLimit }) => setLimit(credit, creditLimit),
+    CreditLimitChanged: (credit, { creditLimit }) => setLimit(credit, creditLimit),
+    CreditReserved: (credit, data) => reserve(credit, data),
+    CreditReleased: (credit, data, { type }) => close(credit, data, type),
+    CreditUsed: (credit, data, { type }) => ({ ...close(credit, data, type), used: credit.used + data.amount.amount }),
+  },
+  always: true,
+  holds({ limit, reserved, used, problem }) {
+    const available = limit - reserved - used;
+    return (
+      problem ??
+      (available >= 0 || `available ${available}, reserved ${reserved}, used ${used}: nothing may be negative`)
+    );
+  },
+});
 
-  findings() {
-    const open = new Map<string, number>();
-    for (const { customerId, amount } of this.#open.values())
-      open.set(customerId, (open.get(customerId) ?? 0) + amount);
-    for (const [id, { limit, available, reserved, used }] of this.#customers)
-      if (limit !== available + reserved + used || reserved !== (open.get(id) ?? 0))
-        this.#breaches.add(
-          `customer-${id}`,
-          `limit ${limit}, but available ${available} + reserved ${open.get(id) ?? 0} + used ${used}`,
-        );
-    return { breaches: this.#breaches, judged: this.#customers.size, of: 'customers', inFlight: 0 };
-  }
+function setLimit(credit: Credit, limit: Money): Credit {
+  return { ...inCurrency(credit, limit), limit: limit.amount };
+}
 
-  #event(event: DomainEvent | undefined): void {
-    switch (event?.type) {
-      case 'CustomerRegistered':
-      case 'CreditLimitChanged': {
-        const {
-          customerId,
-          creditLimit: { amount, currency },
-        } = event.data;
-        const customer = this.#customer(customerId, currency);
-        customer.available += amount - customer.limit;
-        customer.limit = amount;
-        return this.#look(customerId, customer, currency);
-      }
-      case 'CreditReserved':
-      case 'CreditReleased':
-      case 'CreditUsed':
-        return this.#ofOrder(event);
-      default:
-    }
-  }
+function reserve(credit: Credit, { orderId, amount }: OrderCredit): Credit {
+  const order = streamName.order(orderId);
+  if (order in credit.open) return { ...credit, problem: `credit for order ${orderId} was reserved twice` };
+  credit.open[order] = amount.amount;
+  return { ...inCurrency(credit, amount), reserved: credit.reserved + amount.amount };
+}
 
-  #ofOrder(event: OrderCreditEvent): void {
-    const {
-      customerId,
-      amount: { amount, currency },
-    } = event.data;
-    if (event.type === 'CreditReleased' && amount === 0) return;
-    const customer = this.#customer(customerId, currency);
-    if (event.type === 'CreditReserved') {
-      this.#opened(event);
-      customer.reserved += amount;
-      customer.available -= amount;
-    } else {
-      this.#closed(event);
-      customer.reserved -= amount;
-      if (event.type === 'CreditUsed') customer.used += amount;
-      else customer.available += amount;
-    }
-    this.#look(customerId, customer, currency);
-  }
+function close(credit: Credit, { orderId, amount }: OrderCredit, type: string): Credit {
+  const order = streamName.order(orderId);
+  const open = credit.open[order];
+  if (open !== amount.amount)
+    return { ...credit, problem: `${type} of ${amount.amount} for order ${orderId}, but ${open ?? 0} was reserved` };
+  Reflect.deleteProperty(credit.open, order);
+  return { ...inCurrency(credit, amount), reserved: credit.reserved - open };
+}
 
-  #opened({ data: { orderId, customerId, amount } }: OrderCreditEvent): void {
-    if (this.#open.has(orderId))
-      this.#breaches.add(`customer-${customerId}`, `credit for order ${orderId} was reserved twice`);
-    this.#open.set(orderId, { customerId, amount: amount.amount });
-  }
-
-  #closed({
-    type,
-    data: {
-      orderId,
-      customerId,
-      amount: { amount },
-    },
-  }: OrderCreditEvent): void {
-    const open = this.#open.get(orderId);
-    if (open?.amount !== amount || open.customerId !== customerId)
-      this.#breaches.add(
-        `customer-${customerId}`,
-        `${type} of ${amount} for order ${orderId}, but ${open?.amount ?? 0} was reserved`,
-      );
-    this.#open.delete(orderId);
-  }
-
-  #customer(id: string, currency: string): CustomerCredit {
-    let customer = this.#customers.get(id);
-    if (!customer)
-      this.#customers.set(id, (customer = { limit: 0, available: 0, reserved: 0, used: 0, currency, broken: false }));
-    return customer;
-  }
-
-  #look(id: string, customer: CustomerCredit, currency: string): void {
-    const { available, reserved, used, broken } = customer;
-    if (broken) return;
-    customer.broken = available < 0 || reserved < 0 || currency !== customer.currency;
-    if (currency !== customer.currency)
-      this.#breaches.add(`customer-${id}`, `credit in ${currency}, but the limit is in ${customer.currency}`);
-    else if (customer.broken)
-      this.#breaches.add(
-        `customer-${id}`,
-        `available ${available}, reserved ${reserved}, used ${used}: nothing may be negative`,
-      );
-  }
+function inCurrency(credit: Credit, { currency }: Money): Credit {
+  if ((credit.currency ??= currency) === currency) return credit;
+  return { ...credit, problem: `credit in ${currency}, but the limit is in ${credit.currency}` };
 }

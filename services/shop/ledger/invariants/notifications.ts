@@ -1,66 +1,63 @@
 import { commandDefinitions, type CommandOf } from '@tradewind/contracts/catalogue.ts';
+import { notificationsQueue } from '@tradewind/contracts/topology.ts';
+import type { Finding } from '@tradewind/ledger/audit.ts';
+import { Breaches } from '@tradewind/ledger/breaches.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
-import { Column } from '../column.ts';
-import type { NotificationRow } from '../ledger-sources.ts';
-import { Breaches, type Handlers, type Invariant } from '../invariant.ts';
+import { tasksErrors, type QueueDepth } from '@tradewind/tasks/port.ts';
 import type { LedgerOrder, LedgerOrders } from '../orders.ts';
+import type { Reading } from '../reading.ts';
+
+const DEAD_LETTERS = 10_000;
+const counters = { 'order-confirmed': 'toldConfirmed', 'order-cancelled': 'toldCancelled' } as const;
+
+/** Takes a command that is in an outbox, or a dead letter. */
+export function noteWaiting(orders: LedgerOrders, message: Envelope): void {
+  if (!message.type.startsWith(`${commandDefinitions.NotifyCustomer.type}.`)) return;
+  const { orderId } = message.data as CommandOf<'NotifyCustomer'>['data'];
+  orders.update(orderId, (order) => void (order.notificationWaits = true));
+}
 
 /** The customer got one notification with the order's outcome, and no other. */
-export class NotificationsMatch implements Invariant {
-  readonly name = 'notifications-match';
-  readonly kind = 'settled';
-  readonly says = 'each outcome was notified once, and nothing else was';
-  readonly #orders: LedgerOrders;
-  /** Orders whose notification is in an outbox or a dead letter. */
-  readonly #waiting = new Column();
-  #queued = 0;
-  readonly #told = { 'order-confirmed': new Column(), 'order-cancelled': new Column() };
-
-  readonly on: Handlers = {
-    unsent: ({ message }) => this.#wait(message),
-    'notifications-waiting': ({ messages }) => void (this.#queued = messages),
-    'notification-dead': ({ message }) => this.#wait(message),
-    notification: ({ row }) => this.#row(row),
-  };
-
-  constructor(orders: LedgerOrders) {
-    this.#orders = orders;
+export async function notificationsMatch(reading: Reading): Promise<Finding> {
+  const { notifications, orders, effects } = reading;
+  const queued = await readQueue(reading);
+  for await (const { orderId, kind, at } of notifications.rows()) {
+    effects.look(orderId, 'the notifications', () => at);
+    orders.update(orderId, (order) => void (order[counters[kind]] = (order[counters[kind]] ?? 0) + 1));
   }
-
-  findings() {
-    const breaches = new Breaches();
-    let judged = 0;
-    let inFlight = 0;
-    for (const order of this.#orders.all()) {
-      const wrong = this.#wrongWith(order);
-      if (wrong === 'in flight') inFlight += 1;
-      else judged += 1;
-      if (wrong && wrong !== 'in flight') breaches.add(order.id, wrong);
-    }
-    return { breaches, judged, of: 'orders', inFlight };
+  const tally = { breaches: new Breaches(), judged: 0, of: 'orders', inFlight: 0 };
+  for (const [id, order] of orders.all()) {
+    const wrong = findProblem(order, queued > 0 || order.notificationWaits === true);
+    tally[wrong === 'in flight' ? 'inFlight' : 'judged'] += 1;
+    if (wrong && wrong !== 'in flight') tally.breaches.add(id, wrong);
   }
+  const says = 'each outcome was notified once, and nothing else was';
+  return { name: 'notifications-match', kind: 'settled', says, ...tally };
+}
 
-  #wrongWith(order: LedgerOrder): string | undefined {
-    const confirmed = this.#told['order-confirmed'].get(order);
-    const cancelled = this.#told['order-cancelled'].get(order);
-    if (confirmed > 1 || cancelled > 1) return 'was notified of the same more than once';
-    if (!order.outcome) return 'in flight';
-    const [right, wrong] = order.outcome === 'confirmed' ? [confirmed, cancelled] : [cancelled, confirmed];
-    if (wrong > 0) return `is ${order.outcome}, but the customer was told otherwise`;
-    if (right === 1) return undefined;
-    return this.#queued > 0 || this.#waiting.get(order) > 0
-      ? 'in flight'
-      : `is ${order.outcome}, but the customer was not told`;
-  }
+/** Notes the dead letters, whatever the queue's depth says, which may be some seconds old. @returns how many messages wait */
+async function readQueue({ orders, context: { tasks } }: Reading): Promise<number> {
+  const queue = (await tasks.depths()).find((each) => each.queue === notificationsQueue);
+  if (!queue) return 0;
+  const queued = countWaiting(queue);
+  for (const { envelope } of await tasks.deadLetters(notificationsQueue, DEAD_LETTERS)) noteWaiting(orders, envelope);
+  return queued;
+}
 
-  #wait(message: Envelope): void {
-    if (!message.type.startsWith(`${commandDefinitions.NotifyCustomer.type}.`)) return;
-    const order = this.#orders.get((message.data as CommandOf<'NotifyCustomer'>['data']).orderId);
-    if (order) this.#waiting.set(order, 1);
-  }
+function countWaiting({ queue, ready, unsettled, retrying }: QueueDepth): number {
+  if (ready === null || unsettled === null || retrying === null)
+    throw tasksErrors.error('tasks-unavailable', `${queue} has no leader: how many messages wait in it is unknown`);
+  return ready + unsettled + retrying;
+}
 
-  #row({ orderId, kind }: NotificationRow): void {
-    const order = this.#orders.get(orderId);
-    if (order) this.#told[kind].add(order, 1);
-  }
+function findProblem(
+  { outcome, toldConfirmed = 0, toldCancelled = 0 }: LedgerOrder,
+  mayCome: boolean,
+): string | undefined {
+  if (Math.max(toldConfirmed, toldCancelled) > 1) return 'was notified of the same more than once';
+  if (!outcome) return 'in flight';
+  const [right, wrong] = outcome === 'confirmed' ? [toldConfirmed, toldCancelled] : [toldCancelled, toldConfirmed];
+  if (wrong > 0) return `is ${outcome}, but the customer was told otherwise`;
+  if (right === 1) return undefined;
+  return mayCome ? 'in flight' : `is ${outcome}, but the customer was not told`;
 }

@@ -1,98 +1,79 @@
 import type { DomainEvent } from '@tradewind/contracts/catalogue.ts';
 import { consumerGroups, topics } from '@tradewind/contracts/topology.ts';
+import type { Finding } from '@tradewind/ledger/audit.ts';
+import { Breaches } from '@tradewind/ledger/breaches.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
-import { Column } from '../column.ts';
-import type { OrderHistoryRow } from '../ledger-sources.ts';
-import { Breaches, type Handlers, type Invariant } from '../invariant.ts';
 import type { LedgerOrder, LedgerOrders } from '../orders.ts';
+import type { Reading } from '../reading.ts';
+import type { OrderHistoryRow } from '../sources/readers.ts';
 
-const statuses = ['absent', 'placed', 'confirmed', 'cancelled'] as const;
-const statusByEvent: Partial<Record<DomainEvent['type'], (typeof statuses)[number]>> = {
+const statusByEvent: Partial<Record<DomainEvent['type'], OrderHistoryRow['status']>> = {
   OrderPlaced: 'placed',
   OrderConfirmed: 'confirmed',
   OrderCancelled: 'cancelled',
 };
 
+/** Folds a record of the log into its order, as order-history does. */
+export function foldRecord(
+  orders: LedgerOrders,
+  { topic, partition, offset, envelope }: LogRecord,
+  event: DomainEvent,
+): void {
+  const status = statusByEvent[event.type];
+  if (topic !== topics.orders || !status || !('orderId' in event.data)) return;
+  orders.update(event.data.orderId, (order) => {
+    const { version = 0, total: before = 0 } = order.logged ?? {};
+    if (envelope.streamversion !== version + 1) return;
+    const total = event.type === 'OrderPlaced' ? event.data.total.amount : before;
+    order.logged = { version: version + 1, status, total, partition, offset };
+  });
+}
+
 /**
  * An order's row in order-history equals the fold of the log: status, version, total. Checked once the saga has ended,
  * the log has the whole order, the read model's position is past it, and no record of the order is parked.
  */
-export class OrderHistoryMatches implements Invariant {
-  readonly name = 'order-history-equals-log';
-  readonly kind = 'settled';
-  readonly says = 'order-history equals the fold of the log';
-  readonly #orders: LedgerOrders;
-  readonly #breaches = new Breaches();
-  /** The fold of the log: version, index in `statuses`, total, and the position of its last record. */
-  readonly #version = new Column();
-  readonly #status = new Column();
-  readonly #total = new Column();
-  readonly #partition = new Column();
-  readonly #offset = new Column();
-  readonly #positions = new Map<number, number>();
-  readonly #rows = new Column();
-  readonly #parked = new Set<string>();
-
-  readonly on: Handlers = {
-    record: ({ record, event }) => event && this.#record(record, event),
-    'history-position': ({ partition, next }) => void this.#positions.set(partition, next),
-    parked: ({ parked: { group, orderId } }) => {
-      if (group === consumerGroups.history) this.#parked.add(orderId);
-    },
-    history: ({ row }) => this.#row(row),
+export async function orderHistoryMatches({ orderHistory, orders, effects, context }: Reading): Promise<Finding> {
+  const positions = new Map((await orderHistory.positions()).map(({ partition, next }) => [partition, next]));
+  // Between positions and rows: a record parked later was not yet passed, and one redriven later is in flight.
+  for await (const { group, key, state } of context.setAside())
+    if (group === consumerGroups.history && state === 'parked')
+      orders.update(key, (order) => void (order.historyParked = true));
+  const tally = { breaches: new Breaches(), judged: 0, of: 'orders', inFlight: 0 };
+  for await (const row of orderHistory.rows()) {
+    effects.look(row.orderId, 'order-history', () => row.placedAt);
+    orders.update(row.orderId, (order) => {
+      order.historyRows = (order.historyRows ?? 0) + 1;
+      const problem = isFolded(order, positions) ? findDifference(row, order) : undefined;
+      if (problem) tally.breaches.add(row.orderId, problem);
+    });
+  }
+  for (const [id, order] of orders.all()) {
+    const folded = isFolded(order, positions);
+    tally[folded ? 'judged' : 'inFlight'] += 1;
+    if (folded && order.historyRows !== 1)
+      tally.breaches.add(id, order.historyRows ? 'has several rows' : 'has no row');
+  }
+  return {
+    name: 'order-history-equals-log',
+    kind: 'settled',
+    says: 'order-history equals the fold of the log',
+    ...tally,
   };
+}
 
-  constructor(orders: LedgerOrders) {
-    this.#orders = orders;
-  }
+type FoldedOrder = LedgerOrder & Required<Pick<LedgerOrder, 'logged'>>;
 
-  findings() {
-    let judged = 0;
-    let inFlight = 0;
-    for (const order of this.#orders.all()) {
-      if (!this.#folded(order)) {
-        inFlight += 1;
-        continue;
-      }
-      judged += 1;
-      if (this.#rows.get(order) !== 1)
-        this.#breaches.add(order.id, this.#rows.get(order) === 0 ? 'has no row' : 'has several rows');
-    }
-    return { breaches: this.#breaches, judged, of: 'orders', inFlight };
-  }
+/** Whether the order is final, and the read model has read all of it. */
+function isFolded(order: LedgerOrder, positions: Map<number, number>): order is FoldedOrder {
+  const { historyParked, outcome, logged, placed, confirmed, cancelled } = order;
+  if (historyParked || !outcome || logged?.version !== placed + confirmed + cancelled) return false;
+  return (positions.get(logged.partition) ?? 0) > logged.offset;
+}
 
-  /** Whether the order is final, and the read model has read all of it. */
-  #folded(order: LedgerOrder): boolean {
-    if (this.#parked.has(order.id) || !order.outcome || this.#version.get(order) !== order.version) return false;
-    return (this.#positions.get(this.#partition.get(order)) ?? 0) > this.#offset.get(order);
-  }
-
-  #record({ topic, partition, offset, envelope }: LogRecord, event: DomainEvent): void {
-    const status = statusByEvent[event.type];
-    if (topic !== topics.orders || !status || !('orderId' in event.data)) return;
-    const order = this.#orders.get(event.data.orderId);
-    if (!order || envelope.streamversion !== this.#version.get(order) + 1) return;
-    this.#version.set(order, envelope.streamversion);
-    this.#status.set(order, statuses.indexOf(status));
-    if (event.type === 'OrderPlaced') this.#total.set(order, event.data.total.amount);
-    this.#partition.set(order, partition);
-    this.#offset.set(order, offset);
-  }
-
-  #row(row: OrderHistoryRow): void {
-    const order = this.#orders.get(row.orderId);
-    if (!order) return;
-    this.#rows.add(order, 1);
-    if (!this.#folded(order)) return;
-    const status = statuses[this.#status.get(order)];
-    const version = this.#version.get(order);
-    if (row.status !== status) this.#breaches.add(row.orderId, `the row says ${row.status}, the log ${status}`);
-    else if (row.version !== version)
-      this.#breaches.add(row.orderId, `the row is at version ${row.version}, the log at ${version}`);
-    else if (row.total.amount !== this.#total.get(order) || row.total.currency !== order.total.currency)
-      this.#breaches.add(
-        row.orderId,
-        `the row has a total of ${row.total.amount} ${row.total.currency}, the log ${this.#total.get(order)} ${order.total.currency}`,
-      );
-  }
+function findDifference(row: OrderHistoryRow, { logged, total: { currency } }: FoldedOrder): string | undefined {
+  if (row.status !== logged.status) return `the row says ${row.status}, the log ${logged.status}`;
+  if (row.version !== logged.version) return `the row is at version ${row.version}, the log at ${logged.version}`;
+  if (row.total.amount === logged.total && row.total.currency === currency) return undefined;
+  return `the row has a total of ${row.total.amount} ${row.total.currency}, the log ${logged.total} ${currency}`;
 }

@@ -1,47 +1,28 @@
-import type { OrderEffects } from '../order-effects.ts';
-import { Breaches, type Invariant } from '../invariant.ts';
+import type { Finding } from '@tradewind/ledger/audit.ts';
 import type { LedgerOrder, LedgerOrders } from '../orders.ts';
 
 /** A confirmed order was paid once and in full. All payments together are the totals of confirmed orders plus refunds. */
-export function payments(orders: LedgerOrders, { payments, paid, refunded }: OrderEffects): Invariant {
-  return {
-    name: 'payments-match-orders',
-    kind: 'settled',
-    says: 'payments taken = confirmed totals + refunds, at most one per order',
-    on: {},
-    findings() {
-      const breaches = new Breaches();
-      let judged = 0;
-      const due = new Map<string, number>();
-      for (const order of orders.all()) {
-        if (!order.outcome) continue;
-        judged += 1;
-        const { amount, currency } = order.total;
-        const owed = order.outcome === 'confirmed' ? amount : 0;
-        due.set(currency, (due.get(currency) ?? 0) + owed + refunded.get(order) - paid.get(order));
-        const wrong = findProblem(order, {
-          times: payments.get(order),
-          paid: paid.get(order),
-          refunded: refunded.get(order),
-        });
-        if (wrong) breaches.add(order.id, wrong);
-      }
-      for (const [currency, difference] of due)
-        if (difference !== 0)
-          breaches.add(
-            'payments',
-            `payments taken are ${difference} ${currency} short of confirmed totals plus refunds`,
-          );
-      return { breaches, judged, of: 'orders', inFlight: orders.inFlight };
-    },
-  };
+export function paymentsMatch(orders: LedgerOrders): Finding {
+  const due = new Map<string, number>();
+  const tally = orders.check((order) => {
+    const { outcome, total, effects } = order;
+    if (!outcome) return undefined;
+    const owed = outcome === 'confirmed' ? total.amount : 0;
+    due.set(total.currency, (due.get(total.currency) ?? 0) + owed + effects.refunded - effects.paid);
+    return findProblem(order);
+  });
+  for (const [currency, difference] of due)
+    if (difference !== 0)
+      tally.breaches.add(
+        'payments',
+        `payments taken are ${difference} ${currency} short of confirmed totals plus refunds`,
+      );
+  const says = 'payments taken = confirmed totals + refunds, at most one per order';
+  return { name: 'payments-match-orders', kind: 'settled', says, ...tally };
 }
 
-function findProblem(
-  order: LedgerOrder,
-  { times, paid, refunded }: { times: number; paid: number; refunded: number },
-): string | undefined {
-  if (times > 1) return `was paid ${times} times`;
-  if (order.outcome === 'cancelled' || (times === 1 && paid - refunded === order.total.amount)) return undefined;
-  return `its total is ${order.total.amount}, but ${paid} was paid and ${refunded} refunded`;
+function findProblem({ outcome, total, effects: { payments, paid, refunded } }: LedgerOrder): string | undefined {
+  if (payments > 1) return `was paid ${payments} times`;
+  if (outcome === 'cancelled' || (payments === 1 && paid - refunded === total.amount)) return undefined;
+  return `its total is ${total.amount}, but ${paid} was paid and ${refunded} refunded`;
 }

@@ -1,49 +1,33 @@
-import { Column } from '../column.ts';
-import type { BookEntry } from '../ledger-sources.ts';
-import type { OrderEffects } from '../order-effects.ts';
-import type { Invariant } from '../invariant.ts';
-import type { LedgerOrder, LedgerOrders } from '../orders.ts';
+import type { Finding } from '@tradewind/ledger/audit.ts';
+import type { LedgerOrder } from '../orders.ts';
+import type { Reading } from '../reading.ts';
+import type { BookEntry } from '../sources/readers.ts';
+
+const NO_ENTRY = { charges: 0, charged: 0, refunded: 0, foreign: false };
 
 /** The payment provider's own records equal the store of payments, and no order was charged twice. */
-export class ProviderBookAgrees implements Invariant {
-  readonly name = 'provider-book-agrees';
-  readonly kind = 'settled';
-  readonly says = "the provider's book agrees, with at most one charge per order";
-  readonly #charges = new Column();
-  readonly #charged = new Column();
-  readonly #refunded = new Column();
-  readonly #foreign = new Column();
-  readonly #orders: LedgerOrders;
-  readonly #effects: OrderEffects;
-
-  readonly on = { entry: ({ entry }: { entry: BookEntry }) => this.#entry(entry) };
-
-  constructor(orders: LedgerOrders, effects: OrderEffects) {
-    this.#orders = orders;
-    this.#effects = effects;
+export async function providerBookAgrees({ provider, orders, effects }: Reading): Promise<Finding> {
+  for await (const entry of provider.entries()) {
+    if (entry.charges > 0) effects.look(entry.orderId, "the provider's book", () => entry.at);
+    orders.update(entry.orderId, (order) => addEntry(order, entry));
   }
+  const says = "the provider's book agrees, with at most one charge per order";
+  return { name: 'provider-book-agrees', kind: 'settled', says, ...orders.check(findProblem) };
+}
 
-  findings() {
-    return this.#orders.check((order) => this.#findProblem(order));
-  }
+function addEntry(order: LedgerOrder, { amount: { amount, currency }, charges, refunds }: BookEntry): void {
+  const book = (order.book ??= { ...NO_ENTRY });
+  book.charges += charges;
+  book.charged += amount * charges;
+  book.refunded += amount * refunds;
+  book.foreign ||= charges > 0 && currency !== order.total.currency;
+}
 
-  #findProblem(order: LedgerOrder): string | undefined {
-    if (this.#charges.get(order) > 1) return `was charged ${this.#charges.get(order)} times`;
-    if (!order.outcome) return undefined;
-    const { paid, refunded } = this.#effects;
-    if (this.#charged.get(order) !== paid.get(order))
-      return `the book has a charge of ${this.#charged.get(order)}, the store ${paid.get(order)}`;
-    if (this.#refunded.get(order) !== refunded.get(order))
-      return `the book has a refund of ${this.#refunded.get(order)}, the store ${refunded.get(order)}`;
-    return this.#foreign.get(order) > 0 ? `was not charged in ${order.total.currency}` : undefined;
-  }
-
-  #entry({ orderId, amount: { amount, currency }, charges, refunds }: BookEntry): void {
-    const order = this.#orders.get(orderId);
-    if (!order) return;
-    this.#charges.add(order, charges);
-    this.#charged.add(order, amount * charges);
-    this.#refunded.add(order, amount * refunds);
-    if (charges > 0 && currency !== order.total.currency) this.#foreign.add(order, 1);
-  }
+function findProblem({ book = NO_ENTRY, effects, outcome, total }: LedgerOrder): string | undefined {
+  if (book.charges > 1) return `was charged ${book.charges} times`;
+  if (!outcome) return undefined;
+  if (book.charged !== effects.paid) return `the book has a charge of ${book.charged}, the store ${effects.paid}`;
+  if (book.refunded !== effects.refunded)
+    return `the book has a refund of ${book.refunded}, the store ${effects.refunded}`;
+  return book.foreign ? `was not charged in ${total.currency}` : undefined;
 }

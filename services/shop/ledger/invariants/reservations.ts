@@ -1,43 +1,58 @@
-import type { Level } from '@tradewind/event-store/port.ts';
-import { Breaches, type Invariant } from '../invariant.ts';
-import type { ProductUnits } from '../product-units.ts';
+import type { InventoryEvent } from '@tradewind/contracts/catalogue.ts';
+import { streamName } from '@tradewind/contracts/ids.ts';
+import { inventory } from '@tradewind/contracts/inventory.ts';
+import { audit } from '@tradewind/ledger/audit.ts';
+import { Breaches } from '@tradewind/ledger/breaches.ts';
+import type { StateTable } from '@tradewind/ledger/states.ts';
+import { describeUnits, move, NO_UNITS, type Units } from '../product-units.ts';
 
-const PREFIX = 'product-';
+/** The level that inventory keeps of each product, and decides on, is what its reservations and deliveries add up to. */
+export const reservationsMatch = audit({
+  from: [inventory],
+  levels: [streamName.product('')],
+  begin(context) {
+    const told = context.table<Units>();
+    const kept = context.table<string>();
+    return {
+      on: {
+        event: ({ event }) => event && count(told, event),
+        level: ({ level: { name, free, held, spent } }) =>
+          kept.set(name, describeUnits({ available: free, reserved: held, sold: spent })),
+      },
+      findings() {
+        const breaches = new Breaches();
+        let judged = 0;
+        for (const [name, level] of kept.entries()) {
+          judged += 1;
+          const folded = describeUnits(told.get(name) ?? NO_UNITS);
+          if (level !== folded) breaches.add(name, `kept is ${level}, but the events say ${folded}`);
+        }
+        // Before its first start in this version, a store keeps none.
+        if (judged > 0)
+          for (const [name] of told.entries()) if (!kept.get(name)) breaches.add(name, 'nothing is kept of it');
+        const says = "reservations' units equal the products' units";
+        return [
+          { name: 'reservations-match-products', kind: 'always', says, breaches, judged, of: 'products', inFlight: 0 },
+        ];
+      },
+    };
+  },
+});
 
-/** What inventory keeps of each product, and decides on, is what its reservations and deliveries add up to. */
-export class ReservationsMatch implements Invariant {
-  readonly name = 'reservations-match-products';
-  readonly kind = 'always';
-  readonly says = "reservations' units equal the products' units";
-  readonly #products: ProductUnits;
-  readonly #kept = new Map<string, Level>();
-
-  readonly on = {
-    level: ({ level }: { level: Level }) => {
-      if (level.name.startsWith(PREFIX)) this.#kept.set(level.name.slice(PREFIX.length), level);
-    },
+function count(told: StateTable<Units>, event: InventoryEvent): void {
+  const add = (type: Parameters<typeof move>[1], { productId, quantity }: { productId: string; quantity: number }) => {
+    const name = streamName.product(productId);
+    told.set(name, move(told.get(name) ?? NO_UNITS, type, quantity));
   };
-
-  constructor(products: ProductUnits) {
-    this.#products = products;
+  switch (event.type) {
+    case 'ProductRegistered':
+      return add('StockReceived', { productId: event.data.productId, quantity: 0 });
+    case 'StockReceived':
+      return add(event.type, event.data);
+    case 'StockReserved':
+    case 'StockReleased':
+    case 'StockSold':
+      return event.data.lines.forEach((line) => add(event.type, line));
+    default:
   }
-
-  findings() {
-    const breaches = new Breaches();
-    for (const [id, level] of this.#kept) {
-      const kept = describe(level.free, level.held, level.spent);
-      const { available, reserved, sold } = this.#products.get(id) ?? { available: 0, reserved: 0, sold: 0 };
-      const told = describe(available, reserved, sold);
-      if (kept !== told) breaches.add(`${PREFIX}${id}`, `kept is ${kept}, but the events say ${told}`);
-    }
-    // Before its first start in this version, a store keeps none.
-    if (this.#kept.size > 0)
-      for (const [id] of this.#products.all())
-        if (!this.#kept.has(id)) breaches.add(`${PREFIX}${id}`, 'nothing is kept of it');
-    return { breaches, judged: this.#kept.size, of: 'products', inFlight: 0 };
-  }
-}
-
-function describe(available: number, reserved: number, sold: number): string {
-  return `available ${available}, reserved ${reserved}, sold ${sold}`;
 }

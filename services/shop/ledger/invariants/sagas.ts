@@ -1,14 +1,13 @@
-import type { Invariant } from '../invariant.ts';
+import type { Finding } from '@tradewind/ledger/audit.ts';
 import type { LedgerOrder, LedgerOrders } from '../orders.ts';
 
 /** Each saga ends once, with the order's outcome. Until then it is in flight, also if its compensation has failed. */
-export function sagas(orders: LedgerOrders): Invariant {
+export function sagas(orders: LedgerOrders): Finding {
   return {
     name: 'sagas-end',
     kind: 'settled',
     says: "each saga ends once, with its order's outcome",
-    on: {},
-    findings: () => orders.check(findProblem),
+    ...orders.check(findProblem),
   };
 }
 

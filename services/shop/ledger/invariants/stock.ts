@@ -1,23 +1,29 @@
-import { Breaches, type Invariant } from '../invariant.ts';
-import type { ProductUnits } from '../product-units.ts';
+import { streamName } from '@tradewind/contracts/ids.ts';
+import { inventory } from '@tradewind/contracts/inventory.ts';
+import { invariant } from '@tradewind/ledger/invariant.ts';
+import { describeUnits, move, NO_UNITS } from '../product-units.ts';
 
-/** For each product, after each event: received = available + reserved + sold, and nothing is negative. */
-export function stock(products: ProductUnits): Invariant {
-  return {
-    name: 'stock-adds-up',
-    kind: 'always',
-    says: 'stock received = available + reserved + sold, nothing negative',
-    on: {},
-    findings() {
-      const breaches = new Breaches();
-      for (const [id, { received, available, reserved, sold, negative }] of products.all())
-        if (negative !== undefined) breaches.add(`product-${id}`, `${negative}: nothing may be negative`);
-        else if (received !== available + reserved + sold)
-          breaches.add(
-            `product-${id}`,
-            `received ${received}, but available ${available} + reserved ${reserved} + sold ${sold}`,
-          );
-      return { breaches, judged: products.size, of: 'products', inFlight: 0 };
-    },
-  };
+/** For each product, after each event. Every move keeps the sum, so only a negative number can break it. */
+export const stockAddsUp = invariant('stock received = available + reserved + sold, nothing negative', {
+  name: 'stock-adds-up',
+  of: 'products',
+  from: [inventory],
+  key: (data) => ('lines' in data ? data.lines : [data]).map(({ productId }) => streamName.product(productId)),
+  initial: NO_UNITS,
+  on: {
+    ProductRegistered: (units) => units,
+    StockReceived: (units, { quantity }) => move(units, 'StockReceived', quantity),
+    StockReserved: (units, { lines }, { key }) => move(units, 'StockReserved', quantityOf(key, lines)),
+    StockReleased: (units, { lines }, { key }) => move(units, 'StockReleased', quantityOf(key, lines)),
+    StockSold: (units, { lines }, { key }) => move(units, 'StockSold', quantityOf(key, lines)),
+  },
+  always: true,
+  holds: (units) => (units.available >= 0 && units.reserved >= 0) || `${describeUnits(units)}: nothing may be negative`,
+});
+
+function quantityOf(key: string, lines: { productId: string; quantity: number }[]): number {
+  return lines.reduce(
+    (sum, { productId, quantity }) => (streamName.product(productId) === key ? sum + quantity : sum),
+    0,
+  );
 }

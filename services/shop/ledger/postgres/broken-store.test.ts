@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { check } from '../check.ts';
+import { checkShop, NOT_CONCERNED, shop } from '../contract/check-shop.ts';
 import { execute, openBrokers, writeSampleDatabases, type Databases } from '../contract/databases.ts';
 import { notification, sampleRun } from '../contract/sample-run.ts';
-import type { CheckResult } from '@tradewind/ledger/check-result.ts';
-import { postgresSources } from './sources.ts';
+import { postgresSources } from '@tradewind/ledger/postgres/sources.ts';
+import type { ShopCheckResult } from '../summary.ts';
 
 let written: Awaited<ReturnType<typeof writeSampleDatabases>>;
 let brokers: Awaited<ReturnType<typeof openBrokers>>;
@@ -21,11 +21,14 @@ afterAll(async () => {
   await written.drop();
 });
 
-const checkDatabases = (databases: Databases): Promise<CheckResult> =>
-  check(postgresSources(databases, brokers), { now: Infinity });
+const checkDatabases = (databases: Databases): Promise<ShopCheckResult> =>
+  checkShop(
+    postgresSources(shop, (name) => databases[name as keyof Databases], brokers),
+    { now: Infinity },
+  );
 
 /** Checks the run after a statement in one of its databases, then restores that database. */
-async function after(name: keyof Databases, statement: string): Promise<CheckResult> {
+async function after(name: keyof Databases, statement: string): Promise<ShopCheckResult> {
   await execute(written.databases[name], statement);
   try {
     return await checkDatabases(written.databases);
@@ -46,7 +49,7 @@ test('a run in real databases holds, with what waits in its outboxes in flight',
     cancelledBecause: { 'stock-rejected': 1, 'step-timed-out': 1 },
   });
   expect(result.invariants.find((each) => each.name === 'log-holds-every-event')).toMatchObject({ inFlight: 1 });
-  expect(result.invariants.filter((each) => each.judged === 0)).toEqual([]);
+  expect(result.invariants.filter((each) => each.judged === 0).map(({ name }) => name)).toEqual(NOT_CONCERNED);
 });
 
 const setData = (stream: string, version: number, path: string, value: string) =>
@@ -223,7 +226,9 @@ test.each(breaks)('$what: $broken names $names', async ({ in: name, sql, broken,
 
 test('every invariant is broken by one of these', async () => {
   const { invariants } = await checkDatabases(written.databases);
-  expect(new Set(breaks.map((each) => each.broken))).toEqual(new Set(invariants.map((each) => each.name)));
+  expect(new Set([...NOT_CONCERNED, ...breaks.map((each) => each.broken)])).toEqual(
+    new Set(invariants.map((each) => each.name)),
+  );
 });
 
 test('a position that fell behind is in flight, not broken', async () => {

@@ -1,0 +1,81 @@
+import type { System, SystemInvariant } from '@tradewind/declaration/system.ts';
+import type { LogRecord } from '@tradewind/log/port.ts';
+import type { Contract, EventIn, Named } from '@tradewind/messages/contract.ts';
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import type { Breaches } from './breaches.ts';
+import type { CheckResult, InvariantResult } from './check-result.ts';
+import type { LedgerSources, StoreRow } from './sources.ts';
+import type { StateTable } from './states.ts';
+
+/** One or more invariants that are written by hand, for what a keyed fold cannot say. */
+export interface Audit extends SystemInvariant, AuditDefinition<readonly Contract[], Named> {
+  readonly kind: 'audit';
+}
+
+interface AuditDefinition<From extends readonly Contract[], Event> {
+  /** The services whose stores and topics it is shown. */
+  readonly from: From;
+  /** A service of `from` whose store must be read before the others. */
+  readonly first?: From[number];
+  /** Beginnings of the names of the levels that it is shown. */
+  readonly levels?: readonly string[];
+  /** Called once for each check. */
+  begin(context: AuditContext): AuditRun<Event>;
+}
+
+export interface AuditContext extends Omit<LedgerSources, 'store'> {
+  readonly system: System;
+  /** Makes a table for states. Only what is kept in tables can leave memory. */
+  table<State>(): StateTable<State>;
+  /** Whether something with this timestamp (epoch ms) was certainly committed before the check began to read. */
+  predatesCheck(at: number): boolean;
+  /**
+   * How far the sagas with this id are; undefined if there are none. `ended` means that they had ended before any store was
+   * read, so that every store shows all that they did. Only for `findings`.
+   */
+  sagaProgress(id: string): SagaProgress | undefined;
+}
+
+export type SagaProgress = 'ended' | 'waiting' | 'in-flight';
+
+export interface AuditRun<Event = Named> {
+  /** Shown in this order: the acknowledged ids, each store as of one instant, the log. */
+  on?: Handlers<Event>;
+  /** Called once, after the log. What lies further downstream, such as a read model, is read here. */
+  findings(): Finding[] | Promise<Finding[]>;
+  /** Called after `findings`. `lines` replace the summary of the report, and `fields` are added to its JSON. */
+  summarize?(result: CheckResult): { lines: string[]; fields?: object };
+}
+
+/** One thing that was read. `event` is absent if the service's contract does not list its type. */
+export type Observation<Event = Named> = { service: string } & (
+  | Exclude<StoreRow, { type: 'event' }>
+  | (Extract<StoreRow, { type: 'event' }> & { event: Event | undefined })
+  | { type: 'record'; record: LogRecord; event: Event | undefined }
+);
+
+export type Handlers<Event = Named> = {
+  [Type in Observation['type']]?: (seen: Extract<Observation<Event>, { type: Type }>) => void;
+} & {
+  /** An id that a client was told is accepted. An audit that listens to these judges them in the place of the ledger. */
+  acknowledged?: (id: string) => void;
+};
+
+/** What was found of one invariant. */
+export interface Finding extends Omit<InvariantResult, 'holds' | 'breaches'> {
+  breaches: Breaches;
+}
+
+/** Any event of any of some contracts. */
+export type EventFrom<C extends Contract> = C extends Contract ? EventIn<C> : never;
+
+/** Declares invariants that are written by hand. @throws CodedError `declaration-invalid` */
+export function audit<const From extends readonly Contract[]>(
+  definition: AuditDefinition<From, EventFrom<From[number]>>,
+): Audit {
+  const { from, begin } = definition;
+  if (!Array.isArray(from) || from.some((each: Contract) => typeof each?.service !== 'string'))
+    refuseDeclaration('an audit needs `from`, a list of contracts');
+  if (typeof begin !== 'function') refuseDeclaration('an audit needs a function `begin`');
+  return { ...definition, kind: 'audit', begin: begin as Audit['begin'] };
+}

@@ -1,0 +1,131 @@
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import type { System } from '@tradewind/declaration/system.ts';
+import { findRepeated, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import type { Audit, AuditContext, AuditRun, Finding } from './audit.ts';
+import type { CheckResult, InvariantResult } from './check-result.ts';
+import { defaultSummary } from './format.ts';
+import { gatherStore, gatherTopic, type Listener } from './gather.ts';
+import { acknowledged } from './general/acknowledged.ts';
+import { gapFree } from './general/gap-free.ts';
+import { LogHoldsEvents } from './general/log-holds-events.ts';
+import { Sagas } from './general/sagas.ts';
+import { Streams } from './general/streams.ts';
+import { viewsEqualFold } from './general/views/views.ts';
+import type { LedgerSources } from './sources.ts';
+import { States } from './states.ts';
+
+/** How much later than its timestamp an event may be committed, with the difference between two machines' clocks. */
+const MARGIN_MS = 30_000;
+
+export interface CheckOptions {
+  /** Epoch milliseconds at which the reading begins; Infinity when nothing runs any more. */
+  now: number;
+  /** Ids that clients were told are accepted. Called before anything is read. */
+  acknowledged?: (() => Iterable<string>) | undefined;
+  /** Keeps the states of this one check. Default: all in memory. */
+  states?: States;
+}
+
+/**
+ * Checks the general invariants and those that the system declares. Everything is read once, in the order in which data
+ * flows: acknowledged ids, stores, log, views. So what moves on meanwhile is met again further down, or was seen waiting.
+ * @throws CodedError `declaration-invalid`, and what a source throws when it does not answer.
+ */
+export async function check(system: System, sources: LedgerSources, options: CheckOptions): Promise<CheckResult> {
+  const { now, states = new States() } = options;
+  const context: AuditContext = {
+    ...sources,
+    system,
+    table: () => states.table(),
+    predatesCheck: (at) => at < now - MARGIN_MS,
+    sagaProgress: (id) => sagas.progressOf(id),
+  };
+  const sagas = new Sagas(context);
+  const streams = new Streams(context);
+  const log = new LogHoldsEvents(streams, context);
+  const audits = auditsOf(system);
+  const declared = audits.map((each) => ({ ...each, run: each.begin(context) }));
+  const judgesIds = !declared.some(({ run }) => run.on?.acknowledged);
+  const general: AuditRun[] = [
+    gapFree(streams),
+    log,
+    acknowledged(streams, context, judgesIds),
+    sagas,
+    viewsEqualFold(context),
+  ];
+  const listeners: Listener[] = [
+    ...general.map(({ on = {} }) => ({ on })),
+    ...declared.map(({ run: { on = {} }, from, levels = [] }) => ({
+      on,
+      levels,
+      services: from.map(({ service }) => service),
+    })),
+  ];
+
+  for (const id of options.acknowledged?.() ?? []) for (const { on } of listeners) on.acknowledged?.(id);
+  const services = inReadingOrder(system, audits);
+  await sagas.beforeStores(sources);
+  for (const each of services) await gatherStore(each, sources, listeners);
+  await sagas.afterStores(sources);
+  for (const each of services) await gatherTopic(each, sources, listeners);
+  return conclude([...general, ...declared.map(({ run }) => run)], context, log.duplicates);
+}
+
+function auditsOf({ name, invariants = [] }: System): Audit[] {
+  if (invariants.every((each): each is Audit => each.kind === 'audit')) return [...invariants];
+  return refuseDeclaration(`the invariants of ${name} must each be made by invariant(…) or audit(…)`);
+}
+
+/** The services that have a store. */
+function inReadingOrder({ name, services }: System, audits: Audit[]): DeclaredService[] {
+  const [first, second] = new Set(audits.flatMap((each) => each.first?.service ?? []));
+  if (second) refuseDeclaration(`the audits of ${name} want both ${first} and ${second} to be read first: choose one`);
+  const stores = services.filter(({ needs }) => needs.store);
+  return [...stores.filter((each) => each.name === first), ...stores.filter((each) => each.name !== first)];
+}
+
+async function conclude(runs: AuditRun[], context: AuditContext, duplicatesDelivered: number): Promise<CheckResult> {
+  const findings: Finding[] = [];
+  for (const run of runs) findings.push(...(await run.findings()));
+  const repeated = findRepeated(findings.map(({ name }) => name));
+  if (repeated) refuseDeclaration(`two invariants are called ${repeated}: rename one`);
+  const invariants = ['always', 'settled']
+    .flatMap((kind) => findings.filter((each) => each.kind === kind))
+    .map(toResult);
+  const verdict = {
+    holds: invariants.every((each) => each.holds),
+    inFlight: Math.max(...invariants.map((each) => each.inFlight)),
+    invariants,
+  };
+  const result = { ...verdict, parkedRecords: await countParked(context), duplicatesDelivered, summary: [] };
+  const own = runs.flatMap((run) => run.summarize?.(result) ?? []);
+  const summary = own.length > 0 ? own.flatMap(({ lines }) => lines) : defaultSummary(result);
+  return Object.assign({}, result, ...own.map(({ fields }) => fields), verdict, { summary }) as CheckResult;
+}
+
+function toResult({ name, says, kind, judged, of, inFlight, waiting, breaches }: Finding): InvariantResult {
+  const { count, first } = breaches;
+  return {
+    name,
+    says,
+    kind,
+    holds: count === 0,
+    judged,
+    of,
+    inFlight,
+    ...(waiting && { waiting }),
+    breaches: { count, first },
+  };
+}
+
+async function countParked(context: AuditContext): Promise<CheckResult['parkedRecords']> {
+  const groups = new Map<string, CheckResult['parkedRecords'][number]>();
+  const seen = context.table<true>();
+  for await (const { group, key, state } of context.setAside()) {
+    if (state !== 'parked') continue;
+    const { keys, records } = groups.get(group) ?? { keys: 0, records: 0 };
+    groups.set(group, { group, keys: keys + (seen.get(`${group} ${key}`) ? 0 : 1), records: records + 1 });
+    seen.set(`${group} ${key}`, true);
+  }
+  return [...groups.values()];
+}

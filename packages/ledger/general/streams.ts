@@ -1,0 +1,81 @@
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import type { AuditContext, Handlers } from '../audit.ts';
+import { hashOf } from '../hash.ts';
+import type { StateTable } from '../states.ts';
+
+/** One stream, folded from its store, and how much of it was found in the log so far. */
+export interface StreamState {
+  /** Version of its last event. */
+  version: number;
+  /** Each version that did not follow the one before it, with the highest that had come by then. */
+  jumps?: { from: number; to: number }[];
+  /** First version of an unknown type. */
+  unknown?: number;
+  /** Hash of all its events. */
+  hash: number;
+  /** Versions that wait in the outbox. */
+  unpublished?: number[];
+  /** The log has all versions up to here, with this hash. */
+  logged: number;
+  loggedHash: number;
+  /** Versions after `logged` that were found in the log. */
+  ahead?: Record<number, true>;
+}
+
+/** Folds the streams of all stores. Two services may have streams of the same name. */
+export class Streams {
+  readonly #byService = new Map<string, StateTable<StreamState>>();
+  readonly #context: AuditContext;
+
+  readonly on: Handlers = {
+    event: ({ service, envelope, event }) => {
+      const stream = this.get(service, envelope.subject) ?? emptyStream();
+      const version = envelope.streamversion ?? 0;
+      if (version !== stream.version + 1) (stream.jumps ??= []).push({ from: stream.version, to: version });
+      if (!event) stream.unknown ??= version;
+      stream.version = Math.max(stream.version, version);
+      stream.hash = hashNext(stream.hash, envelope);
+      this.set(service, envelope.subject, stream);
+    },
+    unpublished: ({ service, stream: name, version }) => {
+      const stream = this.get(service, name) ?? emptyStream();
+      (stream.unpublished ??= []).push(version);
+      this.set(service, name, stream);
+    },
+  };
+
+  constructor(context: AuditContext) {
+    this.#context = context;
+  }
+
+  *all(): Iterable<[name: string, stream: StreamState]> {
+    for (const table of this.#byService.values()) yield* table.entries();
+  }
+
+  get(service: string, name: string): StreamState | undefined {
+    return this.#byService.get(service)?.get(name);
+  }
+
+  set(service: string, name: string, stream: StreamState): void {
+    let table = this.#byService.get(service);
+    if (!table) this.#byService.set(service, (table = this.#context.table()));
+    table.set(name, stream);
+  }
+
+  /** How many events of a stream have this version. */
+  timesStored(service: string, name: string, version: number): number {
+    const { version: last = 0, jumps = [] } = this.get(service, name) ?? {};
+    if (version > last) return 0;
+    const skipped = jumps.some(({ from, to }) => from < version && version < to);
+    return (skipped ? 0 : 1) + jumps.filter(({ from, to }) => to === version && to <= from).length;
+  }
+}
+
+function emptyStream(): StreamState {
+  return { version: 0, hash: 0, logged: 0, loggedHash: 0 };
+}
+
+/** Hash of a stream with one more event. */
+export function hashNext(hash: number, { id, type, data }: Envelope): number {
+  return hashOf(data, Math.imul(hashOf(id, hash) ^ hashOf(type), 0x01000193));
+}

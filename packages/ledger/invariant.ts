@@ -1,0 +1,92 @@
+import {
+  handledEvents,
+  type DataNamed,
+  type EventFacts,
+  type EventName,
+  type FieldsOf,
+} from '@tradewind/declaration/handled-events.ts';
+import type { Contract } from '@tradewind/messages/contract.ts';
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import type { Audit } from './audit.ts';
+import { findNonJson } from './json.ts';
+import { KeyedRun, type KeyedFold } from './keyed-run.ts';
+
+type Key = string | number;
+
+export interface InvariantDefinition<C extends Contract, State, Name extends string> {
+  /** The contracts whose stored events it folds. Those of one service come in order; services come in no set order. */
+  from: readonly C[];
+  /** A field that all handled events have, or a function that gives an event's key, its keys, or none. */
+  key: NoInfer<
+    | FieldsOf<DataNamed<C, Name>, Key>
+    | ((data: DataNamed<C, Name>, event: EventFacts) => Key | readonly Key[] | undefined)
+  >;
+  /** JSON. Each key gets a copy of its own. */
+  initial: State;
+  /** Gives the state of a key after an event. Other events are skipped. */
+  on: {
+    [N in Name]: (state: NoInfer<State>, data: DataNamed<C, N>, event: EventFacts & { key: string }) => NoInfer<State>;
+  };
+  /** True, or else false or a sentence that says what is wrong. */
+  holds(state: NoInfer<State>): boolean | string;
+  /** A key is judged once the sagas with which its events correlate have ended, and this, if given, is true as well. */
+  settled?(state: NoInfer<State>): boolean;
+  /** Judges each key after each of its events instead. All events must be of one service. */
+  always?: boolean;
+  /** For reports and scripts. Default: the sentence, with hyphens. */
+  name?: string;
+  /** What the keys name, in the plural. Default `keys`. */
+  of?: string;
+}
+
+/**
+ * Declares something that must be true of each key, as a fold over events.
+ * @param says what must be true, in a sentence.
+ * @throws CodedError `declaration-invalid`
+ */
+export function invariant<C extends Contract, State, Name extends EventName<C>>(
+  says: string,
+  definition: InvariantDefinition<C, State, Name>,
+): Audit {
+  if (typeof says !== 'string' || slugOf(says) === '')
+    refuseDeclaration('an invariant needs a sentence first, which says what must be true');
+  const subject = `the invariant ${JSON.stringify(says)}`;
+  checkShape(subject, definition ?? {});
+  const { from, on, always = false, name = slugOf(says), of = 'keys', ...rest } = definition;
+  const handled = handledEvents(subject, from, on);
+  const services = new Set(handled.map(({ event }) => event.service));
+  if (always) checkAlways(subject, services, rest.settled);
+  const fold = { ...rest, subject, says, name, of, always, handled } as KeyedFold;
+  return {
+    kind: 'audit',
+    from: from.filter(({ service }) => services.has(service)),
+    begin: (context) => new KeyedRun(fold, context),
+  };
+}
+
+function checkShape(
+  subject: string,
+  given: Partial<Record<'from' | 'key' | 'initial' | 'on' | 'holds', unknown>>,
+): void {
+  const { from, key, initial, on, holds } = given;
+  if (!Array.isArray(from) || from.some((each?: Contract) => !each?.events))
+    refuseDeclaration(`${subject} needs "from", a list of contracts`);
+  if (!['string', 'function'].includes(typeof key))
+    refuseDeclaration(`${subject} needs a "key", a field or a function`);
+  if (Object.keys(on ?? {}).length === 0) refuseDeclaration(`${subject} needs a handler in "on"`);
+  if (typeof holds !== 'function') refuseDeclaration(`${subject} needs a function "holds"`);
+  const found = findNonJson(initial);
+  if (found) refuseDeclaration(`${subject} needs an "initial" state that is JSON, without ${found}`);
+}
+
+function checkAlways(subject: string, services: Set<string>, settled: unknown): void {
+  if (settled) refuseDeclaration(`${subject} has both "always" and "settled": choose one`);
+  if (services.size > 1)
+    refuseDeclaration(
+      `${subject} cannot hold "always", since ${[...services].join(' and ')} commit at different instants: leave it out`,
+    );
+}
+
+function slugOf(sentence: string): string {
+  return (sentence.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? []).join('-');
+}

@@ -1,0 +1,31 @@
+import type { DurableState } from '@tradewind/event-store/memory/durable.ts';
+import type { StoreRow, StoreSource } from '../sources.ts';
+
+/** A store in memory. Each read lists its rows in one go, and so is of one instant. */
+export function memoryStore(kept: DurableState): StoreSource {
+  return {
+    async *read(levels = []) {
+      yield* [...rowsOf(kept, levels)];
+    },
+    async *streams(prefix) {
+      const names = [...kept.streams.keys()].filter((stream) => stream.startsWith(prefix));
+      yield* names.map((stream) => ({ stream, version: kept.version(stream) }));
+    },
+  };
+}
+
+function* rowsOf(kept: DurableState, levels: readonly string[]): Iterable<StoreRow> {
+  for (const { status, body, at } of kept.responses.values())
+    if (status >= 200 && status < 300) yield { type: 'response', status, body, at };
+  for (const { event } of kept.events) yield { type: 'event', envelope: event };
+  for (const id of kept.timers.keys()) yield { type: 'timer', id };
+  for (const level of kept.levels.values())
+    if (levels.some((prefix) => level.name.startsWith(prefix))) yield { type: 'level', level };
+  yield* outboxRows(kept);
+}
+
+function* outboxRows({ outbox }: DurableState): Iterable<StoreRow> {
+  for (const { row } of outbox.log.values())
+    yield { type: 'unpublished', stream: row.envelope.subject, version: row.envelope.streamversion ?? 0 };
+  for (const { row } of outbox.tasks.values()) yield { type: 'unsent', message: row.envelope };
+}

@@ -1,0 +1,31 @@
+import { databaseName, hasParkingLot } from '@tradewind/declaration/access.ts';
+import type { System } from '@tradewind/declaration/system.ts';
+import type { ExcludedRecord } from '@tradewind/log/parking/port.ts';
+import type { LedgerSources } from '../sources.ts';
+import { snapshot } from './snapshot.ts';
+import { postgresStore } from './store.ts';
+
+const SET_ASIDE = `
+  select group_name as "group", topic, partition, record_offset::float8 as offset, key, state
+  from parking.records order by group_name, record_id`;
+
+/**
+ * Reads the tables of a system on read-only connections; log and tasks through their ports.
+ * @param url of a database, by the name that `accessOf` gives it.
+ */
+export function postgresSources(
+  { services }: System,
+  url: (database: string) => string,
+  { log, tasks }: Pick<LedgerSources, 'log' | 'tasks'>,
+): LedgerSources {
+  return {
+    log,
+    tasks,
+    store: (service) => postgresStore(url(databaseName(service))),
+    async *setAside() {
+      for (const { name } of services.filter(hasParkingLot))
+        yield* snapshot(url(databaseName(name)), (from) => from.rows<ExcludedRecord & { group: string }>(SET_ASIDE));
+    },
+    open: (source) => source.postgres(url),
+  };
+}

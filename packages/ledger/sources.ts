@@ -1,0 +1,46 @@
+import type { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';
+import type { Level, StoredResponse } from '@tradewind/event-store/port.ts';
+import type { ExcludedRecord } from '@tradewind/log/parking/port.ts';
+import type { Log } from '@tradewind/log/port.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import type { Tasks } from '@tradewind/tasks/port.ts';
+
+/** Everything that the ledger reads: data at rest, never an answer of a service. */
+export interface LedgerSources {
+  store(service: string): StoreSource;
+  log: Pick<Log, 'read' | 'ends'>;
+  tasks: Pick<Tasks, 'depths' | 'deadLetters'>;
+  /** What the consumer groups of all services have parked or dropped. */
+  setAside(): AsyncIterable<ExcludedRecord & { group: string }>;
+  open<Reader>(source: OwnSource<Reader>): Reader;
+}
+
+/** The event store of one service. */
+export interface StoreSource {
+  /**
+   * The whole content as of one instant. Events come in the order of their commits.
+   * @param levels beginnings of the names of the levels to read.
+   */
+  read(levels?: readonly string[]): AsyncIterable<StoreRow>;
+  /** The streams whose names start with `prefix`, as of one instant. */
+  streams(prefix: string): AsyncIterable<{ stream: string; version: number }>;
+}
+
+export type StoreRow =
+  | { type: 'event'; envelope: Envelope }
+  /** An event that waits in the outbox, so the log may not have it yet. */
+  | { type: 'unpublished'; stream: string; version: number }
+  /** A command that waits in the outbox. */
+  | { type: 'unsent'; message: Envelope }
+  | { type: 'level'; level: Level }
+  | { type: 'timer'; id: string }
+  /** A 2xx response that is stored under an idempotency key. */
+  | ({ type: 'response' } & Pick<StoredResponse, 'status' | 'body' | 'at'>);
+
+/** Data outside of the event stores and the log, such as tables of your own, with a way to read it in each topology. */
+export interface OwnSource<Reader> {
+  /** @param url of a database, by its name. Its user may be one that only reads. */
+  postgres(url: (database: string) => string): Reader;
+  /** `memory.keptBy` gives the state of a port's simulated adapter. */
+  memory(memory: SystemMemory): Reader;
+}

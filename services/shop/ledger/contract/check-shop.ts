@@ -1,0 +1,14 @@
+import { fileURLToPath } from 'node:url';
+import { loadSystem } from '@tradewind/declaration/system/load.ts';
+import { check, type CheckOptions } from '@tradewind/ledger/check.ts';
+import type { LedgerSources } from '@tradewind/ledger/sources.ts';
+import { asShopResult, type ShopCheckResult } from '../summary.ts';
+
+export const shop = await loadSystem(fileURLToPath(new URL('../../system.ts', import.meta.url)));
+
+export async function checkShop(sources: LedgerSources, options: CheckOptions): Promise<ShopCheckResult> {
+  return asShopResult(await check(shop, sources, options));
+}
+
+/** Names of the general invariants that nothing of a sample run concerns. The tests of packages/ledger break them. */
+export const NOT_CONCERNED = ['acknowledged-writes-exist'];

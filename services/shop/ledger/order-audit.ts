@@ -1,0 +1,58 @@
+import { customers } from '@tradewind/contracts/customers.ts';
+import { inventory } from '@tradewind/contracts/inventory.ts';
+import { orders as ordersContract } from '@tradewind/contracts/orders.ts';
+import { payments } from '@tradewind/contracts/payments.ts';
+import { audit } from '@tradewind/ledger/audit.ts';
+import { AcknowledgedOrders } from './invariants/acknowledged.ts';
+import { cancelled } from './invariants/cancelled.ts';
+import { confirmed } from './invariants/confirmed.ts';
+import { EffectsHaveOrders } from './invariants/effects-have-orders.ts';
+import { noteWaiting, notificationsMatch } from './invariants/notifications.ts';
+import { foldRecord, orderHistoryMatches } from './invariants/order-history.ts';
+import { paymentsMatch } from './invariants/payments.ts';
+import { providerBookAgrees } from './invariants/provider-book.ts';
+import { sagas } from './invariants/sagas.ts';
+import { countOrders } from './order-counts.ts';
+import { addEffect } from './order-effects.ts';
+import { LedgerOrders } from './orders.ts';
+import { shopSources } from './sources/shop-sources.ts';
+import { summarize } from './summary.ts';
+
+/** The invariants of orders. They share one state for each order, and some read the provider's book or a read model. */
+export const orderAudit = audit({
+  from: [ordersContract, customers, inventory, payments],
+  first: ordersContract,
+  begin(context) {
+    const orders = new LedgerOrders(context);
+    const acknowledged = new AcknowledgedOrders(orders, context);
+    const effects = new EffectsHaveOrders(orders, context);
+    return {
+      on: {
+        acknowledged: (id) => acknowledged.add(id),
+        response({ service, status, body }) {
+          if (service === ordersContract.service) acknowledged.addResponse(status, body);
+        },
+        event({ service, envelope, event }) {
+          if (event && service === ordersContract.service) orders.take(envelope.subject, event);
+          else if (event && 'orderId' in event.data) {
+            orders.update(event.data.orderId, (order) => addEffect(order, event));
+            effects.look(event.data.orderId, envelope.subject, () => Date.parse(envelope.time));
+          }
+        },
+        unsent: ({ message }) => noteWaiting(orders, message),
+        record: ({ record, event }) => event && foldRecord(orders, record, event),
+      },
+      async findings() {
+        const reading = { orders, effects, context, ...context.open(shopSources) };
+        const downstream = [
+          await providerBookAgrees(reading),
+          await orderHistoryMatches(reading),
+          await notificationsMatch(reading),
+        ];
+        const ofStores = [sagas, confirmed, cancelled, paymentsMatch].map((judge) => judge(orders));
+        return [acknowledged.finding(), effects.finding(), ...ofStores, ...downstream];
+      },
+      summarize: (result) => summarize(countOrders(orders), result),
+    };
+  },
+});

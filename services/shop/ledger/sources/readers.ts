@@ -1,0 +1,47 @@
+import type { Money } from '@tradewind/messages/money.ts';
+
+/** What the shop keeps outside of its event stores. */
+export interface ShopReaders {
+  provider: BookSource;
+  orderHistory: OrderHistorySource;
+  notifications: NotificationsSource;
+}
+
+/** The payment provider's own records. */
+export interface BookSource {
+  entries(): AsyncIterable<BookEntry>;
+}
+/** What happened under one idempotency key. Without a charge, no money moved. */
+export interface BookEntry {
+  orderId: string;
+  amount: Money;
+  /** How often the amount was charged, and refunded. */
+  charges: number;
+  refunds: number;
+  /** Epoch milliseconds. */
+  at: number;
+}
+
+export interface OrderHistorySource {
+  /** Next offset the read model will fold, by partition of `tradewind.orders`. */
+  positions(): Promise<{ partition: number; next: number }[]>;
+  rows(): AsyncIterable<OrderHistoryRow>;
+}
+export interface OrderHistoryRow {
+  orderId: string;
+  status: 'placed' | 'confirmed' | 'cancelled';
+  version: number;
+  total: Money;
+  /** Epoch milliseconds. */
+  placedAt: number;
+}
+
+export interface NotificationsSource {
+  rows(): AsyncIterable<NotificationRow>;
+}
+export interface NotificationRow {
+  orderId: string;
+  kind: 'order-confirmed' | 'order-cancelled';
+  /** Epoch milliseconds. */
+  at: number;
+}

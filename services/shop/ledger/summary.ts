@@ -1,0 +1,44 @@
+import type { CheckResult } from '@tradewind/ledger/check-result.ts';
+import { formatCount, formatParked } from '@tradewind/ledger/format.ts';
+import type { OrderCounts } from './order-counts.ts';
+
+/** What the ledger finds in the shop. The keys of the shop's records are orders. */
+export interface ShopCheckResult extends CheckResult {
+  orders: OrderCounts;
+  parkedRecords: (CheckResult['parkedRecords'][number] & { orders: number })[];
+}
+
+/** @throws Error if the system that was checked lacks the shop's invariants. */
+export function asShopResult(result: CheckResult): ShopCheckResult {
+  if (!('orders' in result)) throw new Error('the ledger of another system than the shop counts no orders');
+  return result as ShopCheckResult;
+}
+
+export function summarize(
+  orders: OrderCounts,
+  { duplicatesDelivered, parkedRecords }: CheckResult,
+): { lines: string[]; fields: Pick<ShopCheckResult, 'orders' | 'parkedRecords'> } {
+  return {
+    lines: [
+      `${outcomes(orders)}. Duplicates delivered: ${number(duplicatesDelivered)}.`,
+      ...parkedRecords.map((each) => formatParked(each, 'orders')),
+    ],
+    fields: { orders, parkedRecords: parkedRecords.map((each) => ({ ...each, orders: each.keys })) },
+  };
+}
+
+function outcomes({ placed, confirmed, cancelled, cancelledBecause, inFlight, parked }: OrderCounts): string {
+  const reasons = Object.entries(cancelledBecause)
+    .map(([reason, count]) => `${reason} ${number(count)}`)
+    .join(', ');
+  const parts = [
+    `${number(confirmed)} confirmed`,
+    `${number(cancelled)} cancelled${reasons ? ` (${reasons})` : ''}`,
+    `${number(inFlight)} in flight${parked > 0 ? `, ${number(parked)} of them parked` : ''}`,
+  ];
+  return `${formatCount(placed, 'orders')}: ${parts.join(', ')}`;
+}
+
+function number(value: number): string {
+  return value.toLocaleString('en-US');
+}
