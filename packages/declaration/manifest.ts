@@ -1,6 +1,7 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { httpErrors, type HttpClient } from '@tradewind/chassis/http/client.ts';
 import type { Route } from '@tradewind/chassis/http/route.ts';
+import { hasTail } from '@tradewind/chassis/http/router.ts';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import type { Service } from '@tradewind/chassis/service.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
@@ -48,6 +49,7 @@ const TAKEN_PATH = /^\/(openapi\.json$|calls$|metrics$|(docs|console|health)(\/|
 export function manifestOf({ name, title, description, correlatedBy, counts, services }: System): Manifest {
   const routes = services.flatMap((each) => inspect(each).routes.map((route) => ({ service: each.name, route })));
   checkRoutes(routes);
+  checkTails(routes);
   const offered = routes.filter(({ route }) => route.audience === 'public').map(toPublicRoute);
   if (counts !== undefined && !offered.some(({ method, path }) => method === 'GET' && path === counts))
     refuseDeclaration(`${name} has its counts at ${counts}, but no service has a public GET of that path`);
@@ -119,5 +121,25 @@ function checkRoutes(routes: { service: string; route: Route }[]): void {
       if (first) refuseDeclaration(`${method} ${path} is declared twice: by ${first} and by ${service}`);
       seen.set(key, service);
     }
+  }
+}
+
+/** The gateway forwards all that a public tail matches, so no internal route of the same service may lie beneath one. */
+function checkTails(routes: { service: string; route: Route }[]): void {
+  for (const { service, route: tail } of routes.filter(({ route }) => route.audience === 'public' && hasTail(route))) {
+    const prefix = tail.path.split('/').slice(0, -1);
+    const isBeneath = ({ path }: Route) => {
+      const segments = path.split('/');
+      const mayMatch = (own: string, index: number) =>
+        own === segments[index] || own.startsWith('{') || segments[index]?.startsWith('{');
+      return segments.length > prefix.length && prefix.every(mayMatch);
+    };
+    const exposed = routes.find(
+      (each) => each.service === service && each.route.audience === 'internal' && isBeneath(each.route),
+    );
+    if (exposed)
+      refuseDeclaration(
+        `${prefix.join('/')} of ${service} would make its internal route ${exposed.route.path} public: choose another path`,
+      );
   }
 }

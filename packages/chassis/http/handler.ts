@@ -36,7 +36,7 @@ export function createServiceHandler(
       correlationId: correlatedBy === undefined ? undefined : params[correlatedBy],
       respond: (trace, now) =>
         invoke(raw, { route: entry, params, query, trace, now, defaultTimeoutMs }).then((response) =>
-          applyPreconditions(raw, renderResponse(response)),
+          entry.raw ? renderResponse(response) : applyPreconditions(raw, renderResponse(response)),
         ),
     };
   });
@@ -44,7 +44,7 @@ export function createServiceHandler(
 
 function renderResponse({ status, body, headers = {} }: RouteResponse): RawResponse {
   if (body === undefined) return { status, headers, body: '' };
-  return typeof body === 'string'
+  return typeof body === 'string' || Buffer.isBuffer(body)
     ? { status, headers: { 'content-type': 'text/plain; charset=utf-8', ...headers }, body }
     : { status, headers: { 'content-type': 'application/json', ...headers }, body: JSON.stringify(body) };
 }

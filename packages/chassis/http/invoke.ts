@@ -46,7 +46,7 @@ export async function invoke(
     caller,
     deadline,
     ...trace,
-    ...readVersionCheck(route, raw.headers),
+    ...(route.raw ? { raw } : readVersionCheck(route, raw.headers)),
     ...idempotency,
   });
 }

@@ -70,7 +70,7 @@ function describeOperation(route: Route, problems: ProblemKinds, components: Com
 }
 
 function describeParameters(route: Route, components: Components): Parameter[] {
-  const names = [...route.path.matchAll(/\{(\w+)\}/g)].map((found) => found[1] ?? '');
+  const names = [...route.path.matchAll(/\{(\w+\+?)\}/g)].map((found) => found[1] ?? '');
   const known = route.params ? propertiesOf(route.params, components).properties : {};
   return [
     ...names.map((name): Parameter => ({

@@ -1,5 +1,6 @@
 import type { z } from 'zod';
 import type { VersionCheck } from './preconditions.ts';
+import type { RawRequest } from './raw.ts';
 
 /** Who calls. `service` is another service of the platform. */
 export type Caller =
@@ -26,6 +27,8 @@ export interface RouteRequest<Params = unknown, Query = unknown, Body = unknown>
    * that it decides on, and appends at that version only.
    */
   checkVersion?: VersionCheck;
+  /** Set on routes with `raw: true`: the request as it came. */
+  raw?: RawRequest;
   /** Becomes the causation id of the events and messages that this request leads to. */
   requestId: string;
   traceparent?: string;
@@ -40,7 +43,7 @@ export interface IdempotencyKey {
 
 export interface RouteResponse {
   status: number;
-  /** Sent as JSON, or unchanged if it is a string (`content-type` then defaults to text/plain). */
+  /** Sent as JSON, or unchanged if it is a string or a Buffer (`content-type` then defaults to text/plain). */
   body?: unknown;
   /** Give the version of the state in `etag`, such as `"7"`: the handler adds a digest of the body. */
   headers?: Record<string, string>;
@@ -70,6 +73,8 @@ export interface Route<
   idempotent?: boolean;
   /** The route calls `checkVersion`. Other writes refuse `If-Match` with entity tags. */
   conditional?: boolean;
+  /** The route reads the request's bytes itself, and answers for entity tags and conditions. */
+  raw?: boolean;
   params?: P;
   query?: Q;
   body?: B;

@@ -75,3 +75,29 @@ test('no parameter ever has a slash, and no path makes the router throw', () => 
     { numRuns: 300 },
   );
 });
+
+const withTails = createRouter([
+  { method: 'GET', path: '/reports/{path+}' },
+  { method: 'GET', path: '/reports/admin/{path+}' },
+  { method: 'POST', path: '/reports/{reportId}/print' },
+]);
+
+test.each([
+  ['/reports/a', { type: 'found', entry: { path: '/reports/{path+}' }, params: { 'path+': 'a' } }],
+  ['/reports/a/b%20c/d', { type: 'found', entry: { path: '/reports/{path+}' }, params: { 'path+': 'a/b c/d' } }],
+  ['/reports/admin', { type: 'found', entry: { path: '/reports/{path+}' } }],
+  ['/reports/admin/a', { type: 'found', entry: { path: '/reports/admin/{path+}' } }],
+  ['/reports/a/print', { type: 'method' }],
+])('a tail takes the rest of %s, unless a longer or an exact template matches', (path, match) => {
+  expect(withTails('GET', path)).toMatchObject(match);
+});
+
+test.each([
+  '/reports',
+  '/reports/',
+  '/reports/a/',
+  '/reports//a',
+  '/reports/a/../b',
+  '/reports/a/%2e%2e',
+  '/reports/a%2Fb',
+])('a tail does not match %s', (path) => expect(withTails('GET', path)).toEqual({ type: 'none' }));

@@ -1,7 +1,10 @@
 import { Problem } from './problem.ts';
 import type { RawResponse } from './raw.ts';
 
-/** An operation by method and path template, as in OpenAPI: `/orders/{orderId}`. */
+/**
+ * An operation by method and path template, as in OpenAPI: `/orders/{orderId}`. A last parameter with a plus is a tail,
+ * which stands for one or more segments: `/reports/{path+}`.
+ */
 export interface RoutePattern {
   method: string;
   path: string;
@@ -22,8 +25,8 @@ interface CompiledRoute<T> {
 /**
  * Finds the operation of a request. Paths match exactly: no trailing slash, no empty or dot segment, no encoded
  * literal; a parameter is percent-decoded and has no slash. So gateway and services always read a path in the same way.
- * If several templates match, the most literal one wins, whatever the method (OpenAPI 3.1, path templating). HEAD
- * counts as GET.
+ * If several templates match, the most literal one wins, whatever the method (OpenAPI 3.1, path templating).
+ * Templates with a tail come last, the longest first. HEAD counts as GET.
  * @returns a function of method and path, without the query string
  */
 export function createRouter<T extends RoutePattern>(
@@ -31,15 +34,22 @@ export function createRouter<T extends RoutePattern>(
 ): (method: string, path: string) => RouteMatch<T> {
   const byLength = new Map<number, CompiledRoute<T>[]>();
   const compiled = entries.map(compile).sort((a, b) => countParameters(a) - countParameters(b));
-  for (const each of compiled) {
+  const tails = compiled.filter(({ entry }) => hasTail(entry)).sort((a, b) => b.segments.length - a.segments.length);
+  for (const each of compiled.filter(({ entry }) => !hasTail(entry))) {
     const peers = byLength.get(each.segments.length) ?? [];
     byLength.set(each.segments.length, [...peers, each]);
   }
   return (method, path) => {
     const segments = path.split('/');
     if (segments[0] !== '') return { type: 'none' };
-    return findRoute(byLength.get(segments.length) ?? [], method === 'HEAD' ? 'GET' : method, segments);
+    const wanted = method === 'HEAD' ? 'GET' : method;
+    const match = findRoute(byLength.get(segments.length) ?? [], wanted, segments);
+    return match.type === 'none' ? findRoute(tails, wanted, segments) : match;
   };
+}
+
+export function hasTail({ path }: Pick<RoutePattern, 'path'>): boolean {
+  return path.endsWith('+}');
 }
 
 /** Path and query string of a request target, without the question mark. */
@@ -86,7 +96,7 @@ function findRoute<T extends RoutePattern>(
 
 function compile<T extends RoutePattern>(entry: T): CompiledRoute<T> {
   const segments = entry.path.split('/');
-  return { entry, segments, names: segments.map((segment) => /^\{(\w+)\}$/.exec(segment)?.[1]) };
+  return { entry, segments, names: segments.map((segment) => /^\{(\w+\+?)\}$/.exec(segment)?.[1]) };
 }
 
 function countParameters<T>({ names }: CompiledRoute<T>): number {
@@ -94,15 +104,17 @@ function countParameters<T>({ names }: CompiledRoute<T>): number {
 }
 
 function matchSegments<T>({ segments, names }: CompiledRoute<T>, actual: string[]): Record<string, string> | undefined {
+  if (actual.length < segments.length) return undefined;
   const params: Record<string, string> = {};
   for (const [index, text] of actual.entries()) {
-    const name = names[index];
+    const inTail = index >= names.length;
+    const name = inTail ? names.at(-1) : names[index];
     if (name === undefined) {
       if (segments[index] !== text) return undefined;
     } else {
       const value = decodeParameter(text);
       if (value === undefined) return undefined;
-      params[name] = value;
+      params[name] = inTail ? `${params[name]}/${value}` : value;
     }
   }
   return params;

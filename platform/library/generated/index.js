@@ -4,6 +4,7 @@ import '../../node/hooks.js';
 export const {
   Problem,
   Refusal,
+  callerOf,
   contract,
   defineRoute,
   get,
@@ -12,6 +13,7 @@ export const {
   money,
   part,
   port,
+  router,
   service,
   settings,
   system,

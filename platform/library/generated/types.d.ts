@@ -16,6 +16,7 @@ declare module 'tradewind' {
   export { Refusal } from 'tradewind/messages/decider.ts';
   export { part } from 'tradewind/declaration/parts/custom.ts';
   export { handler, type CommandContext } from 'tradewind/declaration/parts/handler.ts';
+  export { callerOf, router } from 'tradewind/declaration/parts/router.ts';
   export type { Part, PartContext, Port } from 'tradewind/declaration/part.ts';
   export { defineRoute, type Caller } from 'tradewind/chassis/http/route.ts';
   export { Problem } from 'tradewind/chassis/http/problem.ts';
@@ -157,13 +158,29 @@ declare module 'tradewind/chassis/http/cursor.ts' {
   export {};
 }
 
+declare module 'tradewind/chassis/http/express/serve-in-memory.ts' {
+  import { type IncomingMessage } from 'node:http';
+  import { type RequestHandler } from 'express';
+  import type { Clock } from 'tradewind/chassis/clock.ts';
+  import type { RawRequest, RawResponse } from 'tradewind/chassis/http/raw.ts';
+  import type { Caller, RouteRequest } from 'tradewind/chassis/http/route.ts';
+  /** Who sent a request that a router of a service handles. Token and role are checked by then. */
+  export function callerOf(request: IncomingMessage): Caller;
+  /**
+   * Runs an Express router on requests that have no socket. Each gets a connection in memory to a server that listens
+   * nowhere, so that middleware finds the real request and response of Node.js.
+   * @returns a function that throws Problem `route-unknown` · `deadline-exceeded`, or what the router throws
+   */
+  export function serveInMemory(path: string, router: RequestHandler, clock: Clock): (raw: RawRequest, admitted: Pick<RouteRequest, 'caller' | 'deadline'>) => Promise<RawResponse>;
+}
+
 declare module 'tradewind/chassis/http/fields.ts' {
   import { z } from 'zod';
   /** Text with a visible character. This is no pattern in the OpenAPI document, because not every language supports it. */
   export function visible(text: z.ZodString): z.ZodString;
   /** One line of text. */
   export function textLine(maxLength: number): z.ZodString;
-  /** Display name of a customer or product. */
+  /** Display name of a person or a thing. */
   export const name: z.ZodString;
   /** Position of the next page in a list. */
   export const cursor: z.ZodString;
@@ -258,6 +275,7 @@ declare module 'tradewind/chassis/http/raw.ts' {
 declare module 'tradewind/chassis/http/route.ts' {
   import type { z } from 'zod';
   import type { VersionCheck } from 'tradewind/chassis/http/preconditions.ts';
+  import type { RawRequest } from 'tradewind/chassis/http/raw.ts';
   /** Who calls. `service` is another service of the platform. */
   export type Caller = {
     role: 'anonymous';
@@ -288,6 +306,8 @@ declare module 'tradewind/chassis/http/route.ts' {
      * that it decides on, and appends at that version only.
      */
     checkVersion?: VersionCheck;
+    /** Set on routes with `raw: true`: the request as it came. */
+    raw?: RawRequest;
     /** Becomes the causation id of the events and messages that this request leads to. */
     requestId: string;
     traceparent?: string;
@@ -300,7 +320,7 @@ declare module 'tradewind/chassis/http/route.ts' {
   }
   export interface RouteResponse {
     status: number;
-    /** Sent as JSON, or unchanged if it is a string (`content-type` then defaults to text/plain). */
+    /** Sent as JSON, or unchanged if it is a string or a Buffer (`content-type` then defaults to text/plain). */
     body?: unknown;
     /** Give the version of the state in `etag`, such as `"7"`: the handler adds a digest of the body. */
     headers?: Record<string, string>;
@@ -325,6 +345,8 @@ declare module 'tradewind/chassis/http/route.ts' {
     idempotent?: boolean;
     /** The route calls `checkVersion`. Other writes refuse `If-Match` with entity tags. */
     conditional?: boolean;
+    /** The route reads the request's bytes itself, and answers for entity tags and conditions. */
+    raw?: boolean;
     params?: P;
     query?: Q;
     body?: B;
@@ -564,6 +586,8 @@ declare module 'tradewind/chassis/service.ts' {
     routes: Route[];
     /** Problems of its routes, by code. */
     problems: ProblemKinds;
+    /** The parameter of its paths whose value the logs of a request show as `correlation_id`. */
+    correlatedBy?: string | undefined;
     /** Subscribes and starts background work. Rejects if a port does not answer. */
     start(): Promise<void>;
     /** Accepts no new work, finishes what is in progress, and releases leases. */
@@ -887,6 +911,28 @@ declare module 'tradewind/declaration/parts/port.ts' {
   }): part is Port;
 }
 
+declare module 'tradewind/declaration/parts/router.ts' {
+  import type { ProblemKinds } from 'tradewind/chassis/http/problem.ts';
+  import type { RequestHandler } from 'express';
+  import type { Needs, Part, PartContext } from 'tradewind/declaration/part.ts';
+  import { type RouteOptions } from 'tradewind/declaration/routes/route.ts';
+  export { callerOf } from 'tradewind/chassis/http/express/serve-in-memory.ts';
+  interface RouterOptions extends Omit<RouteOptions, 'owner'>, Needs {
+    uses?: readonly Part[];
+    /** The codes of the `Problem`s and `Refusal`s that the router throws, besides the general ones. */
+    problems?: ProblemKinds;
+  }
+  type CreateRouter = (context: PartContext) => RequestHandler;
+  /**
+   * Declares an Express router that answers a path and all beneath it. It becomes ordinary routes, so the gateway checks
+   * the token and the service checks the role before it runs. `callerOf(request)` says who calls.
+   */
+  export function router(path: string, create: CreateRouter, options: RouterOptions & {
+    store: true;
+  }): Part<undefined>;
+  export function router(path: string, create: CreateRouter, options?: RouterOptions): Part<undefined, never>;
+}
+
 declare module 'tradewind/declaration/parts/settings.ts' {
   import type { z } from 'zod';
   import type { Settings } from 'tradewind/declaration/part.ts';
@@ -1003,8 +1049,12 @@ declare module 'tradewind/declaration/service.ts' {
   import type { Needs, Part, Port } from 'tradewind/declaration/part.ts';
   /** The needs of all parts of a service, each thing once. */
   export type ServiceNeeds = Required<Omit<Needs, 'storeMigration'>> & Pick<Needs, 'storeMigration'>;
+  export interface ServiceOptions {
+    /** The parameter of its paths, such as `bookingId`, whose value the logs of a request show as `correlation_id`. */
+    readonly correlatedBy?: string;
+  }
   /** A service as data and pure functions. `createService` runs it on the ports of a topology. */
-  export interface DeclaredService {
+  export interface DeclaredService extends ServiceOptions {
     readonly kind: 'service';
     readonly name: string;
     readonly contract: Contract;
@@ -1023,7 +1073,7 @@ declare module 'tradewind/declaration/service.ts' {
    * Declares a service: its contract, and the parts that fulfil it. An event that no part publishes is a type error.
    * @throws CodedError `declaration-invalid`
    */
-  export function service<C extends Contract, P extends Part>(contract: C, listed: readonly P[] & AllEventsSent<C, P>): DeclaredService;
+  export function service<C extends Contract, P extends Part>(contract: C, listed: readonly P[] & AllEventsSent<C, P>, options?: ServiceOptions): DeclaredService;
   /** Whether a command travels on the exchange of commands, to the queue that has its name. */
   export function hasOwnQueue({ exchange }: {
     exchange: {
@@ -1459,7 +1509,7 @@ declare module 'tradewind/event-store/retry-on-conflict.ts' {
 
 declare module 'tradewind/log/correlation-key.ts' {
   import type { LogRecord } from 'tradewind/log/port.ts';
-  /** What keeps its sequence across topics: all events with one correlation id, such as those of an order. */
+  /** What keeps its sequence across topics: all events with one correlation id, such as those of a saga. */
   export function correlationKey({ key, envelope }: LogRecord): string;
 }
 
@@ -2236,8 +2286,8 @@ declare module 'tradewind/messages/duration.ts' {
 
 declare module 'tradewind/messages/envelope.ts' {
   /**
-   * Where a message comes from: what caused it, and which order and trace it belongs to.
-   * `correlationid` is the order's id (or the aggregate's own, where no order is involved);
+   * Where a message comes from: what caused it, and which process and trace it belongs to.
+   * `correlationid` is the id of the saga that it takes part in, or that of its aggregate where no saga is involved;
    * `causationid` is the id of the message or request that led to this one.
    */
   export interface Lineage {
@@ -2252,11 +2302,11 @@ declare module 'tradewind/messages/envelope.ts' {
   export interface Envelope<Data = unknown> extends Lineage {
     specversion: '1.0';
     id: string;
-    /** The service that wrote it, such as `/tradewind/orders`. */
+    /** The service that wrote it, such as `/tradewind/rooms`. */
     source: string;
-    /** Versioned wire type, such as `tradewind.order.placed.v1`. */
+    /** Versioned wire type, such as `tradewind.rooms.held.v1`. */
     type: string;
-    /** The stream of an event, such as `order-7f3a`; the target of a command. */
+    /** The stream of an event, such as `room-12`; the target of a command. */
     subject: string;
     /** RFC 3339, UTC, milliseconds. */
     time: string;
@@ -2338,9 +2388,9 @@ declare module 'tradewind/messages/names.ts' {
   export function topicOf(service: string): string;
   /** The `source` of the messages that a service writes. */
   export function sourceOf(service: string): string;
-  /** `reserve-credit` for `ReserveCredit`. */
+  /** `hold-room` for `HoldRoom`. */
   export function kebabCase(name: string): string;
-  /** `ReserveCredit` for `reserve-credit`. */
+  /** `HoldRoom` for `hold-room`. */
   export function pascalCase(name: string): string;
 }
 

@@ -1,0 +1,94 @@
+import { createServer, request as sendRequest, type IncomingMessage } from 'node:http';
+import { duplexPair } from 'node:stream';
+import express, { type Request, type RequestHandler, type Response } from 'express';
+import type { Clock } from '../../clock.ts';
+import { endToEndHeaders } from '../end-to-end.ts';
+import { Problem } from '../problem.ts';
+import type { RawRequest, RawResponse } from '../raw.ts';
+import type { Caller, RouteRequest } from '../route.ts';
+
+/** A response is held in memory until it ends. */
+const MAX_RESPONSE_BYTES = 16 * 1024 * 1024;
+
+/** What the server's end of a connection knows of its one request. */
+interface Call {
+  caller: Caller;
+  /** Answers in the place of the router: with the problem of an error, or with 404. */
+  fallBack(error: unknown): void;
+}
+
+const CALL = Symbol('call');
+type Connected = { [CALL]?: Call };
+
+/** Who sent a request that a router of a service handles. Token and role are checked by then. */
+export function callerOf(request: IncomingMessage): Caller {
+  const call = (request.socket as Connected)[CALL];
+  if (!call) throw new Error('callerOf needs a request of a router that a service declares');
+  return call.caller;
+}
+
+/**
+ * Runs an Express router on requests that have no socket. Each gets a connection in memory to a server that listens
+ * nowhere, so that middleware finds the real request and response of Node.js.
+ * @returns a function that throws Problem `route-unknown` · `deadline-exceeded`, or what the router throws
+ */
+export function serveInMemory(
+  path: string,
+  router: RequestHandler,
+  clock: Clock,
+): (raw: RawRequest, admitted: Pick<RouteRequest, 'caller' | 'deadline'>) => Promise<RawResponse> {
+  const app = express().disable('x-powered-by').use(path, router);
+  const server = createServer((request, response) =>
+    app(request as Request, response as Response, (error?: unknown) => {
+      // A router may pass a request on after it has answered.
+      if (!response.writableEnded) (request.socket as Connected)[CALL]?.fallBack(error);
+    }),
+  );
+  return ({ method, path: target, headers, body }, { caller, deadline }) => {
+    const { promise, resolve, reject } = Promise.withResolvers<RawResponse>();
+    const fallBack = (error: unknown): void => {
+      if (isBlameOfRequest(error)) resolve({ status: error.status, headers: {}, body: error.message });
+      else reject(error ?? new Problem('route-unknown', 'No such resource.'));
+    };
+    const [near, far] = duplexPair();
+    const cancel = clock.after(deadline - clock.now(), () =>
+      reject(new Problem('deadline-exceeded', 'The response did not end in time.')),
+    );
+    const answer = promise.finally(() => {
+      cancel();
+      near.destroy();
+      far.destroy();
+    });
+    far.on('close', () => near.push(null));
+    server.emit('connection', Object.assign(far, { [CALL]: { caller, fallBack } }));
+    const exchange = async () => {
+      const sent = { ...endToEndHeaders(headers), 'content-length': body.length };
+      const request = sendRequest({ method, path: target, headers: sent, createConnection: () => near });
+      request.on('error', reject).on('response', (response) => readResponse(response).then(resolve, reject));
+      request.end(body);
+    };
+    exchange().catch(reject);
+    return answer;
+  };
+}
+
+/** Express and its body parsers mark the errors that are the request's fault with a status. */
+function isBlameOfRequest(error: unknown): error is { status: number; message: string } {
+  const { status, expose } = Object(error) as { status?: unknown; expose?: unknown };
+  return typeof status === 'number' && status >= 400 && status < 500 && expose === true;
+}
+
+async function readResponse(response: IncomingMessage): Promise<RawResponse> {
+  const pieces: Buffer[] = [];
+  let size = 0;
+  for await (const piece of response as AsyncIterable<Buffer>) {
+    size += piece.length;
+    if (size > MAX_RESPONSE_BYTES) throw new Error(`a router's response is larger than ${MAX_RESPONSE_BYTES} bytes`);
+    pieces.push(piece);
+  }
+  // Only `set-cookie` is a list, and no cookie would come back through the gateway.
+  const headers = Object.entries(endToEndHeaders(response.headers)).filter(
+    (header): header is [string, string] => typeof header[1] === 'string',
+  );
+  return { status: response.statusCode ?? 500, headers: Object.fromEntries(headers), body: Buffer.concat(pieces) };
+}

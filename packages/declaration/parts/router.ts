@@ -1,0 +1,70 @@
+import { serveInMemory } from '@tradewind/chassis/http/express/serve-in-memory.ts';
+import type { ProblemKinds } from '@tradewind/chassis/http/problem.ts';
+import type { Route } from '@tradewind/chassis/http/route.ts';
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { pascalCase } from '@tradewind/messages/names.ts';
+import type { RequestHandler } from 'express';
+import type { Needs, Part, PartContext } from '../part.ts';
+import { toRouteSpec, type RouteOptions } from '../routes/route.ts';
+
+export { callerOf } from '@tradewind/chassis/http/express/serve-in-memory.ts';
+
+const METHODS = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE'] as const;
+
+interface RouterOptions extends Omit<RouteOptions, 'owner'>, Needs {
+  uses?: readonly Part[];
+  /** The codes of the `Problem`s and `Refusal`s that the router throws, besides the general ones. */
+  problems?: ProblemKinds;
+}
+
+type CreateRouter = (context: PartContext) => RequestHandler;
+
+/**
+ * Declares an Express router that answers a path and all beneath it. It becomes ordinary routes, so the gateway checks
+ * the token and the service checks the role before it runs. `callerOf(request)` says who calls.
+ */
+export function router(path: string, create: CreateRouter, options: RouterOptions & { store: true }): Part<undefined>;
+export function router(path: string, create: CreateRouter, options?: RouterOptions): Part<undefined, never>;
+export function router(path: string, create: CreateRouter, options: RouterOptions = {}): Part<undefined> {
+  const { uses = [], problems = {}, summary = 'Answered by an Express router.', roles: given, ...needs } = options;
+  const { params, roles } = toRouteSpec('get', path, given ? { roles: given } : {});
+  if (params.length > 0) refuseDeclaration(`the path of the router ${path} has a parameter: move it into the router`);
+  if ('owner' in options) refuseDeclaration(`the router ${path} can have no owner: check callerOf(request) in it`);
+  return {
+    kind: 'router',
+    name: path,
+    uses,
+    needs: () => needs,
+    create(context) {
+      const created = create(context);
+      if (typeof created !== 'function') refuseDeclaration(`the router ${path} must return an express.Router()`);
+      const handle = toHandle(serveInMemory(path, created, context.runtime.clock));
+      const toRoute = (method: Route['method'], template: string): Route => ({
+        method,
+        path: template,
+        operationId: method.toLowerCase() + pascalCase(template.replace('{', 'by-')),
+        summary,
+        tag: context.contract.service,
+        audience: 'public',
+        roles,
+        raw: true,
+        responses: { 200: { description: 'What the router answers.' } },
+        problems: Object.keys(problems),
+        handle,
+      });
+      return {
+        problems,
+        routes: METHODS.flatMap((method) => [toRoute(method, path), toRoute(method, `${path}/{path+}`)]),
+      };
+    },
+  };
+}
+
+function toHandle(serve: ReturnType<typeof serveInMemory>): Route['handle'] {
+  return async ({ raw, caller, deadline }) => {
+    if (!raw) throw new Error('a router needs the request as it came');
+    const response = await serve(raw, { caller, deadline });
+    // The gateway takes a 401 for a verified caller to mean that the service does not trust it.
+    return response.status === 401 && caller.role !== 'anonymous' ? { ...response, status: 403 } : response;
+  };
+}
