@@ -11,7 +11,7 @@ import { openPostgresReadModel } from '@tradewind/order-history/read-model/postg
 import type { ReadModel } from '@tradewind/order-history/read-model/port.ts';
 import { catchUpWithLog } from '@tradewind/order-history/rebuild/catch-up.ts';
 import { rebuild } from '@tradewind/order-history/rebuild/rebuild.ts';
-import { requestRebuild } from '@tradewind/order-history/rebuild/state.ts';
+import { requestRebuild } from '@tradewind/views/rebuild/state.ts';
 import type { BenchmarkOptions } from '../benchmark.ts';
 import { processTreeUsage } from '../embedded/process-usage.ts';
 import { row, type BenchmarkRow } from '../result.ts';

@@ -43,6 +43,9 @@ export type LookupField<Row> = FieldsOf<Row, FieldValue | null | undefined>;
 /** A field that all handled events have, or a function. If the function returns `undefined`, the event is skipped. */
 type KeyOf<Data> = FieldsOf<Data, string | number> | ((data: Data, event: EventFacts) => string | number | undefined);
 
+/** TypeScript resolves a conditional type before it checks a handler's body, so a literal such as 'pending' stays one. */
+type HandlerOf<Schema, Data> = [Schema] extends [z.ZodType] ? RowHandler<z.output<Schema>, Data> : never;
+
 export interface ViewDefinition<C extends Contract, Schema extends z.ZodObject, Name extends string, By> {
   /** The contracts whose events the view folds. */
   from: readonly C[];
@@ -55,7 +58,7 @@ export interface ViewDefinition<C extends Contract, Schema extends z.ZodObject, 
   /** Raise it when a handler, `key`, `row` or `by` changes: the view is then built again from the log. Default 1. */
   version?: number;
   /** A pure function for each event that changes a row. Other events are skipped. */
-  on: { [N in Name]: RowHandler<z.output<Schema>, DataNamed<EventsOf<C>, N>> };
+  on: { [N in Name]: HandlerOf<Schema, DataNamed<EventsOf<C>, N>> };
 }
 
 /** A definition without its types. */

@@ -15,6 +15,8 @@ import { providerErrors } from '@tradewind/payments/provider/port.ts';
 import { policyErrors } from '@tradewind/resilience/errors.ts';
 import { startupErrors } from '@tradewind/service-runner/errors.ts';
 import { tasksErrors } from '@tradewind/tasks/port.ts';
+import { viewErrors } from '@tradewind/views/errors.ts';
+import { rebuildErrors } from '@tradewind/views/rebuild/errors.ts';
 import { shop } from './shop.ts';
 
 /** What each service answers with over HTTP, beside the general problems. */
@@ -41,6 +43,8 @@ export const catalogues: ErrorCatalogue<string>[] = [
   tokenErrors,
   configErrors,
   ledgerErrors,
+  viewErrors,
+  rebuildErrors,
   readModelErrors,
   providerErrors,
   startupErrors,

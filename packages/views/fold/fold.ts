@@ -2,6 +2,7 @@ import { Decoder } from '@tradewind/messages/codec.ts';
 import { nameOf, type EventType } from '@tradewind/messages/contract.ts';
 import { findRepeated, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { messageErrors } from '@tradewind/messages/errors.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import { z } from 'zod';
 import type { AnyDefinition, EventFacts } from '../definition.ts';
@@ -55,7 +56,7 @@ export function createFold(view: string, { from, row: schema, key, on }: AnyDefi
       const { service, type } = found.event;
       const subject = `${view}, on ${service}.${type}`;
       const facts: EventFacts = { service, type, stream: envelope.subject, time: envelope.time };
-      const data = decoder.decode(envelope).data as never;
+      const data = upcast(subject, () => decoder.decode(envelope).data) as never;
       const chosen = guarded(subject, () => (typeof key === 'string' ? data[key] : key(data, facts)));
       if (chosen === undefined && typeof key !== 'string') return undefined;
       return {
@@ -83,9 +84,22 @@ function guarded<Result>(subject: string, work: () => Result): Result {
   try {
     return work();
   } catch (error) {
-    const reason = error instanceof Error ? (error.stack ?? error.message) : String(error);
-    throw viewErrors.error('view-fold-failed', `${subject}: ${reason}`, { cause: error });
+    throw foldFailed(subject, error);
   }
+}
+
+/** As `guarded`, but an event from the future keeps its code: its cure is a release, not a fix. */
+function upcast(subject: string, decode: () => unknown): unknown {
+  try {
+    return decode();
+  } catch (error) {
+    throw messageErrors.is(error, 'message-from-the-future') ? error : foldFailed(subject, error);
+  }
+}
+
+function foldFailed(subject: string, error: unknown): Error {
+  const reason = error instanceof Error ? (error.stack ?? error.message) : String(error);
+  return viewErrors.error('view-fold-failed', `${subject}: ${reason}`, { cause: error });
 }
 
 function toJson(result: unknown): unknown {

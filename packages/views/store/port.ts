@@ -5,30 +5,30 @@ import type { Change, Known } from '../fold/changes.ts';
  * has rows, an index, the versions of streams, and positions in the log.
  * Every method may throw CodedError `view-unavailable` (canRetry).
  */
-export interface ViewStore<Notes = unknown> {
+export interface ViewStore {
   /** The catalogues of all versions of a view, the highest version first. */
-  catalogues(view: string): Promise<StoredCatalogue<Notes>[]>;
+  catalogues(view: string): Promise<StoredCatalogue[]>;
 
   /**
    * Stores a catalogue if it is still at `revision`, which is 0 for a new one. Once this resolves, no commit changes a
    * generation that the catalogue does not list as writable.
    * @returns whether it was stored
    */
-  saveCatalogue(of: ViewVersion, catalogue: Catalogue<Notes>, revision: number): Promise<boolean>;
+  saveCatalogue(of: ViewVersion, catalogue: Catalogue, revision: number): Promise<boolean>;
 
   /** Those of the rows and streams that exist, as they were at one moment. */
   load(generation: string, wanted: { keys: string[]; streams: string[] }): Promise<Known>;
 
   /** Applies all changes or none. */
-  commit(of: ViewVersion, generation: string, changes: Changes): Promise<CommitResult>;
+  commit(to: ViewVersion & Target, changes: Changes): Promise<CommitResult>;
 
   /** Sorted by topic and partition. A partition that is not listed stands at 0. */
   positions(generation: string): Promise<Position[]>;
 
   countRows(generation: string): Promise<number>;
 
-  /** Deletes all of a generation that is no longer writable. */
-  purge(generation: string): Promise<void>;
+  /** Deletes some or all of a generation that is no longer writable. @returns whether to call it again */
+  purge(generation: string): Promise<boolean>;
 
   /** Rows of the live generation in the order of their keys. @returns undefined if the version has no live generation */
   read(of: ViewVersion, query: RowQuery): Promise<StoredRow[] | undefined>;
@@ -48,16 +48,22 @@ export interface ViewVersion {
   version: number;
 }
 
-export interface Catalogue<Notes = unknown> {
+/** A generation in the role that its writer believes it has. A retired generation can come back in another role. */
+export interface Target {
+  generation: string;
+  isLive: boolean;
+}
+
+export interface Catalogue {
   /** The generation that is read. */
   live: string | undefined;
   /** The generations that take commits. */
   writable: string[];
   /** JSON that the store does not look into. */
-  notes: Notes;
+  notes: unknown;
 }
 
-export interface StoredCatalogue<Notes = unknown> extends Catalogue<Notes> {
+export interface StoredCatalogue extends Catalogue {
   version: number;
   revision: number;
 }
@@ -77,7 +83,7 @@ export interface Changes {
 }
 
 /**
- * `closed`: the generation is not writable. `overtaken`: a position is not at its `from`. `conflict`: a row or a stream
+ * `closed`: the generation is not writable, or has another role. `overtaken`: a position is not at its `from`. `conflict`: a row or a stream
  * is not as it was `before`.
  */
 export type CommitResult = 'committed' | 'closed' | 'overtaken' | 'conflict';

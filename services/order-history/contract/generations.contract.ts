@@ -2,11 +2,11 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { topics } from '@tradewind/contracts/topology.ts';
 import { fold } from '../domain/fold.ts';
 import { Projector } from '../messaging/projector.ts';
-import type { Comparison } from '../read-model/comparison.ts';
+import type { Comparison, RebuildState } from '../read-model/comparison.ts';
 import type { Generations, CandidateBuild } from '../read-model/generations.ts';
 import type { ReadModel } from '../read-model/port.ts';
 import type { Projection } from '../read-model/projection.ts';
-import { neverRebuilt, type CandidateSource, type RebuildState } from '../rebuild/state.ts';
+import { neverRebuilt, type CandidateSource } from '@tradewind/views/rebuild/state.ts';
 import { foldAll, readEverything } from './fold-all.ts';
 import { envelopesOfTopic, toLogRecords, OrderEvents, type PublishedEvent } from './order-events.ts';
 

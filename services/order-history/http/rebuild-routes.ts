@@ -1,6 +1,7 @@
 import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
 import { z } from 'zod';
-import { rebuildStates, candidateSources, type RebuildState } from '../rebuild/state.ts';
+import { rebuildStates, candidateSources } from '@tradewind/views/rebuild/state.ts';
+import type { RebuildState } from '../read-model/comparison.ts';
 import type { RebuildWorker } from '../rebuild/rebuild-worker.ts';
 import { countsSchema, toRfc3339 } from './schemas.ts';
 

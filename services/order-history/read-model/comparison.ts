@@ -1,3 +1,4 @@
+import type { RebuildState as StateWith } from '@tradewind/views/rebuild/state.ts';
 import type { Counts } from './projection.ts';
 
 /** Totals of one generation. */
@@ -19,6 +20,8 @@ export interface Comparison {
   /** The first of them by id, at most `MAX_EXAMPLES`. */
   examples: string[];
 }
+
+export type RebuildState = StateWith<Comparison>;
 
 export const MAX_EXAMPLES = 5;
 

@@ -1,5 +1,4 @@
-import type { RebuildState } from '../rebuild/state.ts';
-import type { Comparison } from './comparison.ts';
+import type { Comparison, RebuildState } from './comparison.ts';
 import type { Position, Projection } from './projection.ts';
 
 /**

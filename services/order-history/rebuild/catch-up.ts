@@ -4,7 +4,7 @@ import type { Log, LogRecord, PartitionEnds } from '@tradewind/log/port.ts';
 import { fold } from '../domain/fold.ts';
 import { Projector } from '../messaging/projector.ts';
 import type { RecordFilter } from '../messaging/record-filter.ts';
-import { readModelErrors } from '../read-model/errors.ts';
+import { rebuildErrors } from '@tradewind/views/rebuild/errors.ts';
 import type { Position, Projection } from '../read-model/projection.ts';
 
 export const historyTopics: string[] = Object.values(names);
@@ -102,7 +102,7 @@ export class CatchUp {
    * will show it.
    */
   async #beyond({ topic, partition, from, to }: OffsetRange, goesOn: boolean): Promise<void> {
-    if (!goesOn) throw readModelErrors.error('log-too-short', `${topic}/${partition} does not reach to ${to}`);
+    if (!goesOn) throw rebuildErrors.error('log-too-short', `${topic}/${partition} does not reach to ${to}`);
     await this.#projection.apply(fold([], new Map()), { topic, partition, from, next: to });
   }
 }

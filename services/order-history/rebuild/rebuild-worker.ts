@@ -5,7 +5,7 @@ import type { ParkingLot } from '@tradewind/log/parking/port.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import { HISTORY_GROUP } from '../messaging/history-consumer.ts';
 import { createSetAsideFilter } from '../messaging/record-filter.ts';
-import { readModelErrors } from '../read-model/errors.ts';
+import { rebuildErrors } from '@tradewind/views/rebuild/errors.ts';
 import type { GenerationSize, CandidateBuild } from '../read-model/generations.ts';
 import type { ReadModel } from '../read-model/port.ts';
 import { discardCandidate, rebuild, RebuildAborted } from './rebuild.ts';
@@ -14,10 +14,10 @@ import {
   restartIfOutdated,
   recordFailure,
   requestDiscard,
-  type RebuildState,
   type ExistingGenerations,
   type RebuildRequest,
-} from './state.ts';
+} from '@tradewind/views/rebuild/state.ts';
+import type { RebuildState } from '../read-model/comparison.ts';
 
 /**
  * How soon another process continues the rebuild of one that died, and how often a rebuild retries during an outage.
@@ -103,7 +103,7 @@ export class RebuildWorker {
       this.#wake.abort();
       return next;
     }
-    throw readModelErrors.error('rebuild-running', 'Its state changes faster than it can be asked for.');
+    throw rebuildErrors.error('rebuild-running', 'Its state changes faster than it can be asked for.');
   }
 
   async #run(): Promise<void> {

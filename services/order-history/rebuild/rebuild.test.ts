@@ -11,7 +11,8 @@ import type { ReadModel } from '../read-model/port.ts';
 import { openPostgresReadModel } from '../read-model/postgres/read-model.ts';
 import { catchUpWithLog, type CatchUpOptions } from './catch-up.ts';
 import { rebuild } from './rebuild.ts';
-import { requestRebuild, type RebuildState, type RebuildRequest } from './state.ts';
+import { requestRebuild, type RebuildRequest } from '@tradewind/views/rebuild/state.ts';
+import type { RebuildState } from '../read-model/comparison.ts';
 
 const clock = new VirtualClock();
 let log: Log;

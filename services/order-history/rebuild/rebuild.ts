@@ -4,7 +4,8 @@ import type { Generations, CandidateBuild } from '../read-model/generations.ts';
 import { readModelErrors } from '../read-model/errors.ts';
 import type { Position } from '../read-model/projection.ts';
 import { CatchUp, type CatchUpOptions } from './catch-up.ts';
-import { recordProgress, recordDiscard, recordComparison, restartFromScratch, type RebuildState } from './state.ts';
+import { recordProgress, recordDiscard, recordComparison, restartFromScratch } from '@tradewind/views/rebuild/state.ts';
+import type { RebuildState } from '../read-model/comparison.ts';
 
 /** How often the switch is tried before the rebuild fails because live consumers are always ahead. */
 const MAX_ROUNDS = 50;
@@ -57,7 +58,9 @@ export async function rebuild(parts: RebuildParts, options: RebuildOptions = {})
     };
     const ended = await noted.silently(() =>
       build.switchOver(followed, (is, comparison) =>
-        stale ? restartFromScratch(is) : recordComparison({ ...is, ...noted.sums() }, comparison, clock.now()),
+        stale
+          ? restartFromScratch(is)
+          : recordComparison({ ...is, ...noted.sums() }, comparison, clock.now(), 'orders'),
       ),
     );
     if (ended?.state === 'running' || ended?.state === 'discarding') throw new RebuildAborted();

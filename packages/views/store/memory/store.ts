@@ -32,12 +32,14 @@ class MemoryGeneration {
     for (const { topic, partition, next } of positions)
       this.positions.set(partitionName({ topic, partition }), { topic, partition, next });
     for (const { key, after } of streams) this.streams.set(key, after);
-    for (const { key, after, terms } of rows) {
-      for (const term of this.rows.get(key)?.terms ?? []) this.index.get(term)?.delete(key);
-      if (after === undefined) this.rows.delete(key);
-      else this.rows.set(key, { row: after, terms });
-      for (const term of terms) this.index.set(term, (this.index.get(term) ?? new Set<string>()).add(key));
-    }
+    for (const row of rows) this.#change(row);
+  }
+
+  #change({ key, after, terms }: Changes['rows'][number]): void {
+    for (const term of this.rows.get(key)?.terms ?? []) this.index.get(term)?.delete(key);
+    if (after === undefined) this.rows.delete(key);
+    else this.rows.set(key, { row: after, terms });
+    for (const term of terms) this.index.set(term, (this.index.get(term) ?? new Set<string>()).add(key));
   }
 
   find(query: RowQuery): StoredRow[] {
@@ -70,9 +72,9 @@ export class DurableViews {
 }
 
 /** Views in memory. Every operation is atomic. */
-export function memoryViewStore<Notes>(durable = new DurableViews()): ViewStore<Notes> {
+export function memoryViewStore(durable = new DurableViews()): ViewStore {
   const { catalogues, generations } = durable;
-  const parse = (text: string) => ({ live: undefined, ...JSON.parse(text) }) as StoredCatalogue<Notes>;
+  const parse = (text: string) => ({ live: undefined, ...JSON.parse(text) }) as StoredCatalogue;
   const catalogueOf = ({ view, version }: ViewVersion) => {
     const text = catalogues.get(view)?.get(version);
     return text === undefined ? undefined : parse(text);
@@ -98,8 +100,9 @@ export function memoryViewStore<Notes>(durable = new DurableViews()): ViewStore<
         streams: pick(wanted.streams, (stream) => streams.get(stream)),
       };
     },
-    async commit(of, generation, changes) {
-      if (!catalogueOf(of)?.writable.includes(generation)) return 'closed';
+    async commit({ generation, isLive, ...of }, changes) {
+      const catalogue = catalogueOf(of);
+      if (!catalogue?.writable.includes(generation) || (catalogue.live === generation) !== isLive) return 'closed';
       const kept = named(generation);
       const result = kept.check(changes);
       if (result !== 'committed') return result;
@@ -109,7 +112,7 @@ export function memoryViewStore<Notes>(durable = new DurableViews()): ViewStore<
     },
     positions: async (generation) => named(generation).sortedPositions(),
     countRows: async (generation) => named(generation).rows.size,
-    purge: async (generation) => void generations.delete(generation),
+    purge: async (generation) => generations.delete(generation),
     read: async (of, query) => liveOf(of)?.find(query),
     streamVersion: async (of, stream) => liveOf(of)?.streams.get(stream) ?? 0,
     snapshot: async (generation) => snapshotOf(generation, named(generation)),

@@ -34,7 +34,7 @@ export const LOAD = statement(
     lateral (select version from views.streams where generation = $1 and stream = wanted.key limit 1) as found`,
 );
 
-export const COMMIT = statement('commit', 'select views.commit_batch($1, $2, $3, $4, $5, $6)');
+export const COMMIT = statement('commit', 'select views.commit_batch($1, $2, $3, $4, $5, $6, $7)');
 
 export const POSITIONS = statement(
   'positions',

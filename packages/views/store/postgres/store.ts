@@ -26,13 +26,13 @@ export function migrateViews(url: string): Promise<void> {
 }
 
 /** Opens the views in a service's database, after migrating their tables. @throws CodedError `view-unavailable` */
-export async function openPostgresViewStore<Notes>({
+export async function openPostgresViewStore({
   url,
   watch,
 }: {
   url: string;
   watch?: WatchConnections;
-}): Promise<ViewStore<Notes>> {
+}): Promise<ViewStore> {
   await migrateViews(url);
   const pool = new PostgresPool({
     url,
@@ -47,7 +47,7 @@ export async function openPostgresViewStore<Notes>({
     (await pool.query<Row>({ ...statement, values }).catch(rethrow)).rows;
   return {
     catalogues: async (view) =>
-      (await query<StoredCatalogue<Notes>>(sql.CATALOGUES, [view])).map((each) => ({
+      (await query<StoredCatalogue>(sql.CATALOGUES, [view])).map((each) => ({
         ...each,
         live: each.live ?? undefined,
       })),
@@ -56,8 +56,14 @@ export async function openPostgresViewStore<Notes>({
       return (await query(statement, [view, version, revision, live, writable, JSON.stringify(notes)])).length > 0;
     },
     load: async (generation, { keys, streams }) => toKnown(await query(sql.LOAD, [generation, keys, streams])),
-    commit({ view, version }, generation, { positions, streams, rows }) {
-      const values = [view, version, generation, ...[positions, streams, rows].map((each) => JSON.stringify(each))];
+    commit({ view, version, generation, isLive }, { positions, streams, rows }) {
+      const values = [
+        view,
+        version,
+        generation,
+        isLive,
+        ...[positions, streams, rows].map((each) => JSON.stringify(each)),
+      ];
       return pool.query({ ...sql.COMMIT, values }).then(
         () => 'committed',
         (error: unknown) => REFUSALS[sqlstate(error) ?? ''] ?? rethrow(error),
@@ -65,10 +71,8 @@ export async function openPostgresViewStore<Notes>({
     },
     positions: (generation) => query(sql.POSITIONS, [generation]),
     countRows: async (generation) => (await query<{ rows: number }>(sql.COUNT_ROWS, [generation]))[0]?.rows ?? 0,
-    async purge(generation) {
-      for (let more = true; more;)
-        more = (await query<{ more: boolean }>(sql.PURGE, [generation, PURGE_BATCH_SIZE]))[0]?.more ?? false;
-    },
+    purge: async (generation) =>
+      (await query<{ more: boolean }>(sql.PURGE, [generation, PURGE_BATCH_SIZE]))[0]?.more ?? false,
     async read({ view, version }, wanted) {
       const [statement, values] = toStatement(wanted);
       const found = await query<{ key: string | null; row: string }>(statement, [view, version, ...values]);

@@ -1,7 +1,8 @@
 import { storeErrors } from '@tradewind/event-store/port.ts';
-import { neverRebuilt, type RebuildState } from '../../rebuild/state.ts';
+import { neverRebuilt } from '@tradewind/views/rebuild/state.ts';
+import type { RebuildState } from '../comparison.ts';
 import { createComparison, MAX_EXAMPLES, type Comparison, type GenerationTotals } from '../comparison.ts';
-import { readModelErrors } from '../errors.ts';
+import { rebuildErrors } from '@tradewind/views/rebuild/errors.ts';
 import type { Generations, GenerationSize, StoredRebuildState, CandidateBuild } from '../generations.ts';
 import type { Position } from '../projection.ts';
 import { MemoryProjection } from './projection.ts';
@@ -101,7 +102,7 @@ function saveState(durable: DurableReadModel, state: RebuildState): void {
 function prepare(durable: DurableReadModel): void {
   const { state } = durable.kept;
   if (state.from === 'retired') {
-    if (!durable.retired) throw readModelErrors.error('nothing-retired');
+    if (!durable.retired) throw rebuildErrors.error('nothing-retired');
     durable.candidate = durable.retired;
     durable.retired = undefined;
   }

@@ -1,5 +1,5 @@
-import type { RebuildState } from '../../rebuild/state.ts';
-import { readModelErrors } from '../errors.ts';
+import type { RebuildState } from '../comparison.ts';
+import { rebuildErrors } from '@tradewind/views/rebuild/errors.ts';
 import type { StoredRebuildState, CandidateBuild } from '../generations.ts';
 import type { Position } from '../projection.ts';
 import type { Session } from './database.ts';
@@ -105,7 +105,7 @@ async function prepare(session: Session): Promise<void> {
   const state = await lockState(session);
   if (state.from !== 'candidate') await query('drop schema if exists next cascade');
   if (state.from === 'retired') {
-    if (!(await exists(session, 'retired'))) throw readModelErrors.error('nothing-retired');
+    if (!(await exists(session, 'retired'))) throw rebuildErrors.error('nothing-retired');
     await query('alter schema retired rename to next');
   }
   if (!(await exists(session, 'next'))) await query(TABLES);

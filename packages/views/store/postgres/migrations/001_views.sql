@@ -75,12 +75,16 @@ end $$;
 
 -- Applies a batch. Locks are taken in one order (catalogue, positions, streams, rows by key), so commits cannot deadlock.
 -- The lock on the catalogue makes a change of `writable` wait for the commits that are under way.
-create function views.commit_batch(p_view text, p_version int, p_generation text, p_positions json, p_streams json, p_rows json)
-returns void language plpgsql as $$
+create function views.commit_batch(
+  p_view text, p_version int, p_generation text, p_is_live boolean, p_positions json, p_streams json, p_rows json
+) returns void language plpgsql as $$
 declare
   change record;
 begin
-  perform from views.catalogues where view = p_view and version = p_version and p_generation = any (writable) for share;
+  perform from views.catalogues
+  where view = p_view and version = p_version and p_generation = any (writable)
+    and (live is not distinct from p_generation) = p_is_live
+  for share;
   if not found then raise exception 'the generation is closed' using errcode = 'TW001'; end if;
 
   for change in

@@ -1,5 +1,4 @@
-import type { Comparison } from '../read-model/comparison.ts';
-import { readModelErrors } from '../read-model/errors.ts';
+import { rebuildErrors } from './errors.ts';
 
 /**
  * What a rebuild starts from: the existing candidate, or an empty one if there is none; always an empty one; the
@@ -10,11 +9,17 @@ export type CandidateSource = (typeof candidateSources)[number];
 
 export const rebuildStates = ['never', 'running', 'differs', 'failed', 'done', 'discarding', 'discarded'] as const;
 
+/** What every comparison of two generations tells. */
+export interface Verdict {
+  equal: boolean;
+  differing: number;
+}
+
 /**
  * The state of the last rebuild, stored with the read model, so that every process can report and continue it. Times
  * are epoch milliseconds. Only `running` and `discarding` are work in progress.
  */
-export interface RebuildState {
+export interface RebuildState<C = Verdict> {
   state: (typeof rebuildStates)[number];
   /** What the candidate is still to be made from. */
   from: CandidateSource;
@@ -33,10 +38,10 @@ export interface RebuildState {
   /** Why it failed or was not switched; while it runs, the outage that it waits for. */
   error?: { code: string; detail: string };
   /** The last comparison of live and candidate, at the same positions. */
-  comparison?: Comparison;
+  comparison?: C;
 }
 
-export const neverRebuilt: RebuildState = {
+export const neverRebuilt: RebuildState<never> = {
   state: 'never',
   from: 'candidate',
   acceptDifferences: false,
@@ -60,16 +65,16 @@ export interface ExistingGenerations {
  * The state after a request. Asking again for a running rebuild changes nothing.
  * @throws CodedError `rebuild-running` · `rebuild-waits` · `nothing-retired`
  */
-export function requestRebuild(
-  is: RebuildState,
+export function requestRebuild<C>(
+  is: RebuildState<C>,
   { from = 'candidate', acceptDifferences = false }: RebuildRequest,
   there: ExistingGenerations,
   now: number,
-): RebuildState {
-  if (is.state === 'discarding') throw readModelErrors.error('rebuild-running', 'The last one is being discarded.');
+): RebuildState<C> {
+  if (is.state === 'discarding') throw rebuildErrors.error('rebuild-running', 'The last one is being discarded.');
   if (is.state === 'running') return joinRebuild(is, { from, acceptDifferences });
-  if (from === 'retired' && there.candidate) throw readModelErrors.error('rebuild-waits');
-  if (from === 'retired' && !there.retired) throw readModelErrors.error('nothing-retired');
+  if (from === 'retired' && there.candidate) throw rebuildErrors.error('rebuild-waits');
+  if (from === 'retired' && !there.retired) throw rebuildErrors.error('nothing-retired');
   return {
     ...neverRebuilt,
     ...(from === 'candidate' && copyDeparted(is)),
@@ -80,13 +85,16 @@ export function requestRebuild(
   };
 }
 
-function joinRebuild(is: RebuildState, { from, acceptDifferences }: Required<RebuildRequest>): RebuildState {
-  if (from !== 'candidate') throw readModelErrors.error('rebuild-running');
+function joinRebuild<C>(is: RebuildState<C>, { from, acceptDifferences }: Required<RebuildRequest>): RebuildState<C> {
+  if (from !== 'candidate') throw rebuildErrors.error('rebuild-running');
   return acceptDifferences ? { ...is, acceptDifferences } : is;
 }
 
 /** New progress also means that an outage is over. */
-export function recordProgress(is: RebuildState, { records, total }: { records: number; total: number }): RebuildState {
+export function recordProgress<C>(
+  is: RebuildState<C>,
+  { records, total }: { records: number; total: number },
+): RebuildState<C> {
   const { state, from, acceptDifferences, startedAt } = is;
   return {
     state,
@@ -99,48 +107,56 @@ export function recordProgress(is: RebuildState, { records, total }: { records: 
   };
 }
 
-function copyDeparted({ departed }: RebuildState): Pick<RebuildState, 'departed'> {
+function copyDeparted<C>({ departed }: RebuildState<C>): Pick<RebuildState, 'departed'> {
   return departed === undefined ? {} : { departed };
 }
 
 /**
  * Starts the candidate from scratch if records were redriven from the parking lot after it was started: it lacks them.
  */
-export function restartIfOutdated(is: RebuildState, departed: number): RebuildState {
+export function restartIfOutdated<C>(is: RebuildState<C>, departed: number): RebuildState<C> {
   if (is.departed === departed) return is;
   return { ...is, departed, from: is.departed === undefined ? is.from : 'scratch' };
 }
 
 /** Starts again from scratch, unless someone has asked to discard the rebuild. */
-export function restartFromScratch(is: RebuildState): RebuildState {
+export function restartFromScratch<C>(is: RebuildState<C>): RebuildState<C> {
   return is.state === 'running' ? { ...is, from: 'scratch' } : is;
 }
 
 /** Nothing to do if there is neither a rebuild nor a candidate. */
-export function requestDiscard(is: RebuildState, { candidate }: ExistingGenerations): RebuildState {
+export function requestDiscard<C>(is: RebuildState<C>, { candidate }: ExistingGenerations): RebuildState<C> {
   return is.state === 'running' || candidate ? { ...is, state: 'discarding' } : is;
 }
 
 /** After the candidate is dropped. */
-export function recordDiscard({ startedAt }: RebuildState, now: number): RebuildState {
+export function recordDiscard<C>({ startedAt }: RebuildState<C>, now: number): RebuildState<C> {
   return { ...neverRebuilt, state: 'discarded', ...(startedAt !== undefined && { startedAt }), endedAt: now };
 }
 
-/** `done` asks for the switch. Changes nothing if someone has asked to discard the rebuild. */
-export function recordComparison(is: RebuildState, comparison: Comparison, now: number): RebuildState {
+/**
+ * `done` asks for the switch. Changes nothing if someone has asked to discard the rebuild.
+ * @param things what the comparison counts, for the error's text.
+ */
+export function recordComparison<C extends Verdict>(
+  is: RebuildState<C>,
+  comparison: C,
+  now: number,
+  things = 'rows',
+): RebuildState<C> {
   if (is.state !== 'running') return is;
   const ended = { ...recordProgress(is, is), comparison, endedAt: now };
   if (comparison.equal || is.acceptDifferences) return { ...ended, state: 'done' };
-  const { code, message: detail } = readModelErrors.error('rebuild-differs', `${comparison.differing} orders differ`);
+  const { code, message: detail } = rebuildErrors.error('rebuild-differs', `${comparison.differing} ${things} differ`);
   return { ...ended, state: 'differs', error: { code, detail } };
 }
 
 /** A rebuild goes on after an error that may pass, and fails after any other. The candidate stays. */
-export function recordFailure(
-  is: RebuildState,
+export function recordFailure<C>(
+  is: RebuildState<C>,
   error: { code: string; detail: string; canRetry: boolean },
   now: number,
-): RebuildState {
+): RebuildState<C> {
   const { code, detail, canRetry } = error;
   if (is.state !== 'running') return is;
   return canRetry

@@ -1,0 +1,43 @@
+import { checkName, findRepeated, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { z } from 'zod';
+import type { AnyDefinition } from './definition.ts';
+import { RESERVED_FIELDS } from './reading/routes.ts';
+
+const MAX_VERSION = 1_000_000;
+
+/** Checks what types cannot, and what they would if they were checked. @throws CodedError `declaration-invalid` */
+export function checkDefinition(name: string, definition: AnyDefinition): void {
+  checkName('a view', name);
+  const refuse = (fault: string) => refuseDeclaration(`the view ${name} ${fault}`);
+  const fault = findMissing(definition ?? {}) ?? findFaultOfRow(definition) ?? findFaultOfBy(definition);
+  if (fault) refuse(fault);
+  const { version = 1 } = definition;
+  if (!Number.isInteger(version) || version < 1 || version > MAX_VERSION)
+    refuse(`needs a whole number from 1 to ${MAX_VERSION} as its version`);
+}
+
+function findMissing({ from, key, on = {} }: Partial<AnyDefinition>): string | undefined {
+  if (!Array.isArray(from) || !from.every((each: { events?: unknown } | undefined) => each?.events))
+    return 'needs a list of contracts in "from"';
+  if (typeof key !== 'string' && typeof key !== 'function') return 'needs a key: the name of a field, or a function';
+  return Object.keys(on).length === 0 ? 'needs a handler for at least one event in "on"' : undefined;
+}
+
+function findFaultOfRow({ row }: AnyDefinition): string | undefined {
+  if (typeof row?.shape !== 'object') return 'needs the schema of a row, such as z.object({ … })';
+  try {
+    z.toJSONSchema(row);
+    return undefined;
+  } catch (error) {
+    return `stores its rows as JSON, so its schema may describe JSON only: ${(error as Error).message}`;
+  }
+}
+
+function findFaultOfBy({ row, by = [] }: AnyDefinition): string | undefined {
+  const stray = by.find((field) => !Object.hasOwn(row.shape, field));
+  if (stray !== undefined) return `has ${stray} in "by", which is no field of its row`;
+  const reserved = by.find((field) => RESERVED_FIELDS.includes(field));
+  if (reserved) return `cannot have ${reserved} in "by", which is a parameter of every list: rename the field`;
+  const repeated = findRepeated(by);
+  return repeated === undefined ? undefined : `has ${repeated} twice in "by"`;
+}

@@ -1,0 +1,102 @@
+import { inBatchSpans, type MessagingOperation } from '@tradewind/chassis/message-spans.ts';
+import type { Stoppable } from '@tradewind/chassis/service.ts';
+import { noTracer } from '@tradewind/chassis/tracer.ts';
+import { startRedriver } from '@tradewind/log/parking/redriver.ts';
+import type { LogRecord } from '@tradewind/log/port.ts';
+import { viewErrors } from '../errors.ts';
+import { BATCH_SIZE, type RunningView } from '../running-view.ts';
+import { partitionName } from '../store/port.ts';
+import { foldOrPark } from './fold-or-park.ts';
+import { GenerationWriter } from './writer.ts';
+
+/** Folds the log into the live generation as a member of the view's group, and redrives parked records on request. */
+export async function startConsumer(running: RunningView): Promise<Stoppable> {
+  const { view, log, parking, runtime } = running;
+  const { group } = parking;
+  const consumer = new LiveConsumer(running);
+  const describe = ({ topic }: LogRecord): MessagingOperation => ({
+    type: 'process',
+    system: log.features.adapter,
+    destination: topic,
+    group,
+  });
+  const reading = await log.subscribe(
+    {
+      group,
+      topics: [...view.fold.topics],
+      maxBatchSize: BATCH_SIZE,
+      loadPosition: async (topic, partition) => (await openLive(running)).positionOf({ topic, partition }),
+    },
+    (records) => inBatchSpans(runtime.tracer ?? noTracer, records, describe, () => consumer.handle(records)),
+  );
+  const redriver = startRedriver({ parking, ...runtime, handle: (record) => redrive(running, record) });
+  return {
+    async stop() {
+      await redriver.stop();
+      await reading.stop();
+    },
+  };
+}
+
+/** The generation's own position decides, not what the log delivers. */
+export class LiveConsumer {
+  readonly #running: RunningView;
+  /** By partition, as long as its batches succeed. */
+  readonly #writers = new Map<string, GenerationWriter>();
+
+  constructor(running: RunningView) {
+    this.#running = running;
+  }
+
+  /** Folds consecutive records of one partition. It rejects only with outages. */
+  async handle(batch: LogRecord[]): Promise<void> {
+    try {
+      await this.#take(batch);
+    } catch (error) {
+      // After a rebalance or a switch of generations, the second try finds the new state.
+      if (!viewErrors.is(error, 'view-overtaken')) throw error;
+      await this.#take(batch);
+    }
+  }
+
+  /** Skips the records that the generation has, and first reads those that it lacks. */
+  async #take(batch: LogRecord[]): Promise<void> {
+    const [first] = batch;
+    if (!first) return;
+    const { log, parking } = this.#running;
+    const writer = await this.#borrowWriter(first);
+    while (writer.positionOf(first) < first.offset) {
+      const read = await log.read(first.topic, first.partition, writer.positionOf(first), BATCH_SIZE);
+      const missing = read.filter(({ offset }) => offset < first.offset);
+      if (missing.length === 0) break;
+      await foldOrPark(missing, writer, parking);
+    }
+    const fresh = batch.filter(({ offset }) => offset >= writer.positionOf(first));
+    await foldOrPark(fresh, writer, parking);
+    this.#writers.set(partitionName(first), writer);
+  }
+
+  /** Whoever moved the position may have parked records on the way, so the lot is read after the position. */
+  async #borrowWriter(first: LogRecord): Promise<GenerationWriter> {
+    const kept = this.#writers.get(partitionName(first));
+    this.#writers.delete(partitionName(first));
+    if (kept?.positionOf(first) === first.offset) return kept;
+    const writer = await openLive(this.#running);
+    await this.#running.parking.refresh();
+    return writer;
+  }
+}
+
+/** Folds a record that was left out. It waits until the position is past it, so that it cannot overtake another. */
+async function redrive(running: RunningView, record: LogRecord): Promise<void> {
+  const writer = await openLive(running);
+  if (writer.positionOf(record) <= record.offset)
+    throw viewErrors.error('view-behind', `the view has yet to go past ${partitionName(record)}@${record.offset}`);
+  await writer.writeAll([record]);
+}
+
+async function openLive(running: RunningView): Promise<GenerationWriter> {
+  const { live } = await running.catalogues.own();
+  if (live === undefined) throw viewErrors.error('view-rebuilding');
+  return GenerationWriter.open(running, { generation: live, isLive: true });
+}

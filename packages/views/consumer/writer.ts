@@ -1,0 +1,106 @@
+import type { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
+import type { LogRecord } from '@tradewind/log/port.ts';
+import type { View } from '../declared-view.ts';
+import { viewErrors } from '../errors.ts';
+import { foldIntents, intentOf, type Folded, type Intent } from '../fold/changes.ts';
+import { termsOf } from '../fold/terms.ts';
+import { partitionName, type Changes, type Position, type Target, type ViewStore } from '../store/port.ts';
+
+/** How often other processes may change a batch's rows before the batch is given back. */
+const MAX_ATTEMPTS = 20;
+
+type Place = Pick<Position, 'topic' | 'partition'>;
+
+/** What the writers of a view share in one process. */
+export interface WriterParts {
+  view: Pick<View, 'name' | 'version' | 'by' | 'fold'>;
+  store: Pick<ViewStore, 'load' | 'commit' | 'positions'>;
+  /** Batches that touch the same row take turns, so that only other processes cause conflicts. */
+  turns: KeyedQueue;
+  /** Called after each commit of records. */
+  onFolded: ((folded: Folded) => void) | undefined;
+}
+
+/**
+ * Folds records into one generation. Each commit checks the positions that this writer believes in, so a writer that
+ * was overtaken changes nothing. Its methods then throw CodedError `view-overtaken`; after any error, open another.
+ */
+export class GenerationWriter {
+  readonly #parts: WriterParts;
+  readonly #target: Target;
+  readonly #positions: Map<string, number>;
+
+  static async open(parts: WriterParts, target: Target): Promise<GenerationWriter> {
+    return new GenerationWriter(parts, target, await parts.store.positions(target.generation));
+  }
+
+  private constructor(parts: WriterParts, target: Target, positions: Position[]) {
+    this.#parts = parts;
+    this.#target = target;
+    this.#positions = new Map(positions.map((each) => [partitionName(each), each.next]));
+  }
+
+  /** The next offset to fold. */
+  positionOf(place: Place): number {
+    return this.#positions.get(partitionName(place)) ?? 0;
+  }
+
+  /**
+   * Commits the records up to the first that cannot be folded. A record before its partition's position does not move it.
+   * @param leavesOut chooses records that only move the position.
+   */
+  write(records: LogRecord[], leavesOut?: (record: LogRecord) => boolean): Promise<Pick<Folded, 'count' | 'error'>> {
+    const { view, store, turns } = this.#parts;
+    const intents = records.map((record) => (leavesOut?.(record) ? undefined : intentOf(view.fold, record)));
+    const wanted = namesOf(intents);
+    return turns.run(wanted.keys, async () => {
+      for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
+        const folded = foldIntents(intents, await store.load(this.#target.generation, wanted));
+        if (folded.count === 0) return folded;
+        const reached = records.slice(0, folded.count).map((record) => ({ ...record, next: record.offset + 1 }));
+        if (!(await this.#commit(reached, folded))) continue;
+        this.#parts.onFolded?.(folded);
+        return folded;
+      }
+      throw viewErrors.error('view-overtaken', `other processes keep changing the same rows of ${view.name}`);
+    });
+  }
+
+  /** As `write`. @throws why a record cannot be folded */
+  async writeAll(records: LogRecord[], leavesOut?: (record: LogRecord) => boolean): Promise<void> {
+    const { count, error } = await this.write(records, leavesOut);
+    if (count < records.length) throw error;
+  }
+
+  /** Moves a position without folding anything. */
+  async skipTo(position: Position): Promise<void> {
+    await this.#commit([position], { rows: [], streams: [] });
+  }
+
+  /** @returns false if a row or a stream has changed since it was loaded */
+  async #commit(reached: Position[], { rows, streams }: Pick<Folded, 'rows' | 'streams'>): Promise<boolean> {
+    const { view, store } = this.#parts;
+    const lasts = new Map(reached.map((each) => [partitionName(each), each]));
+    const changes: Changes = {
+      positions: [...lasts.values()].map(({ topic, partition, next }) => {
+        const from = this.positionOf({ topic, partition });
+        return { topic, partition, from, next: Math.max(from, next) };
+      }),
+      streams,
+      rows: rows.map((each) => ({ ...each, terms: each.after === undefined ? [] : termsOf(each.after, view.by) })),
+    };
+    const result = await store.commit({ view: view.name, version: view.version, ...this.#target }, changes);
+    if (result === 'conflict') return false;
+    if (result !== 'committed')
+      throw viewErrors.error('view-overtaken', `generation ${this.#target.generation}: ${result}`);
+    for (const each of changes.positions) this.#positions.set(partitionName(each), each.next);
+    return true;
+  }
+}
+
+function namesOf(intents: (Intent | undefined)[]): { keys: string[]; streams: string[] } {
+  return {
+    keys: [...new Set(intents.flatMap((each) => each?.step?.key ?? []))],
+    streams: [...new Set(intents.flatMap((each) => each?.stream ?? []))],
+  };
+}

@@ -1,0 +1,73 @@
+import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
+import { shareRead } from '@tradewind/chassis/share-read.ts';
+import { Counter, Gauge, type Registry } from 'prom-client';
+import type { Folded } from './fold/changes.ts';
+import type { Generations } from './rebuild/generations.ts';
+
+/** The metrics of all views of a process. Lag and parked records are those of each view's consumer group. */
+export class ViewMetrics {
+  readonly #clock: ServiceRuntime['clock'];
+  readonly #events: Counter;
+  readonly #waits: Counter;
+  readonly #generations = new Map<string, () => Promise<Generations | undefined>>();
+
+  constructor({ metrics, clock }: ServiceRuntime) {
+    this.#clock = clock;
+    this.#events = new Counter({
+      name: 'view_events_total',
+      help: 'Records that the live generation of a view took: applied, skipped without a handler, or a duplicate.',
+      labelNames: ['view', 'outcome'],
+      registers: [metrics],
+    });
+    this.#waits = new Counter({
+      name: 'view_waits_total',
+      help: 'Reads that waited for a write: it arrived, or the view stayed behind.',
+      labelNames: ['view', 'outcome'],
+      registers: [metrics],
+    });
+    this.#gauge(metrics, {
+      name: 'view_built',
+      help: 'Whether the version of a view that this process runs has a live generation: 1, or 0.',
+      of: ({ live }) => (live === undefined ? 0 : 1),
+    });
+    this.#gauge(metrics, {
+      name: 'view_rebuild_running',
+      help: 'Whether a generation of a view is being built: 1, or 0. Every replica of a version tells the same.',
+      of: ({ rebuild }) => (rebuild.state === 'running' ? 1 : 0),
+    });
+    this.#gauge(metrics, {
+      name: 'view_rebuild_progress',
+      help: 'Part of the log that the build in progress has folded, from 0 to 1; 0 where there is none.',
+      of: ({ rebuild: { state, records, total } }) => (state === 'running' ? records / Math.max(1, total) : 0),
+    });
+  }
+
+  add(view: string, read: () => Promise<Generations>): void {
+    this.#generations.set(view, shareRead(this.#clock, read));
+    for (const outcome of ['applied', 'skipped', 'duplicate']) this.#events.inc({ view, outcome }, 0);
+    for (const outcome of ['arrived', 'behind']) this.#waits.inc({ view, outcome }, 0);
+  }
+
+  folded(view: string, { count, applied, duplicates }: Folded): void {
+    this.#events.inc({ view, outcome: 'applied' }, applied);
+    this.#events.inc({ view, outcome: 'skipped' }, count - applied - duplicates);
+    this.#events.inc({ view, outcome: 'duplicate' }, duplicates);
+  }
+
+  waited(view: string, outcome: 'arrived' | 'behind'): void {
+    this.#waits.inc({ view, outcome });
+  }
+
+  #gauge(registry: Registry, { of, ...texts }: { name: string; help: string; of: (is: Generations) => number }): void {
+    const views = this.#generations;
+    new Gauge({
+      ...texts,
+      labelNames: ['view'],
+      registers: [registry],
+      async collect() {
+        const read = await Promise.all([...views].map(async ([view, load]) => ({ view, is: await load() })));
+        for (const { view, is } of read) if (is) this.set({ view }, of(is));
+      },
+    });
+  }
+}

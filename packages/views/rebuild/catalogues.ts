@@ -1,0 +1,47 @@
+import type { View } from '../declared-view.ts';
+import { viewErrors } from '../errors.ts';
+import type { StoredCatalogue, ViewStore } from '../store/port.ts';
+import { noGenerations, writableOf, type Generations } from './generations.ts';
+
+/** Other processes may change a catalogue at the same time. */
+const MAX_ATTEMPTS = 20;
+
+/** The stored generations of all versions of one view. */
+export class Catalogues {
+  readonly #store: ViewStore;
+  readonly #view: Pick<View, 'name' | 'version'>;
+
+  constructor(store: ViewStore, view: Pick<View, 'name' | 'version'>) {
+    this.#store = store;
+    this.#view = view;
+  }
+
+  /** By version, the highest first. */
+  async all(): Promise<Map<number, Generations>> {
+    const stored = await this.#store.catalogues(this.#view.name);
+    return new Map(stored.map((each) => [each.version, generationsOf(each)]));
+  }
+
+  /** Those of the version that this process runs. */
+  async own(): Promise<Generations> {
+    return (await this.all()).get(this.#view.version) ?? noGenerations;
+  }
+
+  /** Stores what `to` makes of the generations, unless it returns its argument. @returns what is stored now */
+  async change(to: (is: Generations) => Generations, version = this.#view.version): Promise<Generations> {
+    const { name: view } = this.#view;
+    for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
+      const stored = (await this.#store.catalogues(view)).find((each) => each.version === version);
+      const is = generationsOf(stored);
+      const next = to(is);
+      if (next === is) return is;
+      const catalogue = { live: next.live, writable: writableOf(next), notes: next };
+      if (await this.#store.saveCatalogue({ view, version }, catalogue, stored?.revision ?? 0)) return next;
+    }
+    throw viewErrors.error('view-overtaken', `other processes keep changing the generations of ${view}`);
+  }
+}
+
+function generationsOf(stored: StoredCatalogue | undefined): Generations {
+  return (stored?.notes as Generations | undefined) ?? noGenerations;
+}

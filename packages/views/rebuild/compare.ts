@@ -1,0 +1,57 @@
+import { isDeepStrictEqual } from 'node:util';
+import { compareKeys, type StoredRow } from '../store/port.ts';
+
+/** Two generations at the same positions. */
+export interface Comparison {
+  equal: boolean;
+  /** Rows of each. */
+  live: number;
+  candidate: number;
+  /** Rows that differ, or that only one generation has. */
+  differing: number;
+  /** The keys of the first of them. */
+  examples: string[];
+}
+
+const MAX_EXAMPLES = 5;
+
+/**
+ * Compares rows as they are stored. Both sides come in the order of their keys, so neither is kept in memory.
+ * @param onRow awaited for each key; a rejection ends the comparison.
+ */
+export async function compareRows(
+  live: AsyncIterable<StoredRow>,
+  candidate: AsyncIterable<StoredRow>,
+  onRow: () => Promise<void>,
+): Promise<Comparison> {
+  const result: Comparison = { equal: true, live: 0, candidate: 0, differing: 0, examples: [] };
+  for await (const { key, left, right } of joinByKey(live, candidate)) {
+    if (left !== undefined) result.live += 1;
+    if (right !== undefined) result.candidate += 1;
+    if (!isSameRow(left, right) && (result.differing += 1) <= MAX_EXAMPLES) result.examples.push(key);
+    await onRow();
+  }
+  return { ...result, equal: result.differing === 0 };
+}
+
+function isSameRow(a: string | undefined, b: string | undefined): boolean {
+  return a === b || (a !== undefined && b !== undefined && isDeepStrictEqual(JSON.parse(a), JSON.parse(b)));
+}
+
+async function* joinByKey(
+  lefts: AsyncIterable<StoredRow>,
+  rights: AsyncIterable<StoredRow>,
+): AsyncIterable<{ key: string; left?: string; right?: string }> {
+  const waiting: AsyncIterator<StoredRow, undefined> = rights[Symbol.asyncIterator]();
+  const next = async () => (await waiting.next()).value;
+  let right = await next();
+  for await (const { key, row: left } of lefts) {
+    for (; right && compareKeys(right.key, key) < 0; right = await next()) yield { key: right.key, right: right.row };
+    if (right?.key !== key) yield { key, left };
+    else {
+      yield { key, left, right: right.row };
+      right = await next();
+    }
+  }
+  for (; right; right = await next()) yield { key: right.key, right: right.row };
+}

@@ -1,0 +1,110 @@
+import { rebuildErrors } from './errors.ts';
+import type { Comparison } from './compare.ts';
+import { neverRebuilt, recordDiscard, requestRebuild, type RebuildState } from './state.ts';
+
+/**
+ * The generations of one version of a view, and the state of its last rebuild. It is stored as a whole, so each function
+ * here is one atomic step. Times are epoch milliseconds.
+ */
+export interface Generations {
+  /** `live` is read, `candidate` is being built or waits for a decision, `retired` was live before. */
+  live?: string | undefined;
+  candidate?: string | undefined;
+  retired?: string | undefined;
+  /** Generations whose rows are still to be deleted. */
+  garbage: string[];
+  /** How many generations were ever begun. It makes their names unique. */
+  begun: number;
+  /** The fields that the generations have an index for. */
+  by: string[];
+  rebuild: RebuildState<Comparison>;
+  /** The process that builds. While it has `sealed` the live generation for the switch, consumers wait. */
+  builder?: { holder: string; until: number; sealed: boolean } | undefined;
+  /** When a process of this version was last seen. */
+  usedAt: number;
+}
+
+export const noGenerations: Generations = { garbage: [], begun: 0, by: [], rebuild: neverRebuilt, usedAt: 0 };
+
+/** How long the claim of a builder lasts without being renewed. */
+export const LEASE_MS = 10_000;
+const USE_NOTED_EVERY_MS = 60_000;
+/** A version that has not been seen for so long has no process left. */
+export const UNUSED_AFTER_MS = 3 * USE_NOTED_EVERY_MS;
+
+export function writableOf({ live, candidate, builder }: Generations): string[] {
+  return [builder?.sealed ? undefined : live, candidate].filter((each) => each !== undefined);
+}
+
+export function isEmpty({ live, candidate, retired }: Generations): boolean {
+  return live === undefined && candidate === undefined && retired === undefined;
+}
+
+/** Whether there is something to do for a builder. A claim that is left over must be taken to lift its seal. */
+export function hasWork({ rebuild: { state }, builder }: Generations): boolean {
+  return state === 'running' || state === 'discarding' || builder !== undefined;
+}
+
+/** Notes that this version runs. A version without a live generation asks for its first. */
+export function noteUse(is: Generations, now: number): Generations {
+  if (is.live === undefined && !hasWork(is)) {
+    const rebuild = requestRebuild(is.rebuild, { from: 'scratch' }, { candidate: false, retired: false }, now);
+    return { ...is, rebuild, usedAt: now };
+  }
+  return Math.abs(now - is.usedAt) < USE_NOTED_EVERY_MS ? is : { ...is, usedAt: now };
+}
+
+/** Changes nothing while another process has the claim. A claim too far ahead comes from a clock that was wrong. */
+export function claim(is: Generations, holder: string, now: number): Generations {
+  const left = (is.builder?.until ?? now) - now;
+  if (!hasWork(is) || (left > 0 && left <= 2 * LEASE_MS)) return is;
+  return { ...is, builder: { holder, until: now + LEASE_MS, sealed: false } };
+}
+
+export function release(is: Generations, holder: string): Generations {
+  return is.builder?.holder === holder ? { ...is, builder: undefined } : is;
+}
+
+/**
+ * Makes the candidate that the rebuild asks for.
+ * @param prefix of the name of a new generation.
+ * @throws CodedError `nothing-retired`
+ */
+export function prepareCandidate(is: Generations, prefix: string): Generations {
+  const { from } = is.rebuild;
+  if (from === 'candidate' && is.candidate !== undefined) return is;
+  const prepared: Generations = { ...withGarbage(is, is.candidate), rebuild: { ...is.rebuild, from: 'candidate' } };
+  if (from !== 'retired') return { ...prepared, candidate: `${prefix}.${is.begun + 1}`, begun: is.begun + 1 };
+  if (is.retired === undefined) throw rebuildErrors.error('nothing-retired');
+  return { ...prepared, candidate: is.retired, retired: undefined };
+}
+
+/** The candidate becomes live, the live generation is retired, and the one that was retired is dropped. */
+export function switchOver(is: Generations, rebuild: Generations['rebuild']): Generations {
+  const { candidate: live, live: retired } = is;
+  return { ...withGarbage(is, is.retired), live, retired, candidate: undefined, builder: undefined, rebuild };
+}
+
+export function discardCandidate(is: Generations, now: number): Generations {
+  if (is.rebuild.state !== 'discarding') return is;
+  return { ...withGarbage(is, is.candidate), candidate: undefined, rebuild: recordDiscard(is.rebuild, now) };
+}
+
+export function dropRetired(is: Generations): Generations {
+  return is.retired === undefined ? is : { ...withGarbage(is, is.retired), retired: undefined };
+}
+
+/** Drops all generations of a version that was last seen before `time`. If it runs again, it is built again. */
+export function dropIfUnusedSince(is: Generations, time: number): Generations {
+  if (isEmpty(is) || is.usedAt >= time) return is;
+  const { garbage, begun, usedAt } = withGarbage(is, is.live, is.candidate, is.retired);
+  return { ...noGenerations, garbage, begun, usedAt };
+}
+
+export function forgetGarbage(is: Generations, purged: string): Generations {
+  return is.garbage.includes(purged) ? { ...is, garbage: is.garbage.filter((each) => each !== purged) } : is;
+}
+
+function withGarbage(is: Generations, ...dropped: (string | undefined)[]): Generations {
+  return { ...is, garbage: [...is.garbage, ...dropped.filter((each) => each !== undefined)] };
+}

@@ -1,0 +1,52 @@
+import type { Log, LogRecord } from '@tradewind/log/port.ts';
+
+/** The offsets of a partition from `from` up to, and without, `to`. */
+export interface OffsetRange {
+  topic: string;
+  partition: number;
+  from: number;
+  to: number;
+}
+
+interface Lane extends OffsetRange {
+  /** Read and not yet given out, the next one last. */
+  waiting: LogRecord[];
+}
+
+/**
+ * Reads partitions together, in batches. Each keeps its order; between them the older event comes first. A replay thus
+ * sees a cause before its effect in another partition, as a consumer that keeps up usually does.
+ */
+export async function* readByTime(
+  log: Pick<Log, 'read'>,
+  ranges: OffsetRange[],
+  batchSize: number,
+): AsyncIterable<LogRecord[]> {
+  const fill = async (lane: Lane): Promise<void> => {
+    const { topic, partition, from, to } = lane;
+    if (from >= to) return;
+    const read = await log.read(topic, partition, from, Math.min(batchSize, to - from));
+    lane.waiting = read.filter(({ offset }) => offset < to).reverse();
+    lane.from = (lane.waiting[0]?.offset ?? to) + 1;
+  };
+  const lanes = ranges.map((range): Lane => ({ ...range, waiting: [] }));
+  await Promise.all(lanes.map(fill));
+  let batch: LogRecord[] = [];
+  for (let lane = oldest(lanes); lane; lane = oldest(lanes)) {
+    batch.push(...lane.waiting.splice(-1));
+    if (lane.waiting.length === 0) await fill(lane);
+    if (batch.length < batchSize) continue;
+    yield batch;
+    batch = [];
+  }
+  if (batch.length > 0) yield batch;
+}
+
+function oldest(lanes: Lane[]): Lane | undefined {
+  let found: { lane: Lane; time: string } | undefined;
+  for (const lane of lanes) {
+    const time = lane.waiting.at(-1)?.envelope.time;
+    if (time !== undefined && (!found || time < found.time)) found = { lane, time };
+  }
+  return found?.lane;
+}

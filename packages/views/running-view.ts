@@ -1,0 +1,22 @@
+import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
+import type { Parking } from '@tradewind/log/parking/parking.ts';
+import type { Log } from '@tradewind/log/port.ts';
+import type { WriterParts } from './consumer/writer.ts';
+import type { View } from './declared-view.ts';
+import type { Catalogues } from './rebuild/catalogues.ts';
+import type { ViewStore } from './store/port.ts';
+
+/** A view in one process: what its consumer and its rebuilds work with. */
+export interface RunningView extends WriterParts {
+  view: Pick<View, 'name' | 'version' | 'by' | 'fold' | 'row'>;
+  service: string;
+  store: ViewStore;
+  catalogues: Catalogues;
+  log: Log;
+  /** Has the name of the consumer group, and the parking lot. */
+  parking: Parking;
+  runtime: ServiceRuntime;
+}
+
+/** Most records folded in one commit. */
+export const BATCH_SIZE = 500;

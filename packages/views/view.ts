@@ -1,0 +1,103 @@
+import { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
+import { storeUnreadyReasons } from '@tradewind/chassis/service.ts';
+import type { CreatedPart, Part, PartContext } from '@tradewind/declaration/part.ts';
+import { count } from '@tradewind/declaration/parts/handler.ts';
+import { settings } from '@tradewind/declaration/parts/settings.ts';
+import { Parking } from '@tradewind/log/parking/parking.ts';
+import { parkingRoutes } from '@tradewind/log/parking/routes.ts';
+import type { Contract } from '@tradewind/messages/contract.ts';
+import { pascalCase } from '@tradewind/messages/names.ts';
+import type { z } from 'zod';
+import { checkDefinition } from './check-definition.ts';
+import { parkingKey } from './consumer/fold-or-park.ts';
+import { groupOf, type View, type ViewReader } from './declared-view.ts';
+import type { AnyDefinition, EventName, LookupField, ViewDefinition } from './definition.ts';
+import { createFold } from './fold/fold.ts';
+import { ViewMetrics } from './metrics.ts';
+import { viewProblems } from './problems.ts';
+import { Arrivals } from './reading/arrivals.ts';
+import { Reader } from './reading/reader.ts';
+import { readRoute } from './reading/routes.ts';
+import { Catalogues } from './rebuild/catalogues.ts';
+import { Keeper } from './rebuild/keeper.ts';
+import { rebuildRoutes } from './rebuild/routes.ts';
+import type { RunningView } from './running-view.ts';
+import { viewStore } from './store/declared-port.ts';
+
+const viewSettings = settings({
+  VIEW_PATIENCE_MS: count.default(2_000).describe('How long a read of a view waits for the write that `after` names'),
+});
+
+const viewMetrics: Part<ViewMetrics, never> = {
+  kind: 'metrics',
+  name: 'views',
+  create: ({ runtime }) => ({ value: new ViewMetrics(runtime) }),
+};
+
+/**
+ * Declares a view: rows that are folded from events, and that `get` shows by key or as a list.
+ * @throws CodedError `declaration-invalid`
+ */
+export function view<
+  C extends Contract,
+  Schema extends z.ZodObject,
+  Name extends EventName<C>,
+  By extends LookupField<z.output<Schema>> = never,
+>(name: string, definition: ViewDefinition<C, Schema, Name, By>): View<z.output<Schema>, By>;
+export function view(name: string, definition: AnyDefinition): View {
+  checkDefinition(name, definition);
+  const { row, key, by = [], version = 1 } = definition;
+  const fold = createFold(name, definition);
+  const declared: View = {
+    kind: 'view',
+    name,
+    version,
+    row,
+    keyField: typeof key === 'string' ? key : undefined,
+    by,
+    fold,
+    uses: [viewSettings, viewStore, viewMetrics],
+    needs: ({ service }) => ({ reads: fold.events, groups: [{ name: groupOf(service, declared), parks: true }] }),
+    create: (context) => createView(declared, context),
+    get: (route) => readRoute(declared, route),
+  };
+  return declared;
+}
+
+function createView(declared: View, context: PartContext): CreatedPart<ViewReader> {
+  const { runtime, log, lot } = context;
+  const { service } = context.contract;
+  const { name } = declared;
+  const store = context.use(viewStore);
+  const metrics = context.use(viewMetrics);
+  const group = groupOf(service, declared);
+  const arrivals = new Arrivals(runtime.clock);
+  const running: RunningView = {
+    view: declared,
+    service,
+    store,
+    log,
+    runtime,
+    catalogues: new Catalogues(store, declared),
+    parking: new Parking({ lot, group, key: parkingKey, ...runtime }),
+    turns: new KeyedQueue(),
+    onFolded(folded) {
+      metrics.folded(name, folded);
+      for (const { key: stream } of folded.streams) arrivals.notify(stream);
+    },
+  };
+  metrics.add(name, () => running.catalogues.own());
+  const keeper = new Keeper(running);
+  const operation = pascalCase(`${service}-${name}-view`);
+  return {
+    value: new Reader(running, {
+      arrivals,
+      patienceMs: context.use(viewSettings).VIEW_PATIENCE_MS,
+      onWaited: (outcome) => metrics.waited(name, outcome),
+    }),
+    routes: [...rebuildRoutes(running, keeper, operation), ...parkingRoutes({ lot, group, operation, ...runtime })],
+    problems: viewProblems,
+    start: () => keeper.start().then(() => [keeper]),
+    unreadyReasons: () => storeUnreadyReasons(store),
+  };
+}
