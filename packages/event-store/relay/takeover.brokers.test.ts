@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
-import { findFreePorts } from '@tradewind/host/ports.ts';
+import { findFreePorts } from '../../../test/servers.ts';
 import { readTopic, until } from '@tradewind/log/contract/harness.ts';
 import { openKafkaLog } from '@tradewind/log/kafka/log.ts';
 import type { Log, LogRecord } from '@tradewind/log/port.ts';

@@ -4,7 +4,7 @@ import { expect, test } from '@jest/globals';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom } from '@tradewind/chassis/system/random.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
-import { startPostgres } from '../../../platform/embedded/postgres/server.ts';
+import { startPostgres } from '../../../test/servers.ts';
 import { readTopic, message, messageNumber, until } from '../contract/harness.ts';
 import { openPostgresLog } from './log.ts';
 

@@ -6,7 +6,7 @@ import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom } from '@tradewind/chassis/system/random.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import pg from 'pg';
-import { startPostgres } from '../../../platform/embedded/postgres/server.ts';
+import { startPostgres } from '../../../test/servers.ts';
 import { testDatabase } from '../../../test/database.ts';
 import {
   openTasksTestBed,

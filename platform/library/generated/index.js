@@ -2,14 +2,17 @@
 import '../../node/hooks.js';
 
 export const {
+  Breaches,
   Problem,
   Refusal,
+  audit,
   callerOf,
   contract,
   defineRoute,
   get,
   handler,
   id,
+  invariant,
   money,
   part,
   port,

@@ -14,12 +14,16 @@ declare module 'tradewind' {
   export { port } from 'tradewind/declaration/parts/port.ts';
   export { settings } from 'tradewind/declaration/parts/settings.ts';
   export { Refusal } from 'tradewind/messages/decider.ts';
+  export { invariant } from 'tradewind/ledger/invariant.ts';
   export { part } from 'tradewind/declaration/parts/custom.ts';
   export { handler, type CommandContext } from 'tradewind/declaration/parts/handler.ts';
   export { callerOf, router } from 'tradewind/declaration/parts/router.ts';
   export type { Part, PartContext, Port } from 'tradewind/declaration/part.ts';
   export { defineRoute, type Caller } from 'tradewind/chassis/http/route.ts';
   export { Problem } from 'tradewind/chassis/http/problem.ts';
+  export { audit, type Finding } from 'tradewind/ledger/audit.ts';
+  export { Breaches } from 'tradewind/ledger/breaches.ts';
+  export type { OwnSource } from 'tradewind/ledger/sources.ts';
 }
 
 declare module 'tradewind/balancer/discovery/address.ts' {
@@ -714,6 +718,43 @@ declare module 'tradewind/chassis/wakeup.ts' {
   export function localWakeup(): Wakeup;
 }
 
+declare module 'tradewind/declaration/handled-events.ts' {
+  import { type Contract, type DataOf, type EventType } from 'tradewind/messages/contract.ts';
+  /** What the functions of a view or an invariant know of an event besides its data. */
+  export interface EventFacts {
+    service: string;
+    /** The name in its contract, such as `Held`. */
+    type: string;
+    stream: string;
+    /** RFC 3339. */
+    time: string;
+  }
+  type EventsOf<C extends Contract> = C extends Contract ? C['events'][keyof C['events']] : never;
+  type Qualified<E> = E extends EventType ? `${E['service']}.${E['type']}` : never;
+  type Unambiguous<E, All = E> = E extends EventType ? E['type'] extends Extract<Exclude<All, {
+    service: E['service'];
+  }>, EventType>['type'] ? never : E['type'] : never;
+  /** `rooms.Held`, and also `Held` unless two of the contracts have an event of that name. */
+  export type EventName<C extends Contract> = Qualified<EventsOf<C>> | Unambiguous<EventsOf<C>>;
+  type DataWithName<E, Name> = E extends EventType ? [Extract<Name, E['type'] | Qualified<E>>] extends [never] ? never : DataOf<E> : never;
+  /** The data of the events of some contracts that have one of these names. */
+  export type DataNamed<C extends Contract, Name> = DataWithName<EventsOf<C>, Name>;
+  /** The fields that every member of `Data` has, with a value of the type `Value`. */
+  export type FieldsOf<Data, Value> = {
+    [F in keyof Data & string]: Data[F] extends Value ? F : never;
+  }[keyof Data & string];
+  /**
+   * Pairs each handler of `on` with the event that it names.
+   * @param subject who declares them, such as `the view status`.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function handledEvents<Handle>(subject: string, from: readonly Contract[], on: Record<string, Handle>): {
+    event: EventType;
+    handle: Handle;
+  }[];
+  export {};
+}
+
 declare module 'tradewind/declaration/part.ts' {
   import type { WatchConnections } from 'tradewind/chassis/connections.ts';
   import type { HttpClient } from 'tradewind/chassis/http/client.ts';
@@ -1034,6 +1075,8 @@ declare module 'tradewind/declaration/runtime/memory-ports.ts' {
     readonly tasks: DurableTasks;
     readonly wakeup: import("tradewind/chassis/wakeup.ts").Wakeup;
     of(service: string): ServiceMemory;
+    /** The state that the simulated adapter of a port gets from `durable`. `create` must make it as the port does. */
+    keptBy<State>(service: string, port: Port, create: () => State): State;
     /** The ports of one process of a service, with the simulated adapters of its own ports. */
     portsOf(declared: DeclaredService, runtime: ServiceRuntime, { http, settings }?: {
       http?: HttpClient;
@@ -1084,10 +1127,13 @@ declare module 'tradewind/declaration/service.ts' {
 }
 
 declare module 'tradewind/declaration/system.ts' {
+  import { type Contract } from 'tradewind/messages/contract.ts';
   import { type DeclaredService } from 'tradewind/declaration/service.ts';
   /** Something that must be true of a whole system. The ledger defines and checks them. */
   export interface SystemInvariant {
     readonly kind: string;
+    /** The services whose events it reads. */
+    readonly from: readonly Contract[];
   }
   export interface SystemDefinition {
     /** Each a service, or the path of the file whose default export it is, relative to the system's file. */
@@ -1505,6 +1551,282 @@ declare module 'tradewind/event-store/retry-on-conflict.ts' {
     clock: Clock;
     random: Random;
   }, work: (fresh: boolean) => Promise<T>): Promise<T | 'already-handled'>;
+}
+
+declare module 'tradewind/ledger/audit.ts' {
+  import type { System, SystemInvariant } from 'tradewind/declaration/system.ts';
+  import type { LogRecord } from 'tradewind/log/port.ts';
+  import type { Contract, EventIn, Named } from 'tradewind/messages/contract.ts';
+  import type { Breaches } from 'tradewind/ledger/breaches.ts';
+  import type { CheckResult, InvariantResult } from 'tradewind/ledger/check-result.ts';
+  import type { LedgerSources, StoreRow } from 'tradewind/ledger/sources.ts';
+  import type { StateTable } from 'tradewind/ledger/states.ts';
+  /** One or more invariants that are written by hand, for what a keyed fold cannot say. */
+  export interface Audit extends SystemInvariant, AuditDefinition<readonly Contract[], Named> {
+    readonly kind: 'audit';
+  }
+  interface AuditDefinition<From extends readonly Contract[], Event> {
+    /** The services whose stores and topics it is shown. */
+    readonly from: From;
+    /** A service of `from` whose store must be read before the others. */
+    readonly first?: From[number];
+    /** Beginnings of the names of the levels that it is shown. */
+    readonly levels?: readonly string[];
+    /** Called once for each check. */
+    begin(context: AuditContext): AuditRun<Event>;
+  }
+  export interface AuditContext extends Omit<LedgerSources, 'store'> {
+    readonly system: System;
+    /** Makes a table for states. Only what is kept in tables can leave memory. */
+    table<State>(): StateTable<State>;
+    /** Whether something with this timestamp (epoch ms) was certainly committed before the check began to read. */
+    predatesCheck(at: number): boolean;
+    /**
+     * How far the sagas with this id are; undefined if there are none. `ended` means that they had ended before any store was
+     * read, so that every store shows all that they did. Only for `findings`.
+     */
+    sagaProgress(id: string): SagaProgress | undefined;
+  }
+  export type SagaProgress = 'ended' | 'waiting' | 'in-flight';
+  export interface AuditRun<Event = Named> {
+    /** Shown in this order: the acknowledged ids, each store as of one instant, the log. */
+    on?: Handlers<Event>;
+    /** Called once, after the log. What lies further downstream, such as a read model, is read here. */
+    findings(): Finding[] | Promise<Finding[]>;
+    /** Called after `findings`. `lines` replace the summary of the report, and `fields` are added to its JSON. */
+    summarize?(result: CheckResult): {
+      lines: string[];
+      fields?: object;
+    };
+  }
+  /** One thing that was read. `event` is absent if the service's contract does not list its type. */
+  export type Observation<Event = Named> = {
+    service: string;
+  } & (Exclude<StoreRow, {
+    type: 'event';
+  }> | (Extract<StoreRow, {
+    type: 'event';
+  }> & {
+    event: Event | undefined;
+  }) | {
+    type: 'record';
+    record: LogRecord;
+    event: Event | undefined;
+  });
+  export type Handlers<Event = Named> = {
+    [Type in Observation['type']]?: (seen: Extract<Observation<Event>, {
+      type: Type;
+    }>) => void;
+  } & {
+    /** An id that a client was told is accepted. An audit that listens to these judges them in the place of the ledger. */
+    acknowledged?: (id: string) => void;
+  };
+  /** What was found of one invariant. */
+  export interface Finding extends Omit<InvariantResult, 'holds' | 'breaches'> {
+    breaches: Breaches;
+  }
+  /** Any event of any of some contracts. */
+  export type EventFrom<C extends Contract> = C extends Contract ? EventIn<C> : never;
+  /** Declares invariants that are written by hand. @throws CodedError `declaration-invalid` */
+  export function audit<const From extends readonly Contract[]>(definition: AuditDefinition<From, EventFrom<From[number]>>): Audit;
+  export {};
+}
+
+declare module 'tradewind/ledger/breaches.ts' {
+  /** Counts breaches, and keeps the details of the first few. */
+  export class Breaches {
+    readonly first: {
+      subject: string;
+      detail: string;
+    }[];
+    count: number;
+    /** @param subject the stream, key or id that is wrong. */
+    add(subject: string, detail: string): void;
+  }
+}
+
+declare module 'tradewind/ledger/check-result.ts' {
+  /** What the ledger found. `tradewind ledger check --json` prints it, with the fields that the system's audits add. */
+  export interface CheckResult {
+    /** No invariant is broken. What is in flight was not checked. */
+    holds: boolean;
+    /** The most that any one invariant could not check yet; 0 when everything has settled. */
+    inFlight: number;
+    /** First those that hold always, then those that hold once something has settled. */
+    invariants: InvariantResult[];
+    /** By consumer group. Their keys are in flight until an operator redrives the records. */
+    parkedRecords: {
+      group: string;
+      keys: number;
+      records: number;
+    }[];
+    /** Records of the log that repeat an event. */
+    duplicatesDelivered: number;
+    /** The lines of the report between the invariants and the conclusion. */
+    summary: string[];
+  }
+  export interface InvariantResult {
+    name: string;
+    /** What must be true, in a sentence. */
+    says: string;
+    /** `always`: at any time. `settled`: once the work on a thing has ended; until then the thing is in flight. */
+    kind: 'always' | 'settled';
+    holds: boolean;
+    /** How many of `of` were checked: `500 customers`. */
+    judged: number;
+    of: string;
+    inFlight: number;
+    /** How many were not checked since their saga waits for a time or an outside event. They are not in flight. */
+    waiting?: number;
+    /** The count of all, and the first ten with their stream, key or id. */
+    breaches: {
+      count: number;
+      first: {
+        subject: string;
+        detail: string;
+      }[];
+    };
+  }
+  /** 0 all invariants hold, 1 a breach, 3 something is still in flight. */
+  export function exitCode({ holds, inFlight }: CheckResult): 0 | 1 | 3;
+}
+
+declare module 'tradewind/ledger/invariant.ts' {
+  import { type DataNamed, type EventFacts, type EventName, type FieldsOf } from 'tradewind/declaration/handled-events.ts';
+  import type { Contract } from 'tradewind/messages/contract.ts';
+  import type { Audit } from 'tradewind/ledger/audit.ts';
+  type Key = string | number;
+  export interface InvariantDefinition<C extends Contract, State, Name extends string> {
+    /** The contracts whose stored events it folds. Those of one service come in order; services come in no set order. */
+    from: readonly C[];
+    /** A field that all handled events have, or a function that gives an event's key, its keys, or none. */
+    key: NoInfer<FieldsOf<DataNamed<C, Name>, Key> | ((data: DataNamed<C, Name>, event: EventFacts) => Key | readonly Key[] | undefined)>;
+    /** JSON. Each key gets a copy of its own. */
+    initial: State;
+    /** Gives the state of a key after an event. Other events are skipped. */
+    on: {
+      [N in Name]: (state: NoInfer<State>, data: DataNamed<C, N>, event: EventFacts & {
+        key: string;
+      }) => NoInfer<State>;
+    };
+    /** True, or else false or a sentence that says what is wrong. */
+    holds(state: NoInfer<State>): boolean | string;
+    /** A key is judged once the sagas with which its events correlate have ended, and this, if given, is true as well. */
+    settled?(state: NoInfer<State>): boolean;
+    /** Judges each key after each of its events instead. All events must be of one service. */
+    always?: boolean;
+    /** For reports and scripts. Default: the sentence, with hyphens. */
+    name?: string;
+    /** What the keys name, in the plural. Default `keys`. */
+    of?: string;
+  }
+  /**
+   * Declares something that must be true of each key, as a fold over events.
+   * @param says what must be true, in a sentence.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function invariant<C extends Contract, State, Name extends EventName<C>>(says: string, definition: InvariantDefinition<C, State, Name>): Audit;
+  export {};
+}
+
+declare module 'tradewind/ledger/sources.ts' {
+  import type { SystemMemory } from 'tradewind/declaration/runtime/memory-ports.ts';
+  import type { Level, StoredResponse } from 'tradewind/event-store/port.ts';
+  import type { ExcludedRecord } from 'tradewind/log/parking/port.ts';
+  import type { Log } from 'tradewind/log/port.ts';
+  import type { Envelope } from 'tradewind/messages/envelope.ts';
+  import type { Tasks } from 'tradewind/tasks/port.ts';
+  /** Everything that the ledger reads: data at rest, never an answer of a service. */
+  export interface LedgerSources {
+    store(service: string): StoreSource;
+    log: Pick<Log, 'read' | 'ends'>;
+    tasks: Pick<Tasks, 'depths' | 'deadLetters'>;
+    /** What the consumer groups of all services have parked or dropped. */
+    setAside(): AsyncIterable<ExcludedRecord & {
+      group: string;
+    }>;
+    open<Reader>(source: OwnSource<Reader>): Reader;
+  }
+  /** The event store of one service. */
+  export interface StoreSource {
+    /**
+     * The whole content as of one instant. Events come in the order of their commits.
+     * @param levels beginnings of the names of the levels to read.
+     */
+    read(levels?: readonly string[]): AsyncIterable<StoreRow>;
+    /** The streams whose names start with `prefix`, as of one instant. */
+    streams(prefix: string): AsyncIterable<{
+      stream: string;
+      version: number;
+    }>;
+  }
+  export type StoreRow = {
+    type: 'event';
+    envelope: Envelope;
+  }
+  /** An event that waits in the outbox, so the log may not have it yet. */
+   | {
+    type: 'unpublished';
+    stream: string;
+    version: number;
+  }
+  /** A command that waits in the outbox. */
+   | {
+    type: 'unsent';
+    message: Envelope;
+  } | {
+    type: 'level';
+    level: Level;
+  } | {
+    type: 'timer';
+    id: string;
+  }
+  /** A 2xx response that is stored under an idempotency key. */
+   | ({
+    type: 'response';
+  } & Pick<StoredResponse, 'status' | 'body' | 'at'>);
+  /** Data outside of the event stores and the log, such as tables of your own, with a way to read it in each topology. */
+  export interface OwnSource<Reader> {
+    /** @param url of a database, by its name. Its user may be one that only reads. */
+    postgres(url: (database: string) => string): Reader;
+    /** `memory.keptBy` gives the state of a port's simulated adapter. */
+    memory(memory: SystemMemory): Reader;
+  }
+}
+
+declare module 'tradewind/ledger/states.ts' {
+  /** States by key. A state is JSON, since it may leave memory at any time and come back as a copy. */
+  export interface StateTable<State> {
+    /** A change to the state counts only once it is `set`. */
+    get(key: string): State | undefined;
+    set(key: string, state: State): void;
+    /** In the order in which the keys were first set. Do not `set` in this table meanwhile. */
+    entries(): Iterable<[key: string, state: State]>;
+  }
+  /** Keeps the states of one table that do not fit into memory, as JSON text. */
+  export interface SpilledTable {
+    get(key: string): string | undefined;
+    /** A key that is there already keeps its place in `entries`. */
+    put(entries: [key: string, json: string][]): void;
+    entries(): Iterable<[key: string, json: string]>;
+  }
+  /** Where states go that do not fit into memory. */
+  export interface Spill {
+    createTable(): SpilledTable;
+  }
+  export interface StateLimit {
+    /** The most states that all tables together hold in memory. */
+    maxStates: number;
+    spill: Spill;
+  }
+  /** The tables of one check. Beyond the limit, the older half of the fullest table is spilled. */
+  export class States {
+    #private;
+    /** The most states that were in memory at one time. */
+    peak: number;
+    constructor(limit?: StateLimit);
+    table<State>(): StateTable<State>;
+  }
 }
 
 declare module 'tradewind/log/correlation-key.ts' {
@@ -2832,4 +3154,93 @@ declare module 'tradewind/tasks/topology.ts' {
   export function exchangeUnknownError(name: string): Error;
   export function queueUnknownError(name: string, why?: string): Error;
   export function topologyDiffersError(how: string): Error;
+}
+
+declare module 'tradewind/views/rebuild/errors.ts' {
+  export const rebuildErrors: import("tradewind/messages/errors.ts").ErrorCatalogue<"log-too-short" | "rebuild-running" | "rebuild-waits" | "rebuild-differs" | "nothing-retired">;
+}
+
+declare module 'tradewind/views/rebuild/state.ts' {
+  /**
+   * What a rebuild starts from: the existing candidate, or an empty one if there is none; always an empty one; the
+   * retired generation.
+   */
+  export const candidateSources: readonly ["candidate", "scratch", "retired"];
+  export type CandidateSource = (typeof candidateSources)[number];
+  export const rebuildStates: readonly ["never", "running", "differs", "failed", "done", "discarding", "discarded"];
+  /** What every comparison of two generations tells. */
+  export interface Verdict {
+    equal: boolean;
+    differing: number;
+  }
+  /**
+   * The state of the last rebuild, stored with the read model, so that every process can report and continue it. Times
+   * are epoch milliseconds. Only `running` and `discarding` are work in progress.
+   */
+  export interface RebuildState<C = Verdict> {
+    state: (typeof rebuildStates)[number];
+    /** What the candidate is still to be made from. */
+    from: CandidateSource;
+    /** Switch even if the generations differ. */
+    acceptDifferences: boolean;
+    /**
+     * Records that had been redriven from the parking lot when the candidate was started. Any redriven later is in the
+     * live generation, but not in the candidate.
+     */
+    departed?: number;
+    /** Records that the candidate has folded, of `total` that the live generation has. */
+    records: number;
+    total: number;
+    startedAt?: number;
+    endedAt?: number;
+    /** Why it failed or was not switched; while it runs, the outage that it waits for. */
+    error?: {
+      code: string;
+      detail: string;
+    };
+    /** The last comparison of live and candidate, at the same positions. */
+    comparison?: C;
+  }
+  export const neverRebuilt: RebuildState<never>;
+  /** What an operator asks for. */
+  export interface RebuildRequest {
+    from?: CandidateSource;
+    acceptDifferences?: boolean;
+  }
+  /** Which generations exist beside the live one. */
+  export interface ExistingGenerations {
+    candidate: boolean;
+    retired: boolean;
+  }
+  /**
+   * The state after a request. Asking again for a running rebuild changes nothing.
+   * @throws CodedError `rebuild-running` · `rebuild-waits` · `nothing-retired`
+   */
+  export function requestRebuild<C>(is: RebuildState<C>, { from, acceptDifferences }: RebuildRequest, there: ExistingGenerations, now: number): RebuildState<C>;
+  /** New progress also means that an outage is over. */
+  export function recordProgress<C>(is: RebuildState<C>, { records, total }: {
+    records: number;
+    total: number;
+  }): RebuildState<C>;
+  /**
+   * Starts the candidate from scratch if records were redriven from the parking lot after it was started: it lacks them.
+   */
+  export function restartIfOutdated<C>(is: RebuildState<C>, departed: number): RebuildState<C>;
+  /** Starts again from scratch, unless someone has asked to discard the rebuild. */
+  export function restartFromScratch<C>(is: RebuildState<C>): RebuildState<C>;
+  /** Nothing to do if there is neither a rebuild nor a candidate. */
+  export function requestDiscard<C>(is: RebuildState<C>, { candidate }: ExistingGenerations): RebuildState<C>;
+  /** After the candidate is dropped. */
+  export function recordDiscard<C>({ startedAt }: RebuildState<C>, now: number): RebuildState<C>;
+  /**
+   * `done` asks for the switch. Changes nothing if someone has asked to discard the rebuild.
+   * @param things what the comparison counts, for the error's text.
+   */
+  export function recordComparison<C extends Verdict>(is: RebuildState<C>, comparison: C, now: number, things?: string): RebuildState<C>;
+  /** A rebuild goes on after an error that may pass, and fails after any other. The candidate stays. */
+  export function recordFailure<C>(is: RebuildState<C>, error: {
+    code: string;
+    detail: string;
+    canRetry: boolean;
+  }, now: number): RebuildState<C>;
 }
