@@ -25,11 +25,11 @@ help: ## print this list
 
 demo: ## play 2,000 orders through the whole platform, check the ledger, leave the console up (ONCE=1 ORDERS=n REPLICAS=n SEED=n DATA=folder PORT=n TOPOLOGY=embedded|compose|kind)
 	@./scripts/install production
-	@$(NODE) $(SMALL) platform/demo/main.ts
+	@$(NODE) $(SMALL) services/shop/demo/main.ts
 
 start: ## start the platform without the generator (DATA=folder PORT=n)
 	@./scripts/install production
-	@$(NODE) $(SMALL) platform/embedded/main.ts
+	@$(NODE) $(SMALL) services/shop/start.ts
 
 up: VALUES ?= k8s/values/tour.yaml
 up: cluster addons images install ## all of it on Kubernetes: a kind cluster, what it needs, images, the platform with its operator (needs Docker, kind, kubectl, helm; CLUSTER=name, VALUES=file in the place of k8s/values/tour.yaml)
@@ -42,7 +42,7 @@ up: cluster addons images install ## all of it on Kubernetes: a kind cluster, wh
 
 tour: ## something to watch in Grafana after `make up` or `skaffold dev`: docs/tour.md (STEP=balancing|failure|scaling CLUSTER=name)
 	@./scripts/install production
-	@$(NODE) platform/kubernetes/tour/main.ts $(STEP)
+	@$(NODE) services/shop/tour/main.ts $(STEP)
 
 down: ## remove that cluster, with all that is in it (CLUSTER=name)
 	kind delete cluster --name $(CLUSTER)
@@ -81,7 +81,7 @@ run-operator: ## the operator on this machine, against your kubeconfig: docs/ope
 
 up-compose: ## Kafka, RabbitMQ, PostgreSQL in containers, each service a process: docs/compose.md (needs Docker; DATA=folder PORT=n PROJECT=name)
 	@./scripts/install production
-	@$(NODE) $(SMALL) platform/compose/main.ts
+	@$(NODE) $(SMALL) services/shop/up-compose.ts
 
 down-compose: ## remove those containers and their data (PROJECT=name)
 	@./scripts/install production
@@ -89,7 +89,7 @@ down-compose: ## remove those containers and their data (PROJECT=name)
 
 demo-crash: ## kill -9 the platform at random moments of the load and check the ledger (ROUNDS=n SEED=n PORT=n DATA=folder)
 	@./scripts/install production
-	@$(NODE) $(SMALL) platform/demo/crash/main.ts
+	@$(NODE) $(SMALL) services/shop/demo/crash/main.ts
 
 simulate: ## all services on virtual time, crashed by seed: docs/simulation.md (SEEDS=n, SEED=n replays one, MUTANTS=1 for planted bugs, COVERAGE=1)
 	@./scripts/install $(if $(COVERAGE),complete,production)

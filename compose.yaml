@@ -62,6 +62,8 @@ services:
     # Another one for data that a later version wrote, or to go on to the next: docs/compose.md.
     image: ${RABBITMQ_IMAGE:-rabbitmq:4.2-management}
     hostname: rabbitmq
+    # Users and rights are read at the start, so the container is made anew when they change.
+    labels: { dev.tradewind.definitions: "${TRADEWIND_DEFINITIONS:-}" }
     environment:
       # One scheduler, which sleeps when it has nothing to do: several would wake each other for each message.
       RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: +S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { RetryingClient } from '@tradewind/client/client.ts';
-import { fetchOutcomes } from '@tradewind/demo/outcomes.ts';
+import { fetchOutcomes } from '@tradewind/shop/demo/outcomes.ts';
 import { e2eConfig } from './harness/config.ts';
 import { highestRate } from './harness/highest-rate.ts';
 import { openComposeTestBed, type ComposeTestBed } from './harness/compose-test-bed.ts';

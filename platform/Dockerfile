@@ -11,7 +11,7 @@ FROM node:24-bookworm-slim AS modules
 WORKDIR /app
 COPY --from=manifests /app .
 RUN --mount=type=cache,target=/root/.npm \
-    npm ci --omit=dev --include-workspace-root=false --workspace platform/cli --workspace platform/console --workspace platform/demo --workspace platform/kubernetes \
+    npm ci --omit=dev --include-workspace-root=false --workspace platform/cli --workspace platform/console --workspace services/shop/demo --workspace platform/kubernetes \
       --workspace operator \
       --no-audit --no-fund --loglevel=error \
  && find . -regex '.*\.\(map\|d\.[cm]?ts\)' -delete \

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { serviceNames } from '@tradewind/access/service-names.ts';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
+import { serviceNames } from './shop-processes.ts';
 
 const recipeOf = (folder: string) => readFileSync(path.join(import.meta.dirname, '..', folder, 'Dockerfile'), 'utf8');
 const services = serviceNames.map((name) => `services/${name}`);

@@ -21,12 +21,13 @@ import {
   retryQueueOptions,
 } from '@tradewind/tasks/rabbitmq/layout.ts';
 import { openRabbitTasks } from '@tradewind/tasks/rabbitmq/tasks.ts';
+import { shop } from '@tradewind/shop/loaded.ts';
 import { startFakeAmqpServer, type FakeAmqpServer } from './brokers/fake-amqp-server.ts';
 
 // Servers from 4.2.6 on want the right to configure a queue or exchange (later ones: any right) of whoever only asks whether it is there.
 
 const queues = [...Object.values(commandQueues), notificationsQueue];
-const { permissions } = rabbitDefinitions(() => '') as { permissions: { user: string; configure: string }[] };
+const { permissions } = rabbitDefinitions(shop, () => '') as { permissions: { user: string; configure: string }[] };
 const management = createServer((_request, response) =>
   response.end(
     JSON.stringify(

@@ -1,5 +1,6 @@
 import { runProgram } from '@tradewind/cli/program.ts';
 import type { Terminal } from '@tradewind/cli/terminal.ts';
+import { shopEdition } from '@tradewind/shop/edition.ts';
 
 export interface CommandResult {
   code: number;
@@ -18,7 +19,7 @@ export async function runTradewind(
   const err: string[] = [];
   let shown = '';
   const { signal } = new AbortController();
-  const code = await runProgram(args, {
+  const code = await runProgram(shopEdition, args, {
     env: { DATA: folder },
     out: (text) => void out.push(text),
     err: (text) => void err.push(text),
@@ -33,3 +34,5 @@ export async function runTradewind(
   });
   return { code, out: out.join('\n'), err: err.join('\n'), shown };
 }
+
+export { shopEdition };

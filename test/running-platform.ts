@@ -10,6 +10,7 @@ import { startEmbedded, type EmbeddedOptions } from '@tradewind/embedded/start.t
 import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { waitUntilSettled } from '@tradewind/ledger/wait.ts';
 import pg from 'pg';
+import { shop } from '@tradewind/shop/loaded.ts';
 
 const SETTLE_WITHIN_MS = 60_000;
 
@@ -68,12 +69,13 @@ export class RunningPlatform {
   /** @param replicas of services that shall have several: then each service is a process of its own. */
   static async start(
     replicas?: EmbeddedOptions['replicas'],
-    more: Partial<EmbeddedOptions> = {},
+    more: Partial<Omit<EmbeddedOptions, 'system'>> = {},
   ): Promise<RunningPlatform> {
     const folder = mkdtempSync('/var/tmp/tradewind-test-');
     chmodSync(folder, 0o755);
     return new RunningPlatform(
       await startEmbedded({
+        system: shop,
         port: 0,
         data: folder,
         say: () => undefined,

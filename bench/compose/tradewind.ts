@@ -1,11 +1,13 @@
 import { startCompose } from '@tradewind/compose/platform.ts';
 import { docker } from '@tradewind/compose/servers/docker.ts';
 import { findFreeServerPorts } from '@tradewind/compose/servers/free-ports.ts';
+import { shop } from '@tradewind/shop/loaded.ts';
 import { serveMeasuredProgram } from '../embedded/measured-program.ts';
 
 /** The platform in the compose topology, with the data folder given as argument. */
 const [, , data = ''] = process.argv;
 const platform = await startCompose({
+  system: shop,
   port: 0,
   data,
   project: `tradewind-bench-${process.pid}`,

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { RetryingClient } from '@tradewind/client/client.ts';
-import { expectStatus, receiveStock, registerWorkload } from '@tradewind/demo/register.ts';
-import { countSettledOrders } from '@tradewind/demo/count-settled-orders.ts';
-import { createWorkload, type OrderToPlace, type WorkloadStep } from '@tradewind/demo/workload.ts';
+import { expectStatus, receiveStock, registerWorkload } from '@tradewind/shop/demo/register.ts';
+import { countSettledOrders } from '@tradewind/shop/demo/count-settled-orders.ts';
+import { createWorkload, type OrderToPlace, type WorkloadStep } from '@tradewind/shop/demo/workload.ts';
 import type { MeasuredProgram } from './measured-program.ts';
 
 const POLL_MS = 50;

@@ -1,5 +1,5 @@
 import { rmSync } from 'node:fs';
-import { fetchOutcomes } from '@tradewind/demo/outcomes.ts';
+import { fetchOutcomes } from '@tradewind/shop/demo/outcomes.ts';
 import { processTreeUsage } from './process-usage.ts';
 import { openClient, prepareLoad, type ShopOptions } from './closed-loop-load.ts';
 import { startMeasuredProgram, type MeasuredProgram } from './measured-program.ts';

@@ -1,14 +1,16 @@
-import { startPlatform } from '@tradewind/embedded/platform.ts';
+import { startEmbedded } from '@tradewind/embedded/start.ts';
+import { shop } from '@tradewind/shop/loaded.ts';
 import { serveMeasuredProgram } from './measured-program.ts';
 
 /** The platform in this process, with the data folder given as argument. */
 const [, , data = ''] = process.argv;
-const platform = await startPlatform({
+const platform = await startEmbedded({
+  system: shop,
   port: 0,
   data,
   say: () => undefined,
   logLevel: 'error',
-  telemetry: process.env as Record<string, string>,
+  env: process.env,
 });
 await serveMeasuredProgram(
   { origin: platform.origin, token: await platform.token({ operator: 'bench' }) },

@@ -1,11 +1,11 @@
 import { expect, test } from '@jest/globals';
-import { serviceAccess } from '@tradewind/access/service-access.ts';
 import { peerVariable } from '@tradewind/service-runner/config.ts';
+import { accessOfProcess, serviceNames } from '../../test/shop-processes.ts';
 import { describeWith } from '../../test/describe-with.ts';
 import { renderManifests, valueArguments } from '../test/helm.ts';
 import { findManifest, podOf, type Manifest } from '../test/manifest.ts';
 
-const asked = Object.entries(serviceAccess).flatMap(([caller, { calls }]) => calls.map((service) => [caller, service]));
+const asked = serviceNames.flatMap((caller) => accessOfProcess(caller).calls.map((service) => [caller, service]));
 
 function addressOf(manifests: Manifest[], [caller = '', service = '']: string[]): string | undefined {
   const { env = [] } = podOf(findManifest(manifests, 'Deployment', caller))!.spec.containers[0]!;

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { serviceNames } from '@tradewind/access/service-names.ts';
+import { serviceNames } from '../../test/shop-processes.ts';
 import { describeWith } from '../../test/describe-with.ts';
 import { renderManifests } from '../test/helm.ts';
 import { podOf, findManifest } from '../test/manifest.ts';

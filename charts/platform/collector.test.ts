@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { serviceNames } from '@tradewind/access/service-names.ts';
 import { parse } from 'yaml';
+import { serviceNames } from '../../test/shop-processes.ts';
 import { describeWith } from '../../test/describe-with.ts';
 import { renderManifests, runHelm, valueArguments } from '../test/helm.ts';
 import { findManifest, podOf, type Manifest, type NetworkRule } from '../test/manifest.ts';

@@ -4,15 +4,17 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
-import { databaseNames, serviceAccess, type ServiceAccess } from '@tradewind/access/service-access.ts';
-import { kafkaAcls } from '@tradewind/compose/servers/kafka.ts';
-import { databaseOwner, postgresRole } from '@tradewind/compose/servers/accounts.ts';
+import { databasesOf } from '@tradewind/access/databases.ts';
+import type { ServiceAccess } from '@tradewind/declaration/access.ts';
+import { kafkaAclsOf } from '@tradewind/compose/servers/kafka.ts';
+import { postgresRole } from '@tradewind/compose/servers/accounts.ts';
 import { rabbitDefinitions } from '@tradewind/compose/servers/rabbitmq.ts';
 import { configurations } from '@tradewind/docs-generator/configurations.ts';
-import { serviceNames } from '@tradewind/access/service-names.ts';
 import { topics } from '@tradewind/contracts/topology.ts';
 import { PARTITIONS } from '@tradewind/messages/names.ts';
 import { z } from 'zod';
+import { shop } from '@tradewind/shop/loaded.ts';
+import { accessOfProcess, serviceNames } from '../../test/shop-processes.ts';
 import { describeWith } from '../../test/describe-with.ts';
 import { renderManifests, valueArguments } from '../test/helm.ts';
 import { podOf, findManifest, type Manifest, type NetworkPeer, type NetworkRule } from '../test/manifest.ts';
@@ -61,12 +63,14 @@ describeWith('helm', () => {
 
   test.each(serviceNames)('%s gets to what the table says, and to nothing else', (name) => {
     const issuer = name === 'gateway' ? ['console:8080'] : [];
-    expect(peersOf(policyOf(manifests, name).egress)).toEqual([...destinations(serviceAccess[name]), ...issuer].sort());
+    expect(peersOf(policyOf(manifests, name).egress)).toEqual(
+      [...destinations(accessOfProcess(name)), ...issuer].sort(),
+    );
   });
 
   test.each(serviceNames)('%s is reached by those that ask it, and by Prometheus', (name) => {
     const askers = serviceNames
-      .filter((each) => serviceAccess[each].calls.includes(name))
+      .filter((each) => accessOfProcess(each).calls.includes(name))
       .map((each) => `${each}:8080`);
     const people = name === 'gateway' ? ['console:8080', 'operator:8080'] : [];
     expect(peersOf(policyOf(manifests, name).ingress)).toEqual([...askers, ...people, 'prometheus:9090'].sort());
@@ -100,7 +104,7 @@ describeWith('helm', () => {
     };
     const itself = server === 'rabbitmq' ? ['rabbitmq'] : [];
     const users = [
-      ...serviceNames.filter((name) => uses[server](serviceAccess[name])),
+      ...serviceNames.filter((name) => uses[server](accessOfProcess(name))),
       'console',
       'ledger',
       'operator',
@@ -135,7 +139,7 @@ describeWith('helm', () => {
     expect(new Set(given).size).toBe(given.length);
     const { required = [] } = z.toJSONSchema(config, { io: 'input', unrepresentable: 'any' });
     expect(required.filter((each) => !given.includes(each))).toEqual([]);
-    const { databases, log, tasks } = serviceAccess[name];
+    const { databases, log, tasks } = accessOfProcess(name);
     const wanted = [
       ...Object.keys(databases),
       ...(log ? ['KAFKA_BROKERS', 'KAFKA_CA_FILE', 'KAFKA_USERNAME', 'KAFKA_PASSWORD'] : []),
@@ -150,7 +154,7 @@ describeWith('helm', () => {
 
   test('each service has its own role, on its own databases', () => {
     for (const name of serviceNames)
-      for (const [variable, database] of Object.entries(serviceAccess[name].databases)) {
+      for (const [variable, database] of Object.entries(accessOfProcess(name).databases)) {
         const url = new URL(findManifest(manifests, 'Secret', `${name}-credentials`).stringData![variable]!);
         expect([url.username, url.pathname, url.searchParams.get('sslmode')]).toEqual([
           postgresRole(name),
@@ -159,12 +163,12 @@ describeWith('helm', () => {
         ]);
       }
     const script = findManifest(manifests, 'ConfigMap', 'postgres').data!['databases.sql']!;
-    for (const database of databaseNames) {
-      const made = `select 'create database ${database} owner ${postgresRole(databaseOwner(database))}' where not exists (select from pg_database where datname = '${database}') \\gexec`;
+    for (const { name: database, owner } of databasesOf(shop)) {
+      const made = `select 'create database ${database} owner ${postgresRole(owner)}' where not exists (select from pg_database where datname = '${database}') \\gexec`;
       expect(script).toContain(`${made}\nrevoke connect, temporary on database ${database} from public;`);
     }
     expect([...script.matchAll(/'create role (\S+)' where not exists/g)].map(([, role]) => role).sort()).toEqual(
-      [...new Set(databaseNames.map(databaseOwner)), 'ledger' as const].map(postgresRole).sort(),
+      [...new Set(databasesOf(shop).map(({ owner }) => owner)), 'ledger'].map(postgresRole).sort(),
     );
     expect(script).toContain('alter role ledger set default_transaction_read_only = on;');
   });
@@ -187,7 +191,7 @@ describeWith('helm', () => {
         }));
       });
     const sorted = (list: object[]) => list.map((each) => JSON.stringify(each)).sort();
-    expect(sorted(rights)).toEqual(sorted(kafkaAcls));
+    expect(sorted(rights)).toEqual(sorted(kafkaAclsOf(shop)));
     const made = manifests.filter(({ kind }) => kind === 'KafkaTopic');
     expect(made.map(({ metadata }) => metadata.name).sort()).toEqual(Object.values(topics).sort());
     for (const { spec } of made)
@@ -205,7 +209,7 @@ describeWith('helm', () => {
     const given = JSON.parse(
       definitionsBy(findManifest(manifests, 'ConfigMap', 'rabbitmq').data!, passwords),
     ) as Definitions;
-    const wanted = rabbitDefinitions(() => '') as Definitions;
+    const wanted = rabbitDefinitions(shop, () => '') as Definitions;
     const bare = ({ users, ...others }: Definitions) => ({
       ...others,
       users: users.map((user) => ({ ...user, password_hash: '' })),

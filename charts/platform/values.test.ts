@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readdirSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
-import { serviceNames } from '@tradewind/access/service-names.ts';
+import { serviceNames } from '../../test/shop-processes.ts';
 import { describeWith } from '../../test/describe-with.ts';
 import { chartFolder, runHelm, parseManifests, renderManifests, renderChart, valuesFiles } from '../test/helm.ts';
 import { podOf, findManifest, type Manifest } from '../test/manifest.ts';

@@ -1,9 +1,9 @@
 import { cacheToken } from '@tradewind/client/cache-token.ts';
 import { RetryingClient } from '@tradewind/client/client.ts';
 import type { ReplicaAction } from '@tradewind/console/status.ts';
-import { registerWorkload } from '@tradewind/demo/register.ts';
-import { createWorkload } from '@tradewind/demo/workload.ts';
-import { createLocalLoad, type LoadRun } from '@tradewind/load/load-run.ts';
+import { registerWorkload } from '@tradewind/shop/demo/register.ts';
+import { createWorkload } from '@tradewind/shop/demo/workload.ts';
+import { createLocalLoad, type LoadRun } from '@tradewind/shop/load/load-run.ts';
 import { RunningPlatform } from '../../test/running-platform.ts';
 import { startPrometheus, type Prometheus } from './prometheus.ts';
 

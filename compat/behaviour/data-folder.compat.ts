@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { verifyLedger } from '@tradewind/demo/crash/verify-ledger.ts';
+import { verifyLedger } from '@tradewind/shop/demo/crash/verify-ledger.ts';
 import { waitUntil } from '../../test/wait-until.ts';
 import { releases } from '../releases.ts';
 import { header, Shop, type Order } from './clients/shop.ts';

@@ -4,12 +4,13 @@ import { RetryingClient } from '@tradewind/client/client.ts';
 import { cacheToken } from '@tradewind/client/cache-token.ts';
 import { startCompose, type ComposePlatform } from '@tradewind/compose/platform.ts';
 import { findFreeServerPorts } from '@tradewind/compose/servers/free-ports.ts';
-import { registerWorkload } from '@tradewind/demo/register.ts';
-import type { Workload } from '@tradewind/demo/workload.ts';
+import { registerWorkload } from '@tradewind/shop/demo/register.ts';
+import type { Workload } from '@tradewind/shop/demo/workload.ts';
 import type { Announcement } from '@tradewind/access/connection-info.ts';
-import { findOrders } from '@tradewind/load/find-orders.ts';
-import { createLongWorkload } from '@tradewind/load/long-workload.ts';
-import { createLocalLoad } from '@tradewind/load/load-run.ts';
+import { findOrders } from '@tradewind/shop/load/find-orders.ts';
+import { createLongWorkload } from '@tradewind/shop/load/long-workload.ts';
+import { createLocalLoad } from '@tradewind/shop/load/load-run.ts';
+import { shop } from '@tradewind/shop/loaded.ts';
 import type { TestBed } from './test-bed.ts';
 
 const RETRY_WINDOW_MS = 180_000;
@@ -35,6 +36,7 @@ export async function openComposeTestBed(name: string, seed = 1): Promise<Compos
   mkdirSync(DATA_ROOT, { recursive: true });
   const data = mkdtempSync(path.join(DATA_ROOT, `tradewind-e2e-${name}-`));
   const platform = await startCompose({
+    system: shop,
     data,
     port: 0,
     project: `${PROJECTS}${process.pid}-${name}`,

@@ -1,5 +1,5 @@
 import type { Random } from '@tradewind/chassis/random.ts';
-import { uniform } from '@tradewind/demo/nurand.ts';
+import { uniform } from '@tradewind/shop/demo/nurand.ts';
 import { faultModes, type FaultMode } from './faults.ts';
 
 /** A planned fault. */

@@ -1,5 +1,5 @@
-import type { AttemptCounts } from '@tradewind/load/attempts.ts';
-import type { ReadCounts } from '@tradewind/load/read-load.ts';
+import type { AttemptCounts } from '@tradewind/shop/load/attempts.ts';
+import type { ReadCounts } from '@tradewind/shop/load/read-load.ts';
 import type { ClientImpact } from './experiment.ts';
 
 /** The results of one fault. Times are in ms. */

@@ -1,5 +1,5 @@
-import type { StoredOrders } from '@tradewind/load/attempts.ts';
-import type { LoadRun } from '@tradewind/load/load-run.ts';
+import type { StoredOrders } from '@tradewind/shop/load/attempts.ts';
+import type { LoadRun } from '@tradewind/shop/load/load-run.ts';
 import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 
 /** A platform to experiment on, in any topology. */

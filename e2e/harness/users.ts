@@ -5,12 +5,13 @@ import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { serviceEnvironment, type ServerConnections } from '@tradewind/compose/fleet/environment.ts';
 import type { ComposePlatform } from '@tradewind/compose/platform.ts';
 import { createServerAccess, toServerConnections } from '@tradewind/compose/servers/access.ts';
-import { openPasswords, type Passwords, type ServerUser } from '@tradewind/compose/servers/accounts.ts';
-import { serviceNames, type ServiceName } from '@tradewind/access/service-names.ts';
+import { openPasswords, userNamesOf, type Passwords } from '@tradewind/compose/servers/accounts.ts';
 import { openKafkaLog } from '@tradewind/log/kafka/log.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
 import { openRabbitTasks } from '@tradewind/tasks/rabbitmq/tasks.ts';
+import { shop } from '@tradewind/shop/loaded.ts';
+import { serviceNames } from '../../test/shop-processes.ts';
 
 /** Connects to a platform's servers as one of their users, to test what each may not do. */
 export class ServerUsers {
@@ -22,7 +23,7 @@ export class ServerUsers {
   }
 
   /** @param passwords default: the right ones. @throws what the adapter throws */
-  async log(user: ServerUser, passwords?: Passwords): Promise<Log> {
+  async log(user: string, passwords?: Passwords): Promise<Log> {
     const access = this.#access(passwords);
     const {
       kafka: { brokers, username, password },
@@ -39,7 +40,7 @@ export class ServerUsers {
     );
   }
 
-  async tasks(user: ServerUser, passwords?: Passwords): Promise<Tasks> {
+  async tasks(user: string, passwords?: Passwords): Promise<Tasks> {
     const access = this.#access(passwords);
     const {
       rabbitmq: { url, management },
@@ -59,7 +60,7 @@ export class ServerUsers {
 
   /** The environment of one more process of a service. @param change changes its settings for servers */
   environment(
-    service: ServiceName,
+    service: string,
     change: (servers: Extract<ServerConnections, { type: 'servers' }>) => ServerConnections,
   ): Record<string, string> {
     const { services, folder } = this.#platform;
@@ -67,7 +68,7 @@ export class ServerUsers {
     if (servers.type !== 'servers') throw new Error('the platform has no servers');
     const origins = Object.fromEntries(
       serviceNames.map((name) => [name, services.filter((each) => each.service === name).map(({ url }) => url)]),
-    ) as Record<ServiceName, string[]>;
+    );
     return serviceEnvironment(
       service,
       { port: 0, adminPort: 0 },
@@ -77,7 +78,7 @@ export class ServerUsers {
         jwksFile: path.join(folder, 'jwks.json'),
         console: '',
         logLevel: 'warn',
-        corsOrigins: [],
+        system: shop,
         secret: '',
       },
     );
@@ -96,7 +97,7 @@ export class ServerUsers {
     const {
       project: { folder },
     } = this.#platform;
-    return { passwords: passwords ?? openPasswords(folder), caFile: path.join(folder, 'ca.pem') };
+    return { passwords: passwords ?? openPasswords(folder, userNamesOf(shop)), caFile: path.join(folder, 'ca.pem') };
   }
 
   #access(passwords?: Passwords) {

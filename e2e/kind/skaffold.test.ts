@@ -6,7 +6,7 @@ import { docker } from '@tradewind/compose/servers/docker.ts';
 import { resolveCluster } from '@tradewind/kubernetes/kubectl/cluster.ts';
 import { openPortForward } from '@tradewind/kubernetes/kubectl/port-forward.ts';
 import { kubectl, kubectlJson } from '@tradewind/kubernetes/kubectl.ts';
-import { serviceNames } from '@tradewind/access/service-names.ts';
+import { serviceNames } from '../../test/shop-processes.ts';
 import { pipeline, ROOT } from '../../test/skaffold/config.ts';
 import type { Pipeline, PortForward } from '../../test/skaffold/pipeline.ts';
 import type { Tags } from '../../test/skaffold/release.ts';

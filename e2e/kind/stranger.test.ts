@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
-import { serviceNames } from '@tradewind/access/service-names.ts';
 import { resolveCluster } from '@tradewind/kubernetes/kubectl/cluster.ts';
 import { kubectl } from '@tradewind/kubernetes/kubectl.ts';
 import { runJob } from '@tradewind/kubernetes/job/run.ts';
+import { serviceNames } from '../../test/shop-processes.ts';
 
 const cluster = resolveCluster('kind', process.env);
 const { namespace } = cluster;

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { kubectl, kubectlJson } from '@tradewind/kubernetes/kubectl.ts';
 import { resolveCluster } from '@tradewind/kubernetes/kubectl/cluster.ts';
 import { openPortForward } from '@tradewind/kubernetes/kubectl/port-forward.ts';
-import { replicasOf } from '@tradewind/kubernetes/tour/replicas.ts';
+import { replicasOf } from '@tradewind/shop/tour/replicas.ts';
 import {
   planQueries,
   readDataSourceIntervals,

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { Platform } from '@tradewind/access/platform.ts';
 import { RetryingClient } from '@tradewind/client/client.ts';
-import { expectStatus } from '@tradewind/demo/register.ts';
+import { expectStatus } from '@tradewind/shop/demo/register.ts';
 import { connectWithKubectl } from '@tradewind/kubernetes/connect-with-kubectl.ts';
 import { kubectl } from '@tradewind/kubernetes/kubectl.ts';
 import { resolveCluster } from '@tradewind/kubernetes/kubectl/cluster.ts';

@@ -14,13 +14,15 @@ import type { DeclaredService } from './service.ts';
 import type { System } from './system.ts';
 
 /** A system as JSON: what the gateway, the charts and tools need to know without loading its code. */
-export interface Manifest extends Pick<System, 'name' | 'title' | 'description' | 'correlatedBy' | 'counts'> {
+export interface Manifest extends Pick<System, 'name' | 'title' | 'description' | 'counts'> {
   services: ServiceManifest[];
   routes: PublicRoute[];
 }
 
 export interface ServiceManifest extends ServiceAccess {
   name: string;
+  /** The parameter of its paths whose value the logs of a request show as `correlation_id`. */
+  correlatedBy?: string;
   /** Whether its own database has an event store. */
   store: boolean;
   /** The queues of its commands. */
@@ -46,7 +48,7 @@ export interface PublicRoute {
 const TAKEN_PATH = /^\/(openapi\.json$|calls$|metrics$|(docs|console|health)(\/|$))/;
 
 /** @throws CodedError `declaration-invalid` for routes that cannot all be served */
-export function manifestOf({ name, title, description, correlatedBy, counts, services }: System): Manifest {
+export function manifestOf({ name, title, description, counts, services }: System): Manifest {
   const routes = services.flatMap((each) => inspect(each).routes.map((route) => ({ service: each.name, route })));
   checkRoutes(routes);
   checkTails(routes);
@@ -57,7 +59,6 @@ export function manifestOf({ name, title, description, correlatedBy, counts, ser
     name,
     ...(title !== undefined && { title }),
     ...(description !== undefined && { description }),
-    ...(correlatedBy !== undefined && { correlatedBy }),
     ...(counts !== undefined && { counts }),
     services: services.map(toServiceManifest),
     routes: offered,
@@ -86,9 +87,10 @@ const noHttp: HttpClient = {
 };
 
 function toServiceManifest(declared: DeclaredService): ServiceManifest {
-  const { name, needs } = declared;
+  const { name, needs, correlatedBy } = declared;
   return {
     name,
+    ...(correlatedBy !== undefined && { correlatedBy }),
     store: needs.store,
     ...accessOf(declared),
     queues: taskTopologyOf(declared).queues.map((queue) => queue.name),

@@ -18,8 +18,6 @@ export interface SystemDefinition {
   title?: string;
   /** For the public API's document. */
   description?: string;
-  /** A parameter of paths, such as `bookingId`. The gateway logs its value as the `correlation_id` of a request. */
-  correlatedBy?: string;
   /** The path of a public `GET` that counts things by state, as `{ "bookings": { "open": 3 } }`. `tradewind status` shows them. */
   counts?: string;
   /** The services that get several processes with `REPLICAS`. Default: all. */

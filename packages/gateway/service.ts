@@ -10,7 +10,7 @@ import { answerUnrouted, createRouter, splitTarget } from '@tradewind/chassis/ht
 import type { TraceContext } from '@tradewind/chassis/http/trace-context.ts';
 import { traceFields } from '@tradewind/chassis/log-fields.ts';
 import type { Service, ServiceRuntime } from '@tradewind/chassis/service.ts';
-import type { Manifest, PublicRoute } from '@tradewind/declaration/manifest.ts';
+import type { PublicRoute, ServiceManifest } from '@tradewind/declaration/manifest.ts';
 import { RateLimiter, type SharedRateLimit } from '@tradewind/resilience/rate-limiter.ts';
 import type { Rate } from '@tradewind/resilience/token-buckets.ts';
 import { createAdmission } from './http/admission.ts';
@@ -22,7 +22,7 @@ import { Places } from './http/places.ts';
 import { createReadinessCheck } from './http/readiness.ts';
 
 /** What the gateway reads of a system's manifest. */
-export type GatewayManifest = PublicApi & Pick<Manifest, 'correlatedBy'> & { services: { name: string }[] };
+export type GatewayManifest = PublicApi & { services: Pick<ServiceManifest, 'name' | 'correlatedBy'>[] };
 
 export interface GatewayPorts {
   http: HttpClient;
@@ -66,7 +66,8 @@ export function gateway(
   settings: Partial<GatewaySettings> = {},
 ): Service & { handler: Handler } {
   const { timeoutMs, rate, maxInFlight, bodyLimit, proxies } = { ...DEFAULTS, ...settings };
-  const { routes, services, correlatedBy } = manifest;
+  const { routes, services } = manifest;
+  const correlators = new Map(services.map(({ name, correlatedBy }) => [name, correlatedBy]));
   const { clock, logger } = runtime;
   const limiter = new RateLimiter({ clock, rate, ...(sharedRate && { shared: sharedRate }) });
   const admit = createAdmission({ tokens, limiter, rate, bodyLimit });
@@ -126,6 +127,7 @@ export function gateway(
     if (match.type !== 'found') return { respond: () => answerUnrouted(match, raw.method) };
     const { entry: operation, params } = match;
     const limits = {};
+    const correlatedBy = isServiceRoute(operation) ? correlators.get(operation.service) : undefined;
     return {
       operation,
       correlationId: correlatedBy === undefined ? undefined : params[correlatedBy],

@@ -35,6 +35,12 @@ export type PasswordCredentials = BrokerCredentials & { kafka: { username: strin
 export type Announcement = ConnectionInfo & {
   pid: number;
   gateway: string;
+  /** The absolute path of the file that declares its system. The releases, which run only the shop, do not tell it. */
+  system?: string;
+  /** The name of that system. */
+  systemName?: string;
+  /** The system's route that counts things by state. */
+  counts?: string | undefined;
   /** Origin of each process's admin port. */
   admin?: Record<string, string>;
 };

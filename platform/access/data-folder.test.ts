@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { lockDataFolder, FolderInUse } from './data-folder.ts';
@@ -13,24 +13,24 @@ afterEach(() => {
 });
 
 test('a folder is held by one platform at a time', () => {
-  const first = lockDataFolder(folder);
-  expect(() => lockDataFolder(folder)).toThrow(FolderInUse);
+  const first = lockDataFolder(folder, 'hotel');
+  expect(() => lockDataFolder(folder, 'hotel')).toThrow(FolderInUse);
   first.release();
-  lockDataFolder(folder).release();
+  lockDataFolder(folder, 'hotel').release();
 });
 
 test('the lock of a dead process is cleared', () => {
   writeFileSync(path.join(folder, 'platform.lock'), '999999999 1');
-  lockDataFolder(folder).release();
+  lockDataFolder(folder, 'hotel').release();
 });
 
 test('the lock of a pid that belongs to another process by now is cleared', () => {
   writeFileSync(path.join(folder, 'platform.lock'), `${process.ppid} 1`);
-  lockDataFolder(folder).release();
+  lockDataFolder(folder, 'hotel').release();
 });
 
 test('what was announced goes with the claim', () => {
-  const held = lockDataFolder(folder);
+  const held = lockDataFolder(folder, 'hotel');
   held.announce({ topology: 'embedded', pid: process.pid, gateway: 'http://127.0.0.1:1', databases: {} });
   expect(existsSync(path.join(folder, 'platform.json'))).toBe(true);
   held.release();
@@ -39,7 +39,21 @@ test('what was announced goes with the claim', () => {
 
 test('a folder that cannot be written to is named on one line, with the reason in words', () => {
   writeFileSync(path.join(folder, 'notes'), '');
-  expect(() => lockDataFolder(path.join(folder, 'notes/shop'))).toThrow(
+  expect(() => lockDataFolder(path.join(folder, 'notes/shop'), 'hotel')).toThrow(
     /^the data folder \S+\/notes\/shop cannot be written to: not a directory; choose another with [^\n]+$/,
   );
+});
+
+test('a folder with the data of another system is refused, and left as it is', () => {
+  lockDataFolder(folder, 'inn').release(); // a start that stored nothing binds no folder
+  lockDataFolder(folder, 'hotel').release();
+  mkdirSync(path.join(folder, 'postgres'));
+  expect(() => lockDataFolder(folder, 'inn')).toThrow(/^\S+ has the data of the system hotel, not of inn; [^\n]+$/);
+  lockDataFolder(folder, 'hotel').release();
+});
+
+test("a release's folder, which has no mark, is the shop's, and not that of a user's system called shop", () => {
+  mkdirSync(path.join(folder, 'postgres'));
+  expect(() => lockDataFolder(folder, 'shop')).toThrow('has the data of the system tradewind-shop');
+  lockDataFolder(folder, 'tradewind-shop').release();
 });

@@ -6,6 +6,12 @@ import { isProcessAlive } from '@tradewind/host/process-alive.ts';
 import type { Announcement } from './connection-info.ts';
 
 const ANNOUNCEMENT = 'platform.json';
+/** Has the name of the system whose data the folder keeps. */
+const MARK = 'system-name';
+/** The releases wrote no mark, and ran no other system. */
+const UNMARKED_SYSTEM = 'tradewind-shop';
+/** Each topology writes one of these before it stores anything. */
+const SIGNS_OF_DATA = ['postgres', 'compose', 'issuer-key.json'];
 
 /** A data folder held by this process until it ends. */
 export interface DataFolderLock {
@@ -23,10 +29,13 @@ export class FolderInUse extends Error {
 
 /**
  * Locks a data folder, creating it when missing. What a dead platform left behind is cleared.
- * @throws FolderInUse while another live platform has it; Error in one line where it cannot be written to.
+ * @param system the name of the system that will keep its data there.
+ * @throws FolderInUse while another live platform has it; Error in one line where it cannot be written to, or has the
+ *   data of another system.
  */
-export function lockDataFolder(wanted: string): DataFolderLock {
+export function lockDataFolder(wanted: string, system: string): DataFolderLock {
   const folder = path.resolve(wanted);
+  assertFolderOf(folder, system);
   const lock = path.join(folder, 'platform.lock');
   const mine = path.join(folder, `platform.lock.${process.pid}`);
   try {
@@ -43,6 +52,7 @@ export function lockDataFolder(wanted: string): DataFolderLock {
   } finally {
     rmSync(mine, { force: true });
   }
+  writeFileAtomically(path.join(folder, MARK), `${system}\n`, 0o644);
   const announced = path.join(folder, ANNOUNCEMENT);
   rmSync(announced, { force: true });
   return {
@@ -53,6 +63,17 @@ export function lockDataFolder(wanted: string): DataFolderLock {
       rmSync(lock, { force: true });
     },
   };
+}
+
+/** @throws Error in one line if the folder has the data of another system. */
+export function assertFolderOf(folder: string, system: string): void {
+  if (!SIGNS_OF_DATA.some((name) => existsSync(path.join(folder, name)))) return;
+  const mark = path.join(folder, MARK);
+  const owner = existsSync(mark) ? readFileSync(mark, 'utf8').trim() : UNMARKED_SYSTEM;
+  if (owner !== system)
+    throw new Error(
+      `${folder} has the data of the system ${owner}, not of ${system}; choose another folder with DATA= or --data`,
+    );
 }
 
 /** The announcement in a data folder; undefined if there is none, or while it is being written. @throws Error in one line */

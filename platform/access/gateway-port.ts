@@ -22,8 +22,8 @@ export async function assertGatewayPortAvailable(port: number): Promise<void> {
 async function isPlatform(origin: string): Promise<boolean> {
   try {
     const answer = await fetch(`${origin}/health/ready`, { signal: AbortSignal.timeout(ANSWER_WITHIN_MS) });
-    const { services } = (await answer.json()) as { services?: object };
-    return services !== undefined && 'order-history' in services;
+    const { services, load } = (await answer.json()) as { services?: object; load?: object };
+    return services !== undefined && load !== undefined;
   } catch {
     return false;
   }

@@ -11,7 +11,13 @@ export interface Platform {
   status(): Promise<PlatformStatus>;
   /** What callers know of the services, where these are processes of their own. */
   replicas?(): Promise<Pick<ReplicaView, 'services' | 'gateways'>>;
-  /** Checks the ledger. @param acknowledged ids of orders that the API has accepted: each must exist. */
+  /** Checks the ledger. @param acknowledged ids that the API has accepted: each must exist. */
   checkLedger(acknowledged?: () => Iterable<string>): Promise<CheckResult>;
   stop(): Promise<void>;
+}
+
+/** The services and the gateway of a platform on this machine, without its data folder and its servers. */
+export interface RunningServices extends Omit<Platform, 'folder'> {
+  /** Origin of each process's admin port. */
+  admin: Record<string, string>;
 }

@@ -1,33 +1,49 @@
 import type { PlatformStatus } from '@tradewind/console/status.ts';
+import type { ServiceNeeds } from '@tradewind/declaration/service.ts';
+import type { System } from '@tradewind/declaration/system.ts';
 import { totalLag } from '@tradewind/log/total-lag.ts';
 import type { BrokerConnections } from './brokers.ts';
 
 /** Where the console's status comes from. */
 export interface StatusSources extends Pick<BrokerConnections, 'log' | 'tasks'> {
-  /** Orders and sagas by state. */
-  counts(): Promise<Pick<PlatformStatus, 'orders' | 'sagas'>>;
+  /** Where the system's counts are asked for, and an operator's token. */
+  gateway(): Promise<{ origin: string; token: string }>;
   outboxes(): Promise<PlatformStatus['outboxes']>;
   /** Undefined for a consumer group that parks nothing. */
   parkedRecords(group: string): Promise<number | undefined>;
 }
 
-export async function readStatus({
-  log,
-  tasks,
-  counts,
-  outboxes: readOutboxes,
-  parkedRecords,
-}: StatusSources): Promise<PlatformStatus> {
+export async function readStatus(
+  system: System,
+  { log, tasks, gateway, outboxes: readOutboxes, parkedRecords }: StatusSources,
+): Promise<PlatformStatus> {
   const groupOf = async (group: string): Promise<PlatformStatus['groups'][number]> => {
     const [lag, parked] = await Promise.all([totalLag(log, group), parkedRecords(group)]);
     return { group, lag, ...(parked !== undefined && { parked }) };
   };
-  const [{ orders, sagas }, queues, groups, outboxes] = await Promise.all([
-    counts(),
+  const [counts, queues, groups, outboxes] = await Promise.all([
+    fetchCounts(system, gateway),
     tasks.depths(),
     log.groups().then((names) => Promise.all(names.sort().map(groupOf))),
     readOutboxes(),
   ]);
   const brokers = { log: log.features.adapter, tasks: tasks.features.adapter };
-  return { at: Date.now(), orders, sagas, queues, groups, outboxes, brokers };
+  return { at: Date.now(), counts, queues, groups, outboxes, brokers };
+}
+
+/** Whether a service has a consumer group of this name that parks records. */
+export function parks({ groups }: ServiceNeeds, group: string): boolean {
+  return groups.some((each) => each.name === group && each.parks);
+}
+
+/** @throws Error when the gateway does not tell them. */
+async function fetchCounts({ counts }: System, gateway: StatusSources['gateway']): Promise<PlatformStatus['counts']> {
+  if (counts === undefined) return {};
+  const { origin, token } = await gateway();
+  const answer = await fetch(origin + counts, {
+    headers: { authorization: `Bearer ${token}` },
+    signal: AbortSignal.timeout(5_000),
+  });
+  if (!answer.ok) throw new Error(`${counts} answered with the status ${answer.status}`);
+  return (await answer.json()) as PlatformStatus['counts'];
 }

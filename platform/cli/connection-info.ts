@@ -1,12 +1,17 @@
 import type { ConnectionInfo } from '@tradewind/access/connection-info.ts';
 import type { PlatformTarget } from './target.ts';
 
-/** How stores, log and work queue are reached from here. @throws CodedError `config-invalid` */
+/**
+ * How stores, log and work queue are reached from here.
+ * @param databases those that a pod must have variables for.
+ * @throws CodedError `config-invalid`
+ */
 export async function connectionInfoOf(
   place: Exclude<PlatformTarget, { type: 'kubernetes' }>,
   env: NodeJS.ProcessEnv,
+  databases: { name: string }[] = [],
 ): Promise<ConnectionInfo> {
   return place.type === 'folder'
     ? place.platform
-    : (await import('@tradewind/kubernetes/connection-info.ts')).readConnectionInfo(env);
+    : (await import('@tradewind/kubernetes/connection-info.ts')).readConnectionInfo(databases, env);
 }

@@ -10,6 +10,9 @@ export interface PlatformSummary {
   /** Of the platform's process, where it has one. */
   pid?: number;
   services?: Record<string, string>;
+  /** The name of a system other than the shop, and what it counts by state. */
+  system?: string | undefined;
+  counts?: Record<string, Record<string, number>> | undefined;
   orders?: Record<string, number> | undefined;
   sagas?: Record<string, number> | undefined;
   queues?: QueueDepth[];
@@ -40,11 +43,13 @@ export function formatPlatformSummary(summary: PlatformSummary, now: number): st
     .join('\n\n');
 }
 
-function formatHead({ gateway, pid, brokers, services, orders, sagas }: PlatformSummary): string {
+function formatHead({ gateway, pid, brokers, services, system, counts, orders, sagas }: PlatformSummary): string {
+  const counted = system === undefined ? { orders, sagas } : (counts ?? { counts });
   return formatFields({
+    system,
     gateway: gateway && (pid === undefined ? gateway : `${gateway} (pid ${pid})`),
     brokers: brokers && `log on ${brokers.log}, tasks on ${brokers.tasks}`,
-    ...(services && { orders: formatCounts(orders), sagas: formatCounts(sagas) }),
+    ...(services && Object.fromEntries(Object.entries(counted).map(([name, each]) => [name, formatCounts(each)]))),
   });
 }
 

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import type { Command } from 'commander';
-import { runTradewind as onFolder } from '../../test/run-tradewind.ts';
+import { runTradewind as onFolder, shopEdition } from '../../test/run-tradewind.ts';
 import { createProgram } from './program.ts';
 
 let folder: string;
@@ -87,6 +87,7 @@ test('--data wins over DATA, before or after the command', async () => {
 });
 
 const world = {
+  edition: shopEdition,
   env: {},
   args: [],
   out: () => undefined,

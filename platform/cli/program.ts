@@ -3,7 +3,6 @@ import { Command, CommanderError, Option } from 'commander';
 import { completion } from './commands/completion.ts';
 import { customers } from './commands/customers.ts';
 import { deadLetters } from './commands/dead-letters.ts';
-import { demo } from './commands/demo.ts';
 import { events } from './commands/events.ts';
 import { ledger } from './commands/ledger.ts';
 import { logLevel } from './commands/log-level.ts';
@@ -16,10 +15,16 @@ import { start } from './commands/start.ts';
 import { status } from './commands/status.ts';
 import { token } from './commands/token.ts';
 import { topologies } from './target.ts';
-import { UncertainOutcome, firstLine, flushOutput, type CommandContext, type Terminal } from './terminal.ts';
+import {
+  UncertainOutcome,
+  firstLine,
+  flushOutput,
+  type CommandContext,
+  type Edition,
+  type Terminal,
+} from './terminal.ts';
 
 const commands = [
-  demo,
   start,
   status,
   orders,
@@ -43,6 +48,7 @@ const { version: VERSION } = JSON.parse(readFileSync(new URL('./package.json', i
 
 /** Runs one command. Whatever goes wrong is one line. @param ends told of the exit code before the command has ended. @returns the exit code. */
 export async function runProgram(
+  edition: Edition,
   args: string[],
   terminal: Terminal,
   ends: (code: number) => void = () => undefined,
@@ -52,7 +58,7 @@ export async function runProgram(
     code = value;
     ends(value);
   };
-  const program = createProgram({ ...terminal, args, exit });
+  const program = createProgram({ ...terminal, edition, args, exit });
   try {
     await program.parseAsync(withHelpLast(args), { from: 'user' });
     await flushOutput(terminal);
@@ -106,7 +112,7 @@ Exit codes:
   4  no certain answer came: it may have been done; one line says how to ask again without doing it twice
 Commands that judge add their own: see their help.`,
     );
-  for (const register of commands) register(program, context);
+  for (const register of [...context.edition.commands, ...commands]) register(program, context);
   redirectOutput(program, context);
   return program;
 }

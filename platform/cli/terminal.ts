@@ -1,4 +1,5 @@
 import type { Screen } from '@tradewind/client/progress.ts';
+import type { Command } from 'commander';
 
 /** What a command needs of the terminal and the process. */
 export interface Terminal {
@@ -16,8 +17,17 @@ export interface Terminal {
   interrupted(): AbortSignal;
 }
 
+/** What an entry point adds to the command line. */
+export interface Edition {
+  /** The system that is meant where no other is named: by `start`, by the releases' announcements, and in a cluster. */
+  system: { name: string; file: string };
+  /** Its own commands, which the help lists first. */
+  commands: ((program: Command, context: CommandContext) => void)[];
+}
+
 /** What a command registers itself with. `exit` sets the code that the program ends with; `args` is what it was called with. */
 export interface CommandContext extends Terminal {
+  edition: Edition;
   args: string[];
   exit(code: number): void;
 }

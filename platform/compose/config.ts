@@ -1,8 +1,9 @@
-import { embeddedConfig, type EmbeddedConfig } from '@tradewind/embedded/config.ts';
+import { readLocalConfig, type LocalConfig } from '@tradewind/access/local-config.ts';
+import type { System } from '@tradewind/declaration/system.ts';
 import { readWholeNumber } from '@tradewind/host/read-whole-number.ts';
 import { defaultPorts, portVariables, type ServerPorts } from './servers/docker.ts';
 
-export interface ComposeConfig extends EmbeddedConfig {
+export interface ComposeConfig extends LocalConfig {
   project: string;
   ports: ServerPorts;
   kafkaClient: KafkaClient;
@@ -11,14 +12,14 @@ export interface ComposeConfig extends EmbeddedConfig {
 export type KafkaClient = 'kafkajs' | 'platformatic';
 
 /**
- * Reads PORT, DATA, PROJECT, KAFKA_CLIENT and the ports of the servers.
+ * Reads PROJECT, KAFKA_CLIENT, the ports of the servers, and what `readLocalConfig` does.
  * @throws Error with one line, for a user, when one is wrong.
  */
-export function composeConfig(env: NodeJS.ProcessEnv): ComposeConfig {
+export function composeConfig(system: System, env: NodeJS.ProcessEnv): ComposeConfig {
   const port = (name: keyof ServerPorts) =>
     readWholeNumber(env, portVariables[name], { fallback: defaultPorts[name], low: 1, high: 65_535 });
   return {
-    ...embeddedConfig(env),
+    ...readLocalConfig(system, env),
     project: projectOf(env),
     ports: {
       kafka: port('kafka'),
@@ -30,7 +31,7 @@ export function composeConfig(env: NodeJS.ProcessEnv): ComposeConfig {
   };
 }
 
-function projectOf(env: NodeJS.ProcessEnv): string {
+export function projectOf(env: NodeJS.ProcessEnv): string {
   const name = env.PROJECT || 'tradewind';
   if (!/^[a-z0-9][a-z0-9_-]*$/.test(name))
     throw new Error(`PROJECT must be small letters, digits, - and _, not ${JSON.stringify(name)}`);

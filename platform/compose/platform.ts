@@ -4,6 +4,7 @@ import path from 'node:path';
 import { lockDataFolder } from '@tradewind/access/data-folder.ts';
 import { assertGatewayPortAvailable } from '@tradewind/access/gateway-port.ts';
 import type { Platform } from '@tradewind/access/platform.ts';
+import type { LoadedSystem } from '@tradewind/declaration/system/load.ts';
 import type { KafkaClient } from './config.ts';
 import type { ServiceProcess } from './fleet/service-process.ts';
 import { startFleet, type FleetOptions } from './fleet/fleet.ts';
@@ -24,6 +25,7 @@ import { generateServerFiles } from './servers/generate.ts';
 import { setUpServers } from './servers/set-up.ts';
 
 export interface ComposeOptions {
+  system: LoadedSystem;
   /** Data folder; one live platform at a time. Certificates, passwords and logs are beneath it. */
   data: string;
   /** Port of the gateway; 0 picks a free one. */
@@ -37,9 +39,7 @@ export interface ComposeOptions {
   replicas?: FleetOptions['replicas'];
   kafkaClient?: KafkaClient;
   logLevel?: 'debug' | 'info' | 'warn' | 'error';
-  corsOrigins?: FleetOptions['corsOrigins'];
-  ordersApi?: FleetOptions['ordersApi'];
-  telemetry?: FleetOptions['telemetry'];
+  env?: FleetOptions['env'];
 }
 
 /** Every service a process of this one's, on servers in containers. */
@@ -52,7 +52,7 @@ export interface ComposePlatform extends Platform {
 
 /** @throws FolderInUse, or an Error in one line for a user. */
 export async function startCompose(options: ComposeOptions): Promise<ComposePlatform> {
-  const held = lockDataFolder(options.data);
+  const held = lockDataFolder(options.data, options.system.name);
   const project: ComposeProject = {
     name: options.project ?? 'tradewind',
     folder: path.join(held.folder, 'compose'),
@@ -93,19 +93,22 @@ async function start({
   ...options
 }: StartOptions): Promise<ComposePlatform> {
   const { folder } = held;
-  const generated = await generateServerFiles(project.folder, Date.now());
+  const { system } = options;
+  const generated = await generateServerFiles(system, project.folder, Date.now());
   await assertServerPortsAvailable(project.ports, found);
   say(`Starting Kafka, RabbitMQ and PostgreSQL in containers (project ${project.name})`);
-  await composeUp(project);
+  await composeUp(project, generated.definitionsDigest);
   const access = createServerAccess(generated, project.ports);
   const containers = await findContainers(project);
   const rabbitmq = containers.find(({ name }) => name === 'rabbitmq');
   await Promise.all([
-    setUpServers(access),
+    setUpServers(system, access, generated.passwords),
     ...(rabbitmq && found.get('rabbitmq') !== rabbitmq.id ? [enableFeatureFlags(rabbitmq)] : []),
   ]);
-  say(`Starting seven services as processes; each logs to ${path.join(folder, 'logs')}`);
-  const reach = toConnectionInfo(access);
+  say(
+    `Starting ${system.services.length} services and the gateway as processes; each logs to ${path.join(folder, 'logs')}`,
+  );
+  const reach = toConnectionInfo(system, access);
   const fleet = await startFleet({
     ...options,
     servers: toServerConnections(access, generated, kafkaClient),
@@ -113,7 +116,15 @@ async function start({
     folder,
     say,
   });
-  held.announce({ ...reach, pid: process.pid, gateway: fleet.origin, admin: fleet.admin });
+  held.announce({
+    ...reach,
+    pid: process.pid,
+    system: system.file,
+    systemName: system.name,
+    counts: system.counts,
+    gateway: fleet.origin,
+    admin: fleet.admin,
+  });
   return {
     ...fleet,
     folder,

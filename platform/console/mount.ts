@@ -6,12 +6,14 @@ import {
   type PlatformStatus,
   type ReplicaAction,
   type ReplicaView,
+  type SystemView,
 } from './status.ts';
 import { mountTraceEndpoint } from './traces/mount.ts';
 import type { TraceStore, TraceView } from './traces/store.ts';
 
 /** What the page asks of the platform it is served by. */
 export interface ConsoleSources {
+  system: SystemView;
   status(): Promise<PlatformStatus>;
   ledger(): Promise<LedgerReport>;
   /** A token the page calls the public API with. */
@@ -53,6 +55,11 @@ export function mountConsole(app: Express, files: Bundle, sources: ConsoleSource
   app.get('/console', file('index.html'));
   app.get('/console/console.js', file('console.js'));
   app.get('/console/console.css', file('console.css'));
+  const { name, routes } = sources.system;
+  app.get(
+    '/console/api/system',
+    jsonHandler(() => Promise.resolve({ name, routes })),
+  );
   app.get('/console/api/status', jsonHandler(sources.status));
   app.get('/console/api/ledger', jsonHandler(sources.ledger));
   app.get(

@@ -30,11 +30,11 @@ const orders = (): CalledService => ({
   refused: 12,
 });
 const sources: ConsoleSources = {
+  system: { name: 'sample', routes: [] },
   status: () =>
     Promise.resolve({
       at: 1,
-      orders: {},
-      sagas: {},
+      counts: {},
       queues: [],
       groups: [],
       outboxes: [],

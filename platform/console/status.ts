@@ -2,10 +2,8 @@
 export interface PlatformStatus {
   /** Epoch milliseconds. */
   at: number;
-  /** Orders by `placed`, `confirmed`, `cancelled`. */
-  orders: Record<string, number>;
-  /** Sagas by `reserving-credit`, …, `ended`. */
-  sagas: Record<string, number>;
+  /** Things by state, as the system's `counts` route tells them: `{ orders: { placed: 3 } }`. Empty without one. */
+  counts: Record<string, Record<string, number>>;
   /** `null`: the broker cannot tell at the moment. */
   queues: {
     queue: string;
@@ -83,4 +81,10 @@ export interface LedgerReport {
   holds: boolean;
   inFlight: number;
   lines: LedgerLine[];
+}
+
+/** What the page knows of the system that it shows. */
+export interface SystemView {
+  name: string;
+  routes: { method: string; path: string; service: string }[];
 }

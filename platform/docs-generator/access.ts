@@ -1,10 +1,11 @@
-import { kafkaAcls, type KafkaAcl } from '@tradewind/compose/servers/kafka.ts';
-import { databaseOwner, postgresRole, userNames } from '@tradewind/compose/servers/accounts.ts';
+import { kafkaAclsOf, type KafkaAcl } from '@tradewind/compose/servers/kafka.ts';
+import { postgresRole, userNamesOf } from '@tradewind/compose/servers/accounts.ts';
 import { rabbitDefinitions } from '@tradewind/compose/servers/rabbitmq.ts';
-import { databaseNames } from '@tradewind/access/service-access.ts';
+import { databasesOf } from '@tradewind/access/databases.ts';
 import { topics } from '@tradewind/contracts/topology.ts';
 import { PARTITIONS } from '@tradewind/messages/names.ts';
 import { topicSettings } from '@tradewind/log/kafka/topic-settings.ts';
+import { shop } from './shop.ts';
 
 /**
  * Who may do what on the servers, for charts/platform: the rights that docs/compose.md tells, in the words of Strimzi's
@@ -25,8 +26,14 @@ export function serverRights(): object {
 
 /** A KafkaUser's `acls`, by user. */
 function kafkaUsers(): Record<string, object[]> {
-  const granted = userNames.map(
-    (user) => [user, kafkaAcls.filter((each) => each.user === user).map(strimziAcl)] as const,
+  const granted = userNamesOf(shop).map(
+    (user) =>
+      [
+        user,
+        kafkaAclsOf(shop)
+          .filter((each) => each.user === user)
+          .map(strimziAcl),
+      ] as const,
   );
   return Object.fromEntries(granted.filter(([, rights]) => rights.length > 0));
 }
@@ -53,14 +60,14 @@ interface Definitions {
 }
 
 function rabbitRights(): object {
-  const { users, permissions, exchanges, topic_permissions } = rabbitDefinitions(() => '') as Definitions;
+  const { users, permissions, exchanges, topic_permissions } = rabbitDefinitions(shop, () => '') as Definitions;
   return { users: users.map(({ name, tags }) => ({ name, tags })), permissions, exchanges, topic_permissions };
 }
 
 /** Each database's owner: the user, whose role is written with `_`. */
 function databaseOwners(): object {
   return {
-    databases: Object.fromEntries(databaseNames.map((name) => [name, postgresRole(databaseOwner(name))])),
+    databases: Object.fromEntries(databasesOf(shop).map(({ name, owner }) => [name, postgresRole(owner)])),
     reader: 'ledger',
   };
 }

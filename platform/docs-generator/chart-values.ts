@@ -1,7 +1,9 @@
 import { config as consoleConfig } from '@tradewind/kubernetes/console/config.ts';
 import { identityConfig } from '@tradewind/kubernetes/token-issuer.ts';
-import { connectionConfig } from '@tradewind/kubernetes/connection-info.ts';
+import { databasesOf } from '@tradewind/access/databases.ts';
+import { connectionConfigOf } from '@tradewind/kubernetes/connection-info.ts';
 import { z } from 'zod';
+import { shop } from './shop.ts';
 import { configurations } from './configurations.ts';
 
 interface Property {
@@ -16,14 +18,14 @@ export interface ValuesSchema {
 
 const tool = z.object({
   ...identityConfig,
-  ...connectionConfig.shape,
+  ...connectionConfigOf(databasesOf(shop)).shape,
   GATEWAY_URL: z.url().describe('Where the gateway listens'),
   TOPOLOGY: z.enum(['environment']).describe('Where its servers are told'),
 });
 /** What each process that the chart starts reads, by its name in the values. */
 const variables: Record<string, z.ZodObject> = {
   ...configurations,
-  console: consoleConfig.extend(connectionConfig.shape),
+  console: consoleConfig.extend(connectionConfigOf(databasesOf(shop)).shape),
   ledger: tool,
   operator: tool,
 };

@@ -6,7 +6,7 @@ import type { Logger } from '@tradewind/chassis/logger.ts';
 import { Readiness } from '@tradewind/chassis/readiness.ts';
 import { readServiceReport } from '@tradewind/chassis/service-report.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
-import type { ComposedService } from './services.ts';
+import type { ComposedService } from './compose-services.ts';
 
 /** Levels of the services, which get loggers of their own, and of what they share: `platform`. */
 export function createLogLevels(logger: Logger): LogLevels {

@@ -1,23 +1,33 @@
-import { embeddedConfig } from './config.ts';
-import type { Platform } from '@tradewind/access/platform.ts';
+import { describeFault } from '@tradewind/access/describe-fault.ts';
+import { loadSystemFile } from '@tradewind/access/load-system.ts';
+import { readLocalConfig, type Environment } from '@tradewind/access/local-config.ts';
+import { manifestOf } from '@tradewind/declaration/manifest.ts';
+import type { ServingTerminal } from '@tradewind/host/serve-until-signal.ts';
 import { startEmbedded } from './start.ts';
+import { formatUp, type Serving } from './welcome.ts';
 
-interface ServeOptions {
-  say(line: string): void;
-  /** Resolves when the platform shall end. */
-  stopRequested: Promise<unknown>;
-  /** Given the platform once it serves. */
-  onReady?(platform: Platform): void;
+export interface ServeOptions extends ServingTerminal {
+  /** Called once, when the platform serves. */
+  onReady?(serving: Serving): void;
 }
 
-/** Starts the platform that the environment names, and serves until it is told to end. @throws Error in one line where it cannot. */
+/**
+ * Starts the system that a file declares, as the environment says, and serves until it is told to end.
+ * @throws Error in one line where it cannot. A fault of the file or of a setting is found before anything is changed.
+ */
 export async function servePlatform(
-  env: NodeJS.ProcessEnv,
+  file: string,
+  env: Environment,
   { say, stopRequested, onReady }: ServeOptions,
 ): Promise<void> {
-  const platform = await startEmbedded({ ...embeddedConfig(env), say });
-  say(`Tradewind is up: ${platform.origin}/console  (API documents at ${platform.origin}/docs, Ctrl-C stops)`);
-  onReady?.(platform);
+  const system = await loadSystemFile(file);
+  const config = readLocalConfig(system, env);
+  const platform = await startEmbedded({ ...config, system, say }).catch((cause: unknown) => {
+    throw new Error(describeFault(cause), { cause });
+  });
+  const { origin, folder } = platform;
+  say(formatUp(origin));
+  onReady?.({ origin, folder, manifest: manifestOf(system), inOneProcess: !config.replicas });
   await stopRequested;
   await platform.stop();
 }

@@ -1,15 +1,26 @@
+import { embeddedDatabasesOf } from '@tradewind/access/databases.ts';
 import type { Platform } from '@tradewind/access/platform.ts';
-import { startPlatform, type PlatformOptions } from './platform.ts';
-import type { Replicas } from './processes.ts';
+import { closeAll } from './close-all.ts';
+import { openHost } from './host.ts';
+import { startServices, toAnnouncement, type ServicesOptions } from './services.ts';
 
-export interface EmbeddedOptions extends PlatformOptions {
-  /** Of services that shall have several: then each service is a process of its own. */
-  replicas?: Replicas;
+export interface EmbeddedOptions extends Omit<ServicesOptions, 'folder' | 'databases'> {
+  /** Data folder. One live platform at a time. */
+  data: string;
 }
 
-/** The embedded platform: in one process, or with replicas each service in processes of its own. @throws as `startPlatform` */
-export async function startEmbedded({ replicas, ...options }: EmbeddedOptions): Promise<Platform> {
-  if (!replicas) return startPlatform(options);
-  const { startProcesses } = await import('./processes.ts');
-  return startProcesses(options, replicas);
+/** Starts a system on a PostgreSQL of its own. @throws FolderInUse, or an Error in one line for a user. */
+export async function startEmbedded({ data, ...options }: EmbeddedOptions): Promise<Platform> {
+  const { system } = options;
+  const host = await openHost({ ...options, data, system: system.name });
+  const { folder } = host;
+  try {
+    const databases = await host.openDatabases(embeddedDatabasesOf(system));
+    const running = await startServices({ ...options, folder, databases });
+    host.announce(toAnnouncement(system, running, databases));
+    return { ...running, folder, stop: () => closeAll([() => running.stop(), () => host.close()]) };
+  } catch (error) {
+    await host.close().catch(() => undefined);
+    throw error;
+  }
 }

@@ -1,21 +1,21 @@
-import type { StatusSources } from '@tradewind/access/read-status.ts';
-import type { ReadModel } from '@tradewind/order-history/read-model/port.ts';
-import type { Adapters } from './adapters.ts';
+import { parks, type StatusSources } from '@tradewind/access/read-status.ts';
+import type { ServicePorts } from '@tradewind/declaration/runtime/create-service.ts';
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
 
-/** What the console shows, read from the ports. */
-export function statusSources({ stores, log, parkingLots, tasks }: Adapters, history: ReadModel): StatusSources {
-  const lots = new Map(Object.entries(parkingLots));
+/** What the console shows of the services' databases, read from their ports. */
+export function storageSources(
+  services: (Pick<ServicePorts, 'store' | 'lot'> & { declared: DeclaredService })[],
+): Pick<StatusSources, 'outboxes' | 'parkedRecords'> {
+  const stores = services.flatMap(({ declared: { name }, store }) => (store ? [{ name, store }] : []));
   return {
-    log,
-    tasks,
-    counts: () => history.counts(),
     outboxes: () =>
       Promise.all(
-        Object.entries(stores).map(async ([name, store]) => {
+        stores.map(async ({ name, store }) => {
           const [toLog, toTasks] = await Promise.all([store.backlog('log'), store.backlog('tasks')]);
           return { name, log: toLog.rows, tasks: toTasks.rows };
         }),
       ),
-    parkedRecords: async (group) => (await lots.get(group)?.standing(group))?.records,
+    parkedRecords: async (group) =>
+      (await services.find(({ declared }) => parks(declared.needs, group))?.lot?.standing(group))?.records,
   };
 }

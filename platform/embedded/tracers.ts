@@ -1,17 +1,16 @@
-import type { ServiceName } from '@tradewind/access/service-names.ts';
 import type { Tracer } from '@tradewind/chassis/tracer.ts';
 import { openTracer, type TracerOptions } from '@tradewind/tracing/open-tracer.ts';
 import type { Registry } from 'prom-client';
 
 /** A tracer for each service of this process, so that each span says whose it is. */
 export interface Tracers {
-  of(service: ServiceName): Tracer | undefined;
+  of(service: string): Tracer | undefined;
   close(): Promise<void>;
 }
 
 /** @param registries of the services, which show what their tracers lose */
 export async function openTracers(
-  registries: Map<ServiceName, Registry>,
+  registries: Map<string, Registry>,
   options: Omit<TracerOptions, 'service' | 'metrics'>,
 ): Promise<Tracers> {
   const opened = new Map<string, Awaited<ReturnType<typeof openTracer>>>();

@@ -1,21 +1,20 @@
 import { expect, test } from '@jest/globals';
 import { openBrokers } from '@tradewind/access/brokers.ts';
-import { databaseNames } from '@tradewind/access/service-access.ts';
 import { readConnectionInfo } from './connection-info.ts';
 
 const servers = {
-  ...Object.fromEntries(
-    databaseNames.map((name) => [`${name.toUpperCase()}_DATABASE_URL`, 'postgres://127.0.0.1/any']),
-  ),
+  ROOMS_DATABASE_URL: 'postgres://127.0.0.1/any',
   KAFKA_BROKERS: '127.0.0.1:9',
   RABBITMQ_URL: 'amqps://127.0.0.1:9',
   RABBITMQ_MANAGEMENT_URL: 'https://127.0.0.1:9',
 };
 
 test('a pod needs a user and password for Kafka, or else a client certificate', async () => {
-  expect(() => readConnectionInfo(servers)).toThrow('KAFKA_USERNAME: is missing');
-  expect(() => readConnectionInfo({ ...servers, KAFKA_USERNAME: 'ledger' })).toThrow('KAFKA_PASSWORD: is missing');
-  const reach = readConnectionInfo({
+  expect(() => readConnectionInfo([{ name: 'rooms' }], servers)).toThrow('KAFKA_USERNAME: is missing');
+  expect(() => readConnectionInfo([{ name: 'rooms' }], { ...servers, KAFKA_USERNAME: 'ledger' })).toThrow(
+    'KAFKA_PASSWORD: is missing',
+  );
+  const reach = readConnectionInfo([{ name: 'rooms' }], {
     ...servers,
     KAFKA_CERT_FILE: '/nowhere/tls.crt',
     KAFKA_KEY_FILE: '/nowhere/tls.key',

@@ -1,11 +1,9 @@
 import { readConfig } from '@tradewind/chassis/config.ts';
-import { databaseNames, type DatabaseName } from '@tradewind/access/service-access.ts';
 import type { BrokerCredentials, ConnectionInfo } from '@tradewind/access/connection-info.ts';
 import { logConfig, requireSetting, tasksConfig } from '@tradewind/service-runner/config.ts';
 import { z } from 'zod';
 
 const databaseUrl = z.url({ protocol: /^postgres(ql)?$/, error: 'must be a postgres:// URL' });
-const databases = z.object(Object.fromEntries(databaseNames.map((name) => [databaseVariable(name), databaseUrl])));
 const brokers = z.object({
   KAFKA_BROKERS: logConfig.KAFKA_BROKERS.unwrap(),
   KAFKA_CA_FILE: logConfig.KAFKA_CA_FILE,
@@ -20,21 +18,28 @@ const brokers = z.object({
 });
 
 /** All variables of a pod's reach. */
-export const connectionConfig = databases.extend(brokers.shape);
+export function connectionConfigOf(databases: { name: string }[]) {
+  return databasesConfigOf(databases).extend(brokers.shape);
+}
+
+function databasesConfigOf(databases: { name: string }[]) {
+  return z.object(Object.fromEntries(databases.map(({ name }) => [databaseVariable(name), databaseUrl])));
+}
 
 /**
  * How a pod reaches what the platform keeps, each server by one user: `ORDERS_DATABASE_URL` and so on, and the variables by which a
  * service is told of Kafka and RabbitMQ, with `RABBITMQ_MANAGEMENT_URL`.
+ * @param databases those that the pod needs.
  * @throws CodedError `config-invalid`
  */
-export function readConnectionInfo(env: NodeJS.ProcessEnv): ConnectionInfo {
-  const urls = readConfig(databases, env);
+export function readConnectionInfo(databases: { name: string }[], env: NodeJS.ProcessEnv): ConnectionInfo {
+  const urls = readConfig(databasesConfigOf(databases), env);
   const access = toBrokerCredentials(readConfig(brokers, env));
   return {
     topology: 'environment',
     operator: access,
     ledger: access,
-    databases: Object.fromEntries(databaseNames.map((name) => [name, urls[databaseVariable(name)] ?? ''])),
+    databases: Object.fromEntries(databases.map(({ name }) => [name, urls[databaseVariable(name)] ?? ''])),
   };
 }
 
@@ -62,6 +67,6 @@ function toBrokerCredentials(settings: z.infer<typeof brokers>): BrokerCredentia
 }
 
 /** `ORDER_HISTORY_DATABASE_URL` for `order_history`. */
-function databaseVariable(name: DatabaseName): string {
+function databaseVariable(name: string): string {
   return `${name.toUpperCase()}_DATABASE_URL`;
 }

@@ -4,7 +4,6 @@ import { shopInvariants } from './ledger/invariants.ts';
 export default system('tradewind-shop', {
   title: 'Tradewind',
   description: 'Orders, customers, products and notifications.',
-  correlatedBy: 'orderId',
   counts: '/history/counts',
   replicated: ['orders', 'order-history'],
   services: [

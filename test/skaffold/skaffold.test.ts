@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, test } from '@jest/globals';
-import { serviceNames } from '@tradewind/access/service-names.ts';
+import { serviceNames } from '../shop-processes.ts';
 import { describeWith } from '../describe-with.ts';
 import { renderManifests } from '../../charts/test/helm.ts';
 import { podOf, findManifest } from '../../charts/test/manifest.ts';

@@ -1,6 +1,6 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, openSync, readFileSync } from 'node:fs';
+import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { requireDatabaseUrl } from '@tradewind/access/brokers.ts';
 import type { Announcement } from '@tradewind/access/connection-info.ts';
@@ -38,7 +38,7 @@ export class RunningVersion implements Target {
     const { folder = createDataFolder(version.name), settings } = options;
     const log = path.join(folder, 'output.log');
     const output = openSync(log, 'w');
-    const child = spawn(nodeOf(version), ['platform/embedded/main.ts'], {
+    const child = spawn(nodeOf(version), [startFileOf(version)], {
       cwd: version.root,
       env: cleanEnvironment({ ...settings, PORT: '0', DATA: folder }),
       stdio: ['ignore', output, output],
@@ -72,4 +72,10 @@ export class RunningVersion implements Target {
 
 function hasExited({ exitCode, signalCode }: ChildProcess): boolean {
   return exitCode !== null || signalCode !== null;
+}
+
+/** The file of `make start`, which the releases up to 0.2.0 have elsewhere. */
+function startFileOf({ root }: Version): string {
+  const file = 'services/shop/start.ts';
+  return existsSync(path.join(root, file)) ? file : 'platform/embedded/main.ts';
 }

@@ -1,10 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { serviceNames, type ServiceName } from '@tradewind/access/service-names.ts';
 import { serviceEnvironment, type FleetSettings } from '@tradewind/compose/fleet/environment.ts';
 import { ServiceProcess } from '@tradewind/compose/fleet/service-process.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
+import { shop } from '@tradewind/shop/loaded.ts';
+import { serviceNames } from '../../../test/shop-processes.ts';
 import { say } from '../harness/progress.ts';
 import { compileCacheFolder } from '../harness/scratch.ts';
 import type { Version } from '../harness/version.ts';
@@ -24,7 +25,7 @@ export interface MixedFleetOptions {
 }
 
 interface Slot {
-  service: ServiceName;
+  service: string;
   version: Version;
   port: number;
   adminPort: number;
@@ -61,20 +62,20 @@ export class MixedFleet {
     return this.#gateways[this.#requests % this.#gateways.length]?.url ?? '';
   }
 
-  processOf(service: ServiceName, version: Version): ServiceProcess {
+  processOf(service: string, version: Version): ServiceProcess {
     const found = this.#processes.find((each) => each.version === version && each.process.service === service);
     if (!found) throw new Error(`The fleet has no ${service} of ${version.name}.`);
     return found.process;
   }
 
-  async start(service: ServiceName, version: Version): Promise<void> {
+  async start(service: string, version: Version): Promise<void> {
     const process = this.processOf(service, version);
     process.start();
     await process.waitUntilReady(READY_WITHIN_MS);
     if (service === 'gateway') this.#gateways.push(process);
   }
 
-  async stop(service: ServiceName, version: Version): Promise<void> {
+  async stop(service: string, version: Version): Promise<void> {
     const process = this.processOf(service, version);
     this.#gateways = this.#gateways.filter((each) => each !== process);
     await process.stop();
@@ -90,15 +91,14 @@ const originOf = (port: number) => `http://127.0.0.1:${port}`;
 function sharedSettings(slots: Slot[], { folder, jwks }: MixedFleetOptions): Omit<FleetSettings, 'servers'> {
   const jwksFile = path.join(folder, 'jwks.json');
   writeFileSync(jwksFile, JSON.stringify(jwks));
-  const originsOf = (name: ServiceName) =>
-    slots.filter(({ service }) => service === name).map(({ port }) => originOf(port));
+  const originsOf = (name: string) => slots.filter(({ service }) => service === name).map(({ port }) => originOf(port));
   return {
-    origins: Object.fromEntries(serviceNames.map((name) => [name, originsOf(name)])) as FleetSettings['origins'],
+    origins: Object.fromEntries(serviceNames.map((name) => [name, originsOf(name)])),
     jwksFile,
     console: '',
     secret: randomBytes(32).toString('base64url'),
     logLevel: 'warn',
-    corsOrigins: [],
+    system: shop,
   };
 }
 
@@ -111,7 +111,7 @@ function createProcess(
   return new ServiceProcess({
     service,
     name: `${service} of ${version.name}`,
-    root: version.root,
+    program: [path.join(version.root, 'services', service, 'main.ts')],
     url: originOf(ports.port),
     admin: originOf(ports.adminPort),
     log: path.join(folder, `${service}-${version.name}-process.log`),

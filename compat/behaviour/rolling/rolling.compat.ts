@@ -1,23 +1,23 @@
 import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { openLedger } from '@tradewind/access/ledger.ts';
-import { ledgerSystem } from '@tradewind/shop/ledger/system.ts';
-import { serviceNames, type ServiceName } from '@tradewind/access/service-names.ts';
+import { shop } from '@tradewind/shop/loaded.ts';
 import { tokenIdentity } from '@tradewind/access/token-identity.ts';
 import { openLocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { cacheToken } from '@tradewind/client/cache-token.ts';
 import { RetryingClient } from '@tradewind/client/client.ts';
-import { registerWorkload } from '@tradewind/demo/register.ts';
-import { embeddedDatabaseNames } from '@tradewind/embedded/adapters.ts';
+import { registerWorkload } from '@tradewind/shop/demo/register.ts';
+import { embeddedDatabasesOf } from '@tradewind/access/databases.ts';
 import { startPostgres, type PostgresServer } from '@tradewind/embedded/postgres/server.ts';
 import { readWholeNumber } from '@tradewind/host/read-whole-number.ts';
 import { formatCheckResult } from '@tradewind/ledger/format.ts';
 import { waitUntilSettled } from '@tradewind/ledger/wait.ts';
-import { countAttempts } from '@tradewind/load/attempts.ts';
-import { findOrders } from '@tradewind/load/find-orders.ts';
-import { acknowledgedOrders, createLocalLoad, type LoadRun } from '@tradewind/load/load-run.ts';
-import { createLongWorkload } from '@tradewind/load/long-workload.ts';
+import { countAttempts } from '@tradewind/shop/load/attempts.ts';
+import { findOrders } from '@tradewind/shop/load/find-orders.ts';
+import { acknowledgedOrders, createLocalLoad, type LoadRun } from '@tradewind/shop/load/load-run.ts';
+import { createLongWorkload } from '@tradewind/shop/load/long-workload.ts';
+import { serviceNames } from '../../../test/shop-processes.ts';
 import { waitUntil } from '../../../test/wait-until.ts';
 import { releases } from '../../releases.ts';
 import { say } from '../harness/progress.ts';
@@ -49,7 +49,7 @@ beforeAll(async () => {
   say(`${release.name} starts alone, and gets ${perSecond} orders a second`);
   const folder = createDataFolder(RUN);
   postgres = await startPostgres({ folder: path.join(folder, 'postgres'), say });
-  await postgres.createDatabases([...embeddedDatabaseNames]);
+  await postgres.createDatabases(embeddedDatabasesOf(shop));
   const issuer = await openLocalIssuer({ folder, ...tokenIdentity, clock });
   const settings = UPGRADE_SETTINGS[release.name] ?? {};
   fleet = await MixedFleet.create({ versions: [release, today], folder, databaseUrl, jwks: issuer.jwks, settings });
@@ -85,8 +85,8 @@ test(`${release.name} is upgraded to today's service by service under load, and 
     await load.stop();
   }
   const followed = await following;
-  const databases = Object.fromEntries(embeddedDatabaseNames.map((name) => [name, databaseUrl(name)]));
-  const ledger = await openLedger(ledgerSystem, { topology: 'embedded', databases });
+  const databases = Object.fromEntries(embeddedDatabasesOf(shop).map((name) => [name, databaseUrl(name)]));
+  const ledger = await openLedger(shop, { topology: 'embedded', databases });
   const check = () => ledger.check(() => [...acknowledgedOrders(load), ...followed.acknowledged]);
   const verdict = await waitUntilSettled(check, { clock, waitMs: PATIENCE_MS }).finally(() => ledger.close());
   const counts = countAttempts(load.attempts, await findOrders(databases, RUN));
@@ -114,7 +114,7 @@ async function settleOrdersOn(version: Version): Promise<void> {
 }
 
 /** Starts the next version of a service, lets both versions work side by side, and stops the earlier one. */
-async function replace(service: ServiceName, from: Version, to: Version): Promise<void> {
+async function replace(service: string, from: Version, to: Version): Promise<void> {
   await fleet.start(service, to);
   const countBoth = () =>
     Promise.all([from, to].map((version) => countWork(fleet.processOf(service, version), version, databaseUrl)));
@@ -125,7 +125,7 @@ async function replace(service: ServiceName, from: Version, to: Version): Promis
     return done.every((count) => count >= WORK_SIDE_BY_SIDE);
   };
   await waitUntil(`work by both versions of ${service}`, haveBothWorked, { withinMs: PATIENCE_MS, everyMs: 500 });
-  say(`  ${service} side by side, ${workOf[service].unit}: ${done[0]} by ${from.name}, ${done[1]} by ${to.name}`);
+  say(`  ${service} side by side, ${workOf[service]?.unit}: ${done[0]} by ${from.name}, ${done[1]} by ${to.name}`);
   await fleet.stop(service, from);
 }
 

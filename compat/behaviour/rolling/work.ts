@@ -1,4 +1,3 @@
-import type { ServiceName } from '@tradewind/access/service-names.ts';
 import type { ServiceProcess } from '@tradewind/compose/fleet/service-process.ts';
 import { sql } from '../harness/sql.ts';
 import type { Version } from '../harness/version.ts';
@@ -14,7 +13,7 @@ const NOTE_APPENDS = `
   create trigger note_append after insert on events for each row execute function note_append();`;
 
 /** What shows that a process has worked. Without `samples` of a metric, it is the events in the service's store. */
-export const workOf: Record<ServiceName, { unit: string; samples?: RegExp }> = {
+export const workOf: Record<string, { unit: string; samples?: RegExp }> = {
   customers: { unit: 'events stored' },
   inventory: { unit: 'events stored' },
   payments: { unit: 'events stored' },
@@ -43,7 +42,7 @@ export async function countWork(
   version: Version,
   databaseUrl: (name: string) => string,
 ): Promise<number> {
-  const { samples } = workOf[service];
+  const { samples } = workOf[service] ?? {};
   if (!samples) {
     const count = `select count(*)::int from noted_appends where version = '${markOf(version)}'`;
     return (await sql<{ count: number }>(databaseUrl(service), count))[0]?.count ?? 0;

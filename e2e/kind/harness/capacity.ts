@@ -1,4 +1,4 @@
-import type { Outcomes } from '@tradewind/demo/outcomes.ts';
+import type { Outcomes } from '@tradewind/shop/demo/outcomes.ts';
 
 /** What was measured at one rate of orders; 0 is idle. */
 export interface RateMeasurement {

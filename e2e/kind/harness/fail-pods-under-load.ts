@@ -1,6 +1,5 @@
 import { expect } from '@jest/globals';
-import { serviceAccess } from '@tradewind/access/service-access.ts';
-import { serviceNames } from '@tradewind/access/service-names.ts';
+import { accessOfProcess, serviceNames } from '../../../test/shop-processes.ts';
 import { assertsGoals, injectUnderKindLoad, type KindFault } from './inject-under-load.ts';
 import type { KindTestBed } from './kind-test-bed.ts';
 import { failPods, type PodFailure } from './last-request.ts';
@@ -20,7 +19,7 @@ export async function failPodsUnderLoad(
 ): Promise<void> {
   const { cluster } = testBed;
   const failing = new Set(pods.map(({ metadata }) => metadata.uid));
-  const asking = serviceNames.filter((name) => serviceAccess[name].calls.length > 0);
+  const asking = serviceNames.filter((name) => accessOfProcess(name).calls.length > 0);
   const callers = (await Promise.all(asking.map((name) => podsOf(cluster, name))))
     .flat()
     .filter((pod) => isReady(pod) && !failing.has(pod.metadata.uid));

@@ -2,8 +2,8 @@ import { resolveCluster } from '@tradewind/kubernetes/kubectl/cluster.ts';
 import { kubectl, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import { runJob } from '@tradewind/kubernetes/job/run.ts';
 import { checkLedgerInCluster } from '@tradewind/kubernetes/connect-with-kubectl.ts';
-import { decodeStoredOrders, type StoredOrders } from '@tradewind/load/attempts.ts';
-import { RemoteLoad } from '@tradewind/load/remote-load.ts';
+import { decodeStoredOrders, type StoredOrders } from '@tradewind/shop/load/attempts.ts';
+import { RemoteLoad } from '@tradewind/shop/load/remote-load.ts';
 import type { TestBed } from '../../harness/test-bed.ts';
 import { workersOf } from './nodes.ts';
 import type { Pod } from './pods.ts';
@@ -63,7 +63,7 @@ async function findOrdersIn(cluster: Cluster, run: string): Promise<StoredOrders
   const lines: string[] = [];
   const code = await runJob(cluster, {
     cronJob: 'operator',
-    args: ['platform/kubernetes/load/found.ts'],
+    args: ['services/shop/load/job/found.ts'],
     env: { RUN: run },
     onLine: (text) => lines.push(text),
   });
@@ -90,7 +90,7 @@ function clusterLoad(
     run: (line) =>
       runJob(cluster, {
         cronJob: 'operator',
-        args: ['platform/kubernetes/load/main.ts'],
+        args: ['services/shop/load/job/main.ts'],
         env: {
           RUN: run,
           LOAD: String(perSecond),

@@ -5,17 +5,31 @@ import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import type { DeclaredService } from '../service.ts';
 import { assembleSystem, type System, type SystemDeclaration } from '../system.ts';
 
-/** A system with the absolute path of the file that declares it. */
-export type LoadedSystem = System & { file: string };
+export interface LoadedSystem extends System {
+  /** The absolute path of the file that declares it. */
+  file: string;
+  /** The same for each service that has a file of its own, by its name. */
+  serviceFiles: ReadonlyMap<string, string>;
+}
 
 /** Loads a system and all of its services. @throws CodedError `declaration-invalid`, or what a file throws */
 export async function loadSystem(given: string): Promise<LoadedSystem> {
   const file = path.resolve(given);
   const declaration = await loadDefault<SystemDeclaration>(file, 'system');
   const services: DeclaredService[] = [];
-  for (const each of declaration.services)
-    services.push(typeof each === 'string' ? await loadService(path.resolve(path.dirname(file), each)) : each);
-  return { ...assembleSystem(declaration, services), file };
+  const serviceFiles = new Map<string, string>();
+  for (const each of declaration.services) {
+    if (typeof each !== 'string') {
+      if (each?.kind !== 'service') refuseDeclaration(`${file} lists something that is neither a service nor a path`);
+      services.push(each);
+      continue;
+    }
+    const its = path.resolve(path.dirname(file), each);
+    const declared = await loadService(its);
+    services.push(declared);
+    serviceFiles.set(declared.name, its);
+  }
+  return { ...assembleSystem(declaration, services), file, serviceFiles };
 }
 
 /** Loads one service, and none of the others. @throws as `loadSystem` */

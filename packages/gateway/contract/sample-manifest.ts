@@ -6,7 +6,6 @@ export const sampleManifest: GatewayManifest = {
   services: ['orders', 'order-history', 'customers', 'inventory', 'notifications', 'payments'].map((name) => ({
     name,
   })),
-  correlatedBy: 'orderId',
   routes: [
     { method: 'POST', path: '/orders', service: 'orders', idempotent: true, priority: 2 },
     { method: 'POST', path: '/orders/{orderId}/cancel', service: 'orders', idempotent: true, priority: 2 },

@@ -10,6 +10,7 @@ import { parseDuration } from '../duration.ts';
 import { formatNumber } from '../number-format.ts';
 import { addCommandGroup, addCommand } from '../command-help.ts';
 import { runCommandInCluster } from '../run-command-in-cluster.ts';
+import { loadSystemOf } from '../system-file.ts';
 import { resolveTarget } from '../target.ts';
 import { connectionInfoOf } from '../connection-info.ts';
 import { UserError, writeResult, type CommandContext } from '../terminal.ts';
@@ -57,8 +58,9 @@ export function ledger(program: Command, context: CommandContext): void {
       if (place.type === 'kubernetes')
         return runCommandInCluster(place.cluster, ledgerJob(ids, `${wait}ms`, ...(json ? ['--json'] : [])), context);
       const { openLedger } = await import('@tradewind/access/ledger.ts'); // it takes a while: not for a line of help
-      const { ledgerSystem } = await import('@tradewind/shop/ledger/system.ts');
-      const opened = await openLedger(ledgerSystem, await connectionInfoOf(place, context.env));
+      const { databasesOf } = await import('@tradewind/access/databases.ts');
+      const system = await loadSystemOf(place, context);
+      const opened = await openLedger(system, await connectionInfoOf(place, context.env, databasesOf(system)));
       const shown = createProgress(context.screen);
       try {
         const verdict = await waitUntilSettled(

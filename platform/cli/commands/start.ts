@@ -1,6 +1,9 @@
 import { once } from 'node:events';
+import { statSync } from 'node:fs';
+import path from 'node:path';
 import { Option, type Command } from 'commander';
 import { addCommand } from '../command-help.ts';
+import { findSystemFile } from '../system-file.ts';
 import { UserError, writeResult, type CommandContext } from '../terminal.ts';
 import { wholeNumberParser } from '../whole-number.ts';
 
@@ -9,30 +12,51 @@ interface Options {
   port?: number;
   topology?: string;
   json?: true;
+  watch?: true;
 }
 
-/** `tradewind start`: what `make start` does. */
+/** `tradewind start` */
 export function start(program: Command, context: CommandContext): void {
-  addCommand(program, 'start', {
-    summary: 'start a platform on this machine',
+  addCommand(program, 'start [file]', {
+    summary: 'start a system on this machine',
     description:
-      'Starts every service in one process, on a PostgreSQL of its own, and serves until Ctrl-C. What it keeps is in the data folder.',
-    examples: ['start', 'start --port 9090 --data ./mine'],
+      'Starts every service of a system in one process, on a PostgreSQL of its own, and serves until Ctrl-C. What it keeps is in the data folder. ' +
+      'The system is the one that the file declares, or else ./system.ts (.mts, .js, .mjs), or else the shop.',
+    examples: ['start', 'start hotel/system.ts --watch', 'start --port 9090 --data ./mine'],
     exits: { 0: 'it was told to stop' },
   })
     .addOption(portOption())
-    .action(async (_: object, command: Command) => {
-      const { port, data, topology = 'embedded', json } = command.optsWithGlobals<Options>();
+    .option('--watch', 'restart the services when one of their files is saved; the data stays')
+    .action(async (given: string | undefined, _: object, command: Command) => {
+      const { port, data, topology = 'embedded', json, watch } = command.optsWithGlobals<Options>();
       if (topology !== 'embedded')
         throw new UserError(`start knows no topology but embedded; \`demo --topology ${topology}\` plays orders there`);
       const told = once(context.interrupted(), 'abort');
-      const { servePlatform } = await import('@tradewind/embedded/serve.ts'); // it takes a while: not for a line of help
-      await servePlatform(withOverrides(context.env, { PORT: port, DATA: data }), {
+      const own = given === undefined ? findSystemFile('.') : resolveSystemFile(given);
+      // They take a while: not for a line of help.
+      const { formatWelcome } = await import('@tradewind/embedded/welcome.ts');
+      const serve = watch
+        ? (await import('@tradewind/embedded/watch/watch.ts')).watchPlatform
+        : (await import('@tradewind/embedded/serve.ts')).servePlatform;
+      await serve(own ?? context.edition.system.file, withOverrides(context.env, { PORT: port, DATA: data }), {
         say: context.err,
         stopRequested: told,
-        onReady: ({ origin, folder }) => json && writeResult(context, json, { gateway: origin, folder }, () => ''),
+        onReady(serving) {
+          const { origin, folder } = serving;
+          if (own !== undefined) context.err(formatWelcome(serving));
+          if (json) writeResult(context, json, { gateway: origin, folder }, () => '');
+        },
       });
     });
+}
+
+/** @param given a file, or the folder that has it. @throws UserError */
+function resolveSystemFile(given: string): string {
+  if (!statSync(given, { throwIfNoEntry: false })?.isDirectory()) return path.resolve(given);
+  const found = findSystemFile(given);
+  if (!found)
+    throw new UserError(`the folder ${given} has no system.ts that imports tradewind: name the file of the system`);
+  return found;
 }
 
 export function portOption(): Option {

@@ -9,6 +9,7 @@ import { colourStates } from '../colour-states.ts';
 import { findUnready, formatPlatformSummary, type PlatformSummary } from '../platform-summary.ts';
 import { readProcessReports, type ServiceProcessReport } from '../process-reports.ts';
 import { runCommandInCluster } from '../run-command-in-cluster.ts';
+import { foreignSystemOf } from '../system-file.ts';
 import { resolveTarget, type PlatformTarget } from '../target.ts';
 import { firstLine, UserError, writeResult, type CommandContext } from '../terminal.ts';
 
@@ -17,7 +18,7 @@ export function status(program: Command, context: CommandContext): void {
   addCommand(program, 'status', {
     summary: 'whether the services are ready, and how much is where',
     description:
-      'Says whether each service is ready, counts orders and sagas, and shows what queues hold, how far consumers are behind, and how each process is. If the gateway or a broker does not answer, it shows the rest.',
+      'Says whether each service is ready, counts what the system counts (the shop: orders and sagas), and shows what queues hold, how far consumers are behind, and how each process is. If the gateway or a broker does not answer, it shows the rest.',
     examples: ['status', 'status --json | jq .services', 'status && echo all ready'],
     exits: { 0: 'every service is ready', 1: 'a service is not' },
   }).action(async ({ json }: { json?: true }, command: Command) => {
@@ -47,13 +48,12 @@ async function askGateway(command: Command, context: CommandContext, place: Plat
     command,
     context,
     async (api) => {
-      const [services, counts] = await Promise.all([fetchReadiness(api), fetchCounts(api)]);
+      const [services, counts] = await Promise.all([fetchReadiness(api), describeCounts(api, place, context)]);
       return {
         gateway: api.origin,
         ...(place.type === 'folder' && { pid: place.platform.pid }),
         services,
-        orders: counts?.orders,
-        sagas: counts?.sagas,
+        ...counts,
       };
     },
     { retryWindowMs: 0 },
@@ -96,12 +96,24 @@ async function fetchReadiness(api: OperatorApi): Promise<Record<string, string>>
   return (body as { services?: Record<string, string> }).services ?? { gateway: 'unready' };
 }
 
-/** Undefined while the read model does not answer. */
-async function fetchCounts(
+/** The shop's counts have fields of their own, as released. */
+async function describeCounts(
   api: OperatorApi,
-): Promise<{ orders: Record<string, number>; sagas: Record<string, number> } | undefined> {
-  const { status, body } = await api.send({ method: 'GET', path: '/history/counts' });
-  return status === 200 ? (body as { orders: Record<string, number>; sagas: Record<string, number> }) : undefined;
+  place: PlatformTarget,
+  context: CommandContext,
+): Promise<PlatformSummary> {
+  if (place.type === 'folder' && foreignSystemOf(place, context) !== undefined) {
+    const { systemName: system, counts: path } = place.platform;
+    return { system, counts: path === undefined ? {} : await fetchCounts(api, path) };
+  }
+  const counts = await fetchCounts(api, '/history/counts');
+  return { orders: counts?.['orders'], sagas: counts?.['sagas'] };
+}
+
+/** Undefined while the service that counts does not answer. */
+async function fetchCounts(api: OperatorApi, path: string): Promise<PlatformSummary['counts']> {
+  const { status, body } = await api.send({ method: 'GET', path });
+  return status === 200 ? (body as PlatformSummary['counts']) : undefined;
 }
 
 async function readLags(log: Log): Promise<{ group: string; lag: number }[]> {

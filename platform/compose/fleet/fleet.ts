@@ -3,34 +3,36 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { serveAdmin } from '@tradewind/chassis/http/express/admin.ts';
 import { listen } from '@tradewind/chassis/http/express/listen.ts';
-import { openLocalIssuer, type TokenSubject } from '@tradewind/chassis/jose/issuer.ts';
+import { openLocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { bundle } from '@tradewind/console/bundle.ts';
 import { mountConsole } from '@tradewind/console/mount.ts';
-import type { PlatformStatus } from '@tradewind/console/status.ts';
 import { TraceStore } from '@tradewind/console/traces/store.ts';
 import { openBrokers } from '@tradewind/access/brokers.ts';
-import type { Platform } from '@tradewind/access/platform.ts';
+import { pickVariables, type Environment, type Replicas } from '@tradewind/access/local-config.ts';
+import type { RunningServices } from '@tradewind/access/platform.ts';
+import { openStatusReader } from '@tradewind/access/status-reader.ts';
+import { manifestOf } from '@tradewind/declaration/manifest.ts';
+import type { LoadedSystem } from '@tradewind/declaration/system/load.ts';
 import type { ConnectionInfo } from '@tradewind/access/connection-info.ts';
 import { tokenIdentity } from '@tradewind/access/token-identity.ts';
 import { openLedger } from '@tradewind/access/ledger.ts';
-import { ledgerSystem } from '@tradewind/shop/ledger/system.ts';
 import { writeScrapeTargets } from '@tradewind/access/scrape-targets.ts';
 import { toLedgerReport } from '@tradewind/access/ledger-check.ts';
 import { recordVerdicts } from '@tradewind/access/ledger-metrics.ts';
-import type { CheckResult } from '@tradewind/ledger/check-result.ts';
-import { serviceNames, type ServiceName } from '@tradewind/access/service-names.ts';
 import { Registry } from 'prom-client';
 import { ServiceProcess } from './service-process.ts';
 import { readReplicas } from './replicas.ts';
-import { serviceEnvironment, type OrdersApiSettings, type ServerConnections } from './environment.ts';
+import { serviceEnvironment, type ServerConnections } from './environment.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
-import { fetchOrderCounts, openStatusReader } from './status-reader.ts';
 
 const READY_WITHIN_MS = 90_000;
 const ANSWER_MS = 50;
+/** The gateway reads it from the data folder. */
+const MANIFEST = 'manifest.json';
 
 export interface FleetOptions {
+  system: LoadedSystem;
   servers: ServerConnections;
   /** How this process, the console and the ledger connect to the servers. */
   reach: ConnectionInfo;
@@ -38,43 +40,33 @@ export interface FleetOptions {
   folder: string;
   /** Port of the gateway; 0 picks a free one. */
   port: number;
-  /** Number of processes of a service; default 1. Of several gateways one serves, and the others stand by for its port. */
-  replicas?: Partial<Record<ServiceName, number>>;
+  replicas?: Replicas;
   logLevel?: string;
-  /** Whose web pages may call the API from a browser. Default none. */
-  corsOrigins?: string[];
-  ordersApi?: OrdersApiSettings | undefined;
-  /** Environment variables of OpenTelemetry. Where they ask for traces and name no collector, the console is it. */
-  telemetry?: Record<string, string>;
+  /**
+   * Settings of the services and the gateway, and the variables of OpenTelemetry. Where those ask for traces and name no
+   * collector, the console is it.
+   */
+  env?: Environment;
   say(line: string): void;
 }
 
 /** All services, each in a process of its own. */
-export interface Fleet {
-  /** Of the gateway. */
-  origin: string;
+export interface Fleet extends Required<RunningServices> {
+  /** In the order in which they start. */
   services: ServiceProcess[];
-  /** Origin of each one's admin port. */
-  admin: Record<string, string>;
-  token(subject: TokenSubject): Promise<string>;
-  status(): Promise<PlatformStatus>;
-  replicas: NonNullable<Platform['replicas']>;
-  /** @param acknowledged ids of orders that the API has accepted: each must exist. */
-  checkLedger(acknowledged?: () => Iterable<string>): Promise<CheckResult>;
-  /** Services first, in the reverse of the order in which they started. */
-  stop(): Promise<void>;
 }
 
 /** @throws Error in one line for a user when a service does not start. */
 export async function startFleet(options: FleetOptions): Promise<Fleet> {
-  const { folder, reach } = options;
+  const { system, folder, reach } = options;
+  const manifest = manifestOf(system);
   const closing: (() => Promise<void>)[] = [];
   const stop = async (): Promise<void> => {
     for (const close of closing.splice(0).reverse()) await close();
   };
   try {
     const issuer = await openLocalIssuer({ folder, ...tokenIdentity, clock });
-    const ledger = await openLedger(ledgerSystem, reach);
+    const ledger = await openLedger(system, reach);
     closing.push(() => ledger.close());
     const metrics = new Registry();
     const checkLedger = recordVerdicts((acknowledged) => ledger.check(acknowledged), metrics);
@@ -84,21 +76,22 @@ export async function startFleet(options: FleetOptions): Promise<Fleet> {
     closing.push(() => brokers.close());
     const operator = () => issuer.issue({ operator: 'console' });
     let origin = '';
-    const observer = openStatusReader({
+    const observer = openStatusReader(system, {
       databases: reach.databases,
       brokers,
-      counts: async () => fetchOrderCounts(origin, await operator()),
+      gateway: async () => ({ origin, token: await operator() }),
     });
     closing.push(() => observer.close());
     let services: ServiceProcess[] = [];
     const status = () => observer.status();
-    const replicas = () => readReplicas(services);
+    const replicas = () => readReplicas(system, services);
     const files = await bundle();
     const console = await listen(notFoundHandler, {
       port: 0,
       clock,
       mounts: (app) =>
         mountConsole(app, files, {
+          system: manifest,
           status,
           replicas,
           control(name, action) {
@@ -115,6 +108,7 @@ export async function startFleet(options: FleetOptions): Promise<Fleet> {
     closing.push(() => console.stop());
     const jwksFile = path.join(folder, 'jwks.json');
     writeFileSync(jwksFile, JSON.stringify(issuer.jwks));
+    writeFileSync(path.join(folder, MANIFEST), JSON.stringify(manifest));
     services = await createProcesses(options, { jwksFile, console: console.url });
     closing.push(() => stopAll(services));
     origin = services.find(({ service }) => service === 'gateway')?.url ?? '';
@@ -147,22 +141,13 @@ export async function startFleet(options: FleetOptions): Promise<Fleet> {
 const notFoundHandler = () => Promise.resolve({ status: 404, headers: {}, body: '' });
 
 async function createProcesses(
-  {
-    servers,
-    folder,
-    port,
-    replicas = {},
-    logLevel = 'info',
-    corsOrigins = [],
-    ordersApi,
-    telemetry = {},
-    say,
-  }: FleetOptions,
+  { system, servers, folder, port, replicas = {}, logLevel = 'info', env = {}, say }: FleetOptions,
   places: { jwksFile: string; console: string },
 ): Promise<ServiceProcess[]> {
   const logs = path.join(folder, 'logs');
   mkdirSync(logs, { recursive: true, mode: 0o700 });
-  const numbered = serviceNames.flatMap((service) =>
+  const names = [...system.services.map(({ name }) => name), 'gateway'];
+  const numbered = names.flatMap((service) =>
     Array.from({ length: replicas[service] ?? 1 }, (_, at) => ({
       service,
       name: at === 0 ? service : `${service}-${at + 1}`,
@@ -177,18 +162,16 @@ async function createProcesses(
     port: each.service === 'gateway' ? gatewayPort : (ports[2 * at] ?? 0),
     adminPort: ports[2 * at + 1] ?? 0,
   }));
-  const originsOf = (service: ServiceName) =>
+  const originsOf = (service: string) =>
     placed.filter((each) => each.service === service).map((each) => localOrigin(each.port));
-  const origins = Object.fromEntries(serviceNames.map((service) => [service, originsOf(service)])) as Record<
-    ServiceName,
-    string[]
-  >;
+  const origins = Object.fromEntries(names.map((service) => [service, originsOf(service)]));
   return placed.map(
     ({ service, name, ...at }) =>
       new ServiceProcess({
         service,
         name,
         say,
+        program: [path.join(import.meta.dirname, 'main.ts'), service, ...sourceOf(service, system, folder)],
         url: localOrigin(at.port),
         admin: localOrigin(at.adminPort),
         log: path.join(logs, `${name}.log`),
@@ -197,9 +180,8 @@ async function createProcesses(
           origins,
           logLevel,
           secret,
-          corsOrigins,
-          ordersApi,
-          telemetry: withCollector(telemetry, places.console),
+          system,
+          env: withCollector(env, places.console),
           gatewayHolder,
           ...places,
         }),
@@ -208,17 +190,24 @@ async function createProcesses(
   );
 }
 
+/** What a process loads: the gateway the manifest, and a service its own file, or else that of the system. */
+function sourceOf(service: string, { file, serviceFiles }: LoadedSystem, folder: string): [kind: string, file: string] {
+  if (service === 'gateway') return ['manifest', path.join(folder, MANIFEST)];
+  const own = serviceFiles.get(service);
+  return own === undefined ? ['system', file] : ['service', own];
+}
+
 /** Traces that are asked for go to the console if no collector is named: a twentieth, so that it keeps up under load. */
-function withCollector(telemetry: Record<string, string>, console: string): Record<string, string> {
-  const { OTEL_TRACES_EXPORTER: exporter, OTEL_EXPORTER_OTLP_ENDPOINT: collector } = telemetry;
-  if (exporter !== 'otlp' || collector !== undefined) return telemetry;
+function withCollector(env: Environment, console: string): Environment {
+  const { OTEL_TRACES_EXPORTER: exporter, OTEL_EXPORTER_OTLP_ENDPOINT: collector } = env;
+  if (exporter !== 'otlp' || collector) return env;
   return {
     OTEL_EXPORTER_OTLP_TRACES_ENDPOINT: `${console}/v1/traces`,
     OTEL_EXPORTER_OTLP_TRACES_PROTOCOL: 'http/json',
     OTEL_BSP_SCHEDULE_DELAY: '500', // somebody may be looking
     OTEL_TRACES_SAMPLER: 'parentbased_traceidratio',
     OTEL_TRACES_SAMPLER_ARG: '0.05',
-    ...telemetry,
+    ...pickVariables(env, () => true),
   };
 }
 

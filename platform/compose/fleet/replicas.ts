@@ -1,36 +1,37 @@
-import { serviceAccess } from '@tradewind/access/service-access.ts';
-import { serviceNames } from '@tradewind/access/service-names.ts';
 import { readCalledServices, type CallerMetrics } from '@tradewind/console/called-services.ts';
 import type { ReplicaView } from '@tradewind/console/status.ts';
+import type { System } from '@tradewind/declaration/system.ts';
 import type { ServiceProcess } from './service-process.ts';
 
 /** Short, so that a caller that is slow does not hold up the view of the others. */
 const ANSWER_WITHIN_MS = 250;
 
 /** What the gateway and other callers know of the services, with the condition of each process. */
-export async function readReplicas(services: ServiceProcess[]): Promise<Pick<ReplicaView, 'services' | 'gateways'>> {
+export async function readReplicas(
+  system: System,
+  services: ServiceProcess[],
+): Promise<Pick<ReplicaView, 'services' | 'gateways'>> {
   const gateways = services.filter(({ service }) => service === 'gateway');
+  const calling = system.services.filter(({ needs }) => needs.calls.length > 0).map(({ name }) => name);
   const callers = [
     ...gateways.filter(({ holdsPort }) => holdsPort !== false),
-    ...services.filter(({ service }) => service !== 'gateway' && serviceAccess[service].calls.length > 0),
+    ...services.filter(({ service }) => calling.includes(service)),
   ];
   const called = readCalledServices(await Promise.all(callers.map(readMetrics)));
   return {
-    services: serviceNames
-      .filter((service) => service !== 'gateway')
-      .map((service) => {
-        const known = called.find((each) => each.service === service);
-        const processes = services.filter((each) => each.service === service);
-        return {
-          ...(known ?? { service, breakers: [], refused: 0 }), // a gateway that just took over has called nobody yet
-          replicas: processes.map(({ name, url, condition, restarts }) => ({
-            ...(known?.replicas.find((replica) => replica.name === url) ?? { requests: 0, inFlight: 0, active: true }),
-            name,
-            condition,
-            restarts,
-          })),
-        };
-      }),
+    services: system.services.map(({ name: service }) => {
+      const known = called.find((each) => each.service === service);
+      const processes = services.filter((each) => each.service === service);
+      return {
+        ...(known ?? { service, breakers: [], refused: 0 }), // a gateway that just took over has called nobody yet
+        replicas: processes.map(({ name, url, condition, restarts }) => ({
+          ...(known?.replicas.find((replica) => replica.name === url) ?? { requests: 0, inFlight: 0, active: true }),
+          name,
+          condition,
+          restarts,
+        })),
+      };
+    }),
     gateways: gateways.flatMap(({ name, condition, restarts, holdsPort }) =>
       holdsPort === undefined ? [] : [{ name, condition, restarts, serves: holdsPort }],
     ),

@@ -1,14 +1,11 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, fstatSync, openSync, readSync, renameSync, statSync } from 'node:fs';
-import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { backoffMs, deathsInARow } from './backoff.ts';
-import type { ServiceName } from '@tradewind/access/service-names.ts';
 import { readHolder } from '@tradewind/service-runner/active-passive/holder.ts';
 import type { ReplicaAction, ReplicaCondition } from '@tradewind/console/status.ts';
 
-const ROOT = path.resolve(import.meta.dirname, '../../..');
 const STOP_WITHIN_MS = 30_000;
 const READY_EVERY_MS = 50;
 const LOG_LIMIT = 10_000_000;
@@ -17,7 +14,7 @@ const SLOW_CYCLE_MS = 50;
 const UNRECOVERABLE_EXIT_CODE = 2;
 
 export interface ServiceProcessOptions {
-  service: ServiceName;
+  service: string;
   /** `orders`, or `orders-2` for a second one. */
   name: string;
   /** Origin of its HTTP API. */
@@ -27,8 +24,8 @@ export interface ServiceProcessOptions {
   env: Record<string, string>;
   /** What it says is appended here. */
   log: string;
-  /** Installed copy of Tradewind whose service runs. Default: this one. */
-  root?: string;
+  /** The file that Node.js runs, and its arguments. */
+  program: string[];
   /** File that says which of several processes has the port of `url`. */
   portHolder?: string;
   say(line: string): void;
@@ -36,7 +33,7 @@ export interface ServiceProcessOptions {
 
 /** A service as a process that is started again whenever it dies, until it is told to stop. */
 export class ServiceProcess {
-  readonly service: ServiceName;
+  readonly service: string;
   readonly name: string;
   readonly url: string;
   readonly admin: string;
@@ -157,19 +154,14 @@ export class ServiceProcess {
   #spawn(): void {
     const file = openLogFile(this.log);
     const begun = Date.now();
-    const { env, service, root = ROOT } = this.#options;
+    const { env, program } = this.#options;
     // Nothing is sent on the channel: it closes when this process dies, and then the child stops.
-    const child = spawn(
-      process.execPath,
-      [...process.execArgv, '--max-semi-space-size=6', path.join(root, 'services', service, 'main.ts')],
-      {
-        // In a group of its own: Ctrl-C in a terminal goes to this process, which stops them in order.
-        cwd: root,
-        env: { NODE_COMPILE_CACHE: process.env['NODE_COMPILE_CACHE'], ...env },
-        stdio: ['ignore', file, file, 'ipc'],
-        detached: true,
-      },
-    );
+    const child = spawn(process.execPath, [...process.execArgv, '--max-semi-space-size=6', ...program], {
+      // In a group of its own: Ctrl-C in a terminal goes to this process, which stops them in order.
+      env: { NODE_COMPILE_CACHE: process.env['NODE_COMPILE_CACHE'], ...env },
+      stdio: ['ignore', file, file, 'ipc'],
+      detached: true,
+    });
     closeSync(file);
     this.#process = child;
     child.once('error', () => undefined);

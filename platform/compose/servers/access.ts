@@ -1,7 +1,8 @@
 import type { PasswordCredentials, ConnectionInfo } from '@tradewind/access/connection-info.ts';
 import type { ServerConnections } from '../fleet/environment.ts';
-import { databaseNames, type DatabaseName } from '@tradewind/access/service-access.ts';
-import { postgresRole, type ServerUser } from './accounts.ts';
+import { databasesOf } from '@tradewind/access/databases.ts';
+import type { System } from '@tradewind/declaration/system.ts';
+import { postgresRole } from './accounts.ts';
 import type { ServerPorts } from './docker.ts';
 import type { GeneratedFiles } from './generate.ts';
 import { VHOST } from './rabbitmq.ts';
@@ -12,16 +13,22 @@ const HOST = '127.0.0.1';
 export interface ServerAccess {
   /** Certificate of the authority that signed the servers' (PEM). */
   caFile: string;
-  database(name: DatabaseName, user: ServerUser): string;
-  brokers(user: ServerUser): PasswordCredentials;
+  database(name: string, user: string): string;
+  /** As PostgreSQL's own superuser. */
+  administration: string;
+  brokers(user: string): PasswordCredentials;
 }
 
-export function createServerAccess({ passwords, caFile }: GeneratedFiles, ports: ServerPorts): ServerAccess {
+export function createServerAccess(
+  { passwords, caFile }: Pick<GeneratedFiles, 'passwords' | 'caFile'>,
+  ports: ServerPorts,
+): ServerAccess {
   const tls = `sslmode=verify-full&sslrootcert=${encodeURIComponent(caFile)}`;
   return {
     caFile,
     database: (name, user) =>
       `postgres://${postgresRole(user)}:${passwords('postgres', user)}@${HOST}:${ports.postgres}/${name}?${tls}`,
+    administration: `postgres://postgres:${passwords('postgres', 'admin')}@${HOST}:${ports.postgres}/postgres?${tls}`,
     brokers: (user) => ({
       kafka: { caFile, brokers: [`${HOST}:${ports.kafka}`], username: user, password: passwords('kafka', user) },
       rabbitmq: {
@@ -34,10 +41,10 @@ export function createServerAccess({ passwords, caFile }: GeneratedFiles, ports:
 }
 
 /** For the console, the ledger and the command line: databases by the user that only reads. */
-export function toConnectionInfo({ database, brokers }: ServerAccess): ConnectionInfo {
+export function toConnectionInfo(system: System, { database, brokers }: ServerAccess): ConnectionInfo {
   return {
     topology: 'compose',
-    databases: Object.fromEntries(databaseNames.map((name) => [name, database(name, 'ledger')])),
+    databases: Object.fromEntries(databasesOf(system).map(({ name }) => [name, database(name, 'ledger')])),
     operator: brokers('operator'),
     ledger: brokers('ledger'),
   };
@@ -46,7 +53,7 @@ export function toConnectionInfo({ database, brokers }: ServerAccess): Connectio
 /** For the services, each by its own users. */
 export function toServerConnections(
   { database, brokers }: ServerAccess,
-  { caFile }: GeneratedFiles,
+  { caFile }: Pick<GeneratedFiles, 'caFile'>,
   kafkaClient: string,
 ): ServerConnections {
   return {

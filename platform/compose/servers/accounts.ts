@@ -1,48 +1,51 @@
 import { createHash, pbkdf2Sync, createHmac, randomBytes } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { serviceNames, type ServiceName } from '@tradewind/access/service-names.ts';
+import type { System } from '@tradewind/declaration/system.ts';
 import { writeFileAtomically } from '@tradewind/host/atomic-write.ts';
-import { serviceAccess, type DatabaseName } from '@tradewind/access/service-access.ts';
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 
 export type ServerName = 'kafka' | 'rabbitmq' | 'postgres';
 
-/** The services, `operator` for the command line and the console, `ledger` to read only, `admin` to set things up. */
-export type ServerUser = ServiceName | 'operator' | 'ledger' | 'admin';
-export const userNames: ServerUser[] = [
-  ...serviceNames.filter((name) => name !== 'gateway'),
-  'operator',
-  'ledger',
-  'admin',
-];
+/** A service of such a name would get the rights of an administrator, or a name that a server has for itself. */
+const NAMES_OF_SERVERS = ['admin', 'broker', 'postgres', 'public', 'none'];
+
+/**
+ * The users of the servers: the services, `operator` for the command line and the console, `ledger` to read only, and
+ * `admin` to set things up.
+ * @throws CodedError `declaration-invalid`
+ */
+export function userNamesOf({ services }: System): string[] {
+  const names = services.map(({ name }) => name);
+  const taken = names.find((name) => NAMES_OF_SERVERS.includes(name));
+  if (taken) refuseDeclaration(`the servers need the user name ${taken} for themselves: rename that service`);
+  return [...names, 'operator', 'ledger', 'admin'];
+}
 
 /** Gives the password of a user on a server. */
-export type Passwords = (server: ServerName, user: ServerUser) => string;
+export type Passwords = (server: ServerName, user: string) => string;
 
 const SERVERS: ServerName[] = ['kafka', 'rabbitmq', 'postgres'];
 const BYTES = 24;
 
 /** Reads the passwords in a folder; generates missing ones, readable for the owner only. */
-export function openPasswords(folder: string): Passwords {
+export function openPasswords(folder: string, users: string[]): Passwords {
   const file = path.join(folder, 'passwords.json');
   const kept = existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Record<string, string>) : {};
-  const names = SERVERS.flatMap((server) => userNames.map((user) => `${server}/${user}`));
-  const all = Object.fromEntries(names.map((name) => [name, kept[name] ?? randomBytes(BYTES).toString('hex')]));
+  const names = SERVERS.flatMap((server) => users.map((user) => `${server}/${user}`));
+  // The password of a service that has left stays, since PostgreSQL keeps its role for the day that it returns.
+  const all = {
+    ...kept,
+    ...Object.fromEntries(names.map((name) => [name, kept[name] ?? randomBytes(BYTES).toString('hex')])),
+  };
   const text = `${JSON.stringify(all, null, 2)}\n`;
   if (JSON.stringify(kept) !== JSON.stringify(all)) writeFileAtomically(file, text, 0o600);
   return (server, user) => all[`${server}/${user}`] ?? '';
 }
 
 /** A user's name on PostgreSQL is that of an identifier. */
-export function postgresRole(user: ServerUser): string {
+export function postgresRole(user: string): string {
   return user.replaceAll('-', '_');
-}
-
-/** The service that owns a database. */
-export function databaseOwner(database: DatabaseName): ServiceName {
-  const owner = serviceNames.find((name) => Object.values(serviceAccess[name].databases).includes(database));
-  if (!owner) throw new Error(`nobody owns the database ${database}`);
-  return owner;
 }
 
 /** Salt of a stored password hash. It derives from the password, so that generated files change only with passwords. */

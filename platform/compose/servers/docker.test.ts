@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { sampleSystem } from '../../../test/sample-system.ts';
 import { composeConfig } from '../config.ts';
 import { summarizeDockerError } from './docker.ts';
 
@@ -30,7 +31,7 @@ test.each([
 });
 
 test('wrong settings are told by their names', () => {
-  expect(composeConfig({ PROJECT: 'mine', KAFKA_PORT: '1234' })).toMatchObject({
+  expect(composeConfig(sampleSystem('rooms'), { PROJECT: 'mine', KAFKA_PORT: '1234' })).toMatchObject({
     project: 'mine',
     ports: { kafka: 1234, postgres: 25_432 },
   });
@@ -40,5 +41,5 @@ test('wrong settings are told by their names', () => {
     ['KAFKA_CLIENT', 'librdkafka'],
     ['PORT', 'x'],
   ])
-    expect(() => composeConfig({ [name!]: value })).toThrow(name);
+    expect(() => composeConfig(sampleSystem('rooms'), { [name!]: value })).toThrow(name);
 });

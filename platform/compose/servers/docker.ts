@@ -33,9 +33,22 @@ export const portVariables: Record<keyof ServerPorts, string> = {
 
 export const serverNames = ['kafka', 'rabbitmq', 'postgres'] as const;
 
-/** Starts what is not running; resolves when all are healthy. @throws Error in one line */
-export async function composeUp(project: ComposeProject): Promise<void> {
-  await compose(project, 'up', '--detach', '--wait', '--wait-timeout', String(UP_WITHIN_S), '--quiet-pull');
+/**
+ * Starts what is not running; resolves when all are healthy.
+ * @param definitionsDigest RabbitMQ's container is made anew when it changes.
+ * @throws Error in one line
+ */
+export async function composeUp(project: ComposeProject, definitionsDigest: string): Promise<void> {
+  await compose(
+    project,
+    definitionsDigest,
+    'up',
+    '--detach',
+    '--wait',
+    '--wait-timeout',
+    String(UP_WITHIN_S),
+    '--quiet-pull',
+  );
 }
 
 /** Removes containers and network, and with `volumes` all data. @throws Error in one line */
@@ -70,7 +83,11 @@ export async function findRunningContainers(project: ComposeProject): Promise<Ma
   );
 }
 
-function compose({ name, folder, ports }: ComposeProject, ...args: string[]): Promise<string> {
+function compose(
+  { name, folder, ports }: ComposeProject,
+  definitionsDigest: string,
+  ...args: string[]
+): Promise<string> {
   const variables = Object.fromEntries(
     Object.entries(portVariables).map(([server, variable]) => [variable, String(ports[server as keyof ServerPorts])]),
   );
@@ -80,6 +97,7 @@ function compose({ name, folder, ports }: ComposeProject, ...args: string[]): Pr
       ...process.env,
       ...variables,
       TRADEWIND_COMPOSE: folder,
+      TRADEWIND_DEFINITIONS: definitionsDigest,
     },
   );
 }

@@ -5,14 +5,12 @@ import path from 'node:path';
 import { createServer, connect } from 'node:tls';
 import { once } from 'node:events';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { exchanges, commandQueues, topics } from '@tradewind/contracts/topology.ts';
-import { serviceNames } from '@tradewind/access/service-names.ts';
-import { openPasswords, createScramVerifier, hashRabbitPassword, userNames } from './accounts.ts';
+import { sampleSystem } from '../../../test/sample-system.ts';
+import { openPasswords, createScramVerifier, hashRabbitPassword, userNamesOf } from './accounts.ts';
 import { generateServerFiles } from './generate.ts';
-import { kafkaAcls, kafkaEnvironment } from './kafka.ts';
-import { postgresScript } from './postgres.ts';
-import { rabbitPermissions } from './rabbitmq.ts';
 
+const system = sampleSystem('orders');
+const userNames = userNamesOf(system);
 const NOW = Date.now();
 const YEAR_MS = 365 * 86_400_000;
 let folder: string;
@@ -25,9 +23,9 @@ const text = (name: string) => readFileSync(path.join(folder, name), 'utf8');
 const all = () => Object.fromEntries(readdirSync(folder).map((name) => [name, text(name)]));
 
 test("what is there and still good is kept, byte by byte; the folder is its owner's only", async () => {
-  await generateServerFiles(folder, NOW);
+  await generateServerFiles(system, folder, NOW);
   const first = all();
-  await generateServerFiles(folder, NOW + 60_000);
+  await generateServerFiles(system, folder, NOW + 60_000);
   expect(all()).toEqual(first);
   expect(
     [folder, path.join(folder, 'passwords.json'), path.join(folder, 'ca-key.pem')].map(
@@ -37,21 +35,21 @@ test("what is there and still good is kept, byte by byte; the folder is its owne
 });
 
 test('certificates that end soon are made anew, by the same authority; those of another authority are too', async () => {
-  await generateServerFiles(folder, NOW);
+  await generateServerFiles(system, folder, NOW);
   const first = all();
-  await generateServerFiles(folder, NOW + 2.2 * YEAR_MS);
+  await generateServerFiles(system, folder, NOW + 2.2 * YEAR_MS);
   expect(text('ca.pem')).toBe(first['ca.pem']);
   for (const name of ['kafka.pem', 'rabbitmq.pem', 'postgres.pem']) expect(text(name)).not.toBe(first[name]);
   rmSync(path.join(folder, 'ca-key.pem'));
   const second = all();
-  await generateServerFiles(folder, NOW + 2.2 * YEAR_MS);
+  await generateServerFiles(system, folder, NOW + 2.2 * YEAR_MS);
   for (const name of ['ca.pem', 'kafka.pem']) expect(text(name)).not.toBe(second[name]);
 });
 
 test.each([['kafka'], ['rabbitmq'], ['postgres']])(
   'the certificate of %s is trusted by its names, under the authority and no other',
   async (name) => {
-    await generateServerFiles(folder, NOW);
+    await generateServerFiles(system, folder, NOW);
     const authority = new X509Certificate(text('ca.pem'));
     const certificate = new X509Certificate(text(`${name}.pem`));
     expect(certificate.verify(authority.publicKey)).toBe(true);
@@ -78,19 +76,19 @@ test.each([['kafka'], ['rabbitmq'], ['postgres']])(
 );
 
 test('each user has a password of its own on each server; a new user gets one beside those that are kept', async () => {
-  await generateServerFiles(folder, NOW);
+  await generateServerFiles(system, folder, NOW);
   const kept = JSON.parse(text('passwords.json')) as Record<string, string>;
   expect(new Set(Object.values(kept)).size).toBe(3 * userNames.length);
   const { 'kafka/orders': lost, ...others } = kept;
   writeFileSync(path.join(folder, 'passwords.json'), JSON.stringify(others));
-  const passwords = openPasswords(folder);
+  const passwords = openPasswords(folder, userNames);
   expect(passwords('kafka', 'orders')).toMatch(/^[0-9a-f]{48}$/);
   expect(passwords('kafka', 'orders')).not.toBe(lost);
   expect(passwords('postgres', 'orders')).toBe(kept['postgres/orders']);
 });
 
 test('servers are given no password that they can do without', async () => {
-  const { passwords } = await generateServerFiles(folder, NOW);
+  const { passwords } = await generateServerFiles(system, folder, NOW);
   const files = text('definitions.json') + text('databases.sql');
   for (const user of userNames)
     for (const server of ['rabbitmq', 'postgres'] as const) expect(files).not.toContain(passwords(server, user));
@@ -105,43 +103,4 @@ test('what RabbitMQ and PostgreSQL keep proves the password', () => {
     .update('Client Key')
     .digest();
   expect(createHash('sha256').update(key).digest('base64')).toBe(stored);
-});
-
-const passwords = (server: string, user: string) => `${server}-${user}-secret`;
-
-test('each topic is written by its owner only', () => {
-  const writers = Object.values(topics).map((topic) =>
-    kafkaAcls.filter((each) => each.name === topic && each.operations.includes('write')).map(({ user }) => user),
-  );
-  expect(writers).toEqual(Object.keys(topics).map((name) => [name]));
-  expect(
-    kafkaAcls.filter(({ operations }) => operations.includes('write')).every(({ prefix }) => prefix === undefined),
-  ).toBe(true);
-  expect(kafkaEnvironment(passwords)).toMatch(
-    /^KAFKA_LISTENER_NAME_CLIENTS_PLAIN_SASL_JAAS_CONFIG=\S+ required .*user_order-history="kafka-order-history-secret".*;$/m,
-  );
-});
-
-test('commands are sent by orders only, and each queue is read and filled by its own service only', () => {
-  const may = (kind: 'configure' | 'write' | 'read', name: string) =>
-    serviceNames.filter((service) => new RegExp(rabbitPermissions(service)[kind]).test(name));
-  expect(may('write', exchanges.commands)).toEqual(['orders']);
-  expect(may('write', exchanges.broadcast)).toEqual(['inventory']);
-  expect(may('write', exchanges.notifications)).toEqual(['orders']);
-  for (const queue of Object.values(commandQueues)) {
-    const [owner] = queue.split('.');
-    for (const name of [queue, `${queue}.dead`, `${queue}.retry.256`])
-      expect([may('read', name), may('configure', name)]).toEqual([[owner], [owner]]);
-    expect(may('write', `${queue}.moves`)).toEqual([owner]);
-  }
-  expect(may('read', 'customersx.reserve')).toEqual([]);
-});
-
-test('each database is entered by its owner and the ledger, who only reads', () => {
-  const script = postgresScript(passwords);
-  expect(script).toContain(
-    'create database provider owner payments;\nrevoke connect, temporary on database provider from public;\ngrant connect on database provider to ledger;',
-  );
-  expect(script).toContain('create database order_history owner order_history;');
-  expect(script).toContain('alter role ledger set default_transaction_read_only = on;');
 });

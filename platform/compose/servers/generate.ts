@@ -1,10 +1,12 @@
+import { createHash } from 'node:crypto';
 import { chmodSync, mkdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import type { System } from '@tradewind/declaration/system.ts';
 import { writeFileAtomically } from '@tradewind/host/atomic-write.ts';
-import { openPasswords, type Passwords } from './accounts.ts';
+import { openPasswords, userNamesOf, type Passwords } from './accounts.ts';
 import { openAuthority, openServerCertificate } from './certificates.ts';
 import { kafkaEnvironment } from './kafka.ts';
-import { postgresScript } from './postgres.ts';
+import { postgresStatements } from './postgres.ts';
 import { rabbitDefinitions } from './rabbitmq.ts';
 
 /** What `compose.yaml` and the services need of a folder. */
@@ -12,6 +14,8 @@ export interface GeneratedFiles {
   passwords: Passwords;
   /** Certificate of the authority. */
   caFile: string;
+  /** Changes with RabbitMQ's users and rights, which it reads only when it starts. */
+  definitionsDigest: string;
 }
 
 const LOCAL_HOSTS = ['localhost', '127.0.0.1'];
@@ -20,24 +24,25 @@ const LOCAL_HOSTS = ['localhost', '127.0.0.1'];
  * Fills a folder with certificates, passwords and users of the servers. Valid files stay unchanged.
  * Files are readable to the servers' own users, which differ by container; the folder is its owner's only.
  */
-export async function generateServerFiles(folder: string, now: number): Promise<GeneratedFiles> {
+export async function generateServerFiles(system: System, folder: string, now: number): Promise<GeneratedFiles> {
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   chmodSync(folder, 0o700);
   const place = { folder, now };
-  const passwords = openPasswords(folder);
+  const passwords = openPasswords(folder, userNamesOf(system));
   const authority = await openAuthority(place);
   for (const name of ['rabbitmq', 'postgres'] as const)
     await openServerCertificate(place, name, { authority, hosts: [name, ...LOCAL_HOSTS] });
   const kafka = await openServerCertificate(place, 'kafka', { authority, hosts: ['kafka', ...LOCAL_HOSTS] });
   const files = {
     'kafka-keystore.pem': kafka.key + kafka.certificate,
-    'kafka.env': kafkaEnvironment(passwords),
-    'definitions.json': `${JSON.stringify(rabbitDefinitions(passwords), null, 2)}\n`,
-    'databases.sql': postgresScript(passwords),
+    'kafka.env': kafkaEnvironment(system, passwords),
+    'definitions.json': `${JSON.stringify(rabbitDefinitions(system, passwords), null, 2)}\n`,
+    'databases.sql': `${postgresStatements(system, passwords).join('\n')}\n`,
     'postgres-password': `${passwords('postgres', 'admin')}\n`,
   };
   for (const [name, text] of Object.entries(files)) writeIfChanged(path.join(folder, name), text);
-  return { passwords, caFile: path.join(folder, 'ca.pem') };
+  const definitionsDigest = createHash('sha256').update(files['definitions.json']).digest('hex');
+  return { passwords, caFile: path.join(folder, 'ca.pem'), definitionsDigest };
 }
 
 /** Leaves an unchanged file alone: otherwise compose recreates the containers. */

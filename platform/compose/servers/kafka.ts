@@ -1,6 +1,7 @@
-import { serviceNames, type ServiceName } from '@tradewind/access/service-names.ts';
-import { serviceAccess } from '@tradewind/access/service-access.ts';
-import { userNames, type Passwords } from './accounts.ts';
+import { accessOf } from '@tradewind/declaration/access.ts';
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import type { System } from '@tradewind/declaration/system.ts';
+import { userNamesOf, type Passwords } from './accounts.ts';
 
 /** What one user may do with topics or groups whose names are, or begin with, this. */
 export interface KafkaAcl {
@@ -17,8 +18,10 @@ const BROKER = 'broker';
 export const superUsers = [BROKER, 'admin'];
 
 /** Settings of the broker that hold passwords, as an environment file for its container. */
-export function kafkaEnvironment(passwords: Passwords): string {
-  const users = userNames.map((user) => `user_${user}="${passwords('kafka', user)}"`).join(' ');
+export function kafkaEnvironment(system: System, passwords: Passwords): string {
+  const users = userNamesOf(system)
+    .map((user) => `user_${user}="${passwords('kafka', user)}"`)
+    .join(' ');
   const secret = passwords('kafka', 'admin');
   const itself = `username="${BROKER}" password="${secret}" user_${BROKER}="${secret}"`;
   return [
@@ -34,8 +37,11 @@ function jaasLogin(options: string): string {
 }
 
 /** Who may do what; everything else is refused. */
-export const kafkaAcls: KafkaAcl[] = [
-  ...serviceNames.flatMap(serviceAcls),
+export function kafkaAclsOf({ services }: System): KafkaAcl[] {
+  return [...services.flatMap(serviceAcls), ...TOOL_ACLS];
+}
+
+const TOOL_ACLS: KafkaAcl[] = [
   {
     user: 'operator',
     resource: 'topic',
@@ -48,8 +54,9 @@ export const kafkaAcls: KafkaAcl[] = [
   { user: 'ledger', resource: 'group', name: '*', operations: ['describe'] },
 ];
 
-function serviceAcls(service: ServiceName): KafkaAcl[] {
-  const { log } = serviceAccess[service];
+function serviceAcls(declared: DeclaredService): KafkaAcl[] {
+  const { name: service } = declared;
+  const { log } = accessOf(declared);
   if (!log) return [];
   return [
     ...log.writes.map((name): KafkaAcl => ({

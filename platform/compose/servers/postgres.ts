@@ -1,24 +1,35 @@
-import { databaseNames } from '@tradewind/access/service-access.ts';
-import { databaseOwner, createScramVerifier, postgresRole, type Passwords, type ServerUser } from './accounts.ts';
+import { databasesOf } from '@tradewind/access/databases.ts';
+import type { System } from '@tradewind/declaration/system.ts';
+import { createScramVerifier, postgresRole, type Passwords } from './accounts.ts';
 
-/** Statements that a new server runs once: a role for each service, with databases that only this role and the ledger, which only reads, may enter. */
-export function postgresScript(passwords: Passwords): string {
-  const owners = [...new Set(databaseNames.map(databaseOwner))];
+/** Names of what a server has already. */
+export interface PostgresContents {
+  roles: string[];
+  databases: string[];
+}
+
+/**
+ * Statements that add what a server lacks: a role for each service, with databases that only this role and the ledger, which
+ * only reads, may enter.
+ */
+export function postgresStatements(
+  system: System,
+  passwords: Passwords,
+  existing: PostgresContents = { roles: [], databases: [] },
+): string[] {
+  const databases = databasesOf(system);
+  const lacksRole = (user: string) => !existing.roles.includes(postgresRole(user));
+  const createRole = (user: string) =>
+    `create role "${postgresRole(user)}" login password '${createScramVerifier(passwords('postgres', user))}';`;
   return [
-    ...owners.map((user) => role(user, passwords)),
-    role('ledger', passwords),
+    ...[...new Set(databases.map(({ owner }) => owner)), 'ledger'].filter(lacksRole).map(createRole),
     'alter role ledger set default_transaction_read_only = on;',
     'grant pg_read_all_data to ledger;',
     'revoke connect, temporary on database postgres, template1 from public;',
-    ...databaseNames.flatMap((name) => [
-      `create database ${name} owner ${postgresRole(databaseOwner(name))};`,
-      `revoke connect, temporary on database ${name} from public;`,
-      `grant connect on database ${name} to ledger;`,
+    ...databases.flatMap(({ name, owner }) => [
+      ...(existing.databases.includes(name) ? [] : [`create database "${name}" owner "${postgresRole(owner)}";`]),
+      `revoke connect, temporary on database "${name}" from public;`,
+      `grant connect on database "${name}" to ledger;`,
     ]),
-    '',
-  ].join('\n');
-}
-
-function role(user: ServerUser, passwords: Passwords): string {
-  return `create role ${postgresRole(user)} login password '${createScramVerifier(passwords('postgres', user))}';`;
+  ];
 }

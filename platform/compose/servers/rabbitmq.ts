@@ -1,8 +1,9 @@
-import { commandQueues, exchangeDeclaration, exchanges, notificationsQueue } from '@tradewind/contracts/topology.ts';
-import { serviceNames, type ServiceName } from '@tradewind/access/service-names.ts';
+import { accessOf, queuesOf, taskTopologyOf } from '@tradewind/declaration/access.ts';
+import { hasOwnQueue, type DeclaredService } from '@tradewind/declaration/service.ts';
+import type { System } from '@tradewind/declaration/system.ts';
+import type { Exchange } from '@tradewind/messages/names.ts';
 import { deadQueue, exchangeOptions } from '@tradewind/tasks/rabbitmq/layout.ts';
-import { serviceAccess } from '@tradewind/access/service-access.ts';
-import { hashRabbitPassword, type Passwords, type ServerUser } from './accounts.ts';
+import { hashRabbitPassword, type Passwords } from './accounts.ts';
 
 export const VHOST = 'tradewind';
 
@@ -14,77 +15,96 @@ interface RabbitPermissions {
 }
 
 const NOTHING = '^$';
-/** Queues, and what stands beside each. */
-const ANY_QUEUE = '(customers|inventory|payments|notifications|orders)\\..*';
 
 /** Users with hashes of their passwords, what each may do, and the exchanges that rights are given on: to be loaded at each start of the server. */
-export function rabbitDefinitions(passwords: Passwords): object {
-  const user = (name: ServerUser, tags: string[] = []) => ({
+export function rabbitDefinitions(system: System, passwords: Passwords): object {
+  const user = (name: string, tags: string[] = []) => ({
     name,
     tags,
     limits: {},
     password_hash: hashRabbitPassword(passwords('rabbitmq', name)),
     hashing_algorithm: 'rabbit_password_hashing_sha256',
   });
-  const services = serviceNames.filter((name) => serviceAccess[name].tasks);
-  const allowed = (name: ServerUser, permissions: RabbitPermissions) => ({ user: name, vhost: VHOST, ...permissions });
+  const services = system.services.filter((each) => accessOf(each).tasks);
+  // The queues of every service, and what stands beside each.
+  const anyQueue = `(${services.map(({ name }) => name).join('|')})\\..*`;
+  const allowed = (name: string, permissions: RabbitPermissions) => ({ user: name, vhost: VHOST, ...permissions });
   return {
     vhosts: [{ name: VHOST }],
     users: [
-      ...services.map((name) => user(name)),
+      ...services.map(({ name }) => user(name)),
       user('operator', ['monitoring']),
       user('ledger', ['monitoring']),
       user('admin', ['administrator']),
     ],
     permissions: [
-      ...services.map((name) => allowed(name, rabbitPermissions(name))),
+      ...services.map((each) => allowed(each.name, rabbitPermissions(each))),
       // Queue depths come from the management API, which the tag allows: some servers let only a user who may delete a queue ask it for its depth.
-      allowed('operator', { configure: NOTHING, write: only(`${ANY_QUEUE}\\.moves`), read: only(ANY_QUEUE) }),
+      allowed('operator', { configure: NOTHING, write: only(`${anyQueue}\\.moves`), read: only(anyQueue) }),
       // AMQP has no way to browse: to read dead letters is to take them and return them. And whoever asks how many messages are ready needs
       // some right on the queue: to write, without an exchange to read, allows nothing else.
       allowed('ledger', {
         configure: NOTHING,
-        write: only(
-          ...[...Object.values(commandQueues), notificationsQueue].map((queue) => queue.replaceAll('.', '\\.')),
-        ),
-        read: only(deadQueue(notificationsQueue).replaceAll('.', '\\.')),
+        write: only(...services.flatMap(({ needs }) => queuesOf(needs)).map(({ name }) => literal(name))),
+        read: only(...services.flatMap(({ needs }) => needs.queues).map(({ name }) => literal(deadQueue(name)))),
       }),
       allowed('admin', { configure: '.*', write: '.*', read: '.*' }),
     ],
-    exchanges: Object.keys(exchanges).map((name) => exchange(name as keyof typeof exchanges)),
-    topic_permissions: [
-      {
-        user: 'orders',
-        vhost: VHOST,
-        exchange: exchanges.notifications,
-        write: '^order\\.(confirmed|cancelled)\\.',
-        read: NOTHING,
-      },
-    ],
+    exchanges: uniqueByName(services.flatMap((each) => taskTopologyOf(each).exchanges)).map(defineExchange),
+    topic_permissions: services.flatMap((each) => topicPermissions(each, system)),
   };
 }
 
 /** RabbitMQ does not start if a permission names an exchange that does not exist. Services declare the same exchange later. */
-function exchange(key: keyof typeof exchanges): object {
-  const { name, kind: type } = exchangeDeclaration(key);
+function defineExchange({ name, kind: type }: Exchange): object {
   const { durable, autoDelete: auto_delete, internal } = exchangeOptions;
   return { name, vhost: VHOST, type, durable, auto_delete, internal, arguments: {} };
 }
 
 /** A service may configure what it declares. It cannot send the commands of other services or read their queues. */
-export function rabbitPermissions(service: ServiceName): RabbitPermissions {
-  const { tasks } = serviceAccess[service];
+export function rabbitPermissions(declared: DeclaredService): RabbitPermissions {
+  const { tasks } = accessOf(declared);
   if (!tasks) return { configure: NOTHING, write: NOTHING, read: NOTHING };
-  const own = `${tasks.queues.replaceAll('.', '\\.')}.*`;
-  const names = (kinds: string[]) =>
-    kinds.map((kind) => exchanges[kind as keyof typeof exchanges].replaceAll('.', '\\.'));
+  const own = `${literal(tasks.queues)}.*`;
+  const [binds, publishes] = [tasks.binds.map(literal), tasks.publishes.map(literal)];
   // What failed of a temporary queue goes back to it by the default exchange.
-  const byName = service === 'orders' ? ['amq\\.default'] : [];
+  const byName = hasTemporaryQueues(declared) ? [literal('amq.default')] : [];
   return {
-    configure: only(own, ...names([...tasks.binds, ...tasks.publishes])),
-    write: only(own, ...names(tasks.publishes), ...byName),
-    read: only(own, ...names(tasks.binds)),
+    configure: only(own, ...binds, ...publishes),
+    write: only(own, ...publishes, ...byName),
+    read: only(own, ...binds),
   };
+}
+
+/** A service that handles a command without a durable queue for it binds a queue in each of its processes. */
+function hasTemporaryQueues({ needs: { handles, queues } }: DeclaredService): boolean {
+  return handles.some((each) => !hasOwnQueue(each) && !queues.some(({ command }) => command === each));
+}
+
+/** On a topic exchange, a service may use the routing keys that the system's queues are bound to. */
+function topicPermissions({ name: user, needs }: DeclaredService, { services }: System): object[] {
+  const bindings = services.flatMap((each) => taskTopologyOf(each).bindings);
+  const exchanges = uniqueByName(needs.sends.map(({ exchange }) => exchange)).filter(({ kind }) => kind === 'topic');
+  return exchanges.flatMap(({ name: exchange }) => {
+    const write = keysOf(bindings.filter((each) => each.exchange === exchange).map(({ pattern }) => pattern));
+    return write === undefined ? [] : [{ user, vhost: VHOST, exchange, write, read: NOTHING }];
+  });
+}
+
+/** `^order\.(confirmed|cancelled)\.` for `order.confirmed.*` and `order.cancelled.*`; undefined for patterns of other forms. */
+function keysOf(patterns: string[]): string | undefined {
+  const parts = patterns.map((pattern) => /^((?:[\w-]+\.)*)([\w-]+)\.\*$/.exec(pattern) ?? []);
+  const head = parts[0]?.[1];
+  if (head === undefined || parts.some(([, each]) => each !== head)) return undefined;
+  return `^${literal(head)}(${[...new Set(parts.map(([, , word]) => word))].join('|')})\\.`;
+}
+
+function uniqueByName<Named extends { name: string }>(all: Named[]): Named[] {
+  return [...new Map(all.map((each) => [each.name, each])).values()];
+}
+
+function literal(name: string): string {
+  return name.replaceAll(/[^\w-]/g, '\\$&');
 }
 
 function only(...patterns: string[]): string {

@@ -3,29 +3,30 @@ import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import type { PasswordCredentials } from '@tradewind/access/connection-info.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
-import { topics } from '@tradewind/contracts/topology.ts';
-import { PARTITIONS } from '@tradewind/messages/names.ts';
+import { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
+import { topicsOf } from '@tradewind/declaration/access.ts';
+import type { System } from '@tradewind/declaration/system.ts';
 import { openKafkaLog } from '@tradewind/log/kafka/log.ts';
 import { startupErrors } from '@tradewind/service-runner/errors.ts';
 import { checkDatabase } from '@tradewind/service-runner/postgres/check-database.ts';
-import { databaseNames } from '@tradewind/access/service-access.ts';
+import { databasesOf } from '@tradewind/access/databases.ts';
 import type { ServerAccess } from './access.ts';
-import { userNames } from './accounts.ts';
+import { userNamesOf, type Passwords } from './accounts.ts';
 import { applyAcls } from './apply-acls.ts';
-import { kafkaAcls } from './kafka.ts';
+import { kafkaAclsOf } from './kafka.ts';
+import { postgresStatements } from './postgres.ts';
 
 const WITHIN_MS = 60_000;
 const AGAIN_MS = 250;
 
 /**
- * Creates the topics and says who may use them, which only an administrator may; looks whether the databases are as expected.
+ * Does what only an administrator may: creates the topics and says who may use them, and adds the databases of new services.
  * @throws Error in one line
  */
-export async function setUpServers({ caFile, database, brokers }: ServerAccess): Promise<void> {
+export async function setUpServers(system: System, access: ServerAccess, passwords: Passwords): Promise<void> {
   await Promise.all([
-    setUpKafka(readFileSync(caFile, 'utf8'), brokers('admin')),
-    // PostgreSQL keeps users in its volume; the others take them from files at each start.
-    ...databaseNames.map((name) => retryTransientErrors(() => checkDatabase(database(name, 'ledger')))),
+    setUpKafka(system, readFileSync(access.caFile, 'utf8'), access.brokers('admin')),
+    setUpPostgres(system, access, passwords),
   ]).catch((error: unknown) => {
     if (!startupErrors.is(error, 'server-refused')) throw error;
     throw new Error(
@@ -35,7 +36,31 @@ export async function setUpServers({ caFile, database, brokers }: ServerAccess):
   });
 }
 
-async function setUpKafka(ca: string, { kafka: { brokers, username, password } }: PasswordCredentials): Promise<void> {
+/** PostgreSQL keeps users in its volume, which may be older than a service; the others take them from files at each start. */
+async function setUpPostgres(
+  system: System,
+  { administration, database }: ServerAccess,
+  passwords: Passwords,
+): Promise<void> {
+  await retryTransientErrors(() => checkDatabase(administration));
+  const client = new PostgresClient({ url: administration, queryTimeoutMs: WITHIN_MS });
+  await client.connect();
+  try {
+    const names = async (query: string) => (await client.query<{ name: string }>(query)).rows.map(({ name }) => name);
+    const roles = await names('select rolname as name from pg_roles');
+    const databases = await names('select datname as name from pg_database');
+    for (const statement of postgresStatements(system, passwords, { roles, databases })) await client.query(statement);
+  } finally {
+    await client.end();
+  }
+  await Promise.all(databasesOf(system).map(({ name }) => checkDatabase(database(name, 'ledger'))));
+}
+
+async function setUpKafka(
+  system: System,
+  ca: string,
+  { kafka: { brokers, username, password } }: PasswordCredentials,
+): Promise<void> {
   const log = await retryTransientErrors(() =>
     openKafkaLog({
       brokers,
@@ -47,10 +72,9 @@ async function setUpKafka(ca: string, { kafka: { brokers, username, password } }
     }),
   );
   try {
-    await applyAcls({ brokers, ca, username, password }, kafkaAcls, userNames);
-    await retryTransientErrors(() =>
-      log.ensureTopics(Object.values(topics).map((name) => ({ name, partitions: PARTITIONS }))),
-    );
+    await applyAcls({ brokers, ca, username, password }, kafkaAclsOf(system), userNamesOf(system));
+    const topics = new Map(system.services.flatMap(topicsOf).map((topic) => [topic.name, topic]));
+    await retryTransientErrors(() => log.ensureTopics([...topics.values()]));
   } finally {
     await log.close();
   }

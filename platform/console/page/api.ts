@@ -1,5 +1,5 @@
 import type { TraceView } from '../traces/store.ts';
-import type { LedgerReport, PlatformStatus, ReplicaAction, ReplicaView } from '../status.ts';
+import type { LedgerReport, PlatformStatus, ReplicaAction, ReplicaView, SystemView } from '../status.ts';
 
 export interface OrderView {
   orderId: string;
@@ -128,6 +128,7 @@ function newSampledTrace(): string {
 }
 
 export const api = {
+  system: () => fetch('/console/api/system').then(parseResponse<SystemView>),
   status: () => fetch('/console/api/status').then(parseResponse<PlatformStatus>),
   replicas: () => fetch('/console/api/replicas').then(parseResponse<ReplicaView>),
   control: (replica: string, action: ReplicaAction) =>

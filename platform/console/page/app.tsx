@@ -1,31 +1,20 @@
-import { useState } from 'preact/hooks';
 import { api } from './api.ts';
-import { Audit } from './audit.tsx';
-import { Brokers } from './brokers.tsx';
-import { Flow } from './flow.tsx';
-import { Ledger } from './ledger.tsx';
-import { LinkedTrace } from './linked-trace.tsx';
-import { Notifications } from './notifications.tsx';
-import { Orders } from './orders.tsx';
-import { PlaceOrder } from './place-order.tsx';
+import { GeneralPanels } from './general-panels.tsx';
 import { usePolled } from './poll.ts';
-import { Replicas } from './replicas.tsx';
-import { RebuildPanel } from './rebuild.tsx';
-import { Throughput } from './throughput.tsx';
+import { hasShopRoutes, ShopPanels } from './shop-panels.tsx';
 
 export function App() {
   const status = usePolled(api.status, 1_000);
-  const [selected, setSelected] = useState<{ orderId: string; version?: number }>();
-  const select = (orderId: string, version?: number) => setSelected({ orderId, version });
-  const close = () => {
-    setSelected(undefined);
-    document.getElementById('orders-title')?.focus(); // the button that had the focus is gone
-  };
+  // It is asked again, since `tradewind start --watch` may change it.
+  const { value: system } = usePolled(api.system, 5_000);
+  const isShop = system !== undefined && hasShopRoutes(system);
   return (
     <>
-      <a class="skip" href="#orders">
-        Skip to orders
-      </a>
+      {isShop && (
+        <a class="skip" href="#orders">
+          Skip to orders
+        </a>
+      )}
       <header>
         <h1>
           <span aria-hidden="true">◢</span> Tradewind
@@ -46,23 +35,8 @@ export function App() {
           <a href="/docs">API</a>
         </p>
       </header>
-      <main>
-        <Flow status={status.value} />
-        <Replicas />
-        <div class="stack">
-          <Throughput status={status.value} />
-          <Orders selected={selected?.orderId} select={select} />
-          <Notifications />
-        </div>
-        <div class="stack">
-          <LinkedTrace select={select} />
-          <PlaceOrder select={select} />
-          {selected && <Audit key={selected.orderId} {...selected} close={close} />}
-          <Ledger />
-          <RebuildPanel />
-        </div>
-        <Brokers status={status.value} />
-      </main>
+      {isShop && <ShopPanels status={status.value} />}
+      {system && !isShop && <GeneralPanels system={system} status={status.value} />}
     </>
   );
 }

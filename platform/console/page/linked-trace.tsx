@@ -4,7 +4,7 @@ import { Trace } from './trace.tsx';
 const LINK = /^#trace=([0-9a-f]{32})$/;
 
 /** The trace that the page's address names, as a dashboard's exemplars do: `/console#trace=ID`. */
-export function LinkedTrace({ select }: { select(orderId: string): void }) {
+export function LinkedTrace({ select }: { select?: (orderId: string) => void }) {
   const [hash, setHash] = useState(location.hash);
   useEffect(() => {
     const follow = () => setHash(location.hash);

@@ -28,11 +28,12 @@ export function Throughput({ status }: { status?: PlatformStatus }) {
 
   useEffect(() => {
     if (!status) return;
-    const settled = (status.orders.confirmed ?? 0) + (status.orders.cancelled ?? 0);
+    const { orders = {}, sagas = {} } = status.counts;
+    const settled = (orders.confirmed ?? 0) + (orders.cancelled ?? 0);
     const last = before.current;
     before.current = { at: status.at, settled };
     if (!last || status.at <= last.at) return;
-    const underWay = Object.entries(status.sagas).reduce((sum, [state, n]) => (state === 'ended' ? sum : sum + n), 0);
+    const underWay = Object.entries(sagas).reduce((sum, [state, n]) => (state === 'ended' ? sum : sum + n), 0);
     const point = [status.at / 1000, Math.max(0, (settled - last.settled) / ((status.at - last.at) / 1000)), underWay];
     series.current.forEach((values, index) => {
       values.push(point[index] ?? 0);

@@ -2,14 +2,15 @@ import { isIP } from 'node:net';
 import type { Handler } from '@tradewind/chassis/http/raw.ts';
 import type { LocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
-import { fetchOrderCounts, openStatusReader, type StatusReader } from '@tradewind/compose/fleet/status-reader.ts';
+import { openStatusReader, type StatusReader, type StatusReaderOptions } from '@tradewind/access/status-reader.ts';
 import { readCalledServices } from '@tradewind/console/called-services.ts';
 import type { CalledService, ReplicaView } from '@tradewind/console/status.ts';
 import type { ConsoleSources } from '@tradewind/console/mount.ts';
 import { openBrokers } from '@tradewind/access/brokers.ts';
 import type { ConnectionInfo } from '@tradewind/access/connection-info.ts';
 import { openLedger } from '@tradewind/access/ledger.ts';
-import { ledgerSystem } from '@tradewind/shop/ledger/system.ts';
+import { manifestOf } from '@tradewind/declaration/manifest.ts';
+import type { System } from '@tradewind/declaration/system.ts';
 import { toLedgerReport } from '@tradewind/access/ledger-check.ts';
 import { recordVerdicts } from '@tradewind/access/ledger-metrics.ts';
 import type { RunnableService } from '@tradewind/service-runner/run.ts';
@@ -22,6 +23,7 @@ export const JWKS_PATH = '/.well-known/jwks.json';
 const JWKS_MAX_AGE_S = 60;
 
 export interface ConsoleParts extends Pick<ServiceRuntime, 'metrics'> {
+  system: System;
   reach: ConnectionInfo;
   issuer: LocalIssuer;
   /** Origin. */ gateway: string;
@@ -34,6 +36,7 @@ export interface ConsoleParts extends Pick<ServiceRuntime, 'metrics'> {
  * opened when somebody looks at the page.
  */
 export function consoleService({
+  system,
   reach,
   issuer,
   gateway,
@@ -41,10 +44,10 @@ export function consoleService({
   metrics,
 }: ConsoleParts): RunnableService & { sources: ConsoleSources } {
   const token = () => issuer.issue({ operator: 'console' });
-  const ledger = openLazily(() => openLedger(ledgerSystem, reach));
+  const ledger = openLazily(() => openLedger(system, reach));
   const checkLedger = recordVerdicts(async () => (await ledger.get()).check(), metrics);
   const observer = openLazily(() =>
-    openConsoleStatusReader(reach, async () => fetchOrderCounts(gateway, await token())),
+    openConsoleStatusReader(system, reach, async () => ({ origin: gateway, token: await token() })),
   );
   const keys = {
     status: 200,
@@ -59,6 +62,7 @@ export function consoleService({
     problems: {},
     handler,
     sources: {
+      system: manifestOf(system),
       status: async () => (await observer.get()).status(),
       replicas: async () => ({ ...(await fetchCalledServices(gateway, await token())), gateways: [] }),
       ledger: async () => toLedgerReport(await checkLedger()),
@@ -98,11 +102,12 @@ function withoutStandby(called: CalledService): CalledService {
 
 /** What is shown is read by the same user as the ledger's. */
 async function openConsoleStatusReader(
+  system: System,
   reach: ConnectionInfo,
-  counts: Parameters<typeof openStatusReader>[0]['counts'],
+  gateway: StatusReaderOptions['gateway'],
 ): Promise<StatusReader> {
   const brokers = await openBrokers(reach, 'ledger');
-  const observer = openStatusReader({ databases: reach.databases, brokers, counts });
+  const observer = openStatusReader(system, { databases: reach.databases, brokers, gateway });
   return {
     status: () => observer.status(),
     async close() {

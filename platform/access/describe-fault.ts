@@ -1,0 +1,65 @@
+import { spawnSync } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import { stripTypeScriptTypes } from 'node:module';
+import path from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { stripVTControlCharacters } from 'node:util';
+import { errorMessage } from '@tradewind/chassis/error-message.ts';
+import { importedFiles, isUsersFile } from './user-modules.ts';
+
+/** A frame of a stack, or the line that Node.js puts before a syntax error. */
+const PLACE = /^(?:\s+at (?:.*\()?(?:async )?)?((?:file:\/\/)?\/.+?):(\d+)(?::\d+)?\)?$/gm;
+
+/** What went wrong in one line, after the user's file and line where they are known. */
+export function describeFault(error: unknown): string {
+  const place = findInStack(error) ?? (error instanceof SyntaxError ? findSyntaxError() : undefined);
+  const [line = ''] = errorMessage(error).trim().split('\n');
+  const text = stripVTControlCharacters(`${place ? `${place}: ` : ''}${line}${cureOf(error)}`);
+  return text.replaceAll('file://', '').replaceAll(new RegExp(`(?<=^|[ '])${escapeRegExp(process.cwd())}/`, 'g'), '');
+}
+
+function findInStack(error: unknown): string | undefined {
+  const stack = error instanceof Error ? (error.stack ?? '') : '';
+  for (const [, place = '', line] of stack.matchAll(PLACE)) {
+    const url = place.startsWith('file:') ? place : pathToFileURL(place).href;
+    if (isUsersFile(url) && importedFiles.has(fileURLToPath(url))) return `${fileURLToPath(url)}:${line}`;
+  }
+  return undefined;
+}
+
+/** V8 tells an importer nothing of where a syntax error is, but a process of its own prints that. */
+function findSyntaxError(): string | undefined {
+  const files = [...importedFiles.keys()].filter((file) => /\.m?[jt]s$/.test(file) && existsSync(file));
+  for (const file of files.reverse()) {
+    const { stderr } = spawnSync(process.execPath, ['--check', '--input-type=module'], {
+      input: toJavaScript(file),
+      encoding: 'utf8',
+    });
+    const [, line] = /^\[stdin\]:(\d+)$/m.exec(stderr) ?? [];
+    if (line) return `${file}:${line}`;
+  }
+  return undefined;
+}
+
+/** Stripping keeps each line in its place. */
+function toJavaScript(file: string): string {
+  const source = readFileSync(file, 'utf8');
+  try {
+    return path.extname(file).endsWith('ts') ? stripTypeScriptTypes(source) : source;
+  } catch {
+    return '';
+  }
+}
+
+function cureOf(error: unknown): string {
+  const { code, url, message = '' } = (error ?? {}) as { code?: string; url?: string; message?: string };
+  if (code === 'ERR_MODULE_NOT_FOUND' && url?.startsWith('file:')) {
+    const meant = `${fileURLToPath(url).replace(/\.js$/, '')}.ts`;
+    return existsSync(meant) ? `; write the file's whole name, ${path.basename(meant)}` : '';
+  }
+  return String(message).includes('does not provide an export named') ? '; if it is a type, use `import type`' : '';
+}
+
+function escapeRegExp(text: string): string {
+  return text.replaceAll(/[^\w/]/g, '\\$&');
+}

@@ -1,0 +1,51 @@
+import path from 'node:path';
+import { readConfig } from '@tradewind/chassis/config.ts';
+import { readSettings } from '@tradewind/declaration/runtime/create-service.ts';
+import type { System } from '@tradewind/declaration/system.ts';
+import { admissionConfig } from '@tradewind/gateway/config.ts';
+import { readWholeNumber } from '@tradewind/host/read-whole-number.ts';
+import { z } from 'zod';
+
+export type Environment = Record<string, string | undefined>;
+
+/** How many processes a service has; one where it is not named. Of several gateways one serves, and the others stand by. */
+export type Replicas = Record<string, number>;
+
+/** What the environment says about a platform on this machine. */
+export interface LocalConfig {
+  port: number;
+  data: string;
+  replicas?: Replicas;
+  /** Has the settings of the services and the gateway, and the variables of OpenTelemetry. */
+  env: Environment;
+}
+
+/**
+ * Reads PORT, DATA and REPLICAS, and checks the settings of every service and of the gateway before anything starts.
+ * @throws Error with a line for each variable that is wrong.
+ */
+export function readLocalConfig(system: System, env: Environment): LocalConfig {
+  const port = readWholeNumber(env, 'PORT', { fallback: 8080, low: 0, high: 65_535 });
+  readConfig(z.object(admissionConfig), env);
+  for (const each of system.services) readSettings(each, env);
+  const count = readWholeNumber(env, 'REPLICAS', { fallback: 1, low: 1, high: 5 });
+  const { replicated = system.services.map(({ name }) => name) } = system;
+  return {
+    port,
+    data: path.resolve(env.DATA || '.tradewind'),
+    ...(count > 1 && { replicas: { ...Object.fromEntries(replicated.map((name) => [name, count])), gateway: 2 } }),
+    env,
+  };
+}
+
+/** The variables that are set, of those whose names are wanted. */
+export function pickVariables(env: Environment, wanted: (name: string) => boolean): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(env).flatMap(([name, value]) => (value && wanted(name) ? [[name, value]] : [])),
+  );
+}
+
+/** The variables of OpenTelemetry. */
+export function telemetryOf(env: Environment): Record<string, string> {
+  return pickVariables(env, (name) => name.startsWith('OTEL_'));
+}

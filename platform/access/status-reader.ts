@@ -1,0 +1,57 @@
+import { PostgresPool } from '@tradewind/chassis/postgres/pool.ts';
+import type { PlatformStatus } from '@tradewind/console/status.ts';
+import { databaseName } from '@tradewind/declaration/access.ts';
+import type { System } from '@tradewind/declaration/system.ts';
+import type { BrokerConnections } from './brokers.ts';
+import { parks, readStatus, type StatusSources } from './read-status.ts';
+
+const COUNT_PARKED = "select count(*)::int as records from parking.records where state = 'parked' and group_name = $1";
+const COUNT_OUTBOX =
+  'select (select count(*)::int from outbox_log) as log, (select count(*)::int from outbox_tasks) as tasks';
+
+/** What the console shows, read beside the services. */
+export interface StatusReader {
+  status(): Promise<PlatformStatus>;
+  close(): Promise<void>;
+}
+
+export interface StatusReaderOptions extends Pick<StatusSources, 'gateway'> {
+  /** Connection string of each database, by a user that may read it. */
+  databases: Record<string, string>;
+  brokers: BrokerConnections;
+}
+
+export function openStatusReader(
+  system: System,
+  { databases, brokers: { log, tasks }, gateway }: StatusReaderOptions,
+): StatusReader {
+  // A pool connects when it is first asked, so a service without a database costs nothing.
+  const services = system.services.map(({ name, needs }) => ({
+    name,
+    needs,
+    pool: openPool(databases[databaseName(name)] ?? ''),
+  }));
+  const outboxes = () =>
+    Promise.all(
+      services
+        .filter(({ needs }) => needs.store)
+        .map(async ({ name, pool }) => {
+          const { rows } = await pool.query<{ log: number; tasks: number }>({ text: COUNT_OUTBOX });
+          return { name, log: rows[0]?.log ?? 0, tasks: rows[0]?.tasks ?? 0 };
+        }),
+    );
+  const parkedRecords = async (group: string) => {
+    const owner = services.find(({ needs }) => parks(needs, group));
+    return (await owner?.pool.query<{ records: number }>({ text: COUNT_PARKED, values: [group] }))?.rows[0]?.records;
+  };
+  return {
+    status: () => readStatus(system, { log, tasks, gateway, outboxes, parkedRecords }),
+    async close() {
+      await Promise.all(services.map(({ pool }) => pool.close()));
+    },
+  };
+}
+
+function openPool(url: string): PostgresPool {
+  return new PostgresPool({ url, connections: 1, settings: {}, queryTimeoutMs: 10_000, idleTimeoutMs: 10_000 });
+}

@@ -1,0 +1,30 @@
+import { loadSystemFile } from '@tradewind/access/load-system.ts';
+import type { Environment } from '@tradewind/access/local-config.ts';
+import type { ServingTerminal } from '@tradewind/host/serve-until-signal.ts';
+import { composeConfig } from './config.ts';
+import { startCompose } from './platform.ts';
+
+/** Starts the system that a file declares on servers in containers, and serves until it is told to end. @throws Error in one line */
+export async function serveCompose(
+  file: string,
+  env: Environment,
+  { say, stopRequested }: ServingTerminal,
+): Promise<void> {
+  const system = await loadSystemFile(file);
+  const platform = await startCompose({ ...composeConfig(system, env), system, say });
+  const { ports } = platform.project;
+  say(
+    [
+      `Tradewind is up: ${platform.origin}/console  (API documents at ${platform.origin}/docs, Ctrl-C stops the services)`,
+      ...platform.services.map(
+        ({ name, url, admin, pid }) => `  ${name.padEnd(14)} ${url}   metrics ${admin}/metrics   pid ${pid}`,
+      ),
+      `  ${'RabbitMQ'.padEnd(14)} https://127.0.0.1:${ports.management}   user operator, password in ${platform.project.folder}/passwords.json`,
+    ].join('\n'),
+  );
+  await stopRequested;
+  await platform.stop();
+  say(
+    'The services have stopped. Kafka, RabbitMQ and PostgreSQL stay up for the next start; `make down-compose` removes them with their data.',
+  );
+}

@@ -1,0 +1,89 @@
+import { randomBytes } from 'node:crypto';
+import { requireDatabaseUrl } from '@tradewind/access/brokers.ts';
+import type { Environment } from '@tradewind/access/local-config.ts';
+import { openServicesClient } from '@tradewind/balancer/undici/services-client.ts';
+import { signCallers, verifyCallers } from '@tradewind/chassis/http/caller-proof.ts';
+import type { HttpClient } from '@tradewind/chassis/http/client.ts';
+import { createServiceHandler } from '@tradewind/chassis/http/handler.ts';
+import type { Handler } from '@tradewind/chassis/http/raw.ts';
+import type { Service, ServiceRuntime } from '@tradewind/chassis/service.ts';
+import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
+import { accessOf } from '@tradewind/declaration/access.ts';
+import { createService, readSettings, type ServicePorts } from '@tradewind/declaration/runtime/create-service.ts';
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import type { Log } from '@tradewind/log/port.ts';
+import { openStorage } from '@tradewind/service-runner/open-storage.ts';
+import { ServiceResources } from '@tradewind/service-runner/resources.ts';
+import type { Tasks } from '@tradewind/tasks/port.ts';
+import type { Registry } from 'prom-client';
+import { closeAll } from './close-all.ts';
+
+/** A service with the handler that its port is served by. */
+export interface ComposedService {
+  service: Service;
+  handler: Handler;
+  metrics: Registry;
+}
+
+/** What all services of the process share. */
+export interface SharedPorts {
+  log: Log;
+  tasks: Tasks;
+  wakeup: Wakeup;
+  databases: Record<string, string>;
+  env: Environment;
+}
+
+/** Gives the services of one process their ports, and closes those at the end. */
+export class ServiceComposer {
+  /** Where each service listens, once it does. */
+  readonly origins = new Map<string, string>();
+  readonly #shared: SharedPorts;
+  /** Services prove with it who calls them. */
+  readonly #secret = randomBytes(32).toString('base64url');
+  readonly #opened: { close(): Promise<void> }[] = [];
+
+  constructor(shared: SharedPorts) {
+    this.#shared = shared;
+  }
+
+  async compose(
+    declared: DeclaredService,
+    runtime: ServiceRuntime,
+  ): Promise<ComposedService & Pick<ServicePorts, 'store' | 'lot'> & { declared: DeclaredService }> {
+    const { log, tasks, wakeup, databases, env } = this.#shared;
+    const access = accessOf(declared);
+    const settings = readSettings(declared, env);
+    // The server was just seen to answer, so nothing is retried.
+    const noRetry = { ...runtime, until: 0, signal: AbortSignal.abort() };
+    const resources = new ServiceResources(declared.name, runtime, noRetry, wakeup);
+    this.#opened.push(resources);
+    const url = (variable: string) => requireDatabaseUrl(databases, access.databases[variable] ?? variable);
+    const storage = await openStorage(declared, { url, settings, embedded: true }, resources);
+    const http = access.calls.length > 0 ? this.openHttp(runtime) : undefined;
+    const ports = { ...storage, wakeup, http, log: access.log && log, tasks: access.tasks && tasks };
+    const service = createService(declared, ports, runtime, settings);
+    const handler = verifyCallers(createServiceHandler(service, runtime), { secret: this.#secret }, runtime);
+    return { ...storage, declared, service, handler, metrics: runtime.metrics };
+  }
+
+  /** What one service calls the others with, so that its calls are counted and traced as its own. */
+  openHttp(runtime: ServiceRuntime): HttpClient {
+    const endpointsOf = (service: string) => {
+      const origin = this.origins.get(service);
+      return origin === undefined ? undefined : [{ origin }];
+    };
+    const client = openServicesClient({ endpointsOf, ...runtime });
+    this.#opened.push(client);
+    return signCallers(client, this.#secret);
+  }
+
+  close(): Promise<void> {
+    return closeAll(
+      this.#opened
+        .splice(0)
+        .reverse()
+        .map((each) => () => each.close()),
+    );
+  }
+}

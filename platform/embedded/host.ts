@@ -1,0 +1,48 @@
+import path from 'node:path';
+import { lockDataFolder, type DataFolderLock } from '@tradewind/access/data-folder.ts';
+import { assertGatewayPortAvailable } from '@tradewind/access/gateway-port.ts';
+import { closeAll } from './close-all.ts';
+import { supervisePostgres } from './postgres/supervise.ts';
+
+/** A locked data folder with its PostgreSQL. Services come and go on it. */
+export interface Host {
+  folder: string;
+  /** Creates the databases that are missing. @returns the connection string of each. */
+  openDatabases(names: string[]): Promise<Record<string, string>>;
+  announce: DataFolderLock['announce'];
+  close(): Promise<void>;
+}
+
+interface HostOptions {
+  data: string;
+  /** The name of the system whose data it keeps. */
+  system: string;
+  /** Of the gateway: if it is taken, no server is started. */
+  port: number;
+  say(line: string): void;
+}
+
+/** @throws FolderInUse, or an Error in one line for a user. */
+export async function openHost({ data, system, port, say }: HostOptions): Promise<Host> {
+  const { folder, announce, release } = lockDataFolder(data, system);
+  try {
+    await assertGatewayPortAvailable(port);
+    const postgres = await supervisePostgres({ folder: path.join(folder, 'postgres'), say });
+    return {
+      folder,
+      announce,
+      async openDatabases(names) {
+        await postgres.createDatabases(names.map(nameOnServer));
+        return Object.fromEntries(names.map((name) => [name, postgres.url(nameOnServer(name))]));
+      },
+      close: () => closeAll([() => postgres.stop(), release]),
+    };
+  } catch (error) {
+    release();
+    throw error;
+  }
+}
+
+function nameOnServer(database: string): string {
+  return `tradewind_${database}`;
+}

@@ -1,0 +1,183 @@
+import path from 'node:path';
+import { requireDatabaseUrl } from '@tradewind/access/brokers.ts';
+import { createLedgerCheck, toLedgerReport } from '@tradewind/access/ledger-check.ts';
+import { recordVerdicts } from '@tradewind/access/ledger-metrics.ts';
+import { telemetryOf, type Environment } from '@tradewind/access/local-config.ts';
+import type { RunningServices } from '@tradewind/access/platform.ts';
+import { readStatus } from '@tradewind/access/read-status.ts';
+import { writeScrapeTargets } from '@tradewind/access/scrape-targets.ts';
+import { tokenIdentity } from '@tradewind/access/token-identity.ts';
+import { readConfig } from '@tradewind/chassis/config.ts';
+import { watchConnections } from '@tradewind/chassis/connections.ts';
+import { listen, type ListeningServer, type ListenOptions } from '@tradewind/chassis/http/express/listen.ts';
+import { withHealth } from '@tradewind/chassis/http/health.ts';
+import { openLocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
+import { createJoseTokenVerifier } from '@tradewind/chassis/jose/token-verifier.ts';
+import { startAll, type LifecycleComponent } from '@tradewind/chassis/lifecycle.ts';
+import type { Logger } from '@tradewind/chassis/logger.ts';
+import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
+import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
+import { systemLogger } from '@tradewind/chassis/system/logger.ts';
+import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
+import { localWakeup } from '@tradewind/chassis/wakeup.ts';
+import { bundle } from '@tradewind/console/bundle.ts';
+import { mountConsole } from '@tradewind/console/mount.ts';
+import { TraceStore } from '@tradewind/console/traces/store.ts';
+import { manifestOf } from '@tradewind/declaration/manifest.ts';
+import type { System } from '@tradewind/declaration/system.ts';
+import { admissionConfig, toGatewaySettings } from '@tradewind/gateway/config.ts';
+import { createCors } from '@tradewind/gateway/express/cors.ts';
+import { mountDocs } from '@tradewind/gateway/express/docs.ts';
+import { gateway } from '@tradewind/gateway/service.ts';
+import { openPostgresLog } from '@tradewind/log/postgres/log.ts';
+import { openPostgresTasks } from '@tradewind/tasks/postgres/tasks.ts';
+import { Registry } from 'prom-client';
+import { z } from 'zod';
+import { createLogLevels, openAdminPort } from './admin.ts';
+import { closeAll } from './close-all.ts';
+import { ServiceComposer, type ComposedService } from './compose-services.ts';
+import { mountMetrics } from './metrics.ts';
+import { storageSources } from './status.ts';
+import { openTracers } from './tracers.ts';
+
+export interface OneProcessOptions {
+  system: System;
+  /** Port of the gateway; 0 picks a free one. */
+  port: number;
+  /** The issuer's key and platform.log go here. */
+  folder: string;
+  /** The connection string of each database of `embeddedDatabasesOf`. */
+  databases: Record<string, string>;
+  /** What is logged into the data folder. Default `warn`. */
+  logLevel?: 'info' | 'warn' | 'error' | 'silent';
+  /** Settings of the services and the gateway, and the variables of OpenTelemetry. Default: none. */
+  env?: Environment;
+}
+
+/** What was opened, in that order. */
+type Closing = (() => Promise<void> | void)[];
+
+/** Starts all services of a system, and its gateway, in this process. */
+export async function startInOneProcess(options: OneProcessOptions): Promise<RunningServices> {
+  const closing: Closing = [];
+  const stop = () => closeAll(closing.splice(0).reverse());
+  try {
+    return { ...(await start(options, closing)), stop };
+  } catch (error) {
+    await stop().catch(() => undefined);
+    throw error;
+  }
+}
+
+async function start(
+  { system, port, folder, databases, logLevel = 'warn', env = {} }: OneProcessOptions,
+  closing: Closing,
+): Promise<Omit<RunningServices, 'stop'>> {
+  const manifest = manifestOf(system);
+  const admission = readConfig(z.object(admissionConfig), env);
+  const url = (name: string) => requireDatabaseUrl(databases, name);
+  const logger = systemLogger({ level: logLevel, file: path.join(folder, 'platform.log') });
+  const levels = createLogLevels(logger);
+  const traces = new TraceStore();
+  const registries = new Map([...system.services, { name: 'gateway' }].map(({ name }) => [name, new Registry()]));
+  const tracers = await openTracers(registries, {
+    clock,
+    logger,
+    env: telemetryOf(env),
+    collect: (span) => traces.add(span),
+  });
+  closing.push(() => tracers.close());
+  const runtimeOf = (name: string): ServiceRuntime => ({
+    clock,
+    random,
+    logger: levels.add(name, logger.child({ service: name })),
+    metrics: registries.get(name) ?? new Registry(),
+    tracer: tracers.of(name),
+  });
+  const brokers = await openSharedBrokers(url('brokers'), logger, closing);
+  const composer = new ServiceComposer({ ...brokers, databases, env });
+  closing.push(() => composer.close());
+  const [services, issuer, files] = await Promise.all([
+    allEnded(system.services.map((each) => composer.compose(each, runtimeOf(each.name)))),
+    openLocalIssuer({ folder, ...tokenIdentity, clock }),
+    bundle(),
+  ]);
+  const runtime = runtimeOf('gateway');
+  const tokens = createJoseTokenVerifier({ keys: { jwks: issuer.jwks }, ...tokenIdentity, clock });
+  const door = gateway(manifest, { http: composer.openHttp(runtime), tokens }, runtime, toGatewaySettings(admission));
+  const front = { service: door, handler: door.handler, metrics: runtime.metrics };
+  const origin = () => composer.origins.get('gateway') ?? '';
+  const token = () => issuer.issue({ operator: 'console' });
+  const status = () =>
+    readStatus(system, {
+      ...brokers,
+      ...storageSources(services),
+      gateway: async () => ({ origin: origin(), token: await token() }),
+    });
+  const checkLedger = recordVerdicts(createLedgerCheck(system, url, brokers), brokers.metrics);
+  const ledger = async () => toLedgerReport(await checkLedger());
+  const admin = await openAdminPort([...services, front], levels);
+  closing.push(() => admin.stop());
+  const components = [
+    ...services.map((each) => toComponent(each, composer.origins, { port: 0 })),
+    toComponent(front, composer.origins, {
+      port,
+      mounts(app) {
+        mountMetrics(app, [...services, front], brokers.metrics);
+        mountDocs(app);
+        mountConsole(app, files, { system: manifest, status, ledger, token, traces });
+      },
+      middleware: createCors(admission.CORS_ORIGINS ?? []),
+    }),
+  ];
+  const running = await startAll(components, logger);
+  closing.push(() => running.stop());
+  writeScrapeTargets(folder, [{ targets: [new URL(origin()).host], labels: {} }]);
+  return {
+    origin: origin(),
+    admin: { platform: admin.url },
+    token: (subject) => issuer.issue(subject),
+    status,
+    checkLedger,
+  };
+}
+
+/** Opens the log and the work queue, which all services share. Their `metrics` belong to no service. */
+async function openSharedBrokers(url: string, logger: Logger, closing: Closing) {
+  const metrics = new Registry();
+  const wakeup = localWakeup();
+  const options = { url, watch: watchConnections(metrics), clock, random, wakeup, logger };
+  const log = await openPostgresLog(options);
+  closing.push(() => log.close());
+  // All consumers of the queues are in this process: no NOTIFY is needed to wake them.
+  const tasks = await openPostgresTasks({ ...options, notify: false });
+  closing.push(() => tasks.close());
+  return { log, tasks, wakeup, metrics };
+}
+
+/** As `Promise.all`, but it fails only when all have ended, so that nothing is opened after the rest was closed. */
+async function allEnded<T>(promises: Promise<T>[]): Promise<T[]> {
+  await Promise.allSettled(promises);
+  return Promise.all(promises);
+}
+
+/** A service and the port it is served on: requests come only once it has started. */
+function toComponent(
+  { service, handler }: ComposedService,
+  origins: Map<string, string>,
+  options: Pick<ListenOptions, 'port' | 'mounts' | 'middleware'>,
+): LifecycleComponent {
+  let server: ListeningServer | undefined;
+  return {
+    name: service.name,
+    async start() {
+      await service.start();
+      server = await listen(withHealth(handler, service), { ...options, clock });
+      origins.set(service.name, server.url);
+    },
+    async stop() {
+      await server?.stop();
+      await service.stop();
+    },
+  };
+}

@@ -1,0 +1,51 @@
+import { once } from 'node:events';
+import { embeddedDatabasesOf } from '@tradewind/access/databases.ts';
+import { describeFault } from '@tradewind/access/describe-fault.ts';
+import { loadSystemFile } from '@tradewind/access/load-system.ts';
+import { readLocalConfig } from '@tradewind/access/local-config.ts';
+import type { RunningServices } from '@tradewind/access/platform.ts';
+import { importedFiles } from '@tradewind/access/user-modules.ts';
+import { manifestOf } from '@tradewind/declaration/manifest.ts';
+import { startServices, toAnnouncement } from '../services.ts';
+import type { ChildMessage, StartMessage } from './messages.ts';
+
+// Runs one version of the user's files for `watchPlatform`. Node.js cannot unload a module, so each version has a process.
+
+/** Bounds the stop also where the supervisor was killed, and PostgreSQL has gone with it. */
+const STOP_WITHIN_MS = 5_000;
+const [, , file = ''] = process.argv;
+const say = (line: string) => void process.stderr.write(`${line}\n`);
+const files = () => [...importedFiles];
+const tell = (message: ChildMessage, then?: () => void) =>
+  process.send?.(message, undefined, undefined, then ?? (() => undefined));
+const fail = (error: unknown) =>
+  tell({ type: 'failed', line: describeFault(error), files: files() }, () => process.exit(2));
+let running: RunningServices | undefined;
+
+function end(): void {
+  setTimeout(() => process.exit(), STOP_WITHIN_MS);
+  void Promise.resolve(running?.stop()).finally(() => process.exit());
+}
+
+process.on('uncaughtException', fail).once('disconnect', end);
+if (!process.connected) end();
+try {
+  const system = await loadSystemFile(file);
+  const config = readLocalConfig(system, process.env);
+  const { port, data, replicas } = config;
+  const databases = embeddedDatabasesOf(system);
+  tell({
+    type: 'loaded',
+    manifest: manifestOf(system),
+    databases,
+    port,
+    data,
+    inOneProcess: !replicas,
+    files: files(),
+  });
+  const [place] = (await once(process, 'message')) as [StartMessage];
+  running = await startServices({ ...config, ...place, system, say });
+  tell({ type: 'up', announcement: toAnnouncement(system, running, place.databases), files: files() });
+} catch (error) {
+  fail(error);
+}

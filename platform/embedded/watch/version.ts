@@ -1,0 +1,57 @@
+import { fork, type ChildProcess } from 'node:child_process';
+import path from 'node:path';
+import type { Announcement } from '@tradewind/access/connection-info.ts';
+import type { Environment } from '@tradewind/access/local-config.ts';
+import type { ChildMessage, Loaded, StartMessage } from './messages.ts';
+import type { WatchedFiles } from './watched-files.ts';
+
+/** A child bounds its own stop, unless the user's code keeps it busy. */
+const KILL_AFTER_MS = 7_000;
+
+/** One version of the user's files, in a process of its own. */
+export class Version {
+  readonly #child: ChildProcess;
+  readonly #loaded = Promise.withResolvers<Loaded>();
+  readonly #up = Promise.withResolvers<Announcement>();
+  /** Resolves when the process has ended, with one line that says why. */
+  readonly ended: Promise<string>;
+
+  /** @param files is told of each file that the version imports. */
+  constructor(file: string, env: Environment, files: WatchedFiles) {
+    // In a group of its own: Ctrl-C in a terminal goes to the supervisor, which stops the services before PostgreSQL.
+    this.#child = fork(path.join(import.meta.dirname, 'child.ts'), [file], { env, detached: true });
+    let fault: string | undefined;
+    this.#child.on('message', (message: ChildMessage) => {
+      files.add(message.files);
+      if (message.type === 'loaded') this.#loaded.resolve(message);
+      else if (message.type === 'up') this.#up.resolve(message.announcement);
+      else fault ??= message.line;
+    });
+    this.ended = new Promise((resolve) => {
+      this.#child.on('error', (error) => resolve(error.message));
+      this.#child.once('exit', (code, signal) => resolve(fault ?? `the services ended (${signal ?? `code ${code}`})`));
+    });
+  }
+
+  /** @throws Error in one line if the files cannot work. */
+  load(): Promise<Loaded> {
+    return this.#unlessEnded(this.#loaded.promise);
+  }
+
+  /** @throws Error in one line */
+  start(message: StartMessage): Promise<Announcement> {
+    this.#child.send(message);
+    return this.#unlessEnded(this.#up.promise);
+  }
+
+  async stop(): Promise<void> {
+    if (this.#child.connected) this.#child.disconnect();
+    const late = setTimeout(() => this.#child.kill('SIGKILL'), KILL_AFTER_MS);
+    await this.ended;
+    clearTimeout(late);
+  }
+
+  #unlessEnded<T>(wanted: Promise<T>): Promise<T> {
+    return Promise.race([wanted, this.ended.then((line) => Promise.reject(new Error(line)))]);
+  }
+}

@@ -1,0 +1,124 @@
+import path from 'node:path';
+import { assertFolderOf } from '@tradewind/access/data-folder.ts';
+import type { Environment } from '@tradewind/access/local-config.ts';
+import { errorMessage } from '@tradewind/chassis/error-message.ts';
+import { openHost, type Host } from '../host.ts';
+import type { ServeOptions } from '../serve.ts';
+import { formatUp } from '../welcome.ts';
+import type { Loaded } from './messages.ts';
+import { Version } from './version.ts';
+import { WatchedFiles } from './watched-files.ts';
+
+/**
+ * As `servePlatform`, but it restarts the services whenever a file of the system is saved. This process keeps the data
+ * folder and PostgreSQL. A version serves until the next one has loaded, so a broken save stops nothing.
+ * @throws Error in one line if the first version cannot start.
+ */
+export async function watchPlatform(file: string, env: Environment, options: ServeOptions): Promise<void> {
+  const watcher = new Watcher(file, env, options);
+  try {
+    if (await watcher.startFirst()) await watcher.followChanges();
+  } finally {
+    await watcher.close();
+  }
+}
+
+class Watcher {
+  readonly #files = new WatchedFiles();
+  readonly #stopping = new AbortController();
+  readonly #options: ServeOptions;
+  readonly #fork: () => Version;
+  #host: Host | undefined;
+  /** The gateway keeps its port, also one that was picked. */
+  #port = 0;
+  #serving: Version | undefined;
+  #newest: Version | undefined;
+
+  constructor(file: string, env: Environment, options: ServeOptions) {
+    this.#options = options;
+    this.#fork = () => (this.#newest = new Version(file, env, this.#files));
+    void options.stopRequested.then(() => this.#stopping.abort());
+  }
+
+  /** @returns false if it was told to stop meanwhile. */
+  async startFirst(): Promise<boolean> {
+    const { say, onReady, stopRequested } = this.#options;
+    const version = this.#fork();
+    const loaded = await unless(stopRequested, version.load());
+    if (!loaded) return false;
+    const { manifest, data, port, inOneProcess } = loaded;
+    this.#port = port;
+    const host = (this.#host = await openHost({ data, port, system: manifest.name, say }));
+    const origin = await this.#serve(version, loaded, host, stopRequested);
+    if (origin === undefined) return false;
+    say(formatUp(origin));
+    onReady?.({ origin, folder: host.folder, manifest, inOneProcess });
+    say('\nWatching: a saved file restarts the services, and the data stays.');
+    return true;
+  }
+
+  async followChanges(): Promise<void> {
+    const { signal } = this.#stopping;
+    for (let changed = await this.#files.nextChange(signal); changed !== undefined;) {
+      const next = this.#files.nextChange(signal);
+      this.#options.say(`${path.relative('.', changed)} has changed.`);
+      await this.#restart(next).catch((error: unknown) => this.#report(errorMessage(error)));
+      if (this.#newest !== this.#serving) await this.#newest?.stop();
+      changed = await next;
+    }
+  }
+
+  async close(): Promise<void> {
+    this.#stopping.abort();
+    await Promise.all([this.#newest?.stop(), this.#stopServing()]);
+    await this.#host?.close();
+  }
+
+  /** @param outdated ends the attempt, so that a version that hangs does not keep its correction waiting. */
+  async #restart(outdated: Promise<unknown>): Promise<void> {
+    const version = this.#fork();
+    const loaded = await unless(outdated, version.load());
+    if (!loaded || !this.#host) return;
+    assertFolderOf(this.#host.folder, loaded.manifest.name);
+    await this.#stopServing();
+    const origin = await this.#serve(version, loaded, this.#host, outdated);
+    if (origin !== undefined) this.#options.say(`Restarted: ${origin}`);
+  }
+
+  /** @returns the gateway's origin; undefined if it was interrupted. */
+  async #serve(
+    version: Version,
+    loaded: Loaded,
+    host: Host,
+    interrupted: Promise<unknown>,
+  ): Promise<string | undefined> {
+    const databases = await host.openDatabases(loaded.databases);
+    const announcement = await unless(interrupted, version.start({ port: this.#port, folder: host.folder, databases }));
+    if (!announcement) return undefined;
+    host.announce({ ...announcement, pid: process.pid });
+    this.#port = Number(new URL(announcement.gateway).port || 80);
+    this.#serving = version;
+    void version.ended.then((line) => {
+      if (this.#serving !== version) return;
+      this.#serving = undefined;
+      this.#report(line);
+    });
+    return announcement.gateway;
+  }
+
+  async #stopServing(): Promise<void> {
+    const serving = this.#serving;
+    this.#serving = undefined;
+    await serving?.stop();
+  }
+
+  #report(fault: string): void {
+    this.#options.say(`tradewind: ${fault}`);
+    this.#options.say(this.#serving ? 'The version before goes on serving.' : 'Nothing serves until a file is saved.');
+  }
+}
+
+/** The result of `work`, or undefined if `interrupted` comes first. */
+function unless<T>(interrupted: Promise<unknown>, work: Promise<T>): Promise<T | undefined> {
+  return Promise.race([work, interrupted.then(() => undefined)]);
+}

@@ -1,0 +1,39 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { stampOf } from '@tradewind/access/user-modules.ts';
+
+const POLL_MS = 100;
+
+/**
+ * The files of a system. They are polled: that sees an editor that saves by renaming, a file that is yet to come, and a
+ * folder that a container or a network mounts, where events of the file system miss one or the other.
+ */
+export class WatchedFiles {
+  readonly #stamps = new Map<string, string>();
+
+  /** @param files each with the stamp that it had when it was read. Those that are watched already keep theirs. */
+  add(files: Iterable<readonly [file: string, stamp: string]>): void {
+    for (const [file, stamp] of files) if (!this.#stamps.has(file)) this.#stamps.set(file, stamp);
+  }
+
+  /**
+   * Resolves once files have changed and have then been left alone for a moment, so that a save of several is one change.
+   * @returns the first of them; undefined if the signal came first.
+   */
+  async nextChange(signal: AbortSignal): Promise<string | undefined> {
+    let first: string | undefined;
+    while (await sleep(POLL_MS, true, { signal }).catch(() => false)) {
+      const [changed] = this.#takeChanged();
+      if (changed === undefined && first !== undefined) return first;
+      first ??= changed;
+    }
+    return undefined;
+  }
+
+  #takeChanged(): string[] {
+    return [...this.#stamps].flatMap(([file, before]) => {
+      const now = stampOf(file);
+      this.#stamps.set(file, now);
+      return now === before ? [] : [file];
+    });
+  }
+}

@@ -1,0 +1,5 @@
+import { runCommandLine } from '@tradewind/cli/run.ts';
+import { shopEdition } from './edition.ts';
+
+// `tradewind`
+await runCommandLine(shopEdition);

@@ -1,0 +1,56 @@
+import { readConfig } from '@tradewind/chassis/config.ts';
+import { errorMessage } from '@tradewind/chassis/error-message.ts';
+import { RetryingClient } from '@tradewind/client/client.ts';
+import { cacheToken } from '@tradewind/client/cache-token.ts';
+import { registerWorkload } from '../../demo/register.ts';
+import { waitForSignal } from '@tradewind/host/signals.ts';
+import { publishProgress } from '../publish-progress.ts';
+import { createLongWorkload } from '../long-workload.ts';
+import { createLocalLoad } from '../load-run.ts';
+import type { LoadEvent } from '../load-messages.ts';
+import { openIssuerFromFile } from '@tradewind/kubernetes/token-issuer.ts';
+import { config } from './config.ts';
+
+/**
+ * A steady load from within the cluster until SIGTERM, every second client on connections that it keeps and every other on
+ * fresh ones. What it sees goes to standard output as it happens, a line of JSON each. Exit 0 it ended as told, 2 it could not run.
+ */
+let said = 0;
+const say = (saying: LoadEvent) => void process.stdout.write(`${JSON.stringify({ n: (said += 1), ...saying })}\n`);
+
+try {
+  const told = waitForSignal();
+  const settings = readConfig(config, process.env);
+  const issuer = await openIssuerFromFile(process.env);
+  const [origin, token] = [() => settings.GATEWAY_URL, cacheToken(() => issuer.issue({ operator: 'load' }))];
+  const [plan, { RUN: run, PERSIST_MS: persist }] = [createLongWorkload(settings.SEED), settings];
+  const client = new RetryingClient({ origin, token, retryWindowMs: persist });
+  await registerWorkload(client, plan, run, () => undefined).finally(() => client.close());
+  const timeouts = { connectTimeout: settings.CONNECT_TIMEOUT_MS, answerTimeout: settings.ANSWER_TIMEOUT_MS };
+  const transports = [
+    { ...timeouts, keepAlive: true },
+    { ...timeouts, keepAlive: false },
+  ];
+  const play = createLocalLoad({
+    origin,
+    token,
+    plan,
+    run,
+    perSecond: settings.LOAD,
+    readsPerSecond: settings.READS,
+    persist,
+    transports,
+  });
+  await play.start();
+  say({ type: 'started' });
+  const over = new AbortController();
+  const announcing = publishProgress(play, say, over.signal);
+  await told;
+  await play.stop();
+  over.abort();
+  await announcing;
+  say({ type: 'ended', anomalies: [...play.anomalies], resends: play.resends, reads: play.reads });
+} catch (error) {
+  process.stderr.write(`load: ${errorMessage(error)}\n`);
+  process.exit(2);
+}

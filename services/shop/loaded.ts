@@ -1,0 +1,5 @@
+import { loadSystem } from '@tradewind/declaration/system/load.ts';
+import { shopFile } from './file.ts';
+
+/** The shop with the code of all its services. */
+export const shop = await loadSystem(shopFile);

@@ -1,0 +1,20 @@
+import { docker } from '@tradewind/compose/servers/docker.ts';
+import { kubectl, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
+import type { Replica } from './replicas.ts';
+
+/**
+ * Stops all processes of a replica with SIGSTOP. The signal comes from the node, which on kind is a container of Docker:
+ * the first process of a pod ignores a SIGSTOP from inside.
+ * @returns a function that lets the processes go on, if they still exist.
+ */
+export async function hang(cluster: Cluster, { pod, node }: Replica): Promise<() => Promise<void>> {
+  const url = await kubectl(cluster, ['get', 'pod', pod, '-o', 'jsonpath={.status.containerStatuses[0].containerID}']);
+  const container = url.replace('containerd://', '');
+  async function signal(name: 'STOP' | 'CONT'): Promise<void> {
+    const table = await docker('exec', node, 'ctr', '--namespace', 'k8s.io', 'task', 'ps', container);
+    await docker('exec', node, 'sh', '-c', `kill -${name} ${(table.match(/^\d+/gm) ?? []).join(' ')}`);
+  }
+  await signal('STOP');
+  // The kubelet may have restarted the container meanwhile, or the operator deleted the pod.
+  return () => signal('CONT').catch(() => undefined);
+}

@@ -1,0 +1,42 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { progressBlocks, type Progress } from '@tradewind/client/progress.ts';
+import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
+import type { Traffic } from './traffic.ts';
+
+const LOOK_EVERY_MS = 2_000;
+
+/** What a step of the tour works with. */
+export interface Stage {
+  cluster: Cluster;
+  traffic: Traffic;
+  progress: Progress;
+  /** Aborted by Ctrl-C. */
+  signal: AbortSignal;
+}
+
+/** One look at the cluster, in a few words. `isDone` ends the watch early. */
+interface Observation {
+  text: string;
+  isDone?: boolean;
+}
+
+/** Shows a line of progress for some seconds. @returns whether an observation ended it early. @throws when the stage's signal is aborted. */
+export async function watch(
+  { progress, signal }: Stage,
+  { title, seconds }: { title: string; seconds: number },
+  observe: () => Promise<Observation>,
+): Promise<boolean> {
+  const started = Date.now();
+  for (;;) {
+    const { text, isDone = false } = await observe().catch((): Observation => ({
+      text: 'the cluster does not answer',
+    }));
+    const elapsed = isDone ? seconds : (Date.now() - started) / 1_000;
+    progress.show(`${title.padEnd(12)} ${progressBlocks(elapsed, seconds, 12)} ${text}`);
+    if (elapsed >= seconds) {
+      progress.end();
+      return isDone;
+    }
+    await sleep(LOOK_EVERY_MS, undefined, { signal });
+  }
+}

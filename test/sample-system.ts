@@ -1,0 +1,15 @@
+import { part } from '@tradewind/declaration/parts/custom.ts';
+import { settings } from '@tradewind/declaration/parts/settings.ts';
+import { service } from '@tradewind/declaration/service.ts';
+import { assembleSystem, system, type System } from '@tradewind/declaration/system.ts';
+import { contract } from '@tradewind/messages/contract.ts';
+import { z } from 'zod';
+
+/** A system whose services each have an event store and the setting `MOOD`, and do nothing. */
+export function sampleSystem(...names: string[]): System {
+  const mood = settings({ MOOD: z.enum(['calm', 'wild']).default('calm') });
+  const services = names.map((name) =>
+    service(contract(name), [part({ store: true, uses: [mood], create: () => ({}) })]),
+  );
+  return assembleSystem(system('sample', { services }), services);
+}

@@ -1,0 +1,16 @@
+import { readFileSync } from 'node:fs';
+import type { ServiceAccess } from '@tradewind/declaration/access.ts';
+import type { Manifest } from '@tradewind/declaration/manifest.ts';
+
+// The manifest spares a test the time that the shop's code takes to load.
+const { services } = JSON.parse(
+  readFileSync(new URL('../services/shop/manifest.json', import.meta.url), 'utf8'),
+) as Manifest;
+
+/** The services of the shop and its gateway, in the order in which they start. */
+export const serviceNames = [...services.map(({ name }) => name), 'gateway'];
+
+/** What one of them may reach. */
+export function accessOfProcess(name: string): ServiceAccess {
+  return services.find((each) => each.name === name) ?? { databases: {}, calls: services.map((each) => each.name) };
+}
