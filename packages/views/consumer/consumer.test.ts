@@ -47,7 +47,7 @@ test('a consumer that was overtaken does not fold past a record that the other h
   const [slow, fast] = [consumer(), consumer()];
   await slow(0, 1);
   await fast(1, 2);
-  await slow(1, 3);
+  await slow(2, 3);
   expect([await total(), (await lot.standing('group')).records]).toEqual(['{"cents":1}', 2]);
 });
 
