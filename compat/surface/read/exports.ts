@@ -9,16 +9,17 @@ interface Manifest {
   name: string;
   bin?: Record<string, string>;
   engines?: { node?: string };
+  types?: string;
   exports?: Record<string, unknown>;
 }
 
 /**
  * Each import path and exported name of the packages that `make packages` packs, as a project that installs them has
- * them. The root package offers a command only: it holds TypeScript, which Node.js does not load from node_modules.
+ * them. Of the root package: its command, and the modules that its `types` declare.
  */
 export async function readExports(tree: Tree): Promise<Part> {
-  const { name, bin = {}, engines } = JSON.parse(tree.read('package.json')) as Manifest;
-  const facts: Facts = { [name]: { node: engines?.node } };
+  const { name, bin = {}, engines, types } = JSON.parse(tree.read('package.json')) as Manifest;
+  const facts: Facts = { ...(types && describeAmbientModules(tree.path(types))), [name]: { node: engines?.node } };
   for (const command of Object.keys(bin)) facts[`${name} command ${command}`] = {};
   if (!/^packages:/m.test(tree.read('Makefile'))) return { facts };
 
@@ -61,21 +62,35 @@ function findImportPaths(project: string, { name, exports = { '.': '' } }: Manif
 
 function describeModules(files: Map<string, string>): Facts {
   const declarationsOf = (file: string) => file.replace(/\.js$/, '.d.ts');
-  const program = ts.createProgram([...files.values()].map(declarationsOf).filter(existsSync), {
-    module: ts.ModuleKind.NodeNext,
-    noLib: true,
-    types: [],
-  });
+  const program = createProgram([...files.values()].map(declarationsOf).filter(existsSync));
   const checker = program.getTypeChecker();
   const facts: Facts = {};
   for (const [specifier, file] of files) {
     const source = program.getSourceFile(declarationsOf(file));
     const module = source && checker.getSymbolAtLocation(source);
-    facts[specifier] = {};
-    for (const symbol of module ? checker.getExportsOfModule(module) : [])
-      facts[`${specifier} ${symbol.name}`] = { meanings: meaningsOf(symbol, checker) };
+    Object.assign(facts, describeModule(specifier, module, checker));
   }
   return facts;
+}
+
+function describeAmbientModules(file: string): Facts {
+  const checker = createProgram([file]).getTypeChecker();
+  const facts: Facts = {};
+  for (const module of checker.getAmbientModules())
+    if (module.name.startsWith('"tradewind'))
+      Object.assign(facts, describeModule(module.name.slice(1, -1), module, checker));
+  return facts;
+}
+
+function describeModule(specifier: string, module: ts.Symbol | undefined, checker: ts.TypeChecker): Facts {
+  const facts: Facts = { [specifier]: {} };
+  for (const symbol of module ? checker.getExportsOfModule(module) : [])
+    facts[`${specifier} ${symbol.name}`] = { meanings: meaningsOf(symbol, checker) };
+  return facts;
+}
+
+function createProgram(declarations: string[]): ts.Program {
+  return ts.createProgram(declarations, { module: ts.ModuleKind.NodeNext, noLib: true, types: [] });
 }
 
 function meaningsOf(symbol: ts.Symbol, checker: ts.TypeChecker): string[] {

@@ -26,31 +26,6 @@ declare module 'tradewind' {
   export type { OwnSource } from 'tradewind/ledger/sources.ts';
 }
 
-declare module 'tradewind/balancer/discovery/address.ts' {
-  /** Where endpoints of a service are found. Those of tier 1 stand by. */
-  export type Address = {
-    tier: number;
-  } & ({
-    type: 'origin';
-    origin: string;
-  }
-  /** Each address behind the name is an endpoint. */
-   | {
-    type: 'dns';
-    host: string;
-    port: string;
-  }
-  /** A list that is read again and again. */
-   | {
-    type: 'file';
-    path: string;
-  });
-  /** @throws RangeError that says what is wrong without the value: it may be secret. */
-  export function parseAddresses(text: string): Address[];
-  /** @throws RangeError */
-  export function parseOrigin(text: string): string;
-}
-
 declare module 'tradewind/chassis/clock.ts' {
   /** Port for time: the system clock in real topologies, virtual time in the simulation. */
   export interface Clock {
@@ -1143,8 +1118,6 @@ declare module 'tradewind/declaration/system.ts' {
     title?: string;
     /** For the public API's document. */
     description?: string;
-    /** A parameter of paths, such as `bookingId`. The gateway logs its value as the `correlation_id` of a request. */
-    correlatedBy?: string;
     /** The path of a public `GET` that counts things by state, as `{ "bookings": { "open": 3 } }`. `tradewind status` shows them. */
     counts?: string;
     /** The services that get several processes with `REPLICAS`. Default: all. */
@@ -2731,106 +2704,6 @@ declare module 'tradewind/messages/versions.ts' {
   }
   /** Begins the versions of a message: `versions(first).next(second, (old) => …)`. */
   export function versions<Schema extends z.ZodType>(first: Schema): Versioned<Schema>;
-}
-
-declare module 'tradewind/service-runner/config.ts' {
-  import { z } from 'zod';
-  export const port: z.ZodCoercedNumber<unknown>;
-  /** A whole number of at least 1. */
-  export const count: z.ZodCoercedNumber<unknown>;
-  /** Where another service listens. */
-  export const addressesOf: (service: string) => z.ZodPipe<z.ZodString, z.ZodTransform<import("tradewind/balancer/discovery/address.ts").Address[], string>>;
-  /** Settings of every service. */
-  export const processConfig: {
-    HOST: z.ZodDefault<z.ZodString>;
-    DUAL_STACK: z.ZodDefault<z.ZodEnum<{
-      true: "true";
-      false: "false";
-    }>>;
-    PORT: z.ZodDefault<z.ZodCoercedNumber<unknown>>;
-    PORT_HOLDER_FILE: z.ZodOptional<z.ZodString>;
-    ADMIN_PORT: z.ZodDefault<z.ZodCoercedNumber<unknown>>;
-    LOG_LEVEL: z.ZodDefault<z.ZodEnum<{
-      error: "error";
-      debug: "debug";
-      info: "info";
-      warn: "warn";
-      silent: "silent";
-    }>>;
-    START_WITHIN_MS: z.ZodDefault<z.ZodCoercedNumber<unknown>>;
-    EVENT_LOOP_SAMPLE_MS: z.ZodDefault<z.ZodCoercedNumber<unknown>>;
-    DRAIN_MS: z.ZodDefault<z.ZodCoercedNumber<unknown>>;
-    STOP_WITHIN_MS: z.ZodDefault<z.ZodCoercedNumber<unknown>>;
-    CALLERS_SECRET: z.ZodOptional<z.ZodString>;
-    CALLERS_EXEMPT: z.ZodOptional<z.ZodString>;
-  };
-  /** Settings of a service that calls others. */
-  export const peersConfig: {
-    BALANCING: z.ZodDefault<z.ZodEnum<{
-      "round-robin": "round-robin";
-      "least-connections": "least-connections";
-      "ip-hash": "ip-hash";
-    }>>;
-    SERVICE_IN_FLIGHT: z.ZodOptional<z.ZodUnion<readonly [z.ZodLiteral<"adaptive">, z.ZodCoercedNumber<unknown>]>>;
-  };
-  export const databaseConfig: {
-    DATABASE_URL: z.ZodURL;
-  };
-  export const logConfig: {
-    LOG: z.ZodDefault<z.ZodEnum<{
-      kafka: "kafka";
-      postgres: "postgres";
-    }>>;
-    LOG_DATABASE_URL: z.ZodOptional<z.ZodURL>;
-    KAFKA_BROKERS: z.ZodOptional<z.ZodString>;
-    KAFKA_CLIENT: z.ZodDefault<z.ZodEnum<{
-      kafkajs: "kafkajs";
-      platformatic: "platformatic";
-    }>>;
-    KAFKA_CA_FILE: z.ZodOptional<z.ZodString>;
-    KAFKA_TLS: z.ZodDefault<z.ZodEnum<{
-      true: "true";
-      false: "false";
-    }>>;
-    KAFKA_CERT_FILE: z.ZodOptional<z.ZodString>;
-    KAFKA_KEY_FILE: z.ZodOptional<z.ZodString>;
-    KAFKA_MECHANISM: z.ZodDefault<z.ZodEnum<{
-      plain: "plain";
-      "scram-sha-256": "scram-sha-256";
-      "scram-sha-512": "scram-sha-512";
-    }>>;
-    KAFKA_USERNAME: z.ZodOptional<z.ZodString>;
-    KAFKA_PASSWORD: z.ZodOptional<z.ZodString>;
-  };
-  export const tasksConfig: {
-    TASKS: z.ZodDefault<z.ZodEnum<{
-      postgres: "postgres";
-      rabbitmq: "rabbitmq";
-    }>>;
-    TASKS_DATABASE_URL: z.ZodOptional<z.ZodURL>;
-    RABBITMQ_URL: z.ZodOptional<z.ZodURL>;
-    RABBITMQ_CA_FILE: z.ZodOptional<z.ZodString>;
-  };
-  export type ProcessConfig = Settings<typeof processConfig>;
-  export type PeersConfig = Settings<typeof peersConfig>;
-  export type LogConfig = Settings<typeof logConfig>;
-  export type TasksConfig = Settings<typeof tasksConfig>;
-  type Settings<Shape extends z.ZodRawShape> = z.infer<z.ZodObject<Shape>>;
-  /** The variable that says where another service listens: `INVENTORY_URL` for `inventory`. */
-  export function peerVariable(service: string): string;
-  /**
-   * A setting that is required because of another.
-   * @throws CodedError `config-invalid`
-   */
-  export function requireSetting<Name extends string>(config: {
-    [name in Name]?: string | undefined;
-  }, name: Name): string;
-  /**
-   * The address that a process listens on. The charts do not simply set `HOST=::`, because an image of an earlier release
-   * would then fail on a kernel without IPv6. Such an image ignores `DUAL_STACK`.
-   */
-  export function listenHost({ HOST, DUAL_STACK }: Pick<ProcessConfig, 'HOST' | 'DUAL_STACK'>): string;
-  export {};
 }
 
 declare module 'tradewind/tasks/command-handler.ts' {
