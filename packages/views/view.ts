@@ -1,5 +1,6 @@
 import { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
 import { storeUnreadyReasons } from '@tradewind/chassis/service.ts';
+import type { EventName } from '@tradewind/declaration/handled-events.ts';
 import type { CreatedPart, Part, PartContext } from '@tradewind/declaration/part.ts';
 import { count } from '@tradewind/declaration/parts/handler.ts';
 import { settings } from '@tradewind/declaration/parts/settings.ts';
@@ -11,7 +12,7 @@ import type { z } from 'zod';
 import { checkDefinition } from './check-definition.ts';
 import { parkingKey } from './consumer/fold-or-park.ts';
 import { groupOf, type View, type ViewReader } from './declared-view.ts';
-import type { AnyDefinition, EventName, LookupField, ViewDefinition } from './definition.ts';
+import type { AnyDefinition, LookupField, ViewDefinition } from './definition.ts';
 import { createFold } from './fold/fold.ts';
 import { ViewMetrics } from './metrics.ts';
 import { viewProblems } from './problems.ts';

@@ -1,11 +1,11 @@
+import { handledEvents, type EventFacts } from '@tradewind/declaration/handled-events.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
-import { nameOf, type EventType } from '@tradewind/messages/contract.ts';
-import { findRepeated, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import type { EventType } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { messageErrors } from '@tradewind/messages/errors.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import { z } from 'zod';
-import type { AnyDefinition, EventFacts } from '../definition.ts';
+import type { AnyDefinition } from '../definition.ts';
 import { viewErrors } from '../errors.ts';
 
 /** The pure core of a view. It does not recognise a repeated event: `foldRecords` does. */
@@ -37,15 +37,12 @@ export const MAX_KEY_LENGTH = 256;
 
 /** @throws CodedError `declaration-invalid` */
 export function createFold(view: string, { from, row: schema, key, on }: AnyDefinition): Fold {
-  const offered = [...new Set(from)].flatMap(({ events }) => Object.values(events));
-  const handled = Object.entries(on).map(([name, handle]) => {
-    if (typeof handle !== 'function') refuseDeclaration(`the view ${view} needs a function for ${name}`);
-    const event = findEvent(view, name, offered);
-    return { event, handle, type: event.type, definition: event.definition };
-  });
+  const handled = handledEvents(`the view ${view}`, from, on).map((each) => ({
+    ...each,
+    type: each.event.type,
+    definition: each.event.definition,
+  }));
   const events = handled.map(({ event }) => event);
-  const repeated = findRepeated(events.map(nameOf));
-  if (repeated) refuseDeclaration(`the view ${view} has two handlers for ${repeated}`);
   const decoder = new Decoder(handled);
   return {
     events,
@@ -69,14 +66,6 @@ export function createFold(view: string, { from, row: schema, key, on }: AnyDefi
       };
     },
   };
-}
-
-function findEvent(view: string, name: string, offered: EventType[]): EventType {
-  const [event, other] = offered.filter((each) => each.type === name || nameOf(each) === name);
-  if (!event) refuseDeclaration(`the view ${view} handles ${name}, which is no event of the contracts in its "from"`);
-  if (other)
-    refuseDeclaration(`${name} is ambiguous in the view ${view}: write '${nameOf(event)}' or '${nameOf(other)}'`);
-  return event;
 }
 
 /** A pure function fails the same way each time, so its error must never count as an outage. */
