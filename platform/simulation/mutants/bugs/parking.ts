@@ -20,10 +20,11 @@ export const parkingBugs: Mutant[] = [
     description: 'a record is parked only after its position may have been committed',
     patches: [
       {
+        // The delay is longer than the interval at which a consumer commits its position.
         file: parking,
         find: 'const fate = await this.lot.park(group, { record, key, failure, at: this.#clock.now() });',
         replace:
-          "const fate: string = 'parked';\n    this.#clock.after(60, () => void this.lot.park(group, { record, key, failure, at: this.#clock.now() }).catch(() => undefined));",
+          "const fate: string = 'parked';\n    this.#clock.after(300, () => void this.lot.park(group, { record, key, failure, at: this.#clock.now() }).catch(() => undefined));",
       },
     ],
   },
