@@ -20,6 +20,8 @@ export interface Needs {
   store?: boolean;
   /** Migrates the event store in the place of its own migration, which it must call. */
   storeMigration?: (url: string) => Promise<void>;
+  /** The part has the streams `NAME-ID` in that store. No other part may have a name that would share them. */
+  streams?: string;
   /** Commands that the part consumes. The runtime declares their queues, unless they have an exchange of their own. */
   handles?: readonly CommandType[];
   /**

@@ -7,7 +7,7 @@ import { isPort } from './parts/port.ts';
 import { isSettings } from './parts/settings.ts';
 
 /** The needs of all parts of a service, each thing once. */
-export type ServiceNeeds = Required<Omit<Needs, 'storeMigration'>> & Pick<Needs, 'storeMigration'>;
+export type ServiceNeeds = Required<Omit<Needs, 'storeMigration' | 'streams'>> & Pick<Needs, 'storeMigration'>;
 
 export interface ServiceOptions {
   /** The parameter of its paths, such as `bookingId`, whose value the logs of a request show as `correlation_id`. */
@@ -48,6 +48,7 @@ export function service<C extends Contract, P extends Part>(
   if (repeated) refuseDeclaration(`${name} declares the ${repeated} twice`);
   const ofParts = parts.map((each) => each.needs?.(contract) ?? {});
   checkHandlers(contract, ofParts);
+  checkStreams(name, ofParts);
   const needs = mergeNeeds(contract, ofParts);
   const foreign = needs.groups.find((group) => group.name !== name && !group.name.startsWith(`${name}.`));
   if (foreign) refuseDeclaration(`the consumer group ${foreign.name} of ${name} must start with "${name}."`);
@@ -80,6 +81,15 @@ function checkHandlers({ service: name, commands }: Contract, ofParts: Needs[]):
   const unhandled = Object.values(commands).find((command) => hasOwnQueue(command) && !names.has(command.type));
   if (unhandled)
     refuseDeclaration(`nobody handles the command ${nameOf(unhandled)}: add it to an aggregate or a worker`);
+}
+
+/** `room-type-1` could be the stream of the room `type-1`, or of the room type `1`. */
+function checkStreams(name: string, ofParts: Needs[]): void {
+  const owners = ofParts.flatMap(({ streams }) => streams ?? []);
+  for (const [at, one] of owners.entries()) {
+    const other = owners.find((each, index) => index !== at && `${each}-`.startsWith(`${one}-`));
+    if (other) refuseDeclaration(`${one} and ${other} of ${name} would share streams: rename one`);
+  }
 }
 
 /** Whether a command travels on the exchange of commands, to the queue that has its name. */

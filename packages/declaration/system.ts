@@ -45,7 +45,7 @@ export function system(name: string, definition: SystemDefinition): SystemDeclar
 }
 
 /** Names that the platform has for processes and databases of its own. */
-const RESERVED = ['gateway', 'console', 'brokers', 'platform', 'operator', 'ledger'];
+const RESERVED = ['gateway', 'console', 'brokers', 'platform', 'operator', 'ledger', 'engine'];
 
 /**
  * Checks that services fit together. `manifestOf` checks their routes.

@@ -1,4 +1,4 @@
-import type { z } from 'zod';
+import { z } from 'zod';
 import { checkName, findRepeated, refuseDeclaration } from './declaration-error.ts';
 import { defineMessage, type MessageDefinition } from './define-message.ts';
 import { commandExchange, kebabCase, type Exchange } from './names.ts';
@@ -127,11 +127,21 @@ function toMessage(service: string, name: string, spec: MessageSpec): MessageTyp
     );
   const { schema, earlier = [], summary = '', type = `tradewind.${service}.${kebabCase(name)}` } = detailsOf(spec);
   if (!isSchema(schema)) refuseDeclaration(`${service}.${name} needs a schema, such as z.object({ … })`);
+  checkIsJson(`${service}.${name}`, schema);
   const bare = earlier.findIndex(({ upcast }) => typeof upcast !== 'function');
   if (bare >= 0) refuseDeclaration(`version ${bare + 2} of ${service}.${name} needs an upcaster from the one before`);
   const versions = [...earlier.map((each) => each.schema), schema];
   const definition = defineMessage({ type, schema, summary, versions, upcasters: earlier.map((each) => each.upcast) });
   return Object.assign((data: unknown) => ({ type: name, data }), { type: name, service, definition });
+}
+
+/** A date or a map would come back from a store as something else than its type says. */
+function checkIsJson(message: string, schema: z.ZodType): void {
+  try {
+    z.toJSONSchema(schema);
+  } catch (error) {
+    refuseDeclaration(`${message} must be JSON, with times as z.iso.datetime(): ${(error as Error).message}`);
+  }
 }
 
 function detailsOf(spec: MessageSpec): DetailedSpec {

@@ -18,6 +18,11 @@ export type { Duration } from '@tradewind/messages/duration.ts';
 // A system, its services, and their parts.
 export { system } from '@tradewind/declaration/system.ts';
 export { service } from '@tradewind/declaration/service.ts';
+export { aggregate } from '@tradewind/declaration/parts/aggregate.ts';
+export { worker } from '@tradewind/declaration/parts/worker.ts';
+export { saga } from '@tradewind/sagas/saga.ts';
+export { view } from '@tradewind/views/view.ts';
+export { post } from '@tradewind/declaration/routes/post.ts';
 export { get } from '@tradewind/declaration/routes/route.ts';
 export { port } from '@tradewind/declaration/parts/port.ts';
 export { settings } from '@tradewind/declaration/parts/settings.ts';

@@ -1,7 +1,8 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { VersionCheck } from '@tradewind/chassis/http/preconditions.ts';
-import type { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
+import { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
+import { part } from '@tradewind/declaration/parts/custom.ts';
 import { Aggregates, type VersionedState } from '@tradewind/event-store/aggregates.ts';
 import { storeErrors, type StoredResponse, type EventStore } from '@tradewind/event-store/port.ts';
 import { decodeEvent } from '@tradewind/contracts/codec.ts';
@@ -11,6 +12,7 @@ import type { OrderEvent } from '@tradewind/contracts/catalogue.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
 import { order, type Order, type OrderCommand } from './domain/order.ts';
 import { MessageFactory } from './messaging/message-factory.ts';
+import { createOrderMetrics } from './messaging/order-metrics.ts';
 
 export type LoadedOrder = VersionedState<Order>;
 export type Cause = Omit<Lineage, 'correlationid'>;
@@ -19,7 +21,6 @@ interface Parts {
   store: EventStore;
   clock: Clock;
   random: Random;
-  queue: KeyedQueue;
   /** Called with events after their commit. */
   count(events: OrderEvent[]): void;
 }
@@ -31,8 +32,9 @@ export type CreateResponse = (after: LoadedOrder, changed: boolean) => StoredRes
 export class Orders {
   readonly #parts: Parts;
   readonly #orders: Aggregates<Order, OrderEvent>;
+  /** Runs the changes of an order one after another, so that they do not conflict in the store. */
+  readonly #queue = new KeyedQueue();
 
-  /** @param parts `queue` runs the changes of an order one after another, so that they do not conflict in the store. */
   constructor(parts: Parts) {
     this.#parts = parts;
     this.#orders = new Aggregates({
@@ -85,7 +87,7 @@ export class Orders {
     createResponse: CreateResponse,
   ): Promise<{ after: LoadedOrder; changed: boolean }> {
     const messages = () => new MessageFactory(this.#parts, orderId, cause);
-    const { after, events } = await this.#parts.queue.run([orderId], () =>
+    const { after, events } = await this.#queue.run([orderId], () =>
       this.#orders.handle(streamName.order(orderId), {
         decide(state, version) {
           if (state.status !== 'absent' && owner !== undefined && state.customerId !== owner)
@@ -121,3 +123,10 @@ export class Orders {
     this.#parts.count(events);
   }
 }
+
+/** The orders of a process, which its routes and its saga share. */
+export const allOrders = part({
+  create: ({ store, runtime }) => ({
+    value: new Orders({ store, ...runtime, count: createOrderMetrics(runtime.metrics) }),
+  }),
+});

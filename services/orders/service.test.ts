@@ -424,11 +424,10 @@ test('a store that loses its answers after the commit makes nothing happen twice
 test('facts that concern no saga cost no call of the store', async () => {
   const calls: string[] = [];
   const counting = (store: Store) =>
-    new Proxy(store, {
-      get(real, name) {
-        if (typeof name === 'string' && ['append', 'load'].includes(name)) calls.push(name);
-        return Reflect.get(real, name) as unknown;
-      },
+    differing(store, {
+      load: (wanted) => (calls.push('load'), store.load(wanted)),
+      // The roster of sagas is renewed at any time, by an append without streams.
+      append: (writes, effects) => (writes.length > 0 && calls.push('append'), store.append(writes, effects)),
     });
   await platform.start(make({ change: counting }));
   const facts: DomainEvent[] = [

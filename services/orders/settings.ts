@@ -3,14 +3,7 @@ import { settings } from '@tradewind/declaration/parts/settings.ts';
 import { z } from 'zod';
 
 export const ordersSettings = settings({
-  STEP_TIMEOUT_MS: count
-    .default(10_000)
-    .describe(
-      'How long a saga waits for an answer before it sends the command again; up to six times as long while answers are slow',
-    ),
-  REMINDER_MS: count.default(900_000).describe('Interval at which the log repeats that a saga is compensation-failed'),
   PRICE_TTL_MS: count.default(60_000).describe('How long a cached price is used'),
-  WIDTH: count.default(32).describe('Orders whose messages are handled at the same time, in each partition'),
   CUSTOMER_ORDER_IDS: z
     .enum(['uuid', 'any'])
     .default('uuid')

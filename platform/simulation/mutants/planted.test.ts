@@ -54,7 +54,7 @@ describe('the planted bugs', () => {
     const gone = {
       name: 'gone',
       description: 'is of a source that has changed since',
-      patches: [{ file: 'services/orders/domain/steps.ts', find: 'no such text', replace: '' }],
+      patches: [{ file: 'services/orders/domain/order.ts', find: 'no such text', replace: '' }],
     };
     const hunt = await runMutants({ seeds: 1, among: [gone], say: () => undefined });
     expect(hunt.mutants).toEqual([

@@ -1,5 +1,4 @@
 import type { ProblemKinds } from '@tradewind/chassis/http/problem.ts';
-import { parkingProblems } from '@tradewind/log/parking/routes.ts';
 
 export const problems: ProblemKinds = {
   'order-unknown': {
@@ -57,5 +56,4 @@ export const problems: ProblemKinds = {
     title: 'The saga of this order does not wait for an operator',
     help: 'Only a saga whose compensation failed permanently can be resumed; GET /sagas lists them.',
   },
-  ...parkingProblems,
 };

@@ -1,15 +1,11 @@
-import type { Clock } from '@tradewind/chassis/clock.ts';
 import { encodeCaller } from '@tradewind/chassis/http/caller.ts';
 import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
 import { orderId } from '@tradewind/contracts/ids.ts';
+import { Refusal } from '@tradewind/messages/decider.ts';
+import type { SagaState } from '@tradewind/sagas/domain/state.ts';
+import type { Sagas } from '@tradewind/sagas/runtime/sagas.ts';
 import { z } from 'zod';
-import type { Sagas } from '../sagas.ts';
 import { toCause } from './views.ts';
-
-interface Parts {
-  sagas: Sagas;
-  clock: Clock;
-}
 
 const failedSagasSchema = z
   .strictObject({
@@ -26,7 +22,7 @@ const failedSagasSchema = z
   .meta({ id: 'ParkedSagas' });
 
 /** For operators: list the sagas that need a person, and resume them. */
-export function sagaRoutes({ sagas, clock }: Parts): Route[] {
+export function sagaRoutes(sagas: Sagas): Route[] {
   return [
     defineRoute({
       method: 'GET',
@@ -39,8 +35,12 @@ export function sagaRoutes({ sagas, clock }: Parts): Route[] {
       problems: [],
       responses: { 200: { description: 'The parked ones, longest first.', schema: failedSagasSchema } },
       async handle() {
-        const { parked, complete } = await sagas.listFailed(clock.now());
-        const listed = parked.map(({ since, ...rest }) => ({ ...rest, since: new Date(since).toISOString() }));
+        const { failed, complete } = await sagas.listFailed();
+        const listed = failed.map(({ id, since, ...rest }) => ({
+          orderId: id,
+          ...rest,
+          since: new Date(since).toISOString(),
+        }));
         return { status: 200, body: { sagas: listed, complete } };
       },
     }),
@@ -60,9 +60,15 @@ export function sagaRoutes({ sagas, clock }: Parts): Route[] {
           params: { orderId },
           caller,
         } = request;
-        await sagas.resume(orderId, (encodeCaller(caller) ?? 'anonymous').slice(0, 64), toCause(request));
+        const by = (encodeCaller(caller) ?? 'anonymous').slice(0, 64);
+        await sagas.resume(orderId, by, { cause: toCause(request), check: checkResumable });
         return { status: 202, body: { orderId } };
       },
     }),
   ];
+}
+
+function checkResumable({ status }: SagaState): void {
+  if (status === 'absent') throw new Refusal('order-unknown', 'There is no such order.');
+  if (status !== 'compensation-failed') throw new Refusal('saga-not-parked', 'The saga of this order is not parked.');
 }

@@ -2,12 +2,11 @@ import type { OutgoingTask } from '@tradewind/event-store/port.ts';
 import { encodeCommand, encodeEvent } from '@tradewind/contracts/codec.ts';
 import type { EnvelopeAttributes } from '@tradewind/messages/codec.ts';
 import type { NewEvent, Lineage } from '@tradewind/messages/envelope.ts';
-import type { OrderEvent, SagaEvent } from '@tradewind/contracts/catalogue.ts';
+import type { OrderEvent } from '@tradewind/contracts/catalogue.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
-import { exchanges, commandQueues } from '@tradewind/contracts/topology.ts';
+import { notifications } from '@tradewind/contracts/notifications.ts';
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
-import type { StepCommand } from '../domain/saga.ts';
 import { notifyCustomerMessages } from '../domain/notify-customer.ts';
 
 /** Makes the messages of one decision, all with the same cause. */
@@ -31,22 +30,14 @@ export class MessageFactory {
     };
   }
 
-  events(events: (OrderEvent | SagaEvent)[]): NewEvent[] {
+  events(events: OrderEvent[]): NewEvent[] {
     return events.map((event) => encodeEvent(event, { ...this.#stamp, id: this.#random.id() }));
-  }
-
-  commands(commands: StepCommand[]): OutgoingTask[] {
-    return commands.map(({ id, command, subject }) => ({
-      exchange: exchanges.commands,
-      routingKey: commandQueues[command.type],
-      envelope: encodeCommand(command, { ...this.#stamp, id }, subject),
-    }));
   }
 
   /** Notifications to the customer about these events. */
   notifications(events: OrderEvent[]): OutgoingTask[] {
     return notifyCustomerMessages(events).map(({ id, routingKey, command }) => ({
-      exchange: exchanges.notifications,
+      exchange: notifications.NotifyCustomer.exchange.name,
       routingKey,
       envelope: encodeCommand(command, { ...this.#stamp, id }, streamName.order(command.data.orderId)),
     }));

@@ -1,16 +1,17 @@
 import { cancelReason } from '@tradewind/contracts/saga-events.ts';
 import type { OrderEvent } from '@tradewind/contracts/catalogue.ts';
-import type { Registry } from 'prom-client';
-import { findOrCreateCounter } from './saga-metrics.ts';
+import { Counter, type Registry } from 'prom-client';
 
 /** Counts committed events of orders: each is committed once, by one replica. */
 export function createOrderMetrics(registry: Registry): (events: OrderEvent[]) => void {
-  const placed = findOrCreateCounter(registry, { name: 'orders_placed_total', help: 'Orders placed.' });
-  const confirmed = findOrCreateCounter(registry, { name: 'orders_confirmed_total', help: 'Orders confirmed.' });
-  const cancelled = findOrCreateCounter(registry, {
+  const registers = [registry];
+  const placed = new Counter({ name: 'orders_placed_total', help: 'Orders placed.', registers });
+  const confirmed = new Counter({ name: 'orders_confirmed_total', help: 'Orders confirmed.', registers });
+  const cancelled = new Counter({
     name: 'orders_cancelled_total',
     help: 'Orders cancelled, by cause.',
-    label: 'reason',
+    labelNames: ['reason'],
+    registers,
   });
   for (const reason of cancelReason.options) cancelled.inc({ reason }, 0); // so that the first one is an increase
   return (events) => {

@@ -31,10 +31,9 @@ export const messageBugs: Mutant[] = [
     description: "the saga's consumer reports a batch as handled as soon as it has begun",
     patches: [
       {
-        file: 'services/orders/messaging/saga-consumer.ts',
-        find: '(batch) => parking.handleBatch(batch, { width, cares: concernsSaga }, handle));',
-        replace:
-          'async (batch) => void parking.handleBatch(batch, { width, cares: concernsSaga }, handle).catch(() => undefined));',
+        file: 'packages/sagas/runtime/host.ts',
+        find: '(batch) => parking.handleBatch(batch, { width, cares }, handle));',
+        replace: 'async (batch) => void parking.handleBatch(batch, { width, cares }, handle).catch(() => undefined));',
       },
     ],
   },

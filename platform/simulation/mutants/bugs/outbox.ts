@@ -9,11 +9,9 @@ export const outboxBugs: Mutant[] = [
     description: 'the saga writes its outbox rows in a second append, after its events',
     patches: [
       {
-        file: 'services/orders/sagas.ts',
-        find: `      tasks: [...messages.commands(result.commands), ...messages.notifications(newOrderEvents)],
-    });`,
-        replace: `    });
-    await store.append([], { tasks: [...messages.commands(result.commands), ...messages.notifications(newOrderEvents)] });`,
+        file: 'packages/sagas/runtime/sagas.ts',
+        find: 'timers, tasks: [...commands, ...(concluded?.tasks ?? [])] });',
+        replace: 'timers }); await context.store.append([], { tasks: [...commands, ...(concluded?.tasks ?? [])] });',
       },
     ],
   },

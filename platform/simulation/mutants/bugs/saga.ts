@@ -1,18 +1,15 @@
 import type { Mutant } from '../mutant.ts';
 
-const domain = 'services/orders/domain/saga.ts';
+const domain = 'packages/sagas/domain/transition.ts';
+const runtime = 'packages/sagas/runtime/sagas.ts';
 
-/** The process manager of an order. */
+/** The saga engine, and the order that its saga confirms or cancels. */
 export const sagaBugs: Mutant[] = [
   {
     name: 'compensation-lost',
     description: 'a saga that gives up never releases the credit',
     patches: [
-      {
-        file: 'services/orders/domain/steps.ts',
-        find: 'return done.flatMap(',
-        replace: 'return done.slice(1).flatMap(',
-      },
+      { file: domain, find: 'const steps = saga.plan.steps', replace: 'const steps = saga.plan.steps.slice(1)' },
     ],
   },
   {
@@ -21,8 +18,8 @@ export const sagaBugs: Mutant[] = [
     patches: [
       {
         file: domain,
-        find: "'out-of-attempts': (saga, why) => cancelAndCompensate(saga, why, compensationsThrough(saga.step)),",
-        replace: "'out-of-attempts': (saga, why) => cancelAndCompensate(saga, why, compensationsBefore(saga.step)),",
+        find: "{ reason: 'step-timed-out', detail }, rules)",
+        replace: "{ reason: 'step-timed-out', detail }, rules, expired[0]?.step)",
       },
     ],
   },
@@ -32,8 +29,8 @@ export const sagaBugs: Mutant[] = [
     patches: [
       {
         file: domain,
-        find: 'compensate(saga, reason, compensationsThrough(saga.step)),',
-        replace: 'compensate(saga, reason, compensationsBefore(saga.step)),',
+        find: '[compensate(saga, input, rules)]',
+        replace: '[compensate(saga, input, rules, saga.pending[0]?.step)]',
       },
     ],
   },
@@ -42,43 +39,27 @@ export const sagaBugs: Mutant[] = [
     description: 'a command that is sent again gets a new id',
     patches: [
       {
-        file: 'services/orders/messaging/message-factory.ts',
-        find: 'envelope: encodeCommand(command, { ...this.#stamp, id }, subject),',
-        replace: 'envelope: encodeCommand(command, { ...this.#stamp, id: `${id}:${this.#random.id()}` }, subject),',
+        file: 'packages/sagas/runtime/commands.ts',
+        find: 'writer.message(send, data, formatted?.id ?? this.#ownId(id, pending))',
+        replace: 'writer.message(send, data)',
       },
     ],
   },
   {
     name: 'cancellation-overtaken',
     description: 'a payment confirms the order, even if the customer has cancelled it meanwhile',
-    patches: [
-      {
-        file: 'services/orders/domain/saga-trigger.ts',
-        find: "  if (order.status === 'cancelled') return { type: 'order-cancelled', reason: order.reason };\n",
-        replace: '',
-      },
-    ],
+    patches: [{ file: domain, find: "conclusion?.outcome === 'confirmed' &&", replace: 'false &&' }],
   },
   {
     name: 'order-unchecked',
     description: 'the saga appends to an order without checking the version that it read',
     patches: [
-      {
-        file: 'services/orders/sagas.ts',
-        find: 'stream: loadedOrder.stream, expected: loadedOrder.version',
-        replace: "stream: loadedOrder.stream, expected: 'any'",
-      },
+      { file: 'services/orders/saga/subject.ts', find: 'expected: loaded.version', replace: "expected: 'any'" },
     ],
   },
   {
     name: 'timer-lost',
     description: 'the timeout of a step is not stored with its command',
-    patches: [
-      {
-        file: 'services/orders/sagas.ts',
-        find: ', ...(timers && { timers }),',
-        replace: ', ...(timers?.clear && { timers }),',
-      },
-    ],
+    patches: [{ file: runtime, find: 'response, timers,', replace: 'response, timers: timers?.clear && timers,' }],
   },
 ];

@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
-import type { PendingCommand } from '../domain/saga-state.ts';
 import { AnswerTimes } from './answer-times.ts';
+import type { AwaitedStep } from './timer.ts';
 
-const asked = (orderId: string): PendingCommand => ({
+const asked = (orderId: string): AwaitedStep => ({
   step: 'reserve-stock',
   attempt: 1,
   commandId: `${orderId}:stock`,

@@ -1,5 +1,4 @@
-import type { PendingCommand } from '../domain/saga-state.ts';
-import type { Step } from '../domain/steps.ts';
+import type { AwaitedStep } from './timer.ts';
 
 /** Weights of a new value, as TCP smooths its round trips (RFC 6298). */
 const OF_MEAN = 1 / 8;
@@ -17,12 +16,12 @@ interface Usual {
 
 /**
  * Learns how long participants take to answer. When all are busy, a saga that asked again after a fixed time would only make them
- * busier, and in the end cancel an order that nothing is wrong with.
+ * busier, and in the end cancel a saga that nothing is wrong with.
  */
 export class AnswerTimes {
   readonly #leastMs: number;
   readonly #sent = new Map<string, number>();
-  readonly #usual = new Map<Step, Usual>();
+  readonly #usual = new Map<string, Usual>();
 
   /** @param leastMs time to wait while answers are quick, or before any has come */
   constructor(leastMs: number) {
@@ -30,7 +29,7 @@ export class AnswerTimes {
   }
 
   /** Another attempt does not change when the command was sent first. */
-  sent(commands: readonly PendingCommand[], now: number): void {
+  sent(commands: readonly AwaitedStep[], now: number): void {
     for (const { commandId } of commands) if (!this.#sent.has(commandId)) this.#sent.set(commandId, now);
     for (const commandId of this.#sent.keys()) {
       if (this.#sent.size <= MAX_SENT) break;
@@ -38,7 +37,7 @@ export class AnswerTimes {
     }
   }
 
-  answered({ step, commandId }: PendingCommand, now: number): void {
+  answered({ step, commandId }: AwaitedStep, now: number): void {
     const at = this.#sent.get(commandId);
     if (at === undefined) return; // another replica has sent it
     this.#sent.delete(commandId);
@@ -51,7 +50,7 @@ export class AnswerTimes {
   }
 
   /** Milliseconds to wait for the answers to these commands. */
-  timeoutOf(commands: readonly PendingCommand[]): number {
+  timeoutOf(commands: readonly AwaitedStep[]): number {
     const learned = commands.map(({ step }) => {
       const { mean, deviation } = this.#usual.get(step) ?? { mean: 0, deviation: 0 };
       return mean + DEVIATIONS * deviation;

@@ -3,7 +3,7 @@ import { messageFields } from '@tradewind/chassis/log-fields.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { Stoppable } from '@tradewind/chassis/service.ts';
 import type { EventStore, Timer } from '@tradewind/event-store/port.ts';
-import type { TimerData } from './saga-timer.ts';
+import type { TimerData } from './timer.ts';
 
 interface Parts {
   store: Pick<EventStore, 'dueTimers' | 'rescheduleTimersAfter'>;
@@ -66,7 +66,7 @@ export function startTimerPoller(
   };
 }
 
-/** Each timer is an order's, and has its id. */
 function describeTimer({ id, data }: Timer): object {
-  return messageFields({ ...(data as Pick<TimerData, 'traceparent'>), correlationid: id });
+  const { traceparent, id: correlationid = id } = Object(data) as TimerData;
+  return messageFields({ traceparent, correlationid });
 }

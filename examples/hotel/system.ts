@@ -1,0 +1,16 @@
+import { invariant, system } from 'tradewind';
+import { bookings, rooms } from './contracts.ts';
+
+const roomsAreHeld = invariant('a booking holds its room if, and only if, it is confirmed', {
+  from: [rooms, bookings],
+  key: 'bookingId',
+  initial: { held: false, confirmed: false },
+  on: {
+    Held: (state) => ({ ...state, held: true }),
+    Released: (state) => ({ ...state, held: false }),
+    Confirmed: (state) => ({ ...state, confirmed: true }),
+  },
+  holds: ({ held, confirmed }) => held === confirmed,
+});
+
+export default system('hotel', { services: ['./rooms.ts', './bookings.ts'], invariants: [roomsAreHeld] });

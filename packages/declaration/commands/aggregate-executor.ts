@@ -1,0 +1,96 @@
+import { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
+import { Aggregates, type VersionedState } from '@tradewind/event-store/aggregates.ts';
+import { deepFreeze } from '@tradewind/event-store/memory/deep-freeze.ts';
+import { Decoder } from '@tradewind/messages/codec.ts';
+import type { Named } from '@tradewind/messages/contract.ts';
+import { Refusal } from '@tradewind/messages/decider.ts';
+import type { PartContext } from '../part.ts';
+import type { Execution, ExecutionContext, Executor } from './guard.ts';
+import { checkEvents, EventWriter, type Decided } from './own-events.ts';
+import { readStreamId } from './stream-id.ts';
+
+/** The definition of an aggregate, without the types of its messages and its state. */
+export interface AggregateRules {
+  name: string;
+  id: string;
+  initial: unknown;
+  decide: Record<string, (command: unknown, state: unknown, world: { now: number }) => Decided<Named>>;
+  evolve: Record<string, (state: unknown, event: unknown) => unknown>;
+  snapshots?: string;
+}
+
+/** A decision of an aggregate, with the state that it was made on. */
+export interface AggregateExecution extends Execution {
+  before?: VersionedState<unknown>;
+  events: Named[];
+}
+
+/** Loads aggregates and decides their commands. States are frozen, since a changed one would be wrong in the cache. */
+export class AggregateExecutor implements Executor {
+  readonly actsOutside = false;
+  readonly #rules: AggregateRules;
+  readonly #context: PartContext;
+  readonly #states: Aggregates<unknown, Named>;
+  readonly #queue = new KeyedQueue();
+
+  constructor(rules: AggregateRules, context: PartContext) {
+    this.#rules = rules;
+    this.#context = context;
+    const decoder = new Decoder(Object.values(context.contract.events));
+    const evolve = (state: unknown, { type, data }: Named) => {
+      const step = rules.evolve[type];
+      return step ? deepFreeze(step(state, data)) : state;
+    };
+    this.#states = new Aggregates({
+      store: context.store,
+      ...context.runtime,
+      decider: { initial: deepFreeze(rules.initial), evolve },
+      decode: (envelope) => decoder.decode(envelope),
+      snapshotSchema: `${rules.name}:${rules.snapshots ?? ''}`,
+      ...(rules.snapshots === undefined && { snapshotEvery: Infinity }),
+    });
+  }
+
+  /** The state of an aggregate as the store holds it now; version 0 if it has no events. */
+  load(id: string): Promise<VersionedState<unknown>> {
+    return this.#states.loadOne(this.#streamOf(id), true);
+  }
+
+  inTurn<T>({ data }: Named, _: unknown, work: () => Promise<T>): Promise<T> {
+    return this.#queue.run([String((data as Record<string, unknown>)[this.#rules.id])], work);
+  }
+
+  async execute({ type, data }: Named, { lineage, fresh }: ExecutionContext): Promise<AggregateExecution> {
+    const { contract, runtime } = this.#context;
+    let before: VersionedState<unknown> | undefined;
+    try {
+      const id = readStreamId(data, this.#rules.id);
+      const loaded = (before = await this.#states.loadOne(this.#streamOf(id), fresh));
+      const events = checkEvents(
+        contract,
+        this.#rules.decide[type]?.(data, loaded.state, { now: runtime.clock.now() }),
+      );
+      checkFoldable(() => this.#states.evolve(loaded, events));
+      const encoded = new EventWriter(this.#context, id, lineage).events(events);
+      const write = { stream: loaded.stream, expected: loaded.version, events: encoded };
+      return { before, events, write, committed: () => this.#states.cacheAppended(loaded, events) };
+    } catch (refusal) {
+      if (!(refusal instanceof Refusal)) throw refusal;
+      const write = before && { stream: before.stream, expected: before.version, events: [] };
+      return { refusal, events: [], ...(before && { before, write }) };
+    }
+  }
+
+  #streamOf(id: string): string {
+    return `${this.#rules.name}-${id}`;
+  }
+}
+
+/** An event on which `evolve` throws must not be stored: its stream could never be loaded again. */
+function checkFoldable(fold: () => unknown): void {
+  try {
+    fold();
+  } catch (cause) {
+    throw new Error(`evolve must return a new state, and never throw: ${String(cause)}`, { cause });
+  }
+}

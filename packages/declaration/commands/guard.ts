@@ -1,0 +1,178 @@
+import type { StreamWrite } from '@tradewind/event-store/port.ts';
+import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
+import { Decoder, type WireMessage } from '@tradewind/messages/codec.ts';
+import type { CommandType, Named } from '@tradewind/messages/contract.ts';
+import type { Refusal } from '@tradewind/messages/decider.ts';
+import type { Envelope, Lineage } from '@tradewind/messages/envelope.ts';
+import type { Consumer } from '@tradewind/tasks/port.ts';
+import type { Part, PartContext } from '../part.ts';
+import { commandSettings, consumeCommands } from '../parts/handler.ts';
+import { CommandAnswered, type UndoAttributes } from './engine-events.ts';
+import { EventWriter } from './own-events.ts';
+import {
+  decideCommand,
+  decideCompensation,
+  recordAnswer,
+  type Answer,
+  type Compensation,
+  type Receipt,
+} from './receipt.ts';
+
+/** Runs the user's code for some commands. */
+export interface Executor {
+  /** Whether `execute` has effects that no transaction takes back. */
+  readonly actsOutside: boolean;
+  /** Runs `work` when no other command for the same thing does, so that they do not conflict in the store. */
+  inTurn<T>(command: Named, lineage: Lineage, work: () => Promise<T>): Promise<T>;
+  execute(command: Named, context: ExecutionContext): Promise<Execution>;
+}
+
+export interface ExecutionContext {
+  /** Its `causationid` is the id of the command. */
+  lineage: Lineage;
+  /** The id of the command that this one undoes. */
+  undoes?: string | undefined;
+  /** Decide on what the store holds now, not on memory. */
+  fresh: boolean;
+}
+
+/** A decision that is not committed yet. A write without events checks the version that it was made on. */
+export interface Execution {
+  write?: StreamWrite;
+  refusal?: Refusal;
+  committed?(): void;
+}
+
+/** A command on its way through the guard. */
+interface Guarded {
+  command: Named;
+  wire: WireMessage;
+  executor: Executor;
+  lineage: Lineage;
+  /** The id of the command whose receipt counts: its own, or that of the command that it undoes. */
+  receiptId: string;
+  compensation?: Compensation;
+}
+
+interface StoredReceipt {
+  revision: number;
+  receipt: Receipt;
+}
+
+const NO_RECEIPT: StoredReceipt = { revision: 0, receipt: {} };
+const MAX_DETAIL_LENGTH = 500;
+
+/**
+ * Stands before aggregates and workers. It answers a repeated command without a second effect, refuses one that its
+ * compensation overtook, and passes a compensation on only if there is something to undo. Receipts commit with the events.
+ */
+export class Guard {
+  readonly #context: PartContext;
+  readonly #executors = new Map<string, { command: CommandType; executor: Executor }>();
+
+  constructor(context: PartContext) {
+    this.#context = context;
+  }
+
+  /** @returns what starts the consumers of these commands */
+  register(commands: readonly CommandType[], executor: Executor): () => Promise<Consumer[]> {
+    for (const command of commands) this.#executors.set(command.definition.type, { command, executor });
+    return () =>
+      consumeCommands(this.#context, commands, (command, { lineage }, envelope) =>
+        executor.inTurn(command, lineage, () =>
+          this.#handle({ command, wire: toWire(envelope), executor, lineage, ...this.#receiptOf(envelope) }),
+        ),
+      );
+  }
+
+  /** A command with a hand-written handler leaves no receipt, so its compensation counts as an ordinary command. */
+  #receiptOf({ id, undoes, undoestype = '', undoesunless = '' }: Envelope & UndoAttributes) {
+    if (undoes === undefined || !this.#executors.has(undoestype)) return { receiptId: id };
+    return { receiptId: undoes, compensation: { id, unless: undoesunless.split(' ') } };
+  }
+
+  /** Most commands are new: the receipt is first assumed to be absent, and the append checks that. */
+  async #handle(guarded: Guarded, known = guarded.compensation ? undefined : NO_RECEIPT): Promise<void> {
+    await retryOnConflict(this.#context.runtime, async (again) =>
+      this.#attempt(guarded, (!again && known) || (await this.#findReceipt(guarded)), again),
+    );
+  }
+
+  async #attempt(guarded: Guarded, stored: StoredReceipt, fresh: boolean): Promise<void> {
+    const { compensation } = guarded;
+    const decision = compensation ? decideCompensation(stored.receipt, compensation) : decideCommand(stored.receipt);
+    switch (decision.type) {
+      case 'execute':
+        return this.#execute(guarded, stored, fresh);
+      case 'answer':
+        return this.#commit(guarded, stored, decision.answer, [this.#answerWrite(guarded, decision.answer)]);
+      case 'finish':
+        await this.#handle(this.#begunCommand(guarded, decision.command), stored);
+        return this.#attempt(guarded, await this.#findReceipt(guarded), fresh);
+    }
+  }
+
+  async #execute(guarded: Guarded, found: StoredReceipt, fresh: boolean): Promise<void> {
+    const { command, executor, lineage, compensation, receiptId } = guarded;
+    const begins = executor.actsOutside && !compensation && !found.receipt.begun;
+    const stored = begins ? await this.#save(guarded, found, { begun: guarded.wire }) : found;
+    const undoes = compensation && receiptId;
+    const { write, refusal, committed } = await executor.execute(command, { lineage, undoes, fresh });
+    const answer = toAnswer(write, refusal);
+    const own = answer.outcome === 'events' ? [] : [this.#answerWrite(guarded, answer)];
+    await this.#commit(guarded, stored, answer, [...(write ? [write] : []), ...own]);
+    committed?.();
+  }
+
+  async #commit(guarded: Guarded, stored: StoredReceipt, answer: Answer, writes: StreamWrite[]): Promise<void> {
+    await this.#save(guarded, stored, recordAnswer(stored.receipt, answer, guarded.compensation), writes);
+  }
+
+  async #save({ receiptId }: Guarded, { revision }: StoredReceipt, receipt: Receipt, writes: StreamWrite[] = []) {
+    const level = { name: receiptName(receiptId), expected: revision, data: receipt };
+    await this.#context.store.append(writes, { levels: [level] });
+    return { revision: revision + 1, receipt };
+  }
+
+  async #findReceipt({ receiptId }: Guarded): Promise<StoredReceipt> {
+    const [level] = await this.#context.store.findLevels([receiptName(receiptId)]);
+    return level ? { revision: level.revision, receipt: level.data as Receipt } : NO_RECEIPT;
+  }
+
+  #answerWrite({ lineage }: Guarded, answer: Answer): StreamWrite {
+    const event = new EventWriter(this.#context, lineage.correlationid, lineage).message(CommandAnswered, answer);
+    return { stream: `answers:${lineage.correlationid}`, expected: 'any', events: [event] };
+  }
+
+  #begunCommand({ receiptId, lineage }: Guarded, wire: WireMessage): Guarded {
+    const all = [...this.#executors.values()];
+    const command = new Decoder(all.map((each) => each.command)).parse(wire);
+    const found = all.find((each) => each.command.type === command.type);
+    if (!found) throw new Error(`${wire.type} was decoded, and has no executor`);
+    return { command, wire, executor: found.executor, receiptId, lineage: { ...lineage, causationid: receiptId } };
+  }
+}
+
+/** The guard of a service, which all of its aggregates and workers share. */
+export const guard: Part<Guard, never> = {
+  kind: 'guard',
+  uses: [commandSettings],
+  needs: () => ({ store: true }),
+  create: (context) => ({ value: new Guard(context) }),
+};
+
+function receiptName(commandId: string): string {
+  return `receipt:${commandId}`;
+}
+
+function toWire({ type, data }: WireMessage): WireMessage {
+  return { type, data };
+}
+
+function toAnswer(write: StreamWrite | undefined, refusal: Refusal | undefined): Answer {
+  if (refusal) {
+    const detail = `${refusal.code}: ${refusal.message}`.slice(0, MAX_DETAIL_LENGTH).toWellFormed();
+    return { outcome: 'rejected', detail };
+  }
+  return write?.events.length ? { outcome: 'events', events: write.events.map(toWire) } : { outcome: 'done' };
+}

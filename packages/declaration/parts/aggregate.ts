@@ -1,0 +1,83 @@
+import { nameOf, type CommandType, type Contract, type DataOf, type EventIn } from '@tradewind/messages/contract.ts';
+import { checkName, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { AggregateExecutor, type AggregateRules } from '../commands/aggregate-executor.ts';
+import { guard } from '../commands/guard.ts';
+import type { Decided, NamesIn } from '../commands/own-events.ts';
+import type { TextField } from '../commands/stream-id.ts';
+import type { Part } from '../part.ts';
+import { readAggregateRoute } from '../routes/aggregate-routes.ts';
+import type { Readable } from '../routes/route.ts';
+
+type Decisions<C extends Contract, State> = {
+  [Name in keyof C['commands']]?: (
+    command: DataOf<C['commands'][Name]>,
+    state: State,
+    world: { now: number },
+  ) => Decided<EventIn<C>>;
+};
+
+type Evolutions<C extends Contract, State> = {
+  [Name in keyof C['events']]?: (state: State, event: DataOf<C['events'][Name]>) => State;
+};
+
+type Emitted<D> = { [Name in keyof D]: D[Name] extends (...args: never[]) => infer R ? NamesIn<R> : never }[keyof D];
+
+export interface AggregateDefinition<C extends Contract, State, D> {
+  /** The field of each of its commands that names the aggregate. */
+  id: TextField<DataOf<C['commands'][keyof NoInfer<D> & keyof C['commands']]>>;
+  initial: State;
+  /** For each command, the events that follow. It throws a `Refusal` if the state does not allow the command. */
+  decide: D;
+  /** For each event that changes the state, the new state. */
+  evolve: Evolutions<C, NoInfer<State>>;
+  /** Stores the state as JSON after every 200 events. Change this name whenever `evolve` or the shape of the state changes. */
+  snapshots?: string;
+}
+
+export interface Aggregate<Emits extends string = string> extends Part<AggregateExecutor, Emits>, Readable {
+  readonly kind: 'aggregate';
+  readonly name: string;
+  readonly rules: AggregateRules;
+  readonly commands: readonly CommandType[];
+}
+
+/**
+ * Declares an event-sourced aggregate, as pure functions. Each has the stream `NAME-ID`.
+ * @throws CodedError `declaration-invalid`
+ */
+export function aggregate<C extends Contract, State, D extends Decisions<C, NoInfer<State>>>(
+  contract: C,
+  name: string,
+  definition: AggregateDefinition<C, State, D>,
+): Aggregate<Emitted<D>> {
+  checkName('an aggregate', name);
+  const rules = { ...definition, name } as AggregateRules;
+  const commands = Object.keys(rules.decide).map(
+    (type) =>
+      contract.commands[type] ?? refuseDeclaration(`${name} decides ${type}, no command of ${contract.service}`),
+  );
+  const unknown = Object.keys(rules.evolve).find((type) => !contract.events[type]);
+  if (unknown) refuseDeclaration(`${name} evolves by ${unknown}, no event of ${contract.service}`);
+  const nameless = commands.find(
+    ({ definition: { schema } }) => 'shape' in schema && !(rules.id in Object(schema.shape)),
+  );
+  if (nameless) refuseDeclaration(`${nameOf(nameless)} lacks the field ${rules.id}, which names a ${name}`);
+  const declared: Aggregate<Emitted<D>> = {
+    kind: 'aggregate',
+    name,
+    rules,
+    commands,
+    uses: [guard],
+    needs: () => ({ handles: commands, streams: name }),
+    create(context) {
+      const value = new AggregateExecutor(rules, context);
+      return { value, start: context.use(guard).register(commands, value) };
+    },
+    get: (route) => readAggregateRoute(declared, route),
+  };
+  return declared;
+}
+
+export function isAggregate(part: { kind: string }): part is Aggregate {
+  return part.kind === 'aggregate';
+}

@@ -1,0 +1,144 @@
+import { Problem, type ProblemKinds } from '@tradewind/chassis/http/problem.ts';
+import { defineRoute, type RouteRequest, type RouteResponse } from '@tradewind/chassis/http/route.ts';
+import { IdempotentResponses } from '@tradewind/event-store/idempotent-responses.ts';
+import type { StoredResponse } from '@tradewind/event-store/port.ts';
+import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
+import { nameOf, type CommandType } from '@tradewind/messages/contract.ts';
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { pascalCase } from '@tradewind/messages/names.ts';
+import { z } from 'zod';
+import type { AggregateExecutor, AggregateRules } from '../commands/aggregate-executor.ts';
+import type { Part, PartContext } from '../part.ts';
+import type { RouteSpec } from './route.ts';
+import { answerRefusals, idParam, isOwnedBy, toLineage, WriteRequest, writtenSchema } from './write-request.ts';
+import { encodeWrite } from './write-token.ts';
+
+interface AggregatePart extends Part<AggregateExecutor> {
+  readonly rules: AggregateRules;
+  readonly commands: readonly CommandType[];
+}
+
+export const aggregateProblems: ProblemKinds = {
+  'aggregate-unknown': {
+    status: 404,
+    title: 'Nothing has this id',
+    help: 'Check the id; on a route with an owner, a customer sees their own only.',
+  },
+};
+
+const stateSchema = z.strictObject({ id: z.string(), version: z.int().min(1), state: z.unknown() });
+const handledSchema = writtenSchema.extend({
+  events: z.array(z.strictObject({ type: z.string(), data: z.unknown() })),
+});
+
+/** Shows the state of an aggregate, as its store holds it now. */
+export function readAggregateRoute(aggregate: AggregatePart, route: RouteSpec): Part<undefined, never> {
+  const { name, id: idField } = aggregate.rules;
+  const param = idParam(route);
+  const create = (context: PartContext) =>
+    defineRoute({
+      ...describeRoute(context, route, `The state of a ${name}.`),
+      method: 'GET',
+      params: param.schema,
+      responses: { 200: { description: `The ${name}.`, schema: stateSchema } },
+      problems: ['aggregate-unknown'],
+      async handle({ params, caller }) {
+        const id = param.read(params);
+        const { version, state } = await context.use(aggregate).load(id);
+        if (version === 0 || !isOwnedBy(caller, route, { ...Object(state), [idField]: id })) throw unknown(name);
+        return { status: 200, body: { id, version, state } };
+      },
+    });
+  return {
+    kind: 'route',
+    uses: [aggregate],
+    create: (context) => ({ routes: [create(context)], problems: aggregateProblems }),
+  };
+}
+
+/** Hands a command to the aggregate that decides it, and answers with the events. */
+export function commandRoute(command: CommandType, route: RouteSpec): Part<undefined, never> {
+  return {
+    kind: 'route',
+    create(context) {
+      const aggregate = findAggregate(context, command, route);
+      const reader = new WriteRequest(command.definition.schema, route, aggregate.rules.id);
+      const responses = new IdempotentResponses(context.store);
+      const handle = (request: RouteRequest) => {
+        if (!request.idempotency) throw new Problem('idempotency-key-missing', 'This needs an Idempotency-Key.');
+        const { id, data } = reader.read(request, context.runtime.random);
+        const answered = responses.respondOnce(request.idempotency, context.runtime.clock.now(), (keep) =>
+          decideAndAppend(context, { aggregate, route, request, id, command: command(data) }, keep),
+        );
+        return answerRefusals(request, answered);
+      };
+      const post = defineRoute({
+        ...describeRoute(context, route, command.definition.summary || command.type),
+        ...reader.schemas,
+        method: 'POST',
+        idempotent: true,
+        responses: {
+          200: { description: 'Done; these events followed.', schema: handledSchema },
+          409: { description: 'Refused; `code` says why.', contentTypes: ['application/problem+json'] },
+        },
+        problems: route.owner === undefined ? [] : ['aggregate-unknown'],
+        handle,
+      });
+      return { routes: [post], problems: aggregateProblems };
+    },
+  };
+}
+
+interface CommandRequest {
+  aggregate: AggregatePart;
+  route: RouteSpec;
+  request: RouteRequest;
+  id: string;
+  command: ReturnType<CommandType>;
+}
+
+async function decideAndAppend(
+  context: PartContext,
+  { aggregate, route, request, id, command }: CommandRequest,
+  keep: (response: RouteResponse) => StoredResponse,
+): Promise<RouteResponse> {
+  const executor = context.use(aggregate);
+  const lineage = toLineage(id, request);
+  const attempt = async (): Promise<RouteResponse> => {
+    const { before, write, events, refusal, committed } = await executor.execute(command, { lineage, fresh: true });
+    const owned = { ...Object(before?.state), [aggregate.rules.id]: id };
+    if (before?.version && !isOwnedBy(request.caller, route, owned)) throw unknown(aggregate.rules.name);
+    if (refusal || !write || !before) throw refusal ?? new Error('a command that is not refused has a write');
+    const after = encodeWrite({
+      ...before,
+      service: context.contract.service,
+      version: before.version + events.length,
+    });
+    const response = { status: 200, body: { id, after, events } };
+    await context.store.append([write], { response: keep(response) });
+    committed?.();
+    return response;
+  };
+  const response = await executor.inTurn(command, lineage, () => retryOnConflict(context.runtime, attempt));
+  if (response === 'already-handled') throw new Error('a request has no inbox row');
+  return response;
+}
+
+function findAggregate({ parts }: PartContext, command: CommandType, { path }: RouteSpec): AggregatePart {
+  const aggregates = parts.filter((part): part is AggregatePart => part.kind === 'aggregate');
+  return (
+    aggregates.find(({ commands }) => commands.some((each) => nameOf(each) === nameOf(command))) ??
+    refuseDeclaration(`POST ${path} takes ${nameOf(command)}, which no aggregate of its service decides: use a saga`)
+  );
+}
+
+/** What a declared route has in common with all others. */
+export function describeRoute({ contract }: PartContext, route: RouteSpec, summary: string) {
+  const { path, operationId, roles } = route;
+  const tag = pascalCase(contract.service);
+  return { path, operationId, roles, tag, summary: route.summary ?? summary, audience: 'public' as const };
+}
+
+function unknown(name: string): Problem {
+  return new Problem('aggregate-unknown', `There is no such ${name}.`);
+}

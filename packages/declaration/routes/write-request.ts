@@ -1,0 +1,93 @@
+import { mapErrorToProblem } from '@tradewind/chassis/http/map-error.ts';
+import { Problem } from '@tradewind/chassis/http/problem.ts';
+import type { Caller, RouteRequest, RouteResponse } from '@tradewind/chassis/http/route.ts';
+import { requestInvalid, validate } from '@tradewind/chassis/http/validation.ts';
+import type { Random } from '@tradewind/chassis/random.ts';
+import { Refusal } from '@tradewind/messages/decider.ts';
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import type { Lineage } from '@tradewind/messages/envelope.ts';
+import { z } from 'zod';
+import { ID_RULE, isStreamId } from '../commands/stream-id.ts';
+import type { RouteSpec } from './route.ts';
+
+export const streamId = z.string().refine(isStreamId, ID_RULE);
+
+/** What every write answers. */
+export const writtenSchema = z.strictObject({
+  id: z.string(),
+  after: z.string().meta({ description: 'Pass it to a view as `?after=` to read this write.' }),
+});
+
+/** Reads a command, or the input of a saga, from a request: from its path, its body and its caller. */
+export class WriteRequest {
+  /** Schemas for the route. */
+  readonly schemas: { params?: z.ZodType; body: z.ZodType };
+  readonly #schema: z.ZodType;
+  readonly #route: RouteSpec;
+  readonly #idField: string;
+
+  /** @throws CodedError `declaration-invalid` */
+  constructor(schema: z.ZodType, route: RouteSpec, idField: string) {
+    const { path, params, owner } = route;
+    if (!('shape' in schema)) refuseDeclaration(`POST ${path} needs a schema that is a z.object`);
+    const { shape } = schema as z.ZodObject;
+    const missing = [...params, ...(owner === undefined ? [] : [owner])].find((field) => !(field in shape));
+    if (missing) refuseDeclaration(`POST ${path} names ${missing}, which is no field of what it takes`);
+    const inBody = Object.entries(shape)
+      .filter(([field]) => !params.includes(field))
+      .map(([field, each]) => [field, field === idField || field === owner ? z.optional(each) : each] as const);
+    const body = z.strictObject(Object.fromEntries(inBody));
+    this.schemas = {
+      ...(params.length > 0 && {
+        params: z.strictObject(Object.fromEntries(params.map((each) => [each, shape[each]]))),
+      }),
+      body: body.safeParse({}).success ? body.optional() : body,
+    };
+    this.#schema = schema;
+    this.#route = route;
+    this.#idField = idField;
+  }
+
+  /** An id that the request leaves out is made. @throws Problem `request-invalid` · `forbidden` */
+  read({ params, body, caller }: RouteRequest, random: Random): { id: string; data: unknown } {
+    const { owner } = this.#route;
+    const given: Record<string, unknown> = { ...(body as object), ...(params as object) };
+    if (owner !== undefined && caller.role === 'customer') {
+      given[owner] ??= caller.customerId;
+      if (given[owner] !== caller.customerId) throw new Problem('forbidden', 'A customer acts for themselves only.');
+    }
+    const id = (given[this.#idField] ??= random.id());
+    const place = this.#route.params.includes(this.#idField) ? 'path' : 'body';
+    if (!isStreamId(id)) throw requestInvalid([{ pointer: `/${place}/${this.#idField}`, detail: ID_RULE }]);
+    return { id, data: validate(this.#schema, given, 'body') };
+  }
+}
+
+/** Whether the caller may see or change something whose `owner` field has this value. */
+export function isOwnedBy(caller: Caller, { owner }: Pick<RouteSpec, 'owner'>, fields: unknown): boolean {
+  if (owner === undefined || caller.role !== 'customer') return true;
+  return (fields as Record<string, unknown> | null | undefined)?.[owner] === caller.customerId;
+}
+
+/** The schema of a path whose only parameter is an id. @throws CodedError `declaration-invalid` */
+export function idParam({ path, params }: RouteSpec): { schema: z.ZodType; read(params: unknown): string } {
+  const [name] = params;
+  if (name === undefined || params.length > 1) refuseDeclaration(`${path} needs one parameter, the id: ${path}/{id}`);
+  return { schema: z.strictObject({ [name]: streamId }), read: (given) => String(Object(given)[name]) };
+}
+
+export function toLineage(correlationid: string, { requestId, traceparent }: RouteRequest): Lineage {
+  return { correlationid, causationid: requestId, ...(traceparent !== undefined && { traceparent }) };
+}
+
+const REFUSED = { status: 409, title: 'The state does not allow this', help: '`code` and `detail` say why.' };
+
+/** Answers a `Refusal` of the user's code with 409, under its own code. */
+export async function answerRefusals(request: RouteRequest, work: Promise<RouteResponse>): Promise<RouteResponse> {
+  try {
+    return await work;
+  } catch (error) {
+    if (!(error instanceof Refusal)) throw error;
+    return mapErrorToProblem(error, { [error.code]: REFUSED }, request.requestId).response;
+  }
+}

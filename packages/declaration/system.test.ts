@@ -1,0 +1,88 @@
+import { expect, test } from '@jest/globals';
+import { contract } from '@tradewind/messages/contract.ts';
+import { versions } from '@tradewind/messages/versions.ts';
+import { z } from 'zod';
+import { manifestOf } from './manifest.ts';
+import { aggregate } from './parts/aggregate.ts';
+import { part } from './parts/custom.ts';
+import { port } from './parts/port.ts';
+import { worker } from './parts/worker.ts';
+import { post } from './routes/post.ts';
+import { get } from './routes/route.ts';
+import { service, type DeclaredService } from './service.ts';
+import { assembleSystem, system } from './system.ts';
+
+const named = z.object({ id: z.string() });
+const lamps = contract('lamps', { commands: { SwitchOn: named }, events: { Lit: named } });
+const rooms = contract('rooms', { events: { Entered: named } });
+const lampOf = (name: string) =>
+  aggregate(lamps, name, { id: 'id', initial: {}, decide: { SwitchOn: lamps.Lit }, evolve: {} });
+const lamp = lampOf('lamp');
+const lampService = service(lamps, [
+  lamp,
+  post('/lamps/{id}/on', lamps.SwitchOn),
+  get('/lamps/{id}', lamp, { roles: [] }),
+]);
+const nothing = () => ({});
+const roomService = (needs: Omit<Parameters<typeof part>[0], 'create'>) =>
+  service(rooms, [part({ ...needs, create: nothing })]);
+const manifest = (...services: DeclaredService[]) => manifestOf(assembleSystem(system('home', { services }), services));
+
+test('topics, queues, databases, rights, routes and the order of the start derive from the parts', () => {
+  const meter = port('meter', { database: 'own', open: nothing, simulate: nothing });
+  const needs = { uses: [meter], sends: [lamps.SwitchOn], reads: [lamps.Lit], groups: [{ name: 'rooms.light' }] };
+  expect(manifest(roomService(needs), lampService)).toMatchObject({
+    services: [
+      { name: 'lamps', queues: ['lamps.switch-on'], tasks: { binds: ['tradewind.commands'], publishes: [] } },
+      {
+        name: 'rooms',
+        databases: { DATABASE_URL: 'rooms', METER_DATABASE_URL: 'meter' },
+        log: { writes: ['tradewind.rooms'], reads: ['tradewind.lamps'], groups: ['rooms.'] },
+        tasks: { queues: 'rooms.', binds: [], publishes: ['tradewind.commands'] },
+      },
+    ],
+    routes: [
+      { method: 'POST', path: '/lamps/{id}/on', service: 'lamps', idempotent: true },
+      { method: 'GET', path: '/lamps/{id}', service: 'lamps', tokenOptional: true },
+    ],
+  });
+});
+
+const switching = worker(lamps.SwitchOn, { run: lamps.Lit });
+const emptyAggregate = (name: string) => aggregate(lamps, name, { id: 'id', initial: {}, decide: {}, evolve: {} });
+
+test.each<[string, () => unknown]>([
+  ['nobody handles the command lamps.SwitchOn', () => service(lamps, [part({ create: nothing })])],
+  ['lamps.SwitchOn has two handlers', () => service(lamps, [lamp, switching])],
+  ['a command of another service', () => roomService({ handles: [lamps.SwitchOn] })],
+  ['lamp and lamp-shade of lamps would share streams', () => service(lamps, [lamp, emptyAggregate('lamp-shade')])],
+  ['rooms sends lamps.SwitchOn, which nobody handles', () => manifest(roomService({ sends: [lamps.SwitchOn] }))],
+  ['rooms reads lamps.Lit, which nobody publishes', () => manifest(roomService({ reads: [lamps.Lit] }))],
+  [
+    'which lamps cannot send',
+    () => manifest(lampService, roomService({ awaits: [{ command: lamps.SwitchOn, answer: rooms.Entered }] })),
+  ],
+  ['rooms calls lamps, which is not in the system', () => manifest(roomService({ calls: [{ service: 'lamps' }] }))],
+  ['two services that are called lamps', () => manifest(lampService, lampService)],
+  [
+    'GET /lamps/{name} is declared twice',
+    () => manifest(service(lamps, [lamp, get('/lamps/{id}', lamp), get('/lamps/{name}', lamp)])),
+  ],
+  ['which the platform needs for itself', () => manifest(service(lamps, [lamp, get('/docs/{id}', lamp)]))],
+  [
+    'which no aggregate of its service decides',
+    () => manifest(service(lamps, [switching, post('/on', lamps.SwitchOn)])),
+  ],
+  ['names lampId, which is no field', () => manifest(service(lamps, [lamp, post('/on/{lampId}', lamps.SwitchOn)]))],
+  ['"/lamps/:id" is no path', () => get('/lamps/:id', lamp)],
+  ['"Lamps" cannot name a service', () => contract('Lamps')],
+  ['"lit" cannot name a message', () => contract('lamps', { events: { lit: named } })],
+  [
+    'version 2 of lamps.Lit needs an upcaster',
+    // @ts-expect-error A version needs an upcaster.
+    () => contract('lamps', { events: { Lit: versions(named).next(named) } }),
+  ],
+  ['lamps.Lit must be JSON', () => contract('lamps', { events: { Lit: z.object({ at: z.date() }) } })],
+])('what cannot work is refused in one line: %s', (fault, declare) => {
+  expect(declare).toThrow(fault);
+});

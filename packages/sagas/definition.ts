@@ -1,0 +1,92 @@
+import type { OutgoingTask, StreamWrite } from '@tradewind/event-store/port.ts';
+import type { Part } from '@tradewind/declaration/part.ts';
+import type { Decided } from '@tradewind/declaration/commands/own-events.ts';
+import type { CommandType, Contract, EventType, Named } from '@tradewind/messages/contract.ts';
+import type { Lineage } from '@tradewind/messages/envelope.ts';
+import type { Plan, SagaEvent } from './domain/events.ts';
+import type { Cancellation } from './domain/state.ts';
+import type { Conclusion } from './domain/transition.ts';
+
+/** A saga as the engine runs it, without the types of its messages. `saga.ts` builds it. */
+export interface SagaDefinition {
+  name: string;
+  contract: Contract;
+  /** Schema and versions of its input. */
+  input: EventType;
+  /** The field of the input that names the saga. */
+  id: string;
+  /** For new sagas. */
+  plan: Plan;
+  /** Steps and compensations by name, the retired ones too. */
+  steps: ReadonlyMap<string, StepDefinition>;
+  triggers: readonly Trigger[];
+  started?(input: unknown): Decided<Named>;
+  confirmed?(input: unknown): Decided<Named>;
+  cancelled?(input: unknown, why: Cancellation): Decided<Named>;
+  subject?: Part<SagaSubject>;
+  format?: SagaFormat;
+  operatorRoutes?: boolean;
+}
+
+export type StepDefinition = CommandStep | EventStep | TimeStep;
+
+export interface CommandStep {
+  kind: 'command';
+  name: string;
+  send: CommandType;
+  data(input: unknown, answers: Record<string, unknown>): unknown;
+  done: readonly EventType[];
+  rejected: readonly EventType[];
+  key?: string;
+  reason: string;
+  detail?(event: unknown): string;
+  timeoutMs?: number;
+  attempts: number;
+  /** The name of its compensation. */
+  undo?: string;
+  /** For a compensation, the name of the step that it undoes. */
+  undoes?: string;
+}
+
+export interface EventStep {
+  kind: 'event';
+  name: string;
+  event: EventType;
+  key: string;
+  timeoutMs?: number;
+}
+
+export interface TimeStep {
+  kind: 'time';
+  name: string;
+  timeoutMs: number;
+}
+
+/** An event that starts or cancels a saga. `read` returns undefined for one that does not. */
+export type Trigger =
+  | { type: 'start'; event: EventType; read(data: unknown): unknown }
+  | { type: 'cancel'; event: EventType; read(data: unknown): ({ id: string } & Cancellation) | undefined };
+
+/** An aggregate of the saga's own service that is confirmed or cancelled in the same commit as the saga. */
+export interface SagaSubject {
+  /** @param fresh from the store, not from memory. */
+  load(id: string, fresh: boolean): Promise<LoadedSubject>;
+}
+
+export interface LoadedSubject {
+  /** Why it is cancelled already, if it is. The saga is then cancelled for that reason, and never confirmed. */
+  cancelledFor?: string | undefined;
+  /** What commits with the saga's outcome. The write expects the version that was loaded, even if it has no events. */
+  conclude(conclusion: Conclusion, lineage: Lineage): { write: StreamWrite; tasks: OutgoingTask[]; committed(): void };
+}
+
+/** For a saga that was stored by other code before: it goes on writing what that code and its readers know. */
+export interface SagaFormat<Event extends Named = Named> {
+  /** The events to store: some of the service's contract, and `event` itself where they cannot say all of it. */
+  write(event: SagaEvent, id: string): (Event | SagaEvent)[];
+  /** What a stored event of the contract means to the engine. */
+  read(event: Event): SagaEvent | undefined;
+  /** Id and `subject` of a step's command, if not the engine's. Its answers are then found by the step's `key`. */
+  command(step: string, input: never, resumed: number): { id: string; subject: string } | undefined;
+  timerId(id: string): string;
+}

@@ -1,0 +1,137 @@
+import type { WireMessage } from '@tradewind/messages/codec.ts';
+import type { Plan, SagaEvent } from './events.ts';
+
+/** How far one saga is. Snapshots store this: another shape needs another schema in `runtime/sagas.ts`. */
+export type SagaState = { status: 'absent' } | Underway | CompensationFailed | Ended;
+
+/** `running`: it may yet be cancelled. `completing`: it is confirmed, and does the steps that follow. */
+export interface Underway {
+  status: 'running' | 'completing' | 'compensating';
+  input: WireMessage;
+  plan: Plan;
+  /** What the saga works through: its plan, or its compensations. */
+  stages: string[][];
+  /** Steps that are done, with their answers. */
+  done: { step: string; answer?: WireMessage }[];
+  /** The steps of the first stage that is not done. */
+  pending: PendingStep[];
+  cancellation?: Cancellation;
+}
+
+/** A compensation, or a step after the confirmation, was rejected. The saga waits for an operator. */
+export interface CompensationFailed {
+  status: 'compensation-failed';
+  step: string;
+  detail: string;
+  halted: Underway;
+}
+
+export interface Ended {
+  status: 'ended';
+  outcome: 'confirmed' | 'cancelled';
+  input?: WireMessage;
+  cancellation?: Cancellation;
+}
+
+export interface Cancellation {
+  reason: string;
+  detail?: string;
+}
+
+export interface PendingStep {
+  step: string;
+  /** How often the saga has asked for it. Another attempt keeps the id of the command. */
+  attempt: number;
+  /** How often an operator has had it tried again. Each resumption gets an id of its own. */
+  resumed: number;
+}
+
+export const absent: SagaState = { status: 'absent' };
+
+/** Steps that the saga waits for. */
+export function pendingSteps(saga: SagaState): PendingStep[] {
+  return 'pending' in saga ? saga.pending : [];
+}
+
+/** The saga as it runs, or as it will go on when it is resumed. */
+export function underway(saga: SagaState): Underway | undefined {
+  if (saga.status === 'compensation-failed') return saga.halted;
+  return 'pending' in saga ? saga : undefined;
+}
+
+export function isDone({ done }: Underway, step: string): boolean {
+  return done.some((each) => each.step === step);
+}
+
+/** Never throws; an event that does not follow from `saga` changes nothing. */
+export function evolve(saga: SagaState, event: SagaEvent): SagaState {
+  switch (event.type) {
+    case 'SagaStarted': {
+      const { input, plan } = event.data;
+      return advance({
+        status: 'running',
+        input,
+        plan,
+        stages: [...plan.steps, ...plan.afterwards],
+        done: [],
+        pending: [],
+      });
+    }
+    case 'SagaStepDone':
+      return stepDone(saga, event.data);
+    case 'SagaStepResent':
+      return changePending(saga, event.data.step, (each) => ({ ...each, attempt: event.data.attempt }));
+    case 'SagaCompensating':
+      return compensating(saga, event.data);
+    case 'SagaCompensationFailed':
+      return compensationFailed(saga, event.data);
+    case 'SagaResumed':
+      return resumed(saga);
+    case 'SagaEnded':
+      return ended(saga, event.data.outcome);
+  }
+}
+
+/** Once nothing is pending, the next stage begins. Steps that are done already, as an early event does them, are left out. */
+function advance(saga: Underway): Underway {
+  if (saga.pending.length > 0) return saga;
+  const stage = saga.stages.findIndex((steps) => steps.some((step) => !isDone(saga, step)));
+  const open = saga.stages[stage]?.filter((step) => !isDone(saga, step)) ?? [];
+  const isConfirmed = saga.status === 'running' && (stage < 0 || stage >= saga.plan.steps.length);
+  const pending = open.map((step) => ({ step, attempt: 1, resumed: 0 }));
+  return { ...saga, status: isConfirmed ? 'completing' : saga.status, pending };
+}
+
+function stepDone(saga: SagaState, done: Underway['done'][number]): SagaState {
+  const before = underway(saga);
+  if (!before) return saga;
+  const pending = before.pending.filter(({ step }) => step !== done.step);
+  const after = advance({ ...before, done: [...before.done, done], pending });
+  return saga.status === 'compensation-failed' && saga.step !== done.step ? { ...saga, halted: after } : after;
+}
+
+function changePending(saga: SagaState, step: string, change: (pending: PendingStep) => PendingStep): SagaState {
+  if (!('pending' in saga)) return saga;
+  return { ...saga, pending: saga.pending.map((each) => (each.step === step ? change(each) : each)) };
+}
+
+/** A format may store this event twice, once in its own words: the later one counts. */
+function compensating(saga: SagaState, { steps, ...cancellation }: Cancellation & { steps: string[] }): SagaState {
+  if (saga.status !== 'running' && saga.status !== 'compensating') return saga;
+  return advance({ ...saga, status: 'compensating', cancellation, stages: steps.map((step) => [step]), pending: [] });
+}
+
+function compensationFailed(saga: SagaState, failure: { step: string; detail: string }): SagaState {
+  if (saga.status !== 'compensating' && saga.status !== 'completing') return saga;
+  return { status: 'compensation-failed', ...failure, halted: saga };
+}
+
+function resumed(saga: SagaState): SagaState {
+  if (saga.status !== 'compensation-failed') return saga;
+  return changePending(saga.halted, saga.step, (each) => ({ ...each, attempt: 1, resumed: each.resumed + 1 }));
+}
+
+function ended(saga: SagaState, outcome: Ended['outcome']): SagaState {
+  const { input, cancellation } = underway(saga) ?? {};
+  return { status: 'ended', outcome, ...(input && { input }), ...(cancellation && { cancellation }) };
+}

@@ -1,0 +1,167 @@
+import type { WireMessage } from '@tradewind/messages/codec.ts';
+import { fold } from '@tradewind/messages/decider.ts';
+import { engine, type Plan, type SagaEvent } from './events.ts';
+import {
+  absent,
+  evolve,
+  isDone,
+  pendingSteps,
+  underway,
+  type Cancellation,
+  type PendingStep,
+  type SagaState,
+  type Underway,
+} from './state.ts';
+
+/** What a saga reacts to. */
+export type SagaInput =
+  | { type: 'start'; input: WireMessage; plan: Plan }
+  | { type: 'done'; step: string; answer?: WireMessage }
+  /** `resumed` tells which resumption was rejected, where the answer says so. */
+  | { type: 'rejected'; step: string; detail: string; resumed?: number | undefined }
+  /** The saga's timer is due. It was set for `awaited`, and the time of those that are `expired` is over. */
+  | { type: 'timeout'; awaited: (PendingStep & { expired: boolean })[] }
+  | ({ type: 'cancel' } & Cancellation)
+  /** An operator has a failed compensation tried again. */
+  | { type: 'resume'; by: string };
+
+/** What a transition needs to know of a step. */
+export type StepRule =
+  | { kind: 'command'; attempts: number; reason: string; undo?: string }
+  | { kind: 'event'; timeoutMs?: number }
+  | { kind: 'time'; timeoutMs: number };
+
+export interface SagaRules {
+  /** @throws if this program does not know the step */
+  ruleOf(step: string): StepRule;
+  /** Why the saga's subject is cancelled already, if it is. That is then the reason, whatever the saga ran into. */
+  cancelledFor?: string | undefined;
+}
+
+/** All that follows from one input: to be committed together, or not at all. */
+export interface Transition {
+  events: SagaEvent[];
+  after: SagaState;
+  /** Steps that begin, or are asked for again. */
+  asked: PendingStep[];
+  /** The outcome, if this transition decides it. */
+  conclusion?: Conclusion;
+  /** A saga has one timer: it waits for its steps, or reminds of a failed compensation. */
+  timer?: 'await' | 'remind' | 'clear';
+}
+
+export type Conclusion = { outcome: 'confirmed' } | ({ outcome: 'cancelled' } & Cancellation);
+
+const decider = { evolve, initial: absent };
+
+/** An input that comes late, again or out of date changes nothing. */
+export function transition(input: SagaInput, before: SagaState, rules: SagaRules): Transition {
+  const events = decide(input, before, rules);
+  let after = fold(decider, events, before);
+  const conclusion = conclusionOf(before, after);
+  if (conclusion?.outcome === 'confirmed' && rules.cancelledFor !== undefined && before.status === 'running')
+    return transition({ type: 'cancel', reason: rules.cancelledFor }, before, rules);
+  if (events.length > 0 && 'pending' in after && after.pending.length === 0) {
+    const ended = engine.SagaEnded({ outcome: after.status === 'compensating' ? 'cancelled' : 'confirmed' });
+    events.push(ended);
+    after = evolve(after, ended);
+  }
+  const asked = pendingSteps(after).filter((each) => !includesAttempt(pendingSteps(before), each));
+  const timer = timerChange(input, { events, after, asked });
+  return { events, after, asked, ...(conclusion && { conclusion }), ...(timer && { timer }) };
+}
+
+function decide(input: SagaInput, saga: SagaState, rules: SagaRules): SagaEvent[] {
+  switch (input.type) {
+    case 'start':
+      return saga.status === 'absent' ? [engine.SagaStarted({ input: input.input, plan: input.plan })] : [];
+    case 'done':
+      return done(input, underway(saga), rules);
+    case 'rejected':
+      return rejected(input, saga, rules);
+    case 'timeout':
+      return 'pending' in saga ? timedOut(input, saga, rules) : [];
+    case 'cancel':
+      return saga.status === 'running' ? [compensate(saga, input, rules)] : [];
+    case 'resume':
+      return saga.status === 'compensation-failed' ? [engine.SagaResumed({ step: saga.step, by: input.by })] : [];
+  }
+}
+
+type Input<Type extends SagaInput['type']> = Extract<SagaInput, { type: Type }>;
+
+/** An event that the saga will wait for counts even if it comes early. So does a failed compensation that is done after all. */
+function done({ step, answer }: Input<'done'>, saga: Underway | undefined, { ruleOf }: SagaRules): SagaEvent[] {
+  if (!saga) return [];
+  const isExpected =
+    saga.pending.some((each) => each.step === step) ||
+    (saga.stages.some((steps) => steps.includes(step)) && !isDone(saga, step) && ruleOf(step).kind === 'event');
+  return isExpected ? [engine.SagaStepDone({ step, ...(answer && { answer }) })] : [];
+}
+
+function rejected({ step, detail, resumed }: Input<'rejected'>, saga: SagaState, rules: SagaRules): SagaEvent[] {
+  const pending = pendingSteps(saga).find((each) => each.step === step);
+  if (!pending || (resumed ?? pending.resumed) !== pending.resumed) return [];
+  if (saga.status !== 'running') return [engine.SagaCompensationFailed({ step, detail })];
+  const rule = rules.ruleOf(step);
+  return rule.kind === 'command' ? [compensate(saga, { reason: rule.reason, detail }, rules, step)] : [];
+}
+
+/** A timer may be older than the attempt that replaced it: it speaks only of the attempts that it was set for. */
+function timedOut({ awaited }: Input<'timeout'>, saga: Underway, rules: SagaRules): SagaEvent[] {
+  const expiredAttempts = awaited.filter(({ expired }) => expired);
+  const expired = saga.pending.filter((each) => includesAttempt(expiredAttempts, each));
+  const detail = expired.map((each) => describeGivingUp(each, rules.ruleOf(each.step))).find(Boolean);
+  if (detail && saga.status === 'running') return [compensate(saga, { reason: 'step-timed-out', detail }, rules)];
+  return expired.flatMap(({ step, attempt }): SagaEvent[] => {
+    const { kind } = rules.ruleOf(step);
+    if (kind === 'command') return [engine.SagaStepResent({ step, attempt: attempt + 1 })];
+    return kind === 'time' ? [engine.SagaStepDone({ step })] : [];
+  });
+}
+
+function describeGivingUp({ step, attempt }: PendingStep, rule: StepRule): string | undefined {
+  if (rule.kind === 'command' && attempt >= rule.attempts)
+    return `${step}: no answer to ${attempt === 1 ? 'one attempt' : `${attempt} attempts`}`;
+  return rule.kind === 'event' && rule.timeoutMs !== undefined ? `${step}: it did not happen in time` : undefined;
+}
+
+/**
+ * Undoes what is done, last first. A step without an answer may have been done all the same, so it is undone too: its
+ * service then finds something to undo, or rejects the step should it still arrive.
+ */
+function compensate(saga: Underway, why: Cancellation, rules: SagaRules, rejectedStep?: string): SagaEvent {
+  const mayBeDone = (step: string) => isDone(saga, step) || saga.pending.some((each) => each.step === step);
+  const steps = saga.plan.steps
+    .flat()
+    .filter((step) => step !== rejectedStep && mayBeDone(step))
+    .map((step) => rules.ruleOf(step))
+    .flatMap((rule) => (rule.kind === 'command' ? (rule.undo ?? []) : []))
+    .reverse();
+  const reason = rules.cancelledFor ?? why.reason;
+  return engine.SagaCompensating({ reason, ...(why.detail !== undefined && { detail: why.detail }), steps });
+}
+
+function conclusionOf(before: SagaState, after: SagaState): Conclusion | undefined {
+  if (before.status !== 'running') return undefined;
+  if (after.status === 'completing') return { outcome: 'confirmed' };
+  return after.status === 'compensating' && after.cancellation
+    ? { outcome: 'cancelled', ...after.cancellation }
+    : undefined;
+}
+
+/** A timer that went off must not stay due, unless another has replaced it. One that waits for other answers stays. */
+function timerChange(input: SagaInput, { events, after, asked }: Omit<Transition, 'timer'>): Transition['timer'] {
+  if (events.length === 0 && input.type !== 'timeout') return undefined;
+  if (after.status === 'compensation-failed') return 'remind';
+  const pending = pendingSteps(after);
+  if (pending.length === 0) return 'clear';
+  if (asked.length > 0) return 'await';
+  return input.type === 'timeout' && pending.every((each) => includesAttempt(input.awaited, each))
+    ? 'await'
+    : undefined;
+}
+
+export function includesAttempt(steps: readonly PendingStep[], { step, attempt, resumed }: PendingStep): boolean {
+  return steps.some((each) => each.step === step && each.attempt === attempt && each.resumed === resumed);
+}

@@ -1,0 +1,64 @@
+import { eventTypeOf } from '@tradewind/declaration/commands/own-events.ts';
+import { Decoder } from '@tradewind/messages/codec.ts';
+import type { EventType, Named } from '@tradewind/messages/contract.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import type { SagaDefinition } from './definition.ts';
+import { engine, type SagaEvent } from './domain/events.ts';
+import { absent, evolve, pendingSteps, type SagaState } from './domain/state.ts';
+
+/** An event in the stream of a saga: one of the engine, or one of the service's contract. */
+export interface JournalEntry {
+  message: EventType;
+  event: Named;
+}
+
+const engineDecoder = new Decoder(Object.values<EventType>(engine.events));
+
+/** Translates between the engine's events and what the stream of a saga holds. */
+export class Journal {
+  readonly initial = absent;
+  readonly #definition: SagaDefinition;
+  readonly #own: Decoder<EventType>;
+
+  constructor(definition: SagaDefinition) {
+    this.#definition = definition;
+    this.#own = new Decoder(Object.values(definition.contract.events));
+  }
+
+  write(event: SagaEvent, id: string): JournalEntry[] {
+    const stored = this.#definition.format?.write(event, id) ?? [event];
+    return stored.map((each) =>
+      each === event ? { message: engine.events[event.type], event } : this.ofContract(each),
+    );
+  }
+
+  ofContract(event: Named): JournalEntry {
+    return { message: eventTypeOf(this.#definition.contract, event), event };
+  }
+
+  /** @throws CodedError as `Decoder.decode` */
+  decode(envelope: Pick<Envelope, 'type' | 'data'>): JournalEntry {
+    const message = engineDecoder.find(envelope);
+    return message ? { message, event: engineDecoder.decode(envelope) } : this.ofContract(this.#own.decode(envelope));
+  }
+
+  evolve(state: SagaState, { message, event }: JournalEntry): SagaState {
+    const read = message.service === engine.service ? (event as SagaEvent) : this.#definition.format?.read(event);
+    return read ? evolve(state, read) : state;
+  }
+}
+
+/** Folds the stream of a saga into its state, for those who read a store from outside. */
+export function sagaFold({ definition }: { definition: SagaDefinition }) {
+  const journal = new Journal(definition);
+  return {
+    initial: absent,
+    evolve: (state: SagaState, envelope: Envelope): SagaState => journal.evolve(state, journal.decode(envelope)),
+  };
+}
+
+/** Whether a saga waits only for a time or for an event from outside, so that nothing of it is in flight. */
+export function isWaiting({ definition }: { definition: SagaDefinition }, state: SagaState): boolean {
+  const kinds = pendingSteps(state).map(({ step }) => definition.steps.get(step)?.kind);
+  return kinds.length > 0 && kinds.every((kind) => kind === 'event' || kind === 'time');
+}

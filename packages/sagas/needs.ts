@@ -1,0 +1,29 @@
+import type { Needs } from '@tradewind/declaration/part.ts';
+import type { Contract, EventType } from '@tradewind/messages/contract.ts';
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import type { SagaDefinition, StepDefinition } from './definition.ts';
+
+/** What a saga sends, reads and stores. @throws CodedError `declaration-invalid` */
+export function sagaNeeds(definition: SagaDefinition, { service }: Contract): Needs {
+  const { name, contract, plan } = definition;
+  if (contract.service !== service) refuseDeclaration(`${service} lists the saga ${name} of ${contract.service}`);
+  if (plan.steps.length === 0) refuseDeclaration(`the saga ${name} needs a step before it is confirmed`);
+  const commands = [...definition.steps.values()].filter((step) => step.kind === 'command');
+  return {
+    store: true,
+    streams: name,
+    sends: commands.map(({ send }) => send),
+    reads: eventsReadBy(definition),
+    awaits: commands.flatMap((step) => answersTo(step).map((answer) => ({ command: step.send, answer }))),
+  };
+}
+
+export function eventsReadBy({ steps, triggers }: SagaDefinition): EventType[] {
+  return [...triggers.map(({ event }) => event), ...[...steps.values()].flatMap(answersTo)];
+}
+
+/** The events that end a step. */
+export function answersTo(step: StepDefinition): EventType[] {
+  if (step.kind === 'command') return [...step.done, ...step.rejected];
+  return step.kind === 'event' ? [step.event] : [];
+}

@@ -1,0 +1,154 @@
+import { Problem } from '@tradewind/chassis/http/problem.ts';
+import { defineRoute, type Caller, type Route, type RouteResponse } from '@tradewind/chassis/http/route.ts';
+import type { Part, PartContext } from '@tradewind/declaration/part.ts';
+import { describeRoute } from '@tradewind/declaration/routes/aggregate-routes.ts';
+import type { RouteSpec } from '@tradewind/declaration/routes/route.ts';
+import {
+  idParam,
+  isOwnedBy,
+  toLineage,
+  WriteRequest,
+  writtenSchema,
+} from '@tradewind/declaration/routes/write-request.ts';
+import { encodeWrite } from '@tradewind/declaration/routes/write-token.ts';
+import { IdempotentResponses } from '@tradewind/event-store/idempotent-responses.ts';
+import type { StoredResponse } from '@tradewind/event-store/port.ts';
+import { z } from 'zod';
+import type { SagaDefinition } from '../definition.ts';
+import { pendingSteps, underway, type SagaState } from '../domain/state.ts';
+import type { InputOptions, Sagas } from '../runtime/sagas.ts';
+import { sagaProblems } from './problems.ts';
+
+type SagaPart = Part<Sagas> & { definition: SagaDefinition };
+
+const progressSchema = z.strictObject({
+  id: z.string(),
+  status: z.enum(['running', 'completing', 'compensating', 'compensation-failed', 'ended']),
+  outcome: z.enum(['confirmed', 'cancelled']).optional().meta({ description: 'Once it is decided.' }),
+  reason: z.string().optional(),
+  detail: z.string().optional(),
+  steps: z.array(z.string()).meta({ description: 'The steps that it is at.' }),
+  input: z.unknown(),
+});
+
+/** Starts a saga in the commit that stores the response, so that an accepted request is never without its saga. */
+export function startRoute(saga: SagaPart, route: RouteSpec): Part<undefined, never> {
+  const { name, input, id: idField } = saga.definition;
+  const reader = new WriteRequest(input.definition.schema, route, idField);
+  return toPart(saga, (context, sagas) => {
+    const responses = new IdempotentResponses(context.store);
+    const check = ({ status }: SagaState): void => {
+      if (status !== 'absent') throw new Problem('saga-exists', `A ${name} has this id already.`);
+    };
+    return defineRoute({
+      ...describeRoute(context, route, `Start a ${name}.`),
+      ...reader.schemas,
+      method: 'POST',
+      idempotent: true,
+      priority: 1,
+      responses: { 202: { description: 'Started.', schema: writtenSchema } },
+      problems: ['saga-exists'],
+      handle(request) {
+        if (!request.idempotency) throw new Problem('idempotency-key-missing', 'This needs an Idempotency-Key.');
+        const { id, data } = reader.read(request, context.runtime.random);
+        return responses.respondOnce(request.idempotency, context.runtime.clock.now(), (keep) =>
+          accept(context, id, keep, (respond) => sagas.start(data, { cause: toLineage(id, request), check, respond })),
+        );
+      },
+    });
+  });
+}
+
+export function cancelRoute(saga: SagaPart, route: RouteSpec): Part<undefined, never> {
+  const { name } = saga.definition;
+  const param = idParam(route);
+  return toPart(saga, (context, sagas) => {
+    const responses = new IdempotentResponses(context.store);
+    return defineRoute({
+      ...describeRoute(context, route, `Cancel a ${name} before it is confirmed.`),
+      method: 'POST',
+      idempotent: true,
+      priority: 1,
+      params: param.schema,
+      responses: { 202: { description: 'Cancelled; what was done is being undone.', schema: writtenSchema } },
+      problems: ['saga-unknown', 'saga-confirmed'],
+      handle(request) {
+        if (!request.idempotency) throw new Problem('idempotency-key-missing', 'This needs an Idempotency-Key.');
+        const id = param.read(request.params);
+        const check = (state: SagaState): void => {
+          checkVisible(sagas, state, request.caller, route);
+          if (outcomeOf(state) === 'confirmed') throw new Problem('saga-confirmed', `This ${name} is confirmed.`);
+        };
+        const cause = toLineage(id, request);
+        return responses.respondOnce(request.idempotency, context.runtime.clock.now(), (keep) =>
+          accept(context, id, keep, (respond) => sagas.cancel(id, 'requested', { cause, check, respond })),
+        );
+      },
+    });
+  });
+}
+
+/** Shows how far a saga is, as its store holds it now. */
+export function readRoute(saga: SagaPart, route: RouteSpec): Part<undefined, never> {
+  return toPart(saga, (context, sagas) => createReadRoute(context, sagas, route));
+}
+
+export function createReadRoute(context: PartContext, sagas: Sagas, route: RouteSpec): Route {
+  const param = idParam(route);
+  return defineRoute({
+    ...describeRoute(context, route, `How far a ${sagas.definition.name} is.`),
+    method: 'GET',
+    params: param.schema,
+    responses: { 200: { description: 'Its progress.', schema: progressSchema } },
+    problems: ['saga-unknown'],
+    async handle({ params, caller }) {
+      const id = param.read(params);
+      const state = await sagas.load(id);
+      checkVisible(sagas, state, caller, route);
+      const { cancellation } = state.status === 'ended' ? state : (underway(state) ?? {});
+      const steps = pendingSteps(underway(state) ?? state).map(({ step }) => step);
+      const body = {
+        id,
+        status: state.status,
+        outcome: outcomeOf(state),
+        ...cancellation,
+        steps,
+        input: sagas.inputOf(state),
+      };
+      return { status: 200, body };
+    },
+  });
+}
+
+function toPart(saga: SagaPart, create: (context: PartContext, sagas: Sagas) => Route): Part<undefined, never> {
+  return {
+    kind: 'route',
+    uses: [saga],
+    create: (context) => ({ routes: [create(context, context.use(saga))], problems: sagaProblems }),
+  };
+}
+
+/** Runs a write whose response is stored with it, and returns that response. */
+async function accept(
+  { contract: { service } }: PartContext,
+  id: string,
+  keep: (response: RouteResponse) => StoredResponse,
+  write: (respond: InputOptions['respond']) => Promise<void>,
+): Promise<RouteResponse> {
+  const response: RouteResponse = { status: 202 };
+  await write((written) =>
+    keep(Object.assign(response, { body: { id, after: encodeWrite({ service, ...written }) } })),
+  );
+  return response;
+}
+
+function checkVisible(sagas: Sagas, state: SagaState, caller: Caller, route: RouteSpec): void {
+  if (state.status === 'absent' || !isOwnedBy(caller, route, sagas.inputOf(state)))
+    throw new Problem('saga-unknown', `There is no such ${sagas.definition.name}.`);
+}
+
+function outcomeOf(state: SagaState): 'confirmed' | 'cancelled' | undefined {
+  if (state.status === 'ended') return state.outcome;
+  const status = underway(state)?.status;
+  return status === 'completing' ? 'confirmed' : status === 'compensating' ? 'cancelled' : undefined;
+}

@@ -1,0 +1,98 @@
+import type { UndoAttributes } from '@tradewind/declaration/commands/engine-events.ts';
+import type { EventWriter } from '@tradewind/declaration/commands/own-events.ts';
+import type { OutgoingTask } from '@tradewind/event-store/port.ts';
+import { Decoder, parseData } from '@tradewind/messages/codec.ts';
+import type { CommandStep, SagaDefinition, StepDefinition } from '../definition.ts';
+import type { PendingStep, Underway } from '../domain/state.ts';
+import { sagaErrors } from '../errors.ts';
+import { answersTo } from '../needs.ts';
+
+/** What the id of a command says. */
+export interface CommandName extends Pick<PendingStep, 'step' | 'resumed'> {
+  /** `SERVICE.SAGA`. */
+  saga: string;
+  id: string;
+}
+
+/** The id of the saga comes last, since it alone may hold a colon. */
+const COMMAND_ID = /^([a-z0-9-]+\.[a-z0-9-]+):([a-z0-9-]+):(\d+):(.+)$/s;
+
+export function parseCommandId(commandId: string): CommandName | undefined {
+  const [, saga, step, resumed, id] = COMMAND_ID.exec(commandId) ?? [];
+  return saga && step && id ? { saga, step, resumed: Number(resumed), id } : undefined;
+}
+
+export function qualifiedName({ contract, name }: SagaDefinition): string {
+  return `${contract.service}.${name}`;
+}
+
+/** Makes the commands of one kind of saga. */
+export class SagaCommands {
+  readonly #definition: SagaDefinition;
+  readonly #decoder: Decoder;
+
+  constructor(definition: SagaDefinition) {
+    this.#definition = definition;
+    this.#decoder = new Decoder([definition.input, ...[...definition.steps.values()].flatMap(answersTo)]);
+  }
+
+  /** @throws CodedError `saga-step-unknown` */
+  stepOf(name: string): StepDefinition {
+    const step = this.#definition.steps.get(name);
+    if (!step)
+      throw sagaErrors.error('saga-step-unknown', `the saga ${this.#definition.name} has no step ${name} here`);
+    return step;
+  }
+
+  /** The input of a saga, at its current version. */
+  inputOf({ input }: Pick<Underway, 'input'>): unknown {
+    return this.#decoder.decode(input).data;
+  }
+
+  /** Another attempt keeps the id, so that the other service handles the command once. */
+  idOf(id: string, saga: Underway, pending: Pick<PendingStep, 'step' | 'resumed'>): string {
+    return this.#formatted(saga, pending)?.id ?? this.#ownId(id, pending);
+  }
+
+  /** @throws CodedError `message-invalid` if the data of a step does not fit its command */
+  tasksFor(id: string, saga: Underway, asked: readonly PendingStep[], writer: EventWriter): OutgoingTask[] {
+    return asked.flatMap((pending) => {
+      const step = this.stepOf(pending.step);
+      if (step.kind !== 'command') return [];
+      const { send } = step;
+      const data = parseData(send.definition, step.data(this.inputOf(saga), this.#answersOf(saga)));
+      const formatted = this.#formatted(saga, pending);
+      const envelope = {
+        ...writer.message(send, data, formatted?.id ?? this.#ownId(id, pending)),
+        ...(!formatted && this.#undoAttributes(id, saga, step)),
+        subject: formatted?.subject ?? `${this.#definition.name}-${id}`,
+      };
+      return [{ exchange: send.exchange.name, routingKey: send.queue, envelope }];
+    });
+  }
+
+  #formatted(saga: Underway, { step, resumed }: Pick<PendingStep, 'step' | 'resumed'>) {
+    return this.#definition.format?.command(step, this.inputOf(saga) as never, resumed);
+  }
+
+  #ownId(id: string, { step, resumed }: Pick<PendingStep, 'step' | 'resumed'>): string {
+    return `${qualifiedName(this.#definition)}:${step}:${resumed}:${id}`;
+  }
+
+  #answersOf({ done }: Underway): Record<string, unknown> {
+    const known = done.flatMap(({ answer }) =>
+      answer && this.#decoder.find(answer) ? [this.#decoder.decode(answer)] : [],
+    );
+    return Object.fromEntries(known.map(({ type, data }) => [type, data]));
+  }
+
+  #undoAttributes(id: string, saga: Underway, { undoes }: CommandStep): UndoAttributes {
+    const step = undoes === undefined ? undefined : this.stepOf(undoes);
+    if (step?.kind !== 'command') return {};
+    return {
+      undoes: this.idOf(id, saga, { step: step.name, resumed: 0 }),
+      undoestype: step.send.definition.type,
+      undoesunless: step.rejected.map(({ definition }) => definition.type).join(' '),
+    };
+  }
+}

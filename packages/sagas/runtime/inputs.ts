@@ -1,0 +1,115 @@
+import { CommandAnswered } from '@tradewind/declaration/commands/engine-events.ts';
+import { isStreamId } from '@tradewind/declaration/commands/stream-id.ts';
+import { Decoder, type WireMessage } from '@tradewind/messages/codec.ts';
+import type { DataOf, EventType } from '@tradewind/messages/contract.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { CodedError } from '@tradewind/messages/errors.ts';
+import type { CommandStep, SagaDefinition, StepDefinition, Trigger } from '../definition.ts';
+import type { SagaInput } from '../domain/transition.ts';
+import { answersTo, eventsReadBy } from '../needs.ts';
+import { parseCommandId, qualifiedName, type CommandName } from './commands.ts';
+
+/** What an event means to one saga. A start has no plan yet: that is chosen when it is handled. */
+export type Addressed = { id: string; input: SagaInput } | { start: unknown };
+
+const MAX_DETAIL_LENGTH = 500;
+
+/** Finds out which sagas of one kind an event of the log concerns. */
+export class SagaInputs {
+  readonly #definition: SagaDefinition;
+  readonly #decoder: Decoder<EventType>;
+  /** Steps that find their saga by a field of the event, by the wire type of that event. */
+  readonly #keyed = new Map<string, (StepDefinition & { key: string })[]>();
+
+  constructor(definition: SagaDefinition) {
+    this.#definition = definition;
+    this.#decoder = new Decoder([CommandAnswered, ...eventsReadBy(definition)]);
+    for (const step of definition.steps.values())
+      if (hasKey(step))
+        for (const { definition: answer } of answersTo(step))
+          this.#keyed.set(answer.type, [...(this.#keyed.get(answer.type) ?? []), step]);
+  }
+
+  /** Decides by the type alone, of any version, so that other events cost neither decoding nor a transaction. */
+  concerns(envelope: Envelope): boolean {
+    return this.#decoder.find(envelope) !== undefined;
+  }
+
+  /**
+   * Validates an event only if something is wrong with it: those from a store are valid.
+   * @throws CodedError `message-invalid`, and as `Decoder.decode`
+   */
+  read(envelope: Envelope): Addressed[] {
+    const message = this.#decoder.find(envelope);
+    if (!message) return [];
+    try {
+      const found = this.#address(message, envelope);
+      if (found.some((each) => 'id' in each && each.id !== envelope.correlationid)) this.#decoder.parse(envelope);
+      return found.filter((each) => !('id' in each) || isStreamId(each.id));
+    } catch (error) {
+      if (!(error instanceof CodedError)) this.#decoder.parse(envelope);
+      throw error;
+    }
+  }
+
+  #address(message: EventType, envelope: Envelope): Addressed[] {
+    const { data } = this.#decoder.decode(envelope);
+    const { type } = message.definition;
+    const cause = parseCommandId(envelope.causationid);
+    // The answer to a command of a saga belongs to that saga alone, whatever its fields say.
+    const keyed = (this.#keyed.get(type) ?? []).filter((step) => step.kind === 'event' || !cause);
+    return [
+      ...(cause?.saga === qualifiedName(this.#definition) ? this.#answers(cause, envelope) : []),
+      ...keyed.flatMap((step) =>
+        this.#toInputs(step, envelope).map((input) => ({ id: Object(data)[step.key], input })),
+      ),
+      ...this.#definition.triggers
+        .filter(({ event }) => event.definition.type === type)
+        .flatMap((each) => fire(each, data)),
+    ];
+  }
+
+  #answers({ id, step: name, resumed }: CommandName, envelope: Envelope): Addressed[] {
+    const step = this.#definition.steps.get(name);
+    if (step?.kind !== 'command') return [];
+    const inputs =
+      this.#decoder.find(envelope) === CommandAnswered
+        ? this.#ofRuntime(step, envelope)
+        : this.#toInputs(step, envelope);
+    return inputs.map((input) => ({ id, input: input.type === 'rejected' ? { ...input, resumed } : input }));
+  }
+
+  #ofRuntime(step: CommandStep, envelope: Envelope): SagaInput[] {
+    const answer = this.#decoder.parse(envelope).data as DataOf<typeof CommandAnswered>;
+    if (answer.outcome === 'events') return answer.events.flatMap((event) => this.#toInputs(step, event));
+    if (answer.outcome === 'done') return [{ type: 'done', step: step.name }];
+    return [{ type: 'rejected', step: step.name, detail: answer.detail }];
+  }
+
+  #toInputs(step: StepDefinition, { type, data }: WireMessage): SagaInput[] {
+    const wireType = this.#decoder.find({ type })?.definition.type;
+    const isAmong = (events: readonly EventType[]) => events.some(({ definition }) => definition.type === wireType);
+    if (step.kind === 'command' && isAmong(step.rejected))
+      return [{ type: 'rejected', step: step.name, detail: detailOf(step, this.#decoder.decode({ type, data })) }];
+    return isAmong(answersTo(step)) ? [{ type: 'done', step: step.name, answer: { type, data } }] : [];
+  }
+}
+
+function hasKey(step: StepDefinition): step is StepDefinition & { key: string } {
+  return step.kind !== 'time' && step.key !== undefined;
+}
+
+function fire(trigger: Trigger, data: unknown): Addressed[] {
+  if (trigger.type === 'start') {
+    const start = trigger.read(data);
+    return start === undefined ? [] : [{ start }];
+  }
+  const { id, ...why } = trigger.read(data) ?? {};
+  return id !== undefined && 'reason' in why ? [{ id, input: { type: 'cancel', ...why } }] : [];
+}
+
+function detailOf(step: CommandStep, { type, data }: { type: string; data: unknown }): string {
+  const { detail, reason } = Object(data) as Record<string, unknown>;
+  const text = step.detail?.(data) ?? [detail, reason].find((each) => typeof each === 'string') ?? type;
+  return text.slice(0, MAX_DETAIL_LENGTH).toWellFormed();
+}

@@ -1,0 +1,81 @@
+import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
+import { shareRead } from '@tradewind/chassis/share-read.ts';
+import { Counter, Gauge, type Registry } from 'prom-client';
+import type { StepDefinition } from '../definition.ts';
+import type { SagaEvent } from '../domain/events.ts';
+import type { WaitingSagas } from './timer.ts';
+
+/** Counts committed events of sagas. */
+export function createSagaMetrics(registry: Registry, steps: StepDefinition[]): (events: SagaEvent[]) => void {
+  const parked = new Counter({
+    name: 'sagas_parked_total',
+    help: 'Sagas whose compensation failed permanently: each needs an operator.',
+    labelNames: ['step'],
+    registers: [registry],
+  });
+  const ended = new Counter({
+    name: 'sagas_ended_total',
+    help: 'Sagas that ended.',
+    labelNames: ['outcome'],
+    registers: [registry],
+  });
+  const resent = new Counter({
+    name: 'saga_steps_resent_total',
+    help: 'Commands sent again because no answer came in time.',
+    labelNames: ['step'],
+    registers: [registry],
+  });
+  for (const { name: step } of steps) parked.inc({ step }, 0); // so that the first one is an increase
+  return (events) => {
+    for (const event of events) {
+      if (event.type === 'SagaCompensationFailed') parked.inc({ step: event.data.step });
+      if (event.type === 'SagaEnded') ended.inc({ outcome: event.data.outcome });
+      if (event.type === 'SagaStepResent') resent.inc({ step: event.data.step });
+    }
+  };
+}
+
+/**
+ * Shows what the sagas in progress wait for. Every replica reads the same store and tells the same.
+ * @param count all of them by step; where it rejects, nothing is told.
+ */
+export function registerSagaProgress(
+  { metrics: registry, clock }: ServiceRuntime,
+  steps: StepDefinition[],
+  count: () => Promise<WaitingSagas[]>,
+): void {
+  const read = shareRead(clock, count);
+  const registers = [registry];
+  const commands = steps.filter((step) => step.kind === 'command');
+  const waits = new Map(steps.filter(({ kind }) => kind !== 'command').map(({ name, kind }) => [name, kind]));
+  new Gauge({
+    name: 'sagas_in_progress',
+    help: 'Sagas that have not ended, by step and by whose turn it is: an answer of a service, an operator, an event, or time.',
+    labelNames: ['step', 'waits_for'],
+    registers,
+    async collect() {
+      const waiting = await read();
+      this.reset();
+      if (!waiting) return;
+      for (const { name: step } of steps) this.set({ step, waits_for: waits.get(step) ?? 'answer' }, 0);
+      for (const { name: step, undoes } of commands) if (undoes) this.set({ step, waits_for: 'operator' }, 0);
+      for (const { step, waitsFor, sagas } of waiting)
+        this.set({ step, waits_for: waits.get(step) ?? waitsFor }, sagas);
+    },
+  });
+  new Gauge({
+    name: 'saga_oldest_step_seconds',
+    help: 'How long the saga that waits longest has been at its step, for steps that send a command.',
+    labelNames: ['step'],
+    registers,
+    async collect() {
+      const waiting = await read();
+      this.reset();
+      if (!waiting) return;
+      const ages = new Map<string, number>(commands.map(({ name }) => [name, 0]));
+      for (const { step, since } of waiting.filter((each) => !waits.has(each.step)))
+        ages.set(step, Math.max(ages.get(step) ?? 0, (clock.now() - since) / 1_000));
+      for (const [step, age] of ages) this.set({ step }, age);
+    },
+  });
+}

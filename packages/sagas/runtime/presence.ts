@@ -1,0 +1,141 @@
+import type { ServiceRuntime, Stoppable } from '@tradewind/chassis/service.ts';
+import type { EventStore } from '@tradewind/event-store/port.ts';
+import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import type { Plan } from '../domain/events.ts';
+import { choosePlan, findClash, knowsLess, withoutEnded, type Abilities, type Roster } from '../domain/roster.ts';
+import { sagaErrors } from '../errors.ts';
+import { countNeeds } from './timer.ts';
+
+const LEVEL = 'sagas:roster';
+const READ_INTERVAL_MS = 2_000;
+const RENEW_AFTER_MS = 4_000;
+/** How long a start waits for other processes to finish the sagas that it could not. */
+const DRAIN_WITHIN_MS = 40_000;
+
+/**
+ * Tells the other processes of a service which steps this one knows, and learns theirs, through their common store. A
+ * new saga gets only steps that all of them know.
+ */
+export class Presence {
+  readonly #store: EventStore;
+  readonly #runtime: ServiceRuntime;
+  readonly #sagas: Abilities;
+  #self = { id: '', since: 0 };
+  #others: Roster = {};
+  #plans = new Map<string, Plan | undefined>();
+
+  constructor(store: EventStore, runtime: ServiceRuntime, sagas: Abilities) {
+    this.#store = store;
+    this.#runtime = runtime;
+    this.#sagas = sagas;
+  }
+
+  /** @throws CodedError `saga-not-deployed` */
+  planOf(saga: string): Plan {
+    const plan = this.#plans.get(saga);
+    if (!plan) throw sagaErrors.error('saga-not-deployed', `not every process knows the steps of the saga ${saga} yet`);
+    return plan;
+  }
+
+  /**
+   * Joins the roster, and waits until no saga in progress needs a step that this process lacks.
+   * @throws CodedError `declaration-invalid` if that does not come about
+   */
+  async start(): Promise<Stoppable> {
+    const { clock, random } = this.#runtime;
+    this.#self = { id: random.id(), since: clock.now() };
+    await this.#waitUntilSolved(() => this.#findClash());
+    await this.#renew();
+    const renewing = this.#keepRenewing();
+    try {
+      // The others must have read the roster before their sagas are counted.
+      if (knowsLess(this.#others, this.#sagas)) await clock.sleep(2 * READ_INTERVAL_MS);
+      await this.#waitUntilSolved(() => this.#findStranded());
+    } catch (error) {
+      await renewing.stop();
+      throw error;
+    }
+    return renewing;
+  }
+
+  /** Only other processes can solve a fault, by ending or by finishing their sagas. */
+  async #waitUntilSolved(findFault: () => Promise<string | undefined>): Promise<void> {
+    const { clock, logger } = this.#runtime;
+    const end = clock.elapsed() + DRAIN_WITHIN_MS;
+    for (let fault = await findFault(); fault !== undefined; fault = await findFault()) {
+      if (Object.keys(this.#others).length === 0 || clock.elapsed() >= end) refuseDeclaration(fault);
+      logger.warn({ fault }, 'the start waits for other processes of this service');
+      await clock.sleep(READ_INTERVAL_MS);
+    }
+  }
+
+  async #findClash(): Promise<string | undefined> {
+    await this.#read();
+    const clash = findClash(this.#others, this.#entry());
+    return (
+      clash && `other processes still give the saga ${clash.saga} the step ${clash.step}: keep it, with retired: true`
+    );
+  }
+
+  async #findStranded(): Promise<string | undefined> {
+    for (const { saga, steps, sagas } of await countNeeds(this.#store)) {
+      const knows = this.#sagas[saga]?.knows;
+      if (!knows) return `${sagas} of the saga ${saga} have not ended: keep it until they have`;
+      const step = steps.find((each) => !knows.includes(each));
+      if (step) return `${sagas} of the saga ${saga} may still need the step ${step}: keep it, with retired: true`;
+    }
+    return undefined;
+  }
+
+  #keepRenewing(): Stoppable {
+    const { clock, logger } = this.#runtime;
+    const stopping = new AbortController();
+    const loop = async (): Promise<void> => {
+      for (;;) {
+        await clock.sleep(READ_INTERVAL_MS, stopping.signal);
+        if (stopping.signal.aborted) return;
+        await this.#renew().catch((error: unknown) =>
+          logger.info({ err: error }, 'the roster of sagas cannot be renewed'),
+        );
+      }
+    };
+    const ended = loop();
+    return {
+      stop: async () => {
+        stopping.abort();
+        await ended;
+        await this.#change(() => this.#others).catch(() => undefined); // the entry expires anyway
+      },
+    };
+  }
+
+  #renew(): Promise<void> {
+    return this.#change((ownAt) => {
+      const entry = this.#entry();
+      return Math.abs(entry.at - ownAt) < RENEW_AFTER_MS ? undefined : { ...this.#others, [this.#self.id]: entry };
+    });
+  }
+
+  /** @param next gets the instant of this process's stored entry, and returns the roster to store, if any. */
+  async #change(next: (ownAt: number) => Roster | undefined): Promise<void> {
+    await retryOnConflict(this.#runtime, async () => {
+      const { revision, ownAt } = await this.#read();
+      const data = next(ownAt);
+      if (data) await this.#store.append([], { levels: [{ name: LEVEL, expected: revision, data }] });
+    });
+  }
+
+  async #read(): Promise<{ revision: number; ownAt: number }> {
+    const [level] = await this.#store.findLevels([LEVEL]);
+    const { [this.#self.id]: own, ...others } = withoutEnded((level?.data ?? {}) as Roster, this.#runtime.clock.now());
+    this.#others = others;
+    const roster = { [this.#self.id]: this.#entry(), ...others };
+    this.#plans = new Map(Object.keys(this.#sagas).map((saga) => [saga, choosePlan(roster, saga)]));
+    return { revision: level?.revision ?? 0, ownAt: own?.at ?? -Infinity };
+  }
+
+  #entry(): Roster[string] {
+    return { since: this.#self.since, at: this.#runtime.clock.now(), sagas: this.#sagas };
+  }
+}

@@ -1,0 +1,116 @@
+import type { Clock } from '@tradewind/chassis/clock.ts';
+import type { AppendEffects } from '@tradewind/event-store/port.ts';
+import type { SagaDefinition } from '../definition.ts';
+import { pendingSteps, type PendingStep, type SagaState, type Underway } from '../domain/state.ts';
+import type { SagaInput, Transition } from '../domain/transition.ts';
+import { AnswerTimes } from './answer-times.ts';
+import type { SagaCommands } from './commands.ts';
+import {
+  describeNeeds,
+  firstAsked,
+  isExpired,
+  timeoutOf,
+  timerIdOf,
+  type AwaitedStep,
+  type TimerData,
+} from './timer.ts';
+
+export interface TimerSettings {
+  stepTimeoutMs: number;
+  reminderMs: number;
+}
+
+interface TimerContext {
+  id: string;
+  traceparent: string | undefined;
+  /** Data of the timer that is being handled, if any. */
+  before: TimerData | undefined;
+}
+
+/** Sets and reads the one timer that each saga of a kind has until it ends. */
+export class SagaTimers {
+  readonly #definition: SagaDefinition;
+  readonly #commands: SagaCommands;
+  readonly #clock: Clock;
+  readonly #reminderMs: number;
+  readonly #answerTimes: AnswerTimes;
+
+  constructor(definition: SagaDefinition, commands: SagaCommands, clock: Clock, settings: TimerSettings) {
+    this.#definition = definition;
+    this.#commands = commands;
+    this.#clock = clock;
+    this.#reminderMs = settings.reminderMs;
+    this.#answerTimes = new AnswerTimes(settings.stepTimeoutMs);
+  }
+
+  /** What a due timer means to a saga in this state. */
+  toInput(id: string, saga: SagaState, data: TimerData): SagaInput {
+    const now = this.#clock.now();
+    const awaited = pendingSteps(saga).flatMap((pending) => {
+      const entry = this.#findEntry(data, this.#describe(id, saga as Underway, pending));
+      const isCommand = this.#commands.stepOf(pending.step).kind === 'command';
+      return entry ? [{ ...pending, expired: isExpired(entry, data, now, isCommand) }] : [];
+    });
+    return { type: 'timeout', awaited };
+  }
+
+  /** The timers to commit with a transition. */
+  effectsOf({ timer, after }: Transition, context: TimerContext): AppendEffects['timers'] {
+    if (!timer) return undefined;
+    const { id, traceparent } = context;
+    const timerId = timerIdOf(this.#definition, id);
+    const set =
+      timer === 'await' && 'pending' in after ? this.#awaiting(after, context) : this.#reminding(after, context);
+    if (!set) return { clear: [timerId] };
+    const { name: saga } = this.#definition;
+    const data = { saga, id, needs: describeNeeds(saga, after), ...set.data, ...(traceparent && { traceparent }) };
+    return { set: [{ id: timerId, dueAt: set.dueAt, data }] };
+  }
+
+  /** Learns from a committed transition how long answers take. */
+  learn(id: string, input: SagaInput, before: SagaState, { after, asked }: Transition): void {
+    const now = this.#clock.now();
+    const answered = 'step' in input && pendingSteps(before).find(({ step }) => step === input.step);
+    if (answered) this.#answerTimes.answered(this.#describe(id, before as Underway, answered), now);
+    if ('pending' in after)
+      this.#answerTimes.sent(
+        asked.map((each) => this.#describe(id, after, each)),
+        now,
+      );
+  }
+
+  /** A step that was not asked for again keeps the instant at which it is due. */
+  #awaiting(saga: Underway, { id, before }: TimerContext): { dueAt: number; data: TimerData } {
+    const now = this.#clock.now();
+    const awaited = saga.pending.map((pending) => {
+      const entry = this.#describe(id, saga, pending);
+      const { dueAt = now } = this.#findEntry(before, entry) ?? {};
+      const usualMs = this.#answerTimes.timeoutOf([entry]);
+      const step = this.#commands.stepOf(pending.step);
+      return { ...entry, dueAt: dueAt > now ? dueAt : now + timeoutOf(step, pending, saga.status, usualMs) };
+    });
+    const dueAt = Math.min(...awaited.map((each) => each.dueAt));
+    return { dueAt, data: { awaited, since: firstAsked(awaited, before, now) } };
+  }
+
+  /** The record of the failure has the id under the name that the input has for it, as a format's earlier code reads it. */
+  #reminding(saga: SagaState, { id, before }: TimerContext): { dueAt: number; data: TimerData } | undefined {
+    if (saga.status !== 'compensation-failed') return undefined;
+    const now = this.#clock.now();
+    const parked = {
+      [this.#definition.id]: id,
+      step: saga.step,
+      detail: saga.detail,
+      since: before?.parked?.since ?? now,
+    };
+    return { dueAt: now + this.#reminderMs, data: { parked } };
+  }
+
+  #describe(id: string, saga: Underway, pending: PendingStep): AwaitedStep {
+    return { step: pending.step, attempt: pending.attempt, commandId: this.#commands.idOf(id, saga, pending) };
+  }
+
+  #findEntry(data: TimerData | undefined, { commandId, attempt }: AwaitedStep): AwaitedStep | undefined {
+    return data?.awaited?.find((each) => each.commandId === commandId && each.attempt === attempt);
+  }
+}

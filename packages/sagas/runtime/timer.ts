@@ -1,0 +1,124 @@
+import type { EventStore, Timer, TimerPlaces } from '@tradewind/event-store/port.ts';
+import type { SagaDefinition, StepDefinition } from '../definition.ts';
+import type { PendingStep, SagaState, Underway } from '../domain/state.ts';
+
+/** A step that a timer waits for. */
+export interface AwaitedStep {
+  step: string;
+  attempt: number;
+  /** Tells one resumption from another. */
+  commandId: string;
+  /** Epoch milliseconds. Without it, the step is due with the timer. */
+  dueAt?: number;
+}
+
+/** Stored with the timer of a saga: the steps it waits for, or the compensation that failed. Older timers have fewer fields. */
+export interface TimerData {
+  saga?: string;
+  id?: string;
+  /** The name of the saga and the steps that it may still need, separated by spaces. */
+  needs?: string;
+  awaited?: AwaitedStep[];
+  /** When they were first asked for, in epoch milliseconds. */
+  since?: number;
+  parked?: Omit<FailedSaga, 'id'>;
+  /** From the message that set the timer, so that what follows is in the same trace. */
+  traceparent?: string;
+}
+
+export interface FailedSaga {
+  id: string;
+  step: string;
+  detail: string;
+  /** Epoch milliseconds. */
+  since: number;
+}
+
+/** Sagas in progress that are at the same step. */
+export interface WaitingSagas {
+  step: string;
+  waitsFor: 'answer' | 'operator';
+  sagas: number;
+  /** Since when the first of them waits, in epoch milliseconds. */
+  since: number;
+}
+
+/** Longest wait for an answer before the saga asks again for a step that must be done. */
+const MAX_ANSWER_TIMEOUT_MS = 300_000;
+/** A saga that waits for an event without a timeout has a timer too, since timers are what counts sagas. */
+const ENDLESS_WAIT_MS = 86_400_000;
+
+export function timerIdOf({ name, format }: SagaDefinition, id: string): string {
+  return format?.timerId(id) ?? `${name}:${id}`;
+}
+
+/**
+ * Milliseconds to wait for a step: constant while it may time out; ever longer for a command that must be done.
+ * @param usualMs for a command without a timeout of its own.
+ */
+export function timeoutOf(step: StepDefinition, { attempt }: PendingStep, status: Underway['status'], usualMs: number) {
+  if (step.kind !== 'command') return step.timeoutMs ?? ENDLESS_WAIT_MS;
+  const firstMs = step.timeoutMs ?? usualMs;
+  return status === 'running'
+    ? firstMs
+    : Math.min(firstMs * 2 ** (attempt - 1), Math.max(MAX_ANSWER_TIMEOUT_MS, firstMs));
+}
+
+/** The longest time for which a timer is set, for this step. */
+export function longestTimeoutOf(step: StepDefinition, usualMs: number): number {
+  return timeoutOf(step, { step: step.name, attempt: Infinity, resumed: 0 }, 'compensating', usualMs);
+}
+
+/**
+ * Whether the time of a step is over, when its timer is due. A timer that a wrong clock set too late is brought forward:
+ * its first command then counts as expired, but a wait does not end early.
+ */
+export function isExpired(step: AwaitedStep, { awaited = [] }: TimerData, now: number, isCommand: boolean): boolean {
+  const { dueAt = now } = step;
+  return dueAt <= now || (isCommand && awaited.every((other) => (other.dueAt ?? now) >= dueAt));
+}
+
+/** What `TimerData.needs` says of a saga. */
+export function describeNeeds(name: string, saga: SagaState): string {
+  const going = saga.status === 'compensation-failed' ? saga.halted : saga;
+  if (!('stages' in going)) return name;
+  return [name, ...(going.status === 'completing' ? going.plan.afterwards : going.stages).flat()].join(' ');
+}
+
+/** A command that is sent again keeps the instant of the first time. */
+export function firstAsked([first]: AwaitedStep[], before: TimerData | undefined, now: number): number {
+  const again = before?.awaited?.some(({ commandId }) => commandId === first?.commandId);
+  return (again && before?.since) || now;
+}
+
+export function toFailedSaga({ id, data }: Timer): FailedSaga | undefined {
+  const { parked, id: sagaId = id } = data as TimerData;
+  return parked && { id: sagaId, step: parked.step, detail: parked.detail, since: parked.since };
+}
+
+/** Where `TimerData` has the step. Of several steps at a time, the saga is at the first. */
+const stepPlaces: Record<WaitingSagas['waitsFor'], TimerPlaces> = {
+  answer: { text: ['awaited', '0', 'step'], since: ['since'] },
+  operator: { text: ['parked', 'step'], since: ['parked', 'since'] },
+};
+
+/** The store counts: every saga in progress has a timer. */
+export async function countWaitingSagas(store: Pick<EventStore, 'countTimers'>): Promise<WaitingSagas[]> {
+  const count = async (waitsFor: WaitingSagas['waitsFor']): Promise<WaitingSagas[]> =>
+    (await store.countTimers(stepPlaces[waitsFor])).map(({ text: step, timers: sagas, since }) => ({
+      step,
+      waitsFor,
+      sagas,
+      since,
+    }));
+  return (await Promise.all([count('answer'), count('operator')])).flat();
+}
+
+/** The steps that sagas in progress may still need, with the number of sagas for each set of them. */
+export async function countNeeds(store: Pick<EventStore, 'countTimers'>) {
+  const counted = await store.countTimers({ text: ['needs'], since: ['since'] });
+  return counted.map(({ text, timers: sagas }) => {
+    const [saga = '', ...steps] = text.split(' ');
+    return { saga, steps, sagas };
+  });
+}

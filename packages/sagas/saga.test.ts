@@ -1,0 +1,379 @@
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { aggregate } from '@tradewind/declaration/parts/aggregate.ts';
+import { worker } from '@tradewind/declaration/parts/worker.ts';
+import { post } from '@tradewind/declaration/routes/post.ts';
+import { get } from '@tradewind/declaration/routes/route.ts';
+import { service } from '@tradewind/declaration/service.ts';
+import { storeErrors } from '@tradewind/event-store/port.ts';
+import { contract } from '@tradewind/messages/contract.ts';
+import { Refusal } from '@tradewind/messages/decider.ts';
+import { versions } from '@tradewind/messages/versions.ts';
+import { z } from 'zod';
+import { SystemTestBed, type Replica } from '../../test/system-test-bed.ts';
+import { saga, type Saga } from './saga.ts';
+
+const ride = z.object({ tripId: z.string(), guest: z.string(), seat: z.string() });
+const ofTrip = ride.pick({ tripId: true });
+const seats = contract('seats', {
+  commands: { Hold: ride, Release: ride, Sign: ride },
+  events: { Held: ride.extend({ price: z.int() }), Refused: ride, Released: ride, Signed: ride },
+});
+const bank = contract('bank', {
+  commands: { Charge: ofTrip.extend({ price: z.int() }), Refund: ofTrip, Screen: ofTrip },
+  events: { Charged: ofTrip, Refunded: ofTrip, Screened: ofTrip },
+});
+const trips = contract('trips', { events: { Booked: ofTrip, Dropped: ofTrip.extend({ reason: z.string() }) } });
+
+const seatService = service(seats, [
+  aggregate(seats, 'seat', {
+    id: 'seat',
+    initial: { taken: false },
+    decide: {
+      Hold: (given, { taken }) => (taken ? seats.Refused(given) : seats.Held({ ...given, price: 30 })),
+      Release: (given) => seats.Released(given),
+      Sign: (given) => seats.Signed(given),
+    },
+    evolve: { Held: () => ({ taken: true }), Released: () => ({ taken: false }) },
+  }),
+  post('/seats/{seat}/signature', seats.Sign),
+]);
+
+/** What the bank outside has, by idempotency key, and how it behaves. */
+let charges: Map<string, number>;
+let outside: { afterCharge?(): unknown; refusesRefunds?: boolean };
+const bankService = service(bank, [
+  worker(bank.Charge, {
+    async run(given, { key }) {
+      if (!charges.has(key)) charges.set(key, given.price);
+      await outside.afterCharge?.();
+      return bank.Charged(given);
+    },
+  }),
+  worker(bank.Refund, {
+    run(given, { undoes = '' }) {
+      if (outside.refusesRefunds) throw new Refusal('account-closed', 'The account is closed.');
+      charges.set(undoes, 0);
+      return bank.Refunded(given);
+    },
+  }),
+  worker(bank.Screen, { run: (given) => bank.Screened(given) }),
+]);
+
+const holding = saga(trips, 'trip', {
+  input: ride,
+  id: 'tripId',
+  confirmed: trips.Booked,
+  cancelled: (given, { reason }) => trips.Dropped({ ...given, reason }),
+})
+  .step(seats.Hold, { done: seats.Held, rejected: seats.Refused })
+  .undo(seats.Release, { done: seats.Released });
+const paying = (before: typeof holding) =>
+  before
+    .step(bank.Charge, {
+      data: ({ tripId }, { Held }) => ({ tripId, price: Held?.price ?? 0 }),
+      done: bank.Charged,
+      timeout: '1s',
+    })
+    .undo(bank.Refund, { done: bank.Refunded });
+const tripService = (trip: Saga<z.infer<typeof ride>, unknown, 'Booked' | 'Dropped'>) =>
+  service(trips, [
+    trip,
+    post('/trips', trip, { owner: 'guest' }),
+    post('/trips/{id}/cancel', trip.cancel, { owner: 'guest' }),
+    get('/trips/{id}', trip, { owner: 'guest' }),
+  ]);
+const plain = tripService(paying(holding));
+const screened = (retired = false) => tripService(paying(holding.step(bank.Screen, { done: bank.Screened, retired })));
+
+let bed: SystemTestBed;
+let api: Replica;
+beforeEach(() => {
+  [bed, charges, outside] = [new SystemTestBed(), new Map(), {}];
+});
+afterEach(() => bed.stop());
+
+async function startAll(declared = plain) {
+  const [seatReplica, bankReplica] = [await bed.start(seatService), await bed.start(bankService)];
+  api = await bed.start(declared);
+  return { seatReplica, bankReplica };
+}
+const book = (tripId = 't1', seat = tripId, to = api) =>
+  bed.request(to, 'POST /trips', { body: { tripId, seat, guest: 'ada' } });
+const progress = async (tripId = 't1') => (await bed.request(api, `GET /trips/${encodeURIComponent(tripId)}`)).body;
+async function until(wanted: string, tripId = 't1', withinMs = 120_000) {
+  await bed.clock.until(async () => {
+    const { status, steps } = await progress(tripId);
+    return status === wanted || String(steps) === wanted;
+  }, withinMs);
+  return progress(tripId);
+}
+const charged = () => [...charges.values()];
+const count = (name: string, what: string) => bed.happened(name).filter((each) => each === what).length;
+
+test('a saga is stored with the response of its route, passes answers on, and publishes its outcome', async () => {
+  await startAll();
+  const request = { key: 'k', caller: 'customer:ada', body: { seat: 's1' } };
+  const first = await bed.request(api, 'POST /trips', request);
+  expect(first.status).toBe(202);
+  expect(bed.stored('trips').map(({ type }) => type)).toEqual(['tradewind.engine.saga-started.v1']);
+  expect(await bed.request(api, 'POST /trips', request)).toEqual(first);
+  expect(await until('ended', String(first.body.id))).toMatchObject({ outcome: 'confirmed', input: { guest: 'ada' } });
+  expect([bed.happened('trips'), bed.happened('seats'), charged()]).toEqual([['booked'], ['held'], [30]]);
+});
+
+test('routes refuse a used id, a wrong id, a foreign guest, and a cancellation after the confirmation', async () => {
+  await startAll();
+  const id = 'ada@example.org: 1 ü%';
+  await book(id, 's1');
+  await until('ended', id);
+  const path = `/trips/${encodeURIComponent(id)}`;
+  const answers = await Promise.all([
+    book(id),
+    book('x'.repeat(129)),
+    book('a/b'),
+    bed.request(api, 'POST /trips', { caller: 'customer:eve', body: { seat: 's', guest: 'ada' } }),
+    bed.request(api, `GET ${path}`, { caller: 'customer:eve' }),
+    bed.request(api, `POST ${path}/cancel`, { caller: 'customer:eve' }),
+    bed.request(api, `POST ${path}/cancel`, { caller: 'customer:ada' }),
+    bed.request(api, `POST /sagas/trip/${encodeURIComponent(id)}/resume`),
+    bed.request(api, 'GET /sagas/trip', { caller: 'customer:ada' }),
+  ]);
+  expect(answers.map(({ body }) => body.code).join(' ')).toBe(
+    'saga-exists request-invalid request-invalid forbidden saga-unknown saga-unknown saga-confirmed saga-not-failed forbidden',
+  );
+});
+
+test('a rejected step cancels the saga with its reason', async () => {
+  await startAll();
+  await book('t0', 's1');
+  await until('ended', 't0');
+  await book('t1', 's1');
+  expect(await until('ended')).toMatchObject({ outcome: 'cancelled', reason: 'hold-rejected', detail: 'Refused' });
+  expect(bed.happened('seats')).toEqual(['held', 'refused']);
+});
+
+test('a step that was refused while its saga was cancelled is not undone', async () => {
+  const { seatReplica } = await startAll();
+  await book('t0', 's1');
+  await until('ended', 't0');
+  await seatReplica.stop();
+  await book('t1', 's1');
+  await bed.request(api, 'POST /trips/t1/cancel');
+  await bed.start(seatService);
+  expect(await until('ended')).toMatchObject({ outcome: 'cancelled', reason: 'requested' });
+  expect(count('seats', 'released')).toBe(0);
+});
+
+test('a command that its compensation overtook is refused, and neither reaches the worker', async () => {
+  const { bankReplica } = await startAll();
+  await bankReplica.stop();
+  await book();
+  await until('compensating');
+  const late = Promise.withResolvers<void>();
+  await bed.start(bankService, {
+    ports: ({ tasks }) => ({
+      tasks: Object.assign(Object.create(tasks!) as NonNullable<typeof tasks>, {
+        features: tasks!.features,
+        declare: tasks!.declare.bind(tasks),
+        publish: tasks!.publish.bind(tasks),
+        consume: ((queue, options, handle) =>
+          tasks!.consume(queue, options, async (delivery) => {
+            if (queue === bank.Charge.queue) await late.promise;
+            return handle(delivery);
+          })) as NonNullable<typeof tasks>['consume'],
+      }),
+    }),
+  });
+  expect(await until('ended')).toMatchObject({ reason: 'step-timed-out', detail: 'charge: no answer to 3 attempts' });
+  late.resolve();
+  await bed.clock.until(() => bed.stored('bank').some(({ data }) => Object(data).outcome === 'rejected'));
+  expect([charged(), bed.happened('bank'), bed.happened('seats')]).toEqual([[], [], ['held', 'released']]);
+});
+
+test('a charge whose outcome was lost is finished under its key, and then refunded', async () => {
+  await startAll();
+  outside.afterCharge = () => Promise.reject(new Error('the connection broke'));
+  await book();
+  await until('compensating');
+  expect(charged()).toEqual([30]);
+  outside = {};
+  await until('ended');
+  expect([charged(), bed.happened('bank')]).toEqual([[0], ['charged', 'refunded']]);
+});
+
+test('a repeated command has no second effect, and its answer alone moves the saga on', async () => {
+  await bed.start(bankService);
+  await bed.start(seatService, {
+    ports: ({ log }) => ({
+      log: {
+        ...log!,
+        publish: (topic, all) =>
+          log!.publish(
+            topic,
+            all.filter(({ envelope }) => !envelope.type.includes('held')),
+          ),
+      },
+    }),
+  });
+  api = await bed.start(plain);
+  await book();
+  expect(await until('ended')).toMatchObject({ outcome: 'confirmed' });
+  expect([bed.happened('seats'), charged()]).toEqual([['held'], [30]]);
+});
+
+test('a refused compensation waits for an operator, who resumes it', async () => {
+  await startAll();
+  outside = { refusesRefunds: true, afterCharge: () => bed.clock.sleep(5_000) };
+  await book();
+  await until('compensation-failed');
+  const detail = 'account-closed: The account is closed.';
+  expect((await bed.request(api, 'GET /sagas/trip')).body.sagas).toMatchObject([{ id: 't1', step: 'refund', detail }]);
+  outside = {};
+  expect((await bed.request(api, 'POST /sagas/trip/t1/resume')).status).toBe(202);
+  await until('ended');
+  expect([charged(), bed.happened('seats')]).toEqual([[0], ['held', 'released']]);
+});
+
+test('stores that lose their answers, and two replicas of each service, make nothing happen twice', async () => {
+  let appends = 0;
+  const losing: Parameters<SystemTestBed['start']>[1] = {
+    ports: ({ store }) => ({
+      store: {
+        ...store!,
+        async append(writes, effects) {
+          const versions = await store!.append(writes, effects);
+          if (writes.length > 0 && (appends += 1) % 3 === 0) throw storeErrors.error('store-unavailable');
+          return versions;
+        },
+      },
+    }),
+  };
+  for (const declared of [seatService, seatService, bankService, bankService, plain, plain])
+    api = await bed.start(declared, losing);
+  const ids = Array.from({ length: 12 }, (_, at) => `t${at}`);
+  for (const [at, id] of ids.entries()) expect((await book(id, `s${at % 8}`)).status).toBe(202);
+  for (const id of ids) await until('ended', id);
+  expect([count('trips', 'booked'), count('trips', 'dropped'), count('seats', 'held')]).toEqual([8, 4, 8]);
+  expect(charged()).toEqual(Array(8).fill(30));
+});
+
+test('a saga waits for days and for an event, also across a restart, and is cancelled if the event does not come', async () => {
+  const waiting = tripService(holding.wait('2d').waitFor(seats.Signed, { key: 'tripId', timeout: '1d' }));
+  const { seatReplica } = await startAll(waiting);
+  for (const id of ['t1', 't2']) await book(id);
+  await until('wait', 't2');
+  await bed.request(seatReplica, 'POST /seats/t1/signature', { body: { tripId: 't1', guest: 'ada' } });
+  const pause = async (hours: number) => {
+    await bed.clock.sleep(15_000);
+    await bed.stop();
+    await bed.clock.sleep(hours * 3_600_000);
+    await startAll(waiting);
+    await bed.clock.sleep(15_000);
+  };
+  await pause(47);
+  expect([await progress('t1'), await progress('t2')]).toMatchObject([{ steps: ['wait'] }, { steps: ['wait'] }]);
+  expect(await api.metrics.getSingleMetricAsString('saga_oldest_step_seconds')).not.toContain('"wait"');
+  await pause(1);
+  expect([await progress('t1'), await progress('t2')]).toMatchObject([{ outcome: 'confirmed' }, { steps: ['signed'] }]);
+  await pause(24);
+  expect(await progress('t2')).toMatchObject({ status: 'ended', reason: 'step-timed-out' });
+});
+
+test('a new step is used only once every process knows it, and sagas in flight keep their steps', async () => {
+  const { seatReplica } = await startAll();
+  const old = api;
+  api = await bed.start(screened());
+  await bed.clock.sleep(5_000);
+  await seatReplica.stop();
+  await book('t1');
+  await old.stop();
+  await bed.clock.sleep(3_000);
+  await book('t2');
+  await bed.start(seatService);
+  for (const id of ['t1', 't2']) expect(await until('ended', id)).toMatchObject({ outcome: 'confirmed' });
+  expect(bed.stored('bank').flatMap(({ type, data }) => (type.includes('screened') ? [data] : []))).toEqual([
+    { tripId: 't2' },
+  ]);
+});
+
+test('a process without a step starts once the others have finished the sagas that have it', async () => {
+  const { seatReplica } = await startAll(screened());
+  await seatReplica.stop();
+  await book('t1');
+  let started = false;
+  const starting = bed.start(plain).then(() => (started = true));
+  await bed.clock.sleep(8_000);
+  await book('t2');
+  expect(started).toBe(false);
+  await bed.start(seatService);
+  await starting;
+  for (const id of ['t1', 't2']) expect(await until('ended', id)).toMatchObject({ outcome: 'confirmed' });
+  expect(count('bank', 'screened')).toBe(1);
+});
+
+test('alone, such a process refuses to start and names the cure, which works', async () => {
+  const { seatReplica } = await startAll(screened());
+  await seatReplica.stop();
+  await book('t1');
+  await api.stop();
+  await expect(bed.start(plain)).rejects.toThrow(
+    '1 of the saga trip may still need the step screen: keep it, with retired: true',
+  );
+  api = await bed.start(screened(true));
+  await book('t2');
+  await bed.start(seatService);
+  for (const id of ['t1', 't2']) await until('ended', id);
+  expect([count('bank', 'screened'), count('bank', 'charged')]).toEqual([1, 2]);
+});
+
+test('a step that replaces another beside running processes is refused, so that no saga goes without both', async () => {
+  await startAll();
+  const replaced = tripService(holding.step(bank.Screen, { done: bank.Screened }));
+  await expect(bed.start(replaced)).rejects.toThrow('other processes still give the saga trip the step charge');
+});
+
+test('a saga in flight keeps its input, upcast to the version that is deployed', async () => {
+  const { seatReplica } = await startAll(tripService(holding));
+  await seatReplica.stop();
+  await book();
+  await api.stop();
+  const input = versions(ride).next(ride.extend({ cabin: z.string() }), (old) => ({ ...old, cabin: 'second' }));
+  const trip = saga(trips, 'trip', {
+    input,
+    id: 'tripId',
+    confirmed: trips.Booked,
+    cancelled: (given, { reason }) => trips.Dropped({ ...given, reason }),
+  })
+    .step(seats.Hold, { done: seats.Held })
+    .undo(seats.Release, { done: seats.Released });
+  api = await bed.start(service(trips, [trip, get('/trips/{id}', trip)]));
+  expect(await progress()).toMatchObject({ input: { cabin: 'second' } });
+});
+
+test.each<[string, () => unknown]>([
+  ['two steps called hold', () => holding.step(seats.Hold, { done: seats.Held })],
+  ['has no other compensation', () => holding.undo(seats.Sign, { done: seats.Signed })],
+  [
+    'must go to seats',
+    () => holding.step(seats.Sign, { done: seats.Signed }).undo(bank.Refund, { done: bank.Refunded }),
+  ],
+  ['where nothing is undone', () => paying(holding.confirm())],
+  ['no timeout can cancel it', () => holding.confirm().waitFor(seats.Signed, { key: 'tripId', timeout: '1s' })],
+  ['no step to run alongside', () => holding.confirm().wait('1s', { alongside: true })],
+  ['write 1ms to 3650d', () => holding.wait('-1s')],
+  ['as done and as rejected', () => holding.step(seats.Sign, { done: seats.Signed, rejected: seats.Signed })],
+  ['needs a step', () => service(contract('trips'), [saga(trips, 'trip', { input: ride, id: 'tripId' })])],
+])('a saga that cannot work is refused: %s', (fault, declare) => {
+  expect(declare).toThrow(fault);
+});
+
+test('mistakes that types can tell are type errors', () => {
+  // @ts-expect-error The input lacks the price, so the step needs `data`.
+  holding.step(bank.Charge, { done: bank.Charged });
+  // @ts-expect-error Only bank can answer a command of bank.
+  holding.step(bank.Screen, { done: seats.Signed });
+  // @ts-expect-error No part publishes Booked or Dropped.
+  service(trips, [saga(trips, 'trip', { input: ride, id: 'tripId' }).wait('1s')]);
+  // @ts-expect-error The input has no such field.
+  expect(() => saga(trips, 'trip', { input: ride, id: 'id' })).toThrow('needs an id');
+});

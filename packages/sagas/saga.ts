@@ -1,0 +1,206 @@
+import type { Decided, NamesIn } from '@tradewind/declaration/commands/own-events.ts';
+import type { TextField } from '@tradewind/declaration/commands/stream-id.ts';
+import type { CreatedPart, Needs, Part, PartContext } from '@tradewind/declaration/part.ts';
+import type { Readable, RouteSpec, Writable } from '@tradewind/declaration/routes/route.ts';
+import {
+  contract as declareContract,
+  type CommandType,
+  type Contract,
+  type DataOf,
+  type EventIn,
+  type EventType,
+} from '@tradewind/messages/contract.ts';
+import { checkName, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import type { Duration } from '@tradewind/messages/duration.ts';
+import type { Versioned } from '@tradewind/messages/versions.ts';
+import type { z } from 'zod';
+import type { SagaDefinition, SagaFormat, SagaSubject, Trigger } from './definition.ts';
+import type { Cancellation } from './domain/state.ts';
+import { sagaNeeds } from './needs.ts';
+import { operatorRoutes } from './routes/operator-routes.ts';
+import { sagaProblems } from './routes/problems.ts';
+import { cancelRoute, readRoute, startRoute } from './routes/saga-routes.ts';
+import { sagaHost } from './runtime/host.ts';
+import type { Sagas } from './runtime/sagas.ts';
+import { timerIdOf } from './runtime/timer.ts';
+import { addCompensation, addStep, commandStep, eventStep, timeStep, type Draft } from './steps.ts';
+
+export interface SagaOptions<C extends Contract, Schema extends z.ZodType, Started, Confirmed, Cancelled> {
+  /** What the saga is started with. Sagas in flight keep theirs, so a change needs `versions`. */
+  input: Schema | Versioned<Schema>;
+  /** The field of the input that names the saga. */
+  id: TextField<z.output<Schema>>;
+  /** Events of the service's contract to publish when the saga starts, is confirmed, or is cancelled. */
+  started?(input: z.output<Schema>): Started;
+  confirmed?(input: z.output<Schema>): Confirmed;
+  cancelled?(input: z.output<Schema>, why: Cancellation): Cancelled;
+  subject?: Part<SagaSubject>;
+  format?: SagaFormat<EventIn<C>>;
+  /** `false` leaves out the routes under `/sagas/NAME`, for a service that has its own. */
+  operatorRoutes?: boolean;
+}
+
+export interface PlacementOptions {
+  /** Unique in the saga, and stored with it. Default: the name of the command or event, such as `reserve-stock`. */
+  name?: string;
+  /** Runs side by side with the step before. */
+  alongside?: boolean;
+  /** New sagas leave the step out. Those in flight still do it, and undo it. */
+  retired?: boolean;
+}
+
+type OneOrMore<T> = T | readonly T[];
+type AnswerOf<Command extends CommandType> = EventType<string, DataOf<EventType>, Command['service']>;
+
+interface CommandOptions<Done extends EventType, Rejected extends EventType> {
+  done: OneOrMore<Done>;
+  rejected?: OneOrMore<Rejected>;
+  /** For answers that the command does not cause itself, as after a callback: their field that has the id of the saga. */
+  key?: TextField<DataOf<Done | Rejected>>;
+  /** Says why it was rejected. Default: the event's `detail` or `reason`, or else its name. */
+  detail?(event: DataOf<Rejected>): string;
+  /** How long to wait for an answer before the command is sent again. Default: `STEP_TIMEOUT_MS`. */
+  timeout?: Duration;
+}
+
+export interface StepOptions extends PlacementOptions {
+  /** Attempts without an answer after which the saga is cancelled. Default 3. */
+  attempts?: number;
+  /** The reason of the cancellation if the step is rejected. Default: `STEP-rejected`. */
+  reason?: string;
+}
+
+/** The saga's input is the data of the command, unless `data` makes that. It must where the input does not fit. */
+type DataOption<Input, Answers, Command extends CommandType> = [Input] extends [DataOf<Command>]
+  ? { data?(input: Input, answers: Answers): DataOf<Command> }
+  : { data(input: Input, answers: Answers): DataOf<Command> };
+
+/** A step that is retired, or had nothing to do, leaves no answer. */
+type With<Answers, Event extends EventType> = Answers & { [Each in Event as Each['type']]?: DataOf<Each> };
+
+/** A saga as a part of its service. Each method returns a new one. */
+export class Saga<Input = unknown, Answers = unknown, Emits extends string = string>
+  implements Part<Sagas, Emits>, Readable, Writable
+{
+  readonly kind = 'saga';
+  readonly name: string;
+  readonly uses: readonly Part[];
+  readonly definition: Draft;
+  declare readonly emits?: Emits;
+
+  constructor(definition: Draft) {
+    this.name = definition.name;
+    this.uses = [...(definition.subject ? [definition.subject] : []), sagaHost];
+    this.definition = definition;
+  }
+
+  /** Sends a command, and waits for its answer. */
+  step<Command extends CommandType, Done extends AnswerOf<Command>, Rejected extends AnswerOf<Command> = never>(
+    send: Command,
+    options: CommandOptions<Done, Rejected> & StepOptions & DataOption<Input, Answers, NoInfer<Command>>,
+  ): Saga<Input, With<Answers, Done>, Emits> {
+    return new Saga(addStep(this.definition, commandStep(this.name, send, options), options));
+  }
+
+  /** Undoes the step before, if the saga is cancelled. It is sent until it is done, or rejected: then a person must look. */
+  undo<Command extends CommandType, Done extends AnswerOf<Command>, Rejected extends AnswerOf<Command> = never>(
+    send: Command,
+    options: CommandOptions<Done, Rejected> & { name?: string } & DataOption<Input, Answers, NoInfer<Command>>,
+  ): Saga<Input, Answers, Emits> {
+    return new Saga(addCompensation(this.definition, commandStep(this.name, send, options)));
+  }
+
+  /** Waits for an event whose field `key` has the id of the saga. After `timeout` the saga is cancelled. */
+  waitFor<Event extends EventType>(
+    event: Event,
+    options: PlacementOptions & { key: TextField<DataOf<Event>>; timeout?: Duration },
+  ): Saga<Input, With<Answers, Event>, Emits> {
+    return new Saga(addStep(this.definition, eventStep(this.name, event, options), options));
+  }
+
+  /** Waits for some time. */
+  wait(duration: Duration, options: PlacementOptions = {}): Saga<Input, Answers, Emits> {
+    return new Saga(addStep(this.definition, timeStep(this.name, duration, options), options));
+  }
+
+  /** The saga is confirmed here, and not at its end. Later steps cannot cancel it: they are sent until they are done. */
+  confirm(): Saga<Input, Answers, Emits> {
+    if (this.definition.section === 'afterwards') refuseDeclaration(`the saga ${this.name} is confirmed twice`);
+    return new Saga({ ...this.definition, section: 'afterwards', last: undefined });
+  }
+
+  /** Starts a saga for each such event for which `toInput` returns an input, once for an id. */
+  startOn<Event extends EventType>(event: Event, toInput: (event: DataOf<Event>) => Input | undefined): this {
+    return this.#withTrigger({ type: 'start', event, read: toInput });
+  }
+
+  /** Cancels the saga that `which` names, unless it is confirmed already. */
+  cancelOn<Event extends EventType>(
+    event: Event,
+    which: (event: DataOf<Event>) => ({ id: string } & Cancellation) | undefined,
+  ): this {
+    return this.#withTrigger({ type: 'cancel', event, read: which });
+  }
+
+  /** For `post('/bookings/{id}/cancel', booking.cancel)`. */
+  get cancel(): Writable {
+    return { post: (route) => cancelRoute(this, route) };
+  }
+
+  post(route: RouteSpec): Part<unknown, never> {
+    return startRoute(this, route);
+  }
+
+  get(route: RouteSpec): Part<unknown, never> {
+    return readRoute(this, route);
+  }
+
+  /** The id of the timer that a saga has until it ends. */
+  timerId(id: string): string {
+    return timerIdOf(this.definition, id);
+  }
+
+  needs(contract: Contract): Needs {
+    return sagaNeeds(this.definition, contract);
+  }
+
+  create(context: PartContext): CreatedPart<Sagas> {
+    const { definition } = this;
+    const sagas = context.use(sagaHost).add(definition, definition.subject && context.use(definition.subject));
+    const routes = definition.operatorRoutes === false ? [] : operatorRoutes(context, sagas);
+    return { value: sagas, routes, problems: routes.length > 0 ? sagaProblems : {} };
+  }
+
+  #withTrigger(trigger: Trigger): this {
+    return new Saga({ ...this.definition, triggers: [...this.definition.triggers, trigger] }) as this;
+  }
+}
+
+/**
+ * Declares a saga of a service. Its steps follow as calls of `step`, `undo`, `waitFor` and `wait`.
+ * @throws CodedError `declaration-invalid`
+ */
+export function saga<
+  C extends Contract,
+  Schema extends z.ZodType,
+  Started extends Decided<EventIn<C>> = never,
+  Confirmed extends Decided<EventIn<C>> = never,
+  Cancelled extends Decided<EventIn<C>> = never,
+>(
+  contract: C,
+  name: string,
+  options: SagaOptions<C, Schema, Started, Confirmed, Cancelled>,
+): Saga<z.output<Schema>, unknown, NamesIn<Started | Confirmed | Cancelled>> {
+  checkName('a saga', name);
+  const { SagaInput: input } = declareContract('engine', { events: { SagaInput: options.input } }).events;
+  const { schema } = input.definition;
+  if ('shape' in schema && !(options.id in Object(schema.shape)))
+    refuseDeclaration(`the saga ${name} needs an id: the name of a field of its input`);
+  const plan = { steps: [], afterwards: [] };
+  const definition = { ...options, name, contract, input, plan, steps: new Map(), triggers: [] } as SagaDefinition;
+  return new Saga({ ...definition, section: 'steps', last: undefined });
+}
+
+export function isSaga(part: { kind: string }): part is Saga {
+  return part.kind === 'saga';
+}

@@ -1,0 +1,42 @@
+import { notifications } from '@tradewind/contracts/notifications.ts';
+import { part } from '@tradewind/declaration/parts/custom.ts';
+import type { LoadedSubject, SagaSubject } from '@tradewind/sagas/definition.ts';
+import { toReleasedReason } from '../domain/cancel-reason.ts';
+import { order, type Order, type OrderCommand } from '../domain/order.ts';
+import { MessageFactory } from '../messaging/message-factory.ts';
+import { allOrders } from '../orders.ts';
+
+/** Confirms or cancels an order in the commit that decides its saga, and notifies its customer. */
+export const orderAsSubject = part<SagaSubject>({
+  uses: [allOrders],
+  sends: [notifications.NotifyCustomer],
+  create({ use, runtime }) {
+    const orders = use(allOrders);
+    const load = async (orderId: string, fresh: boolean): Promise<LoadedSubject> => {
+      const loaded = await orders.load(orderId, fresh);
+      return {
+        cancelledFor: cancelledFor(loaded.state),
+        conclude(conclusion, cause) {
+          const command: OrderCommand =
+            conclusion.outcome === 'confirmed'
+              ? { type: 'ConfirmOrder' }
+              : { type: 'CancelOrder', ...toReleasedReason(conclusion) };
+          const events = loaded.state.status === 'placed' ? order.decide(command, loaded.state) : [];
+          const messages = new MessageFactory(runtime, orderId, cause);
+          return {
+            write: { stream: loaded.stream, expected: loaded.version, events: messages.events(events) },
+            tasks: messages.notifications(events),
+            committed: () => orders.cacheAppended(loaded, events),
+          };
+        },
+      };
+    };
+    return { value: { load } };
+  },
+});
+
+/** An order that the store does not have, as after a restore, is never confirmed. */
+function cancelledFor(state: Order): string | undefined {
+  if (state.status === 'cancelled') return state.reason;
+  return state.status === 'absent' ? 'step-timed-out' : undefined;
+}

@@ -1,0 +1,91 @@
+import { createServiceHandler } from '@tradewind/chassis/http/handler.ts';
+import type { Handler } from '@tradewind/chassis/http/raw.ts';
+import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
+import type { Service } from '@tradewind/chassis/service.ts';
+import { createService, type ServicePorts, type SettingValues } from '@tradewind/declaration/runtime/create-service.ts';
+import { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { pino } from 'pino';
+import { Registry } from 'prom-client';
+import { VirtualClock } from './virtual-clock.ts';
+
+export interface Replica {
+  service: Service;
+  handler: Handler;
+  metrics: Registry;
+  ports: ServicePorts;
+  stop(): Promise<void>;
+}
+
+interface StartOptions {
+  settings?: SettingValues;
+  /** Puts faults between the service and its ports. */
+  ports?(real: ServicePorts): Partial<ServicePorts>;
+}
+
+interface RequestOptions {
+  caller?: string;
+  key?: string;
+  body?: unknown;
+}
+
+/** Declared services of any system, on memory adapters and virtual time. */
+export class SystemTestBed {
+  readonly clock = new VirtualClock();
+  readonly random = seededRandom(7);
+  readonly memory = new SystemMemory();
+  readonly #running = new Set<Replica>();
+
+  /** Starts another replica of a service. */
+  async start(declared: DeclaredService, { settings = {}, ports: change }: StartOptions = {}): Promise<Replica> {
+    const { clock, random } = this;
+    const runtime = { clock, random, logger: pino({ level: 'silent' }), metrics: new Registry() };
+    const ports = this.memory.portsOf(declared, runtime, { settings });
+    const service = createService(declared, { ...ports, ...change?.(ports) }, runtime, settings);
+    const replica: Replica = {
+      service,
+      ports,
+      handler: createServiceHandler(service, runtime),
+      metrics: runtime.metrics,
+      stop: async () => {
+        this.#running.delete(replica);
+        await service.stop();
+        await Promise.all([ports.log?.close(), ports.tasks?.close()]);
+      },
+    };
+    await service.start().catch(async (error: unknown) => {
+      await replica.stop();
+      throw error;
+    });
+    this.#running.add(replica);
+    return replica;
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all([...this.#running].map((replica) => replica.stop()));
+  }
+
+  /** A request as the gateway would pass it on; by an operator unless `caller` says otherwise. */
+  async request(to: Replica, line: string, { caller = 'operator:olga', key, body }: RequestOptions = {}) {
+    const [method = '', path = ''] = line.split(' ');
+    const headers = {
+      ...(caller && { 'x-caller': caller }),
+      'idempotency-key': key ?? this.random.id(),
+      'content-type': 'application/json',
+    };
+    const answer = await to.handler({ method, path, headers, body: Buffer.from(JSON.stringify(body) ?? '') });
+    return { status: answer.status, body: JSON.parse(answer.body.toString()) as Record<string, unknown> };
+  }
+
+  /** The events in the store of a service, oldest first. */
+  stored(service: string): Envelope[] {
+    return this.memory.of(service).store.events.map(({ event }) => event);
+  }
+
+  /** The last words of their wire types, such as `held`, without the events of the engine. */
+  happened(service: string): string[] {
+    const own = this.stored(service).filter(({ type }) => !type.startsWith('tradewind.engine.'));
+    return own.map(({ type }) => type.split('.').at(-2) ?? '');
+  }
+}
