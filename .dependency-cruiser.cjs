@@ -1,53 +1,109 @@
-/** The arrows of the layout: platform → services → packages; a service never imports another. */
+const { globSync, readFileSync } = require('node:fs');
+const { dirname } = require('node:path');
+
+const TESTS = '\\.(test|contract)\\.ts$|/contract/';
+const WORKSPACE = '^((?:packages|services|platform)/[^/]+|operator)/';
+
+/** The files of platform/ that still know the shop, each with what it may import of services/. */
+const KNOW_THE_SHOP = {
+  'commands-of-the-shop': {
+    files:
+      'cli/(commands/(events|parked|products|orders/(place|import-options))|import/(registrar|assemble-orders|rows/parse-row))\\.ts$',
+    imports: '(contracts/(ids|topology)|orders/domain/order)\\.ts$',
+  },
+  'test-of-those-commands': {
+    files: 'cli/commands/commands\\.scenario\\.test\\.ts$',
+    imports: '(contracts|payments/provider)/',
+  },
+  'documents-of-the-shop': {
+    files: 'docs-generator/(access|catalogues|links\\.test)\\.ts$',
+    imports: '(contracts/|order-history/read-model/errors\\.ts$|payments/provider/port\\.ts$)',
+  },
+  'simulation-of-the-shop': {
+    files: 'simulation/((checks|ports|runtime)/|added-service\\.test\\.ts$)',
+    imports: '(?!shop/)',
+  },
+};
+
+const forbid = (name, from, to) => ({ name, severity: 'error', from, to });
+
+/**
+ * One rule for each workspace: it imports none that depends on it, directly or through others, if only for tests. The
+ * manifests say what depends on what; knip and `workspaces-are-imported-by-name` keep them true.
+ */
+function forbidCirclesOfWorkspaces() {
+  const workspaces = globSync('{{packages,services,platform}/*,operator}/package.json').map((file) => {
+    const { name, dependencies, devDependencies } = JSON.parse(readFileSync(file, 'utf8'));
+    return { name, folder: dirname(file), needs: { ...dependencies, ...devDependencies } };
+  });
+  return workspaces.flatMap((workspace) => {
+    const above = new Set([workspace]);
+    for (const { name } of above) for (const each of workspaces) if (name in each.needs) above.add(each);
+    const folders = [...above].slice(1).map(({ folder }) => `^${folder}/`);
+    return folders.length > 0
+      ? forbid('no-circles-of-workspaces', { path: `^${workspace.folder}/` }, { path: folders })
+      : [];
+  });
+}
+
+/** The arrows of the layout: services and examples → platform → packages. test/arrows.test.ts shows that each rule fires. */
 module.exports = {
   forbidden: [
-    { name: 'no-circles', severity: 'error', from: {}, to: { circular: true } },
-    {
-      name: 'packages-know-no-services',
-      severity: 'error',
-      from: { path: '^packages/', pathNot: '\\.test\\.ts$|contract' },
-      to: { path: '^(services|platform|operator)/' },
-    },
-    {
-      name: 'services-know-no-platform',
-      severity: 'error',
-      from: { path: '^services/', pathNot: '\\.test\\.ts$' },
-      to: { path: '^platform/' },
-    },
-    {
-      name: 'services-know-no-other-service',
-      severity: 'error',
-      from: { path: '^services/([^/]+)/' },
-      to: { path: '^services/', pathNot: '^services/$1/' },
-    },
-    {
-      name: 'operator-uses-packages-only',
-      severity: 'error',
-      from: { path: '^operator/', pathNot: '\\.test\\.ts$' },
-      to: { path: '^(platform|services)/|^packages/events/(catalogue/|topology\\.ts$)', reachable: true },
-    },
-    {
-      name: 'domain-is-pure',
-      severity: 'error',
-      from: { path: '^services/[^/]+/domain/', pathNot: '\\.test\\.ts$' },
-      to: { pathNot: ['^services/[^/]+/domain/', '^packages/events/'] },
-    },
-    {
-      name: 'sources-need-no-tests',
-      severity: 'error',
-      from: { path: '^(packages|services|platform)/', pathNot: '\\.test\\.ts$|contract' },
-      to: { path: '^test/' },
-    },
-    {
-      name: 'clients-of-releases-know-no-code',
-      severity: 'error',
-      from: { path: '^compat/behaviour/clients/' },
-      to: { path: '^(packages|services|platform|operator|test|compat/behaviour/harness)/' },
-    },
+    forbid('no-circles', {}, { circular: true }),
+    ...forbidCirclesOfWorkspaces(),
+    forbid(
+      'workspaces-are-imported-by-name',
+      { path: WORKSPACE },
+      { path: WORKSPACE, pathNot: '^$1/', dependencyTypes: ['local'] },
+    ),
+    forbid('packages-know-no-platform', { path: '^packages/' }, { path: '^(platform|operator)/' }),
+    // Tests of packages may have servers started by test/, but not even that may lead them to the shop.
+    forbid('packages-know-no-shop', { path: '^packages/' }, { path: '^(services|examples)/', reachable: true }),
+    forbid(
+      'platform-knows-no-shop',
+      { path: '^platform/', pathNot: Object.values(KNOW_THE_SHOP).map(({ files }) => `^platform/${files}`) },
+      { path: '^(services|examples)/' },
+    ),
+    ...Object.entries(KNOW_THE_SHOP).map(([name, { files, imports }]) =>
+      forbid(name, { path: `^platform/${files}` }, { path: '^(services|examples)/', pathNot: `^services/${imports}` }),
+    ),
+    forbid(
+      'services-know-only-contracts',
+      { path: '^services/([^/]+)/', pathNot: '^services/shop/' },
+      { path: '^services/', pathNot: '^services/($1|contracts)/' },
+    ),
+    // A user can import packages/ too, but nothing of platform/.
+    forbid(
+      'services-have-no-private-door',
+      { path: '^services/', pathNot: ['^services/shop/', TESTS] },
+      { path: '^platform/', pathNot: '^platform/library/index\\.ts$' },
+    ),
+    forbid('facades-are-only-packed', { pathNot: '^services/shop/released/' }, { path: '^services/shop/released/' }),
+    forbid(
+      'examples-import-only-tradewind',
+      { path: '^examples/([^/]+)/', pathNot: TESTS },
+      { pathNot: ['^examples/$1/', '^platform/library/index\\.ts$'] },
+    ),
+    forbid(
+      'operator-uses-packages-only',
+      { path: '^operator/', pathNot: TESTS },
+      { path: '^(platform|services)/', reachable: true },
+    ),
+    forbid(
+      'domain-is-pure',
+      { path: '^((?:packages|services)/[^/]+)/domain/', pathNot: TESTS },
+      { pathNot: ['^$1/domain/', '^services/contracts/', '^packages/messages/', '^node_modules/zod/'] },
+    ),
+    forbid('sources-need-no-tests', { path: WORKSPACE, pathNot: TESTS }, { path: ['^test/', TESTS] }),
+    forbid(
+      'clients-of-releases-know-no-code',
+      { path: '^compat/behaviour/clients/' },
+      { path: '^(packages|services|platform|operator|test|compat/behaviour/harness)/' },
+    ),
   ],
   options: {
     doNotFollow: { path: 'node_modules' },
-    exclude: { path: 'node_modules' },
+    exclude: { path: '^platform/library/generated/|^bench/node_modules/|^compat/node_modules/' },
     tsConfig: { fileName: 'tsconfig.json' },
     tsPreCompilationDeps: true,
     enhancedResolveOptions: { exportsFields: ['exports'], conditionNames: ['import', 'node', 'default'] },

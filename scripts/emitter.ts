@@ -1,4 +1,4 @@
-import { globSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import ts from 'typescript';
 
@@ -8,9 +8,10 @@ export const ROOT = path.resolve(import.meta.dirname, '..');
 export const OWN_IMPORT = /(?<=\b(?:from |import ?\(?)["'])(?:\.{1,2}|@tradewind)\/[^"'\n]*(?=["'])/g;
 
 const workspaces = new Map(
-  globSync('{packages,services,platform}/*/package.json', { cwd: ROOT })
-    .map((file) => path.join(ROOT, path.dirname(file)))
-    .map((folder) => [`@tradewind/${path.basename(folder)}`, folder]),
+  globSync('{packages,services,platform}/*/package.json', { cwd: ROOT }).map((file) => {
+    const { name } = JSON.parse(readFileSync(path.join(ROOT, file), 'utf8')) as { name: string };
+    return [name, path.join(ROOT, path.dirname(file))];
+  }),
 );
 
 /** The source file that a match of `OWN_IMPORT` names. */

@@ -26,6 +26,9 @@ export function foreignSystemOf(place: PlatformTarget, { edition }: CommandConte
 
 /** Loads the system that a platform runs. @throws Error in one line */
 export async function loadSystemOf(place: PlatformTarget, context: CommandContext): Promise<LoadedSystem> {
-  const { loadSystemFile } = await import('@tradewind/access/load-system.ts'); // it takes a while: not for a line of help
-  return loadSystemFile(foreignSystemOf(place, context) ?? context.edition.system.file);
+  const foreign = foreignSystemOf(place, context);
+  // Both modules take a while: not for a line of help. Only a user's files need the module hooks of `loadSystemFile`.
+  return foreign === undefined
+    ? (await import('@tradewind/declaration/system/load.ts')).loadSystem(context.edition.system.file)
+    : (await import('@tradewind/access/load-system.ts')).loadSystemFile(foreign);
 }

@@ -7,7 +7,7 @@ import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
 import { Registry } from 'prom-client';
 import { waitUntil } from '../../../test/wait-until.ts';
-import { httpClientContract } from '../../chassis/http/client.contract.ts';
+import { httpClientContract } from '@tradewind/chassis/http/client.contract.ts';
 import { isActive } from '../eligible.ts';
 import type { ServicesClient } from '../services-client.ts';
 import { openServicesClient } from './services-client.ts';
