@@ -13,21 +13,11 @@ export const topics = Object.fromEntries(
 /** Consumer groups of the log: the sagas, and the read model of order-history. */
 export const consumerGroups = { sagas: 'orders.saga', history: 'order-history' } as const;
 
-const declarations = {
-  commands: commandExchange,
-  broadcast: inventory.CatalogueChanged.exchange,
-  notifications: notifications.NotifyCustomer.exchange,
-};
-
 export const exchanges = {
-  commands: declarations.commands.name,
-  broadcast: declarations.broadcast.name,
-  notifications: declarations.notifications.name,
+  commands: commandExchange.name,
+  broadcast: inventory.CatalogueChanged.exchange.name,
+  notifications: notifications.NotifyCustomer.exchange.name,
 };
-
-export function exchangeDeclaration(name: keyof typeof exchanges) {
-  return declarations[name];
-}
 
 /** The queue of each command that travels on the exchange of commands; its routing key is the same. */
 export const commandQueues = Object.fromEntries(

@@ -1,7 +1,9 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
-import { exchangeDeclaration } from '@tradewind/contracts/topology.ts';
+import { inventory } from '@tradewind/contracts/inventory.ts';
+import { notifications } from '@tradewind/contracts/notifications.ts';
+import { commandExchange } from '@tradewind/messages/names.ts';
 import { openRabbitTasks } from '@tradewind/tasks/rabbitmq/tasks.ts';
 import { createVhost, type Vhost } from '../../test/brokers/vhost.ts';
 import { rabbitDefinitions } from '@tradewind/compose/servers/rabbitmq.ts';
@@ -49,11 +51,7 @@ async function declareAll({ url }: Vhost): Promise<void> {
   const tasks = await openRabbitTasks({ url, name: 'exchanges', clock, random });
   ends.push(() => tasks.close());
   await tasks.declare({
-    exchanges: [
-      exchangeDeclaration('commands'),
-      exchangeDeclaration('broadcast'),
-      exchangeDeclaration('notifications'),
-    ],
+    exchanges: [commandExchange, inventory.CatalogueChanged.exchange, notifications.NotifyCustomer.exchange],
     queues: [],
     bindings: [],
   });
