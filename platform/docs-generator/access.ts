@@ -2,10 +2,9 @@ import { kafkaAclsOf, type KafkaAcl } from '@tradewind/compose/servers/kafka.ts'
 import { postgresRole, userNamesOf } from '@tradewind/compose/servers/accounts.ts';
 import { rabbitDefinitions } from '@tradewind/compose/servers/rabbitmq.ts';
 import { databasesOf } from '@tradewind/access/databases.ts';
-import { topics } from '@tradewind/contracts/topology.ts';
 import { PARTITIONS } from '@tradewind/messages/names.ts';
 import { topicSettings } from '@tradewind/log/kafka/topic-settings.ts';
-import { shop } from './shop.ts';
+import { manifest, shop } from './shop.ts';
 
 /**
  * Who may do what on the servers, for charts/platform: the rights that docs/compose.md tells, in the words of Strimzi's
@@ -14,7 +13,7 @@ import { shop } from './shop.ts';
 export function serverRights(): object {
   return {
     kafka: {
-      topics: Object.values(topics),
+      topics: manifest.services.flatMap(({ log }) => log?.writes ?? []),
       partitions: PARTITIONS,
       config: Object.fromEntries(topicSettings({})),
       users: kafkaUsers(),

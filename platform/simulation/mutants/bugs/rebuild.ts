@@ -1,6 +1,7 @@
 import type { Mutant } from '../mutant.ts';
 
 const rebuilding = 'services/order-history/rebuild';
+const rebuildState = 'packages/views/rebuild/state.ts';
 const generations = 'services/order-history/read-model/memory/generations.ts';
 const level = `await catchUp(live.listPositions());
         if (live.applyCount === applyCount && haveSamePositions(candidate(), live)) return compareAndSwitch(durable, candidate(), judge);`;
@@ -19,7 +20,7 @@ export const rebuildBugs: Mutant[] = [
           'for (const [key, at] of durable.live.positions) candidate().positions.set(key, at);\n        return compareAndSwitch(durable, candidate(), judge);',
       },
       {
-        file: `${rebuilding}/state.ts`,
+        file: rebuildState,
         find: 'if (comparison.equal || is.acceptDifferences)',
         replace: 'if (comparison || is.acceptDifferences)',
       },
@@ -71,7 +72,7 @@ export const rebuildBugs: Mutant[] = [
     description: 'an outage makes a rebuild fail instead of wait',
     patches: [
       {
-        file: `${rebuilding}/state.ts`,
+        file: rebuildState,
         find: 'return canRetry ? {',
         replace: 'return canRetry && code.length === 0 ? {',
       },
