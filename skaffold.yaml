@@ -30,9 +30,11 @@ build:
             dest: .
           - src: platform/console/page/**/*.{tsx,css,html}
             dest: .
-          - src: services/**/*.{html,js}
+          - src: packages/**/*.{html,js}
             dest: .
-          - src: platform/{cli/tradewind,node/choose,node/*.js,compose/**/*.conf,console/page/tsconfig.json}
+          - src: services/shop/manifest.json
+            dest: .
+          - src: platform/{cli/tradewind,node/choose,node/*.js,library/generated/*.js,compose/**/*.conf,console/page/tsconfig.json}
             dest: .
           - src: operator/tradewind-operator
             dest: .

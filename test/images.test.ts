@@ -1,9 +1,10 @@
 import { expect, test } from '@jest/globals';
-import { readFileSync } from 'node:fs';
+import { readFileSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { serviceNames } from './shop-processes.ts';
 
-const recipeOf = (folder: string) => readFileSync(path.join(import.meta.dirname, '..', folder, 'Dockerfile'), 'utf8');
+const ROOT = path.resolve(import.meta.dirname, '..');
+const recipeOf = (folder: string) => readFileSync(path.join(ROOT, folder, 'Dockerfile'), 'utf8');
 const services = serviceNames.map((name) => `services/${name}`);
 
 /** Instructions of the last stage: of what is run. */
@@ -28,6 +29,18 @@ test("services' images are built by one recipe, so that they share their layers"
       .filter(([, rest]) => rest.includes('services/NAME'))
       .map(([word]) => word),
   ).toEqual(['COPY', 'CMD']);
+});
+
+test.each(services)('the image of %s has every workspace that its code needs, and no other service', (folder) => {
+  const copied = lastStage(recipeOf(folder)).flatMap(([, rest]) => /^--from=code \/app\/(\S+) /.exec(rest)?.[1] ?? []);
+  expect(copied).toEqual(['packages', 'services/contracts', 'services/shop/manifest.json', folder]);
+  const { dependencies } = JSON.parse(readFileSync(path.join(ROOT, folder, 'package.json'), 'utf8')) as {
+    dependencies: object;
+  };
+  const places = Object.keys(dependencies)
+    .filter((name) => name.startsWith('@tradewind/'))
+    .map((name) => path.relative(ROOT, realpathSync(path.join(ROOT, 'node_modules', name))));
+  expect(places.filter((place) => !place.startsWith('packages/') && place !== 'services/contracts')).toEqual([]);
 });
 
 test('no recipe is as long as another', () => {

@@ -18,13 +18,13 @@ import { build, deploy, loadArtifacts, pipelineFor, syncFiles, type SkaffoldTarg
 /** Does what skaffold.yaml says with docker, kind, helm and kubectl, on the installed release, and rolls back at the end. */
 const target: SkaffoldTarget = { context: 'kind-tradewind', ...resolveCluster('kind', process.env) };
 const WITHIN_MS = 60_000;
-const TITLE = 'packages/gateway/http/openapi.ts';
-const TITLE_LINE = '      title,\n';
+const TITLE = 'services/gateway/main.ts';
+const MANIFEST = 'JSON.parse(manifest) as GatewayManifest';
 const ORDERS = 'services/orders/service.ts';
 const OPERATOR = 'operator/metrics.ts';
 const HEALTH = 'packages/chassis/http/health.ts';
 const source = (file: string) => readFileSync(path.join(ROOT, file), 'utf8');
-const titled = (title: string) => source(TITLE).replace(TITLE_LINE, `      title: '${title}',\n`);
+const titled = (title: string) => source(TITLE).replace(MANIFEST, `{ ...(${MANIFEST}), title: '${title}' }`);
 const lively = (status: string) => source(HEALTH).replace("status: 'live'", `status: '${status}'`);
 
 let before: number;
@@ -239,12 +239,12 @@ describe('the whole platform', () => {
   test('a file that is new is put there, and one that was deleted goes', async () => {
     const gateway = await openPortForward(target, 'gateway', 8080);
     try {
-      const fresh = 'packages/gateway/http/fresh/title.ts';
+      const fresh = 'services/gateway/fresh/title.ts';
       await syncFiles(target, config, tags, [
-        { file: fresh, text: "export const freshTitle: string = 'from a new file';\n" },
+        { file: fresh, text: "export const title: string = 'from a new file';\n" },
         {
           file: TITLE,
-          text: `import { freshTitle } from './fresh/title.ts';\n${source(TITLE).replace(TITLE_LINE, '      title: freshTitle,\n')}`,
+          text: `import { title } from './fresh/title.ts';\n${source(TITLE).replace(MANIFEST, `{ ...(${MANIFEST}), title }`)}`,
         },
       ]);
       await untilAnswers(gateway.origin, '/openapi.json', titleOf, 'from a new file');

@@ -2,14 +2,14 @@ import path from 'node:path';
 import { manifestOf } from '@tradewind/declaration/manifest.ts';
 import { loadSystem, type LoadedSystem } from '@tradewind/declaration/system/load.ts';
 import { describeFault } from './describe-fault.ts';
-import { acceptUserModules, noteImport } from './user-modules.ts';
+import { noteImport } from './user-modules.ts';
 
 /**
- * Loads the system that a user's file declares, and checks all that can be checked without I/O.
+ * Loads the system that a user's file declares, and checks all that can be checked without I/O. A process calls
+ * `acceptUserModules` first.
  * @throws Error in one line, with file and line where they are known.
  */
 export async function loadSystemFile(file: string): Promise<LoadedSystem> {
-  acceptUserModules();
   noteImport(path.resolve(file));
   try {
     const system = await loadSystem(file);

@@ -8,7 +8,6 @@ const MODULE_SYNTAX = /^\s*(import|export)\s/m;
 
 /** The user's files that this process has imported, or has tried to, each with the stamp that it had then. */
 export const importedFiles = new Map<string, string>();
-let registered = false;
 
 /** Whether a file URL is of the user's code, and neither of a dependency nor of the toolkit. */
 export function isUsersFile(url: string): boolean {
@@ -34,8 +33,6 @@ export function noteImport(file: string): void {
  * writes none, or `commonjs`. Each such file is noted in `importedFiles`.
  */
 export function acceptUserModules(): void {
-  if (registered) return;
-  registered = true;
   module.registerHooks({
     resolve(specifier, context, nextResolve) {
       const { parentURL = '' } = context;

@@ -1,3 +1,4 @@
+import { acceptUserModules } from '@tradewind/access/user-modules.ts';
 import { waitForSignal } from '@tradewind/host/signals.ts';
 import { waitForClosedOutput } from '@tradewind/host/closed-output.ts';
 import { runProgram } from './program.ts';
@@ -9,8 +10,12 @@ const { env, stdout, stderr } = process;
 const mark = env.MARK_ERRORS ?? '';
 const toStderr = (text: string): void => void stderr.write(text.replace(/^(?=.)/gm, mark));
 
+/** A user's system may leave a timer or a socket behind, which must not keep the command from ending. */
+const LINGER_MS = 1_000;
+
 /** Runs the command line as this process. */
 export async function runCommandLine(edition: Edition): Promise<void> {
+  acceptUserModules();
   let interruption: AbortController | undefined;
   let unread = false;
   let unwritten: Error | undefined;
@@ -52,4 +57,5 @@ export async function runCommandLine(edition: Edition): Promise<void> {
   );
   process.exitCode = unread && code === INTERRUPTED ? 0 : code;
   if (code === INTERRUPTED) process.exit(); // whom it asked may have gone, and it would go on asking
+  setTimeout(() => process.exit(), LINGER_MS).unref();
 }

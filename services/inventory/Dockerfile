@@ -5,15 +5,18 @@ WORKDIR /app
 COPY . .
 RUN chmod -R a+rX,go-w .
 
+# The folders with a main.ts are the services. services/shop has none: it would bring in the whole platform.
 FROM code AS manifests
-RUN find . -type f ! -name package.json ! -name package-lock.json ! -name .npmrc -delete
+RUN printf -- '--workspace %s\n' $(dirname services/*/main.ts) >/workspaces \
+ && find . -type f ! -name package.json ! -name package-lock.json ! -name .npmrc -delete
 
 # What all services need, in one layer, built again when a manifest changes. Files that only editors and tests read are removed.
 FROM node:24-bookworm-slim AS modules
 WORKDIR /app
 COPY --from=manifests /app .
+COPY --from=manifests /workspaces /workspaces
 RUN --mount=type=cache,target=/root/.npm \
-    npm ci --omit=dev --include-workspace-root=false --workspace services --no-audit --no-fund --loglevel=error \
+    npm ci --omit=dev --include-workspace-root=false $(cat /workspaces) --no-audit --no-fund --loglevel=error \
  && find . -regex '.*\.\(map\|d\.[cm]?ts\)' -delete \
  && rm -rf node_modules/*/test node_modules/*/docs node_modules/zod/src \
  && rm -rf platform package-lock.json .npmrc
@@ -27,7 +30,7 @@ COPY --from=code --chown=1000:1000 /app .
 USER 1000:1000
 EXPOSE 8080 9090
 ENTRYPOINT ["node"]
-CMD ["--max-semi-space-size=6", "platform/kubernetes/restart/main.ts", "services/inventory/main.ts", "packages", "services/inventory"]
+CMD ["--max-semi-space-size=6", "platform/kubernetes/restart/main.ts", "services/inventory/main.ts", "packages", "services/contracts", "services/shop", "services/inventory"]
 
 # Compiled code, for a faster start. Node reuses it for the same user, version and flags. The program ends at its first missing setting.
 FROM node:24-bookworm-slim AS compiled
@@ -35,6 +38,8 @@ ENV NODE_ENV=production NODE_COMPILE_CACHE=/tmp/compiled
 WORKDIR /app
 COPY --from=modules /app .
 COPY --from=code /app/packages packages
+COPY --from=code /app/services/contracts services/contracts
+COPY --from=code /app/services/shop/manifest.json services/shop/
 COPY --from=code /app/services/inventory services/inventory
 USER 1000:1000
 # Two modules are loaded only after the settings, and a single file that is not compiled brings the compiler into memory.
@@ -46,6 +51,8 @@ ENV NODE_ENV=production NODE_COMPILE_CACHE=/app/.compiled
 WORKDIR /app
 COPY --from=modules /app .
 COPY --from=code /app/packages packages
+COPY --from=code /app/services/contracts services/contracts
+COPY --from=code /app/services/shop/manifest.json services/shop/
 COPY --from=code /app/services/inventory services/inventory
 COPY --from=compiled /tmp/compiled .compiled
 USER 1000:1000

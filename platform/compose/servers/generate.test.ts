@@ -8,6 +8,7 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { sampleSystem } from '../../../test/sample-system.ts';
 import { openPasswords, createScramVerifier, hashRabbitPassword, userNamesOf } from './accounts.ts';
 import { generateServerFiles } from './generate.ts';
+import { postgresStatements } from './postgres.ts';
 
 const system = sampleSystem('orders');
 const userNames = userNamesOf(system);
@@ -103,4 +104,22 @@ test('what RabbitMQ and PostgreSQL keep proves the password', () => {
     .update('Client Key')
     .digest();
   expect(createHash('sha256').update(key).digest('base64')).toBe(stored);
+});
+
+test('a new service gets its users on servers that stand, and keeps its passwords while it is away', async () => {
+  const grown = sampleSystem('orders', 'fraud-check');
+  const before = await generateServerFiles(system, folder, NOW);
+  const { passwords, definitionsDigest } = await generateServerFiles(grown, folder, NOW);
+  expect(definitionsDigest).not.toBe(before.definitionsDigest);
+  const statements = postgresStatements(grown, passwords, { roles: ['orders', 'ledger'], databases: ['orders'] });
+  expect(statements.filter((each) => each.startsWith('create'))).toEqual([
+    expect.stringMatching(/^create role "fraud_check" login /),
+    'create database "fraud_check" owner "fraud_check";',
+  ]);
+  await generateServerFiles(system, folder, NOW);
+  expect((await generateServerFiles(grown, folder, NOW)).definitionsDigest).toBe(definitionsDigest);
+});
+
+test("a service cannot have the administrator's name", () => {
+  expect(() => userNamesOf(sampleSystem('admin'))).toThrow('the servers need the user name admin');
 });

@@ -4,7 +4,7 @@ import { describeFault } from '@tradewind/access/describe-fault.ts';
 import { loadSystemFile } from '@tradewind/access/load-system.ts';
 import { readLocalConfig } from '@tradewind/access/local-config.ts';
 import type { RunningServices } from '@tradewind/access/platform.ts';
-import { importedFiles } from '@tradewind/access/user-modules.ts';
+import { acceptUserModules, importedFiles } from '@tradewind/access/user-modules.ts';
 import { manifestOf } from '@tradewind/declaration/manifest.ts';
 import { startServices, toAnnouncement } from '../services.ts';
 import type { ChildMessage, StartMessage } from './messages.ts';
@@ -29,6 +29,7 @@ function end(): void {
 
 process.on('uncaughtException', fail).once('disconnect', end);
 if (!process.connected) end();
+acceptUserModules();
 try {
   const system = await loadSystemFile(file);
   const config = readLocalConfig(system, process.env);

@@ -1,0 +1,147 @@
+import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
+import { spawn, type ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import { chmodSync, existsSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { readAnnouncement } from '@tradewind/access/data-folder.ts';
+import { runTradewind } from '../../../test/run-tradewind.ts';
+import { waitUntil } from '../../../test/wait-until.ts';
+
+jest.setTimeout(120_000);
+
+const SYSTEM = `import { system } from 'tradewind';
+export default system('inn', { services: ['./desk.ts'], counts: '/visits' });
+`;
+const DESK = `import { contract, defineRoute, part, service, settings, z } from 'tradewind';
+const word: string = 'first';
+const words = settings({ GREETING: z.string().default('hello') });
+const route = { method: 'GET' as const, summary: '', tag: 'desk', audience: 'public' as const, roles: [], responses: {}, problems: [] };
+const desk = part({
+  store: true,
+  uses: [words],
+  create: ({ use }) => ({
+    routes: [
+      defineRoute({ ...route, path: '/greeting', operationId: 'greet', handle: async () => ({ status: 200, body: use(words).GREETING + ' ' + word }) }),
+      defineRoute({ ...route, path: '/visits', operationId: 'count', handle: async () => ({ status: 200, body: { guests: { waiting: 3 } } }) }),
+    ],
+  }),
+});
+export default service(contract('desk'), [desk]);
+`;
+
+let project: string;
+const children: ChildProcess[] = [];
+const inProject = (...names: string[]) => path.join(project, ...names);
+
+/** Saves as editors do, by renaming. */
+function save(name: string, text: string): void {
+  writeFileSync(inProject(`${name}~`), text);
+  renameSync(inProject(`${name}~`), inProject(name));
+}
+
+beforeEach(() => {
+  project = mkdtempSync('/var/tmp/tradewind-start-');
+  chmodSync(project, 0o755);
+  save('package.json', '{ "type": "commonjs" }');
+  save('system.ts', SYSTEM);
+  save('desk.ts', DESK);
+});
+afterEach(async () => {
+  const alive = children.splice(0).filter((each) => each.exitCode === null && each.signalCode === null);
+  await Promise.all(alive.map((each) => each.kill() && once(each, 'exit')));
+  rmSync(project, { recursive: true });
+});
+
+/** `tradewind start` in the project, as its user types it. */
+function start(args: string[] = [], env: Record<string, string> = {}) {
+  const child = spawn(path.join(import.meta.dirname, '../tradewind'), ['start', '--port', '0', ...args], {
+    cwd: project,
+    env: { PATH: process.env['PATH'], ...env },
+    stdio: ['ignore', 'ignore', 'pipe'],
+  });
+  children.push(child);
+  let said = '';
+  child.stderr.on('data', (chunk: Buffer) => (said += chunk.toString()));
+  const ended = once(child, 'close').then(([code]) => ({ code: code as number, said }));
+  /** What it has said since the last call, once that matches. */
+  const says = async (wanted: RegExp): Promise<string> => {
+    await waitUntil(String(wanted), () => wanted.test(said) || child.exitCode !== null, { withinMs: 60_000 });
+    const text = said;
+    said = '';
+    expect(text).toMatch(wanted);
+    return text;
+  };
+  return { child, ended, says };
+}
+
+const origin = () => readAnnouncement(inProject('.tradewind'))?.gateway ?? '';
+const greeting = async (at = origin()) => (await fetch(`${at}/greeting`)).text();
+
+test('a system that cannot be loaded is one line with its place, and nothing is changed', async () => {
+  const faults: Record<string, [text: string, line: RegExp]> = {
+    'syntax.ts': ["import 'tradewind';\nconst a = (;\n", /^syntax\.ts:2: /],
+    'twice.mjs': ['const a = 1;\n\nconst a = 2;\n', /^twice\.mjs:3: Identifier 'a' has already been declared$/],
+    'throws.ts': ["export {};\nthrow new Error('no key\\nat all');\n", /^throws\.ts:2: no key$/],
+    'name.ts': [SYSTEM.replace("'inn'", "'The Inn'"), /^name\.ts:2: .*"The Inn" cannot name a system/],
+    'counts.ts': [SYSTEM.replace('/visits', '/guests'), /inn has its counts at \/guests, but no service has/],
+  };
+  for (const [name, [text]] of Object.entries(faults)) save(name, text);
+  await Promise.all(
+    Object.entries(faults).map(async ([name, [, line]]) => {
+      const { code, said } = await start([name]).ended;
+      expect([code, said]).toEqual([2, expect.stringMatching(/^tradewind: [^\n]+\n$/)]);
+      expect(said.slice('tradewind: '.length, -1)).toMatch(line);
+    }),
+  );
+  expect(existsSync(inProject('.tradewind'))).toBe(false);
+});
+
+test('the system of the current folder runs with its settings, and after kill -9 as processes on the same data', async () => {
+  const data = inProject('.tradewind');
+  const first = start([], { GREETING: 'ahoy' });
+  expect(await first.says(/platform\.log\n/)).toMatch(/GET +\/greeting +desk\n.*tradewind token --role operator\)/s);
+  expect(await greeting()).toBe('ahoy first');
+  expect(readAnnouncement(data)).toMatchObject({ system: inProject('system.ts') });
+  expect(await (await fetch(`${origin()}/openapi.json`)).json()).toMatchObject({ info: { title: 'inn' } });
+  expect(await (await fetch(`${origin()}/metrics`)).text()).toMatch(/^http_requests_total\{.*service="desk"/m);
+  const status = await runTradewind(data, ['status']);
+  expect(status).toMatchObject({ code: 0, out: expect.stringMatching(/^guests +3 waiting$/m) });
+  expect(status.out).not.toMatch(/orders|sagas/);
+  first.child.kill('SIGKILL');
+  await first.ended;
+
+  expect(await runTradewind(data, ['start', '--port', '0'])).toMatchObject({
+    code: 2,
+    err: expect.stringContaining('has the data of the system inn, not of tradewind-shop'),
+  });
+  const second = start([], { GREETING: 'moin', REPLICAS: '2' });
+  await second.says(/logs\n/);
+  expect(await greeting()).toBe('moin first');
+  expect(Object.keys(readAnnouncement(data)?.admin ?? {})).toEqual(['desk', 'desk-2', 'gateway', 'gateway-2']);
+  expect(await (await fetch(`${origin()}/console/api/status`)).json()).toMatchObject({
+    counts: { guests: { waiting: 3 } },
+    outboxes: [{ name: 'desk' }],
+  });
+  second.child.kill('SIGINT');
+  expect(await second.ended).toMatchObject({ code: 0 });
+});
+
+test('--watch goes on serving through a broken save, and restarts on the same port and PostgreSQL after a good one', async () => {
+  const watching = start(['--watch']);
+  await watching.says(/Watching/);
+  const address = origin();
+  const postmaster = () => readFileSync(inProject('.tradewind/postgres/postmaster.pid'), 'utf8').split('\n')[0];
+  const before = postmaster();
+
+  save('desk.ts', DESK.replace("const word: string = 'first';", "import { word } from './word.ts';"));
+  await watching.says(/Cannot find module 'word\.ts'.*\nThe version before goes on serving/);
+  expect(await greeting(address)).toBe('hello first');
+
+  save('word.ts', "export const word = 'second';\n");
+  await watching.says(/Restarted/);
+  expect([await greeting(address), postmaster()]).toEqual(['hello second', before]);
+
+  watching.child.kill('SIGKILL');
+  await watching.ended; // the services' process has its standard error too
+  await expect(greeting(address)).rejects.toThrow();
+});
