@@ -4,6 +4,7 @@ import type { Contract, EventIn, Named } from '@tradewind/messages/contract.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import type { Breaches } from './breaches.ts';
 import type { CheckResult, InvariantResult } from './check-result.ts';
+import type { SagaProgress } from './saga-progress.ts';
 import type { LedgerSources, StoreRow } from './sources.ts';
 import type { StateTable } from './states.ts';
 
@@ -35,8 +36,6 @@ export interface AuditContext extends Omit<LedgerSources, 'store'> {
    */
   sagaProgress(id: string): SagaProgress | undefined;
 }
-
-export type SagaProgress = 'ended' | 'waiting' | 'in-flight';
 
 export interface AuditRun<Event = Named> {
   /** Shown in this order: the acknowledged ids, each store as of one instant, the log. */

@@ -8,7 +8,7 @@ import { gatherStore, gatherTopic, type Listener } from './gather.ts';
 import { acknowledged } from './general/acknowledged.ts';
 import { gapFree } from './general/gap-free.ts';
 import { LogHoldsEvents } from './general/log-holds-events.ts';
-import { Sagas } from './general/sagas.ts';
+import { Sagas } from './general/sagas/sagas.ts';
 import { Streams } from './general/streams.ts';
 import { viewsEqualFold } from './general/views/views.ts';
 import type { LedgerSources } from './sources.ts';

@@ -1,9 +1,10 @@
 import type { EventFacts } from '@tradewind/declaration/handled-events.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
-import type { AuditContext, AuditRun, Finding, Handlers, SagaProgress } from './audit.ts';
+import type { AuditContext, AuditRun, Finding, Handlers } from './audit.ts';
 import { Breaches } from './breaches.ts';
 import { findNonJson } from './json.ts';
+import { slower, type SagaProgress } from './saga-progress.ts';
 import type { StateTable } from './states.ts';
 
 type Handle = (state: unknown, data: unknown, event: EventFacts & { key: string }) => unknown;
@@ -134,12 +135,6 @@ export class KeyedRun implements AuditRun {
       return `"holds" failed: ${messageOf(error)}`;
     }
   }
-}
-
-/** A key with a saga that waits cannot be judged however long the check waits for the others. */
-function slower(a: SagaProgress | undefined, b: SagaProgress | undefined): SagaProgress {
-  if (a === 'waiting' || b === 'waiting') return 'waiting';
-  return a === 'in-flight' || b === 'in-flight' ? 'in-flight' : 'ended';
 }
 
 function toKey(value: unknown): string {

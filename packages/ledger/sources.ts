@@ -8,7 +8,7 @@ import type { Tasks } from '@tradewind/tasks/port.ts';
 /** Everything that the ledger reads: data at rest, never an answer of a service. */
 export interface LedgerSources {
   store(service: string): StoreSource;
-  log: Pick<Log, 'read' | 'ends'>;
+  log: Pick<Log, 'read' | 'ends' | 'lag'>;
   tasks: Pick<Tasks, 'depths' | 'deadLetters'>;
   /** What the consumer groups of all services have parked or dropped. */
   setAside(): AsyncIterable<ExcludedRecord & { group: string }>;

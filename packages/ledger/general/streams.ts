@@ -1,4 +1,8 @@
+import { CommandAnswered } from '@tradewind/declaration/commands/engine-events.ts';
+import { Decoder } from '@tradewind/messages/codec.ts';
+import type { EventType } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { engine } from '@tradewind/sagas/domain/events.ts';
 import type { AuditContext, Handlers } from '../audit.ts';
 import { hashOf } from '../hash.ts';
 import type { StateTable } from '../states.ts';
@@ -32,7 +36,7 @@ export class Streams {
       const stream = this.get(service, envelope.subject) ?? emptyStream();
       const version = envelope.streamversion ?? 0;
       if (version !== stream.version + 1) (stream.jumps ??= []).push({ from: stream.version, to: version });
-      if (!event) stream.unknown ??= version;
+      if (!event && !isOfEngine(envelope)) stream.unknown ??= version;
       stream.version = Math.max(stream.version, version);
       stream.hash = hashNext(stream.hash, envelope);
       this.set(service, envelope.subject, stream);
@@ -69,6 +73,13 @@ export class Streams {
     const skipped = jumps.some(({ from, to }) => from < version && version < to);
     return (skipped ? 0 : 1) + jumps.filter(({ from, to }) => to === version && to <= from).length;
   }
+}
+
+const engineEvents = new Decoder<EventType>([CommandAnswered, ...Object.values(engine.events)]);
+
+/** The runtime stores these events itself, and no contract lists them. */
+function isOfEngine(envelope: Envelope): boolean {
+  return engineEvents.find(envelope) !== undefined;
 }
 
 function emptyStream(): StreamState {

@@ -35,6 +35,7 @@ function canWrite(folder: string): boolean {
   }
 }
 
+/** Keys are stored as JSON, since SQLite does not keep NUL or half a surrogate pair. */
 function createTable(database: DatabaseSync, name: string): SpilledTable {
   database.exec(`create table ${name} (place integer primary key, key text not null unique, state text not null)`);
   const find = database.prepare(`select state from ${name} where key = ?`);
@@ -43,15 +44,15 @@ function createTable(database: DatabaseSync, name: string): SpilledTable {
   );
   const list = database.prepare(`select place, key, state from ${name} where place > ? order by place limit ${PAGE}`);
   return {
-    get: (key) => find.get(key)?.state as string | undefined,
+    get: (key) => find.get(JSON.stringify(key))?.state as string | undefined,
     put(entries) {
       database.exec('begin');
-      for (const [key, json] of entries) put.run(key, json);
+      for (const [key, json] of entries) put.run(JSON.stringify(key), json);
       database.exec('commit');
     },
     *entries() {
       for (let page = list.all(0); page.length > 0; page = list.all(Number(page.at(-1)?.place)))
-        for (const { key, state } of page) yield [String(key), String(state)];
+        for (const { key, state } of page) yield [JSON.parse(String(key)) as string, String(state)];
     },
   };
 }

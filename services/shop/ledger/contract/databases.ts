@@ -21,7 +21,7 @@ const world = { clock: systemClock, random: systemRandom, wakeup: localWakeup() 
 /** Tables that tests change. */
 const store = ['events', 'outbox_log'];
 const tables: Record<keyof Databases, string[]> = {
-  orders: store,
+  orders: [...store, 'timers'],
   customers: store,
   inventory: [...store, 'levels'],
   payments: store,

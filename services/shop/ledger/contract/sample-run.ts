@@ -19,6 +19,8 @@ export interface SampleRun {
   levels: Record<string, Level>;
   /** One partition per topic; the index is the offset. */
   log: Record<StoreName, Envelope[]>;
+  /** Ids of the timers in the store of orders. */
+  timers: string[];
   book: BookEntry[];
   history: OrderHistoryRow[];
   /** Next offset that order-history reads. */
@@ -107,6 +109,7 @@ function emptyRun(): SampleRun {
     stores: { orders: store(), customers: store(), inventory: store(), payments: store() },
     levels: {},
     log: { orders: [], customers: [], inventory: [], payments: [] },
+    timers: ['o-flying'],
     book: [],
     history: [],
     folded: Number.MAX_SAFE_INTEGER,

@@ -17,6 +17,7 @@ export function sampleSources(run: SampleRun): LedgerSources {
   return {
     store: (name) => storeOf(run, name as StoreName),
     log: {
+      lag: () => Promise.resolve([]),
       ends: (topic) => Promise.resolve([{ partition: 0, first: 0, next: recordsOf(run, topic).length }]),
       read: (topic, _, from, limit) => Promise.resolve(recordsOf(run, topic).slice(from, from + limit)),
     },
@@ -60,6 +61,7 @@ function rowsOf(run: SampleRun, name: StoreName): StoreRow[] {
       .filter(({ id }) => unpublished.has(id))
       .map((event) => ({ type: 'unpublished' as const, stream: event.subject, version: event.streamversion ?? 0 })),
     ...Object.values(name === 'inventory' ? run.levels : {}).map((level) => ({ type: 'level' as const, level })),
+    ...(name === 'orders' ? run.timers : []).map((id) => ({ type: 'timer' as const, id })),
     ...unsent.map((message) => ({ type: 'unsent' as const, message })),
     ...acknowledged.map((orderId) => ({ type: 'response' as const, status: 202, body: { orderId }, at: SAMPLE_TIME })),
   ];

@@ -18,6 +18,8 @@ export async function writeStore(run: SampleRun, name: StoreName, store: EventSt
   }
   if (name === 'inventory')
     await store.append([], { levels: Object.values(run.levels).map((level) => ({ ...level, expected: 0 })) });
+  if (name === 'orders')
+    await store.append([], { timers: { set: run.timers.map((id) => ({ id, dueAt: SAMPLE_TIME, data: {} })) } });
   for (const orderId of acknowledged)
     await store.append([], {
       response: {

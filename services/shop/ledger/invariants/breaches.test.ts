@@ -148,7 +148,12 @@ const breaks: Break[] = [
       append(run, 'orders', streamName.saga('o-sold'), [
         { type: 'SagaEnded', data: { orderId: 'o-sold', outcome: 'confirmed' } },
       ]),
-    broken: { 'sagas-end': 'o-sold' },
+    broken: { 'every-saga-ends': 'saga-o-sold', 'sagas-end': 'o-sold' },
+  },
+  {
+    what: 'a saga in flight has lost its timer',
+    how: (run) => void run.timers.pop(),
+    broken: { 'every-saga-ends': 'saga-o-flying' },
   },
   {
     what: "a confirmed order's credit is still reserved",

@@ -138,6 +138,13 @@ const breaks: Break[] = [
     names: 'o-short',
   },
   {
+    what: 'a timer is deleted',
+    in: 'orders',
+    sql: 'delete from timers',
+    broken: 'every-saga-ends',
+    names: 'saga-o-flying',
+  },
+  {
     what: 'used credit is forgotten',
     in: 'customers',
     sql: never('customer-c-1', 4),

@@ -1,0 +1,300 @@
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
+import { viewStore } from '@tradewind/views/store/declared-port.ts';
+import { DurableViews } from '@tradewind/views/store/memory/store.ts';
+import { audit } from './audit.ts';
+import { Breaches } from './breaches.ts';
+import { exitCode } from './check-result.ts';
+import { broken, InnTestBed, lineOf } from './contract/inn-test-bed.ts';
+import { billing, bookings, bookingService, deskService, inn, onlyConfirmedHold, rooms } from './contract/inn.ts';
+import { formatCheckResult } from './format.ts';
+import { invariant } from './invariant.ts';
+import type { LedgerSources } from './sources.ts';
+import { States } from './states.ts';
+import { createSpillFile } from './system/spill-file.ts';
+import { waitUntilSettled } from './wait.ts';
+
+let bed: InnTestBed;
+beforeEach(async () => {
+  bed = new InnTestBed();
+  await bed.open();
+});
+afterEach(() => bed.stop());
+
+/** One booking is confirmed, one finds its room taken, one is declined. */
+async function bookThree() {
+  await bed.book('ada', 'r1');
+  await bed.settle();
+  await bed.book('bo', 'r1');
+  await bed.book('poor-cy', 'r2');
+  return bed.settle();
+}
+
+/** Puts what `change` gives in the place of each event of a store. */
+function rewrite(service: string, change: (event: Envelope) => Envelope[]): void {
+  const { events } = bed.memory.of(service).store;
+  events.splice(0, Infinity, ...events.flatMap(({ position, event }) => change(event).map((each) => ({ position, event: each }))));
+}
+const isAt = ({ subject, streamversion }: Envelope, stream: string, version: number) => subject === stream && streamversion === version;
+
+function viewRows() {
+  const { generations } = bed.memory.keptBy('desk', viewStore, () => new DurableViews());
+  return [...generations.values()][0]!.rows;
+}
+
+test('a system that works holds, and its report has a line for each invariant', async () => {
+  const result = await bookThree();
+  expect(exitCode(result)).toBe(0);
+  expect(formatCheckResult(result).replaceAll(/ {2,}/g, ' | ').split('\n')).toEqual([
+    '✓ streams-gap-free | 7 streams | the versions of each stream have no gap',
+    expect.stringMatching(/^✓ log-holds-every-event \| \d\d events/),
+    '✓ acknowledged-writes-exist | 3 writes | what was acknowledged exists once',
+    '✓ every-saga-ends | 3 sagas | each saga ends once, and has a timer until then',
+    '✓ views-equal-their-fold | 2 rows | each view equals the fold of the log',
+    '✓ only-confirmed-bookings-hold-rooms | 2 keys | only confirmed bookings hold rooms',
+    '',
+    'Duplicates delivered: 0.',
+    'The ledger holds.',
+  ]);
+});
+
+describe('a general invariant is broken', () => {
+  const cases: [what: string, how: () => unknown, name: string, breach: RegExp][] = [
+    [
+      'by a lost event',
+      () => rewrite('rooms', (event) => (isAt(event, 'room-r1', 1) ? [] : [event])),
+      'streams-gap-free',
+      /^room-r1: version 2 does not follow/,
+    ],
+    [
+      'by an event that neither the contract nor the engine has',
+      () => rewrite('billing', (event) => [{ ...event, type: 'tradewind.engine.eaten.v1' }]),
+      'streams-gap-free',
+      /no schema knows/,
+    ],
+    [
+      'by an event that differs from its record',
+      () => rewrite('rooms', (event) => [isAt(event, 'room-r1', 2) ? { ...event, id: 'other' } : event]),
+      'log-holds-every-event',
+      /^room-r1: the log has other events/,
+    ],
+    [
+      'by an event that was never published',
+      () => rewrite('rooms', (event) => (isAt(event, 'room-r1', 2) ? [event, { ...event, streamversion: 3 }] : [event])),
+      'log-holds-every-event',
+      /^room-r1: version 3 is in the store, but neither/,
+    ],
+    [
+      'by a lost write',
+      () => rewrite('bookings', (event) => (event.subject === 'booking-bo' ? [] : [event])),
+      'acknowledged-writes-exist',
+      /^booking-bo: version 1 was acknowledged, but does not exist/,
+    ],
+    [
+      'by a write that is there twice',
+      () => rewrite('bookings', (event) => (isAt(event, 'booking-bo', 1) ? [event, event] : [event])),
+      'acknowledged-writes-exist',
+      /^booking-bo: version 1 was acknowledged, but exists 2 times/,
+    ],
+    [
+      'by a saga that has neither an end nor a timer',
+      () => rewrite('bookings', (event) => (event.subject === 'booking-bo' && event.streamversion! > 1 ? [] : [event])),
+      'every-saga-ends',
+      /^booking-bo: is stranded: it is running/,
+    ],
+    [
+      'by a saga that ends twice',
+      () => rewrite('bookings', (event) => (event.type.includes('saga-ended') ? [event, event] : [event])),
+      'every-saga-ends',
+      /^booking-ada: ended at version \d, but/,
+    ],
+    [
+      'by a row that no order of its events gives',
+      () => viewRows().set('poor-cy', { ...viewRows().get('poor-cy')!, row: '{"last":"held","events":3}' }),
+      'views-equal-their-fold',
+      /^desk.latest poor-cy: the row is {"last":"held","events":3}, but the log gives/,
+    ],
+    ['by a lost row', () => viewRows().delete('ada'), 'views-equal-their-fold', /^desk.latest ada: there is no row/],
+    [
+      'by a row without events',
+      () => viewRows().set('zed', viewRows().get('ada')!),
+      'views-equal-their-fold',
+      /^desk.latest zed: .* the log gives none/,
+    ],
+  ];
+
+  test.each(cases)('%s', async (_, how, name, breach) => {
+    await bookThree();
+    await bed.stop();
+    how();
+    expect(broken(await bed.check())[name]).toMatch(breach);
+  });
+
+  test('by an acknowledged id that is no saga and no aggregate', async () => {
+    await bookThree();
+    expect(broken(await bed.check({ acknowledged: () => ['ada', 'r2', 'lost\n\x1b[2J'] }))).toEqual({
+      'acknowledged-writes-exist': 'lost\n\x1b[2J: was acknowledged, but does not exist',
+    });
+    const report = formatCheckResult(await bed.check({ acknowledged: () => ['lost\n\x1b[2J'] }));
+    expect(report).toContain('1 breach: lost\\x0a\\x1b[2J: was acknowledged');
+  });
+});
+
+describe('what cannot be judged', () => {
+  test('a saga that waits for a service is in flight with its keys, until the wait is over', async () => {
+    await bed.replica('billing').stop();
+    await bed.book('ada');
+    const { clock } = bed;
+    const began = clock.now();
+    const early = await waitUntilSettled(() => bed.check(), { clock, waitMs: 1_200 });
+    expect([exitCode(early), clock.now() - began]).toEqual([3, 1_200]);
+    for (const name of ['every-saga-ends', 'only-confirmed-bookings-hold-rooms'])
+      expect(lineOf(early, name)).toMatchObject({ judged: 0, inFlight: 1 });
+  });
+
+  test('a saga that waits for a day is reported, and nothing is in flight', async () => {
+    const aired = invariant('cleaned rooms are aired', {
+      from: [rooms],
+      key: 'roomId',
+      initial: 0,
+      on: { Cleaned: (due) => due + 1, Aired: (due) => due - 1 },
+      holds: (due) => due === 0,
+    });
+    bed.system = inn(aired);
+    await bed.replica('bookings').stop();
+    await bed.clean('r1');
+    for (const delay of [0, 1_000, 60_000]) {
+      const early = await bed.check({ now: bed.clock.now() + delay });
+      expect(lineOf(early, 'cleaned-rooms-are-aired')).toMatchObject({ holds: true, inFlight: 1 });
+      await bed.clock.sleep(500);
+    }
+    await bed.open([bookingService]);
+    const result = await bed.settle();
+    expect(exitCode(result)).toBe(0);
+    expect(lineOf(result, 'cleaned-rooms-are-aired')).toMatchObject({ judged: 0, waiting: 1 });
+    expect(formatCheckResult(result)).toMatch(/^✓ every-saga-ends .* waiting 1$/m);
+  });
+
+  test('a view that is not built, or lags, is in flight', async () => {
+    await bed.replica('desk').stop();
+    await bed.book('ada');
+    await bed.book('bo');
+    await bed.clock.sleep(2_000);
+    expect(lineOf(await bed.check(), 'views-equal-their-fold')).toMatchObject({ holds: true, judged: 0, inFlight: 2 });
+    bed.memory.of('desk').ports.clear();
+    expect(lineOf(await bed.check(), 'views-equal-their-fold')).toMatchObject({ holds: true, inFlight: 1 });
+    await bed.open([deskService]);
+    expect(lineOf(await bed.settle(), 'views-equal-their-fold')).toMatchObject({ holds: true, judged: 2 });
+  });
+
+  test('a row with a parked record is in flight, and is judged without it once that is dropped', async () => {
+    await bed.book('ada', 'haunted');
+    await bed.clock.until(async () => (await bed.sources.setAside()[Symbol.asyncIterator]().next()).done === false);
+    await bed.clock.sleep(1_000);
+    const result = await bed.check();
+    const group = 'desk.view.latest.v1';
+    expect(result).toMatchObject({ holds: true, inFlight: 1, parkedRecords: [{ group, keys: 1, records: 1 }] });
+    expect(result.summary[1]).toMatch(`Parked by ${group}: 1 record of 1 key`);
+    const { lot } = bed.replica('desk').ports;
+    const [parked] = await lot!.list(group, { limit: 1 });
+    await lot!.drop(group, parked!.id, { by: 'olga', reason: 'haunted', at: 0 });
+    expect(lineOf(await bed.check(), 'views-equal-their-fold')).toMatchObject({ holds: true, judged: 1, inFlight: 0 });
+  });
+});
+
+test.each([1, 2, 3])('no check finds a breach while the system runs between its reads (seed %d)', async (seed) => {
+  const random = seededRandom(seed);
+  const perRoom = invariant('a room is held as often as it is paid for', {
+    from: [rooms, billing, bookings],
+    key: 'roomId',
+    initial: { held: 0, charged: 0, confirmed: 0 },
+    on: {
+      Held: (room) => ({ ...room, held: room.held + 1 }),
+      Released: (room) => ({ ...room, held: room.held - 1 }),
+      Charged: (room) => ({ ...room, charged: room.charged + 1 }),
+      Confirmed: (room) => ({ ...room, confirmed: room.confirmed + 1 }),
+    },
+    holds: ({ held, charged, confirmed }) => held === charged && charged === confirmed,
+  });
+  const system = inn(onlyConfirmedHold, perRoom);
+  let booked = 0;
+  const goOn = async () => {
+    booked += 1;
+    await bed.book(`${random.next() < 0.4 ? 'poor' : 'guest'}-${booked}`, `r${Math.floor(booked / 2)}`);
+    if (random.next() < 0.6) await bed.clock.sleep(random.next() * 300);
+  };
+  async function* later<Row>(read: () => AsyncIterable<Row>): AsyncIterable<Row> {
+    await goOn();
+    yield* read();
+  }
+  const { sources } = bed;
+  const slow: LedgerSources = {
+    ...sources,
+    log: { ...sources.log, ends: (topic) => goOn().then(() => sources.log.ends(topic)) },
+    store: (name) => ({
+      read: () => later(() => sources.store(name).read()),
+      streams: (prefix) => later(() => sources.store(name).streams(prefix)),
+    }),
+  };
+  for (const services of [system.services, system.services.toReversed()]) {
+    bed.system = { ...system, services };
+    const result = await bed.check({}, slow);
+    expect(broken(result)).toEqual({});
+    expect(result.inFlight).toBeGreaterThan(0);
+  }
+  expect(broken(await bed.settle())).toEqual({});
+});
+
+test('a check holds no more states than its limit, and finds what one without a limit finds', async () => {
+  for (let index = 0; index < 60; index += 1) await bed.book(`${index % 3 ? 'guest' : 'poor'}-${index}`);
+  await bed.settle();
+  await bed.stop();
+  rewrite('rooms', (event) => (isAt(event, 'room-room-of-poor-30', 2) ? [] : [event]));
+  viewRows().delete('guest-31');
+  const spill = createSpillFile();
+  const [unlimited, limited] = [new States(), new States({ maxStates: 20, spill })];
+  const expected = await bed.check({ states: unlimited });
+  expect(Object.keys(broken(expected))).toEqual(['views-equal-their-fold', 'only-confirmed-bookings-hold-rooms']);
+  expect(await bed.check({ states: limited }).finally(spill.close)).toEqual(expected);
+  expect(unlimited.peak).toBeGreaterThan(600);
+  expect(limited.peak).toBe(20);
+});
+
+describe('an audit', () => {
+  const finding = { name: 'own', says: 'it holds', kind: 'always', judged: 1, of: 'things', inFlight: 0 } as const;
+
+  test('sees only its services and levels, its first store first, and takes over ids and summary', async () => {
+    const seen: string[] = [];
+    const own = audit({
+      from: [rooms, bookings],
+      first: bookings,
+      levels: ['stock:'],
+      begin: (context) => ({
+        on: {
+          acknowledged: (id) => void seen.push(id),
+          event: ({ event }) => event && void seen.push(`${event.type} ${event.data.roomId}`),
+          level: ({ level }) => void seen.push(level.name),
+        },
+        findings: () => [{ ...finding, says: context.open({ postgres: () => 'tables', memory: () => 'memory' }), breaches: new Breaches() }],
+        summarize: () => ({ lines: ['All is well.'], fields: { guests: 1, holds: false } }),
+      }),
+    });
+    await bed.book('ada', 'r1');
+    await bed.settle();
+    await bed.replica('rooms').ports.store!.append([], { levels: [{ name: 'stock:soap', expected: 0, data: {} }] });
+    bed.system = inn(own);
+    const result = await bed.check({ acknowledged: () => ['voucher'] });
+    expect(seen).toEqual(['voucher', 'Confirmed r1', 'Held r1', 'stock:soap']);
+    expect(result).toMatchObject({ holds: true, guests: 1, summary: ['All is well.'] });
+    expect(lineOf(result, 'own')?.says).toBe('memory');
+  });
+
+  test('is refused if it clashes with another', async () => {
+    const begin = () => ({ findings: () => [{ ...finding, breaches: new Breaches() }] });
+    bed.system = inn(audit({ from: [], begin }), audit({ from: [], begin }));
+    await expect(bed.check()).rejects.toThrow('two invariants are called own');
+    bed.system = inn(audit({ from: [rooms], first: rooms, begin }), audit({ from: [billing], first: billing, begin }));
+    await expect(bed.check()).rejects.toThrow('both rooms and billing to be read first');
+  });
+});

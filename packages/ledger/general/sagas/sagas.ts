@@ -1,0 +1,48 @@
+import { isSaga } from '@tradewind/sagas/saga.ts';
+import type { AuditContext, AuditRun, Finding, Handlers } from '../../audit.ts';
+import { Breaches } from '../../breaches.ts';
+import { slower, type SagaProgress } from '../../saga-progress.ts';
+import type { LedgerSources } from '../../sources.ts';
+import { SagaRuns } from './saga-runs.ts';
+
+/**
+ * Every saga ends once, and has a timer until then. The streams of sagas are also listed before and after the stores are
+ * read: only of a saga that had ended before do all stores show all effects.
+ */
+export class Sagas implements AuditRun {
+  readonly #all: SagaRuns[];
+  #unpublished = false;
+
+  readonly on: Handlers = {
+    event: ({ service, envelope, event }) => this.#all.forEach((runs) => runs.event(service, envelope, event)),
+    timer: ({ service, id }) => this.#all.forEach((runs) => runs.timer(service, id)),
+    unpublished: () => void (this.#unpublished = true),
+  };
+
+  constructor(context: AuditContext) {
+    this.#all = context.system.services.flatMap((service) =>
+      service.parts.filter(isSaga).map((saga) => new SagaRuns(service, saga, context)),
+    );
+  }
+
+  async beforeStores(sources: LedgerSources): Promise<void> {
+    for (const runs of this.#all) await runs.beforeStores(sources);
+  }
+
+  async afterStores(sources: LedgerSources): Promise<void> {
+    for (const runs of this.#all) await runs.afterStores(sources, this.#unpublished);
+  }
+
+  progressOf(id: string): SagaProgress | undefined {
+    const found = this.#all.flatMap((runs) => runs.progressOf(id) ?? []);
+    return found.length > 0 ? found.reduce(slower) : undefined;
+  }
+
+  findings(): Finding[] {
+    if (this.#all.length === 0) return [];
+    const tally = { breaches: new Breaches(), judged: 0, inFlight: 0, waiting: 0 };
+    for (const runs of this.#all) runs.addTo(tally);
+    const says = 'each saga ends once, and has a timer until then';
+    return [{ name: 'every-saga-ends', says, kind: 'settled', of: 'sagas', ...tally }];
+  }
+}
