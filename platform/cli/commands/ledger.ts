@@ -21,7 +21,7 @@ interface Options {
   json?: true;
 }
 
-/** `tradewind ledger check`: computes every invariant from the stores, the log and the provider's book. */
+/** `tradewind ledger check`: checks the general invariants, and those that the running system declares. */
 export function ledger(program: Command, context: CommandContext): void {
   const parent = addCommandGroup(program, 'ledger', {
     summary: "check the platform's books",
@@ -30,8 +30,8 @@ export function ledger(program: Command, context: CommandContext): void {
   addCommand(parent, 'check', {
     summary: 'print one line for each invariant of the whole platform',
     description:
-      "Reads stores, log, read models and the payment provider's book, and prints one line for each invariant. " +
-      'Orders whose saga has not ended are in flight and not judged.',
+      'Reads stores, log and views, and prints one line for each invariant: the general ones, and those of the system. ' +
+      'What belongs to a saga that has not ended is in flight and not judged.',
     examples: [
       'ledger check',
       'ledger check --wait 60s',
@@ -50,7 +50,7 @@ export function ledger(program: Command, context: CommandContext): void {
     )
     .option(
       '--acknowledged <file...>',
-      'ids of orders that a client was told were accepted, one a line: each must be there',
+      'ids that a client was told were accepted, of orders, sagas or aggregates, one a line: each must be there',
     )
     .action(async ({ wait, acknowledged, json }: Options, command: Command) => {
       const place = resolveTarget(command, context);
