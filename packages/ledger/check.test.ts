@@ -1,13 +1,12 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
-import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import { viewStore } from '@tradewind/views/store/declared-port.ts';
 import { DurableViews } from '@tradewind/views/store/memory/store.ts';
 import { audit } from './audit.ts';
 import { Breaches } from './breaches.ts';
 import { exitCode } from './check-result.ts';
 import { broken, InnTestBed, lineOf } from './contract/inn-test-bed.ts';
-import { billing, bookings, bookingService, deskService, inn, onlyConfirmedHold, rooms } from './contract/inn.ts';
+import { billing, billingService, bookings, bookingService, deskService, inn, onlyConfirmedHold, rooms } from './contract/inn.ts';
 import { formatCheckResult } from './format.ts';
 import { invariant } from './invariant.ts';
 import type { LedgerSources } from './sources.ts';
@@ -203,8 +202,7 @@ describe('what cannot be judged', () => {
   });
 });
 
-test.each([1, 2, 3])('no check finds a breach while the system runs between its reads (seed %d)', async (seed) => {
-  const random = seededRandom(seed);
+test.each(['rooms', 'bookings'])('no breach is found wherever a saga starts and ends between the reads, %s first', async (first) => {
   const perRoom = invariant('a room is held as often as it is paid for', {
     from: [rooms, billing, bookings],
     key: 'roomId',
@@ -218,33 +216,39 @@ test.each([1, 2, 3])('no check finds a breach while the system runs between its 
     holds: ({ held, charged, confirmed }) => held === charged && charged === confirmed,
   });
   const system = inn(onlyConfirmedHold, perRoom);
-  let booked = 0;
-  const goOn = async () => {
-    booked += 1;
-    await bed.book(`${random.next() < 0.4 ? 'poor' : 'guest'}-${booked}`, `r${Math.floor(booked / 2)}`);
-    if (random.next() < 0.6) await bed.clock.sleep(random.next() * 300);
-  };
+  bed.system = { ...system, services: first === 'rooms' ? system.services : system.services.toReversed() };
+  // Two sagas are listed before and after three stores are read, and then comes the log.
+  const READS = 8;
+  for (let starts = 0; starts < READS; starts += 1)
+    for (let ends = starts; ends < READS; ends += 1) {
+      let reads = 0;
+      const sources = beforeEachRead(bed.sources, async () => {
+        if (reads === starts) {
+          await bed.replica('billing').stop();
+          await bed.book(`guest-${starts}-${ends}`);
+        }
+        if (reads === ends) await bed.open([billingService]).then(() => bed.clock.sleep(500));
+        reads += 1;
+      });
+      expect([starts, ends, broken(await bed.check({}, sources))]).toEqual([starts, ends, {}]);
+    }
+  expect(lineOf(await bed.settle(), 'only-confirmed-bookings-hold-rooms')).toMatchObject({ holds: true, judged: 36 });
+});
+
+function beforeEachRead(sources: LedgerSources, act: () => Promise<void>): LedgerSources {
   async function* later<Row>(read: () => AsyncIterable<Row>): AsyncIterable<Row> {
-    await goOn();
+    await act();
     yield* read();
   }
-  const { sources } = bed;
-  const slow: LedgerSources = {
+  return {
     ...sources,
-    log: { ...sources.log, ends: (topic) => goOn().then(() => sources.log.ends(topic)) },
+    log: { ...sources.log, ends: (topic) => act().then(() => sources.log.ends(topic)) },
     store: (name) => ({
       read: () => later(() => sources.store(name).read()),
       streams: (prefix) => later(() => sources.store(name).streams(prefix)),
     }),
   };
-  for (const services of [system.services, system.services.toReversed()]) {
-    bed.system = { ...system, services };
-    const result = await bed.check({}, slow);
-    expect(broken(result)).toEqual({});
-    expect(result.inFlight).toBeGreaterThan(0);
-  }
-  expect(broken(await bed.settle())).toEqual({});
-});
+}
 
 test('a check holds no more states than its limit, and finds what one without a limit finds', async () => {
   for (let index = 0; index < 60; index += 1) await bed.book(`${index % 3 ? 'guest' : 'poor'}-${index}`);

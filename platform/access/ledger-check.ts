@@ -10,8 +10,8 @@ import type { BrokerConnections } from './brokers.ts';
 
 /** While queue depths lag, a message in flight may be in none of them: a breach counts if it is still there after this time. */
 const DEPTHS_LAG_MS = 6_000;
-/** States beyond these go to a temporary file. */
-const MAX_STATES = 100_000;
+/** Some 50 MB of heap, which a pod of the charts has to spare. Further states go to a temporary file. */
+const MAX_STATES = 200_000;
 
 /** Asks the ledger, which reads by connections of its own. @param url of a database, by the name that `accessOf` gives it. */
 export function createLedgerCheck(

@@ -68,7 +68,7 @@ export class SagaRuns {
    * their effects. @param unpublished whether an event waited in some outbox.
    */
   async afterStores(sources: LedgerSources, unpublished: boolean): Promise<void> {
-    let isBehind = unpublished || undefined;
+    let isBehind: boolean | undefined = unpublished || undefined;
     for (const [id, at] of this.#triggered.entries())
       if (!this.#runs.get(id) && (!this.#context.predatesCheck(at) || (isBehind ??= await this.#isBehind())))
         this.#runs.set(id, { starting: true });
