@@ -6,7 +6,16 @@ import { audit } from './audit.ts';
 import { Breaches } from './breaches.ts';
 import { exitCode } from './check-result.ts';
 import { broken, InnTestBed, lineOf } from './contract/inn-test-bed.ts';
-import { billing, billingService, bookings, bookingService, deskService, inn, onlyConfirmedHold, rooms } from './contract/inn.ts';
+import {
+  billing,
+  billingService,
+  bookings,
+  bookingService,
+  deskService,
+  inn,
+  onlyConfirmedHold,
+  rooms,
+} from './contract/inn.ts';
 import { formatCheckResult } from './format.ts';
 import { invariant } from './invariant.ts';
 import type { LedgerSources } from './sources.ts';
@@ -33,9 +42,14 @@ async function bookThree() {
 /** Puts what `change` gives in the place of each event of a store. */
 function rewrite(service: string, change: (event: Envelope) => Envelope[]): void {
   const { events } = bed.memory.of(service).store;
-  events.splice(0, Infinity, ...events.flatMap(({ position, event }) => change(event).map((each) => ({ position, event: each }))));
+  events.splice(
+    0,
+    Infinity,
+    ...events.flatMap(({ position, event }) => change(event).map((each) => ({ position, event: each }))),
+  );
 }
-const isAt = ({ subject, streamversion }: Envelope, stream: string, version: number) => subject === stream && streamversion === version;
+const isAt = ({ subject, streamversion }: Envelope, stream: string, version: number) =>
+  subject === stream && streamversion === version;
 
 function viewRows() {
   const { generations } = bed.memory.keptBy('desk', viewStore, () => new DurableViews());
@@ -80,7 +94,8 @@ describe('a general invariant is broken', () => {
     ],
     [
       'by an event that was never published',
-      () => rewrite('rooms', (event) => (isAt(event, 'room-r1', 2) ? [event, { ...event, streamversion: 3 }] : [event])),
+      () =>
+        rewrite('rooms', (event) => (isAt(event, 'room-r1', 2) ? [event, { ...event, streamversion: 3 }] : [event])),
       'log-holds-every-event',
       /^room-r1: version 3 is in the store, but neither/,
     ],
@@ -202,38 +217,41 @@ describe('what cannot be judged', () => {
   });
 });
 
-test.each(['rooms', 'bookings'])('no breach is found wherever a saga starts and ends between the reads, %s first', async (first) => {
-  const perRoom = invariant('a room is held as often as it is paid for', {
-    from: [rooms, billing, bookings],
-    key: 'roomId',
-    initial: { held: 0, charged: 0, confirmed: 0 },
-    on: {
-      Held: (room) => ({ ...room, held: room.held + 1 }),
-      Released: (room) => ({ ...room, held: room.held - 1 }),
-      Charged: (room) => ({ ...room, charged: room.charged + 1 }),
-      Confirmed: (room) => ({ ...room, confirmed: room.confirmed + 1 }),
-    },
-    holds: ({ held, charged, confirmed }) => held === charged && charged === confirmed,
-  });
-  const system = inn(onlyConfirmedHold, perRoom);
-  bed.system = { ...system, services: first === 'rooms' ? system.services : system.services.toReversed() };
-  // Two sagas are listed before and after three stores are read, and then comes the log.
-  const READS = 8;
-  for (let starts = 0; starts < READS; starts += 1)
-    for (let ends = starts; ends < READS; ends += 1) {
-      let reads = 0;
-      const sources = beforeEachRead(bed.sources, async () => {
-        if (reads === starts) {
-          await bed.replica('billing').stop();
-          await bed.book(`guest-${starts}-${ends}`);
-        }
-        if (reads === ends) await bed.open([billingService]).then(() => bed.clock.sleep(500));
-        reads += 1;
-      });
-      expect([starts, ends, broken(await bed.check({}, sources))]).toEqual([starts, ends, {}]);
-    }
-  expect(lineOf(await bed.settle(), 'only-confirmed-bookings-hold-rooms')).toMatchObject({ holds: true, judged: 36 });
-});
+test.each(['rooms', 'bookings'])(
+  'no breach is found wherever a saga starts and ends between the reads, %s first',
+  async (first) => {
+    const perRoom = invariant('a room is held as often as it is paid for', {
+      from: [rooms, billing, bookings],
+      key: 'roomId',
+      initial: { held: 0, charged: 0, confirmed: 0 },
+      on: {
+        Held: (room) => ({ ...room, held: room.held + 1 }),
+        Released: (room) => ({ ...room, held: room.held - 1 }),
+        Charged: (room) => ({ ...room, charged: room.charged + 1 }),
+        Confirmed: (room) => ({ ...room, confirmed: room.confirmed + 1 }),
+      },
+      holds: ({ held, charged, confirmed }) => held === charged && charged === confirmed,
+    });
+    const system = inn(onlyConfirmedHold, perRoom);
+    bed.system = { ...system, services: first === 'rooms' ? system.services : system.services.toReversed() };
+    // Two sagas are listed before and after three stores are read, and then comes the log.
+    const READS = 8;
+    for (let starts = 0; starts < READS; starts += 1)
+      for (let ends = starts; ends < READS; ends += 1) {
+        let reads = 0;
+        const sources = beforeEachRead(bed.sources, async () => {
+          if (reads === starts) {
+            await bed.replica('billing').stop();
+            await bed.book(`guest-${starts}-${ends}`);
+          }
+          if (reads === ends) await bed.open([billingService]).then(() => bed.clock.sleep(500));
+          reads += 1;
+        });
+        expect([starts, ends, broken(await bed.check({}, sources))]).toEqual([starts, ends, {}]);
+      }
+    expect(lineOf(await bed.settle(), 'only-confirmed-bookings-hold-rooms')).toMatchObject({ holds: true, judged: 36 });
+  },
+);
 
 function beforeEachRead(sources: LedgerSources, act: () => Promise<void>): LedgerSources {
   async function* later<Row>(read: () => AsyncIterable<Row>): AsyncIterable<Row> {
@@ -280,7 +298,13 @@ describe('an audit', () => {
           event: ({ event }) => event && void seen.push(`${event.type} ${event.data.roomId}`),
           level: ({ level }) => void seen.push(level.name),
         },
-        findings: () => [{ ...finding, says: context.open({ postgres: () => 'tables', memory: () => 'memory' }), breaches: new Breaches() }],
+        findings: () => [
+          {
+            ...finding,
+            says: context.open({ postgres: () => 'tables', memory: () => 'memory' }),
+            breaches: new Breaches(),
+          },
+        ],
         summarize: () => ({ lines: ['All is well.'], fields: { guests: 1, holds: false } }),
       }),
     });

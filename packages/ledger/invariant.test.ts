@@ -11,7 +11,11 @@ const bed = new InnTestBed();
 /** The room r1 is held for a booking that is declined, then for one that is confirmed; r2 for another. */
 beforeAll(async () => {
   await bed.open();
-  for (const [bookingId, roomId] of [['poor-cy', 'r1'], ['ada', 'r1'], ['bo', 'r2']] as const) {
+  for (const [bookingId, roomId] of [
+    ['poor-cy', 'r1'],
+    ['ada', 'r1'],
+    ['bo', 'r2'],
+  ] as const) {
     await bed.book(bookingId, roomId);
     await bed.settle();
   }
@@ -28,7 +32,9 @@ const held = { from: [rooms], key: 'roomId', initial: 0, on: { Held: (times: num
 const counting = { ...held, initial: 0 };
 
 test('a key that does not hold is named with its sentence, or else with its state', async () => {
-  expect(await judge(invariant('it holds', { ...counting, holds: (times) => times < 2 || `held ${times} times` }))).toMatchObject({
+  expect(
+    await judge(invariant('it holds', { ...counting, holds: (times) => times < 2 || `held ${times} times` })),
+  ).toMatchObject({
     name: 'it-holds',
     kind: 'settled',
     judged: 2,
@@ -81,15 +87,26 @@ test('a function that throws is a breach that names it, and the check goes on', 
   };
   const holds = () => true;
   const firstBreach = async (declared: Audit) => (await judge(declared)).breaches[0];
-  expect(await firstBreach(invariant('it holds', { ...counting, on: { Held: fail }, holds }))).toBe('r1: the handler of Held failed: oops');
-  expect(await firstBreach(invariant('it holds', { ...counting, key: fail, holds }))).toBe('room-r1: the key of Held failed: oops');
+  expect(await firstBreach(invariant('it holds', { ...counting, on: { Held: fail }, holds }))).toBe(
+    'r1: the handler of Held failed: oops',
+  );
+  expect(await firstBreach(invariant('it holds', { ...counting, key: fail, holds }))).toBe(
+    'room-r1: the key of Held failed: oops',
+  );
   expect(await firstBreach(invariant('it holds', { ...counting, holds: fail }))).toBe('r1: "holds" failed: oops');
-  expect(await firstBreach(invariant('it holds', { ...counting, settled: fail, holds }))).toBe('r1: "settled" failed: oops');
+  expect(await firstBreach(invariant('it holds', { ...counting, settled: fail, holds }))).toBe(
+    'r1: "settled" failed: oops',
+  );
 });
 
 test('a state that JSON would lose is refused, though no state is spilled', async () => {
   const initial: { guests?: Set<string> } = {};
-  const declared = invariant('it holds', { ...held, initial, on: { Held: () => ({ guests: new Set(['ada']) }) }, holds: () => true });
+  const declared = invariant('it holds', {
+    ...held,
+    initial,
+    on: { Held: () => ({ guests: new Set(['ada']) }) },
+    holds: () => true,
+  });
   await expect(judge(declared)).rejects.toThrow('must return a state that is JSON on Held, without a Set');
 });
 
@@ -98,12 +115,22 @@ const spa = contract('spa', { events: { Held: z.object({ roomId: z.string() }) }
 
 test.each<[string, () => unknown]>([
   ['needs a sentence first', () => invariant(' ', { ...counting, holds })],
-  ['is JSON, without a Map', () => invariant('x', { ...held, initial: { by: new Map() }, on: { Held: (state) => state }, holds })],
+  [
+    'is JSON, without a Map',
+    () => invariant('x', { ...held, initial: { by: new Map() }, on: { Held: (state) => state }, holds }),
+  ],
   ['needs a handler in "on"', () => invariant('x', { ...counting, key: () => '', on: {}, holds })],
   ['both "always" and "settled"', () => invariant('x', { ...counting, always: true, settled: holds, holds })],
   [
     'rooms and bookings commit at different instants',
-    () => invariant('x', { ...counting, from: [rooms, bookings], on: { Held: (n) => n, Confirmed: (n) => n }, always: true, holds }),
+    () =>
+      invariant('x', {
+        ...counting,
+        from: [rooms, bookings],
+        on: { Held: (n) => n, Confirmed: (n) => n },
+        always: true,
+        holds,
+      }),
   ],
   ['reads spa, which is not in the system', () => inn(invariant('x', { ...counting, from: [spa], holds }))],
   // @ts-expect-error A system lists its invariants.

@@ -3,8 +3,14 @@ import fc from 'fast-check';
 import { States } from './states.ts';
 import { createSpillFile } from './system/spill-file.ts';
 
-const key = fc.oneof(fc.constantFrom('', '1', '01', '__proto__', 'a\0b', 'a\0c', '\ud800', '\ud801'), fc.string({ unit: 'binary', maxLength: 2 }));
-const writes = fc.array(fc.tuple(fc.nat(1), key, fc.constantFrom<unknown>(0, false, null, '', 'x', [1], { a: 1 })), { maxLength: 60, size: 'max' });
+const key = fc.oneof(
+  fc.constantFrom('', '1', '01', '__proto__', 'a\0b', 'a\0c', '\ud800', '\ud801'),
+  fc.string({ unit: 'binary', maxLength: 2 }),
+);
+const writes = fc.array(fc.tuple(fc.nat(1), key, fc.constantFrom<unknown>(0, false, null, '', 'x', [1], { a: 1 })), {
+  maxLength: 60,
+  size: 'max',
+});
 
 test('tables that spill behave as maps do, and together stay within their limit', () => {
   const property = fc.property(fc.integer({ min: 1, max: 8 }), writes, (maxStates, all) => {

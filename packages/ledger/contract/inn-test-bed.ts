@@ -49,7 +49,9 @@ export class InnTestBed extends SystemTestBed {
 /** `subject: detail` of the first breach of each invariant that is broken. */
 export function broken({ invariants }: CheckResult): Record<string, string> {
   return Object.fromEntries(
-    invariants.flatMap(({ name, breaches }) => breaches.first.slice(0, 1).map((each) => [name, `${each.subject}: ${each.detail}`])),
+    invariants.flatMap(({ name, breaches }) =>
+      breaches.first.slice(0, 1).map((each) => [name, `${each.subject}: ${each.detail}`]),
+    ),
   );
 }
 

@@ -33,12 +33,17 @@ async function start(declared: DeclaredService) {
   urls.set(name, url);
   const runtime = { clock, random, logger: pino({ level: 'silent' }), metrics: new Registry() };
   const ports = memory.portsOf(declared, runtime);
-  const store = ports.store && (await openPostgresEventStore({ url, topic: topicOf(name), name, clock, wakeup: memory.wakeup }));
+  const store =
+    ports.store && (await openPostgresEventStore({ url, topic: topicOf(name), name, clock, wakeup: memory.wakeup }));
   const lot = ports.lot && (await openPostgresParkingLot({ url }));
   const views = name === 'desk' ? await openPostgresViewStore({ url }) : undefined;
   const service = createService(declared, { ...ports, store, lot, adapters: new Map([[viewStore, views]]) }, runtime);
   await service.start();
-  closing.push(drop, () => Promise.all([store, lot, views, ports.log, ports.tasks].map((each) => each?.close())), () => service.stop());
+  closing.push(
+    drop,
+    () => Promise.all([store, lot, views, ports.log, ports.tasks].map((each) => each?.close())),
+    () => service.stop(),
+  );
   return createServiceHandler(service, runtime);
 }
 
@@ -62,9 +67,18 @@ beforeAll(async () => {
   );
   closing.push(() => execute('desk', `drop role ${reader}`));
   const book = handlers[system.services.findIndex(({ name }) => name === 'bookings')]!;
-  for (const [bookingId, roomId] of [['ada', 'r1'], ['poor-cy', 'r2'], ['bo', 'haunted']] as const) {
+  for (const [bookingId, roomId] of [
+    ['ada', 'r1'],
+    ['poor-cy', 'r2'],
+    ['bo', 'haunted'],
+  ] as const) {
     const headers = { 'x-caller': 'operator:olga', 'idempotency-key': bookingId, 'content-type': 'application/json' };
-    await book({ method: 'POST', path: '/bookings', headers, body: Buffer.from(JSON.stringify({ bookingId, roomId })) });
+    await book({
+      method: 'POST',
+      path: '/bookings',
+      headers,
+      body: Buffer.from(JSON.stringify({ bookingId, roomId })),
+    });
   }
 }, 60_000);
 afterAll(async () => {
@@ -83,7 +97,10 @@ test('a user who only reads can check a running system, and finds what is change
     expect(lineOf(result, name)).toMatchObject({ judged: 3 });
 
   await execute('desk', `delete from views.rows where key = 'ada'`);
-  await execute('bookings', `delete from events where stream = 'booking-ada' or (stream = 'booking-bo' and version > 1)`);
+  await execute(
+    'bookings',
+    `delete from events where stream = 'booking-ada' or (stream = 'booking-bo' and version > 1)`,
+  );
   expect(broken(await checkAsReader())).toMatchObject({
     'acknowledged-writes-exist': expect.stringMatching(/^booking-ada/),
     'every-saga-ends': expect.stringMatching(/^booking-bo: is stranded/),

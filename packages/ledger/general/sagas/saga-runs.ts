@@ -124,7 +124,9 @@ export class SagaRuns {
 
   #idStartedBy(service: string, { type, data }: Named): string | undefined {
     const { triggers, id: field } = this.#saga.definition;
-    const trigger = triggers.find((each) => each.type === 'start' && each.event.type === type && each.event.service === service);
+    const trigger = triggers.find(
+      (each) => each.type === 'start' && each.event.type === type && each.event.service === service,
+    );
     try {
       const id = (trigger?.read(data) as Record<string, unknown> | undefined)?.[field];
       return typeof id === 'string' ? id : undefined;

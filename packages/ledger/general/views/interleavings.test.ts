@@ -13,12 +13,19 @@ const foldOf = (add: (text: string, letter: string) => string) =>
     key: () => 'all',
     on: { Wrote: (row, { letter }) => ({ text: add(row?.text ?? '', letter) }) },
   }).fold;
-const [appending, sorting] = [foldOf((text, letter) => text + letter), foldOf((text, letter) => [...text, letter].sort().join(''))];
+const [appending, sorting] = [
+  foldOf((text, letter) => text + letter),
+  foldOf((text, letter) => [...text, letter].sort().join('')),
+];
 
 /** A partition with one event for each letter, of one key unless `keyOf` says otherwise. */
 function lane(letters: string, keyOf = (_: string) => letters): Lane {
   const events = [...letters].map((letter) => ({
-    ...encode(pen.Wrote.definition, { letter }, { id: letter, source: '', partitionkey: keyOf(letter), correlationid: '', causationid: '', now: 0 }),
+    ...encode(
+      pen.Wrote.definition,
+      { letter },
+      { id: letter, source: '', partitionkey: keyOf(letter), correlationid: '', causationid: '', now: 0 },
+    ),
     subject: keyOf(letter),
   }));
   return { length: events.length, at: (index) => events[index] };
