@@ -23,10 +23,13 @@ export async function gatherStore(declared: DeclaredService, sources: LedgerSour
   const decode = createDecode(declared);
   for await (const row of sources.store(service).read(listeners.flatMap(({ levels = [] }) => levels)))
     if (row.type === 'event') show({ type: 'event', service, envelope: row.envelope, event: decode(row.envelope) });
-    else if (row.type !== 'level') show({ ...row, service });
-    else
-      for (const { on, levels = [] } of listeners)
-        if (levels.some((prefix) => row.level.name.startsWith(prefix))) on.level?.({ ...row, service });
+    else if (row.type === 'level') showLevel({ ...row, service }, listeners);
+    else show({ ...row, service });
+}
+
+function showLevel(seen: Extract<Observation, { type: 'level' }>, listeners: Listener[]): void {
+  for (const { on, levels = [] } of listeners)
+    if (levels.some((prefix) => seen.level.name.startsWith(prefix))) on.level?.(seen);
 }
 
 /** Shows a service's topic, up to the end that it had at the start: a running system keeps writing. */

@@ -41,7 +41,7 @@ async function start(declared: DeclaredService) {
   await service.start();
   closing.push(
     drop,
-    () => Promise.all([store, lot, views, ports.log, ports.tasks].map((each) => each?.close())),
+    () => Promise.all([store, lot, views, ports.log, ports.tasks].map(async (each) => each?.close())),
     () => service.stop(),
   );
   return createServiceHandler(service, runtime);

@@ -19,7 +19,7 @@ const [appending, sorting] = [
 ];
 
 /** A partition with one event for each letter, of one key unless `keyOf` says otherwise. */
-function lane(letters: string, keyOf = (_: string) => letters): Lane {
+function lane(letters: string, keyOf: (letter: string) => string = () => letters): Lane {
   const events = [...letters].map((letter) => ({
     ...encode(
       pen.Wrote.definition,

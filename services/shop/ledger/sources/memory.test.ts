@@ -5,6 +5,16 @@ import { memoryEventStore } from '@tradewind/event-store/memory/store.ts';
 import { memorySources } from '@tradewind/ledger/memory/sources.ts';
 import type { LedgerSources } from '@tradewind/ledger/sources.ts';
 import { memoryLog } from '@tradewind/log/memory/log.ts';
+import { CommandAnswered } from '@tradewind/declaration/commands/engine-events.ts';
+import { part } from '@tradewind/declaration/parts/custom.ts';
+import { service } from '@tradewind/declaration/service.ts';
+import { assembleSystem } from '@tradewind/declaration/system.ts';
+import { check } from '@tradewind/ledger/check.ts';
+import { encode } from '@tradewind/messages/codec.ts';
+import { contract, type EventType } from '@tradewind/messages/contract.ts';
+import { PARTITIONS, topicOf } from '@tradewind/messages/names.ts';
+import { engine } from '@tradewind/sagas/domain/events.ts';
+import { z } from 'zod';
 import { VirtualClock } from '../../../../test/virtual-clock.ts';
 import { checkShop, shop } from '../contract/check-shop.ts';
 import { notification, sampleRun, SAMPLE_TIME, storeNames, type SampleRun } from '../contract/sample-run.ts';
@@ -13,9 +23,8 @@ import { writeBook, writeHistory, writeLog, writeNotifications, writeStore } fro
 import { memoryAdapters } from './memory.ts';
 
 /** Writes the run through memory adapters, and reads it back from what they keep. */
-async function throughPorts(run: SampleRun): Promise<LedgerSources> {
+async function throughPorts(run: SampleRun, memory = new SystemMemory()): Promise<LedgerSources> {
   const clock = new VirtualClock();
-  const memory = new SystemMemory();
   for (const name of storeNames)
     await writeStore(run, name, memoryEventStore({ topic: topics[name], name, clock, durable: memory.of(name).store }));
   await writeLog(run, memoryLog({ clock, durable: memory.log }));
@@ -67,4 +76,33 @@ test('while the queue of notifications has no leader, the check fails instead of
     code: 'tasks-unavailable',
     canRetry: true,
   });
+});
+
+test("an added service and the engine's events and levels break nothing, and the added store is checked", async () => {
+  const clock = new VirtualClock();
+  const memory = new SystemMemory();
+  const sources = await throughPorts(sampleRun(), memory);
+  const screening = contract('screening', { events: { Cleared: z.object({ orderId: z.string() }) } });
+  const system = assembleSystem(shop, [...shop.services, service(screening, [part({ create: () => ({}) })])]);
+  await memoryLog({ clock, durable: memory.log }).ensureTopics([
+    { name: topicOf('screening'), partitions: PARTITIONS },
+  ]);
+  const append = (name: string, stream: string, { definition }: EventType, data: object) => {
+    const lineage = { correlationid: 'o-flying', causationid: 'cause', partitionkey: 'o-flying' };
+    const events = [encode(definition, data, { ...lineage, id: stream, source: name, now: SAMPLE_TIME })];
+    const store = memoryEventStore({ topic: topicOf(name), name, clock, durable: memory.of(name).store });
+    return store.append([{ stream, expected: 'any', events }], {
+      levels: [{ name: `receipt:${stream}`, expected: 0, data: {} }],
+    });
+  };
+  await append('screening', 'screen:o-flying', screening.Cleared, { orderId: 'o-flying' });
+  await append('inventory', 'answers:o-flying', CommandAnswered, { outcome: 'done' });
+  await append('orders', 'saga-o-flying', engine.SagaStepDone, { step: 'screen' });
+  expect(await check(system, sources, { now: Infinity })).toMatchObject({ holds: true, orders: { placed: 4 } });
+
+  memory.of('screening').store.outbox.log.clear();
+  const { invariants } = await check(system, sources, { now: Infinity });
+  expect(invariants.filter((each) => !each.holds)).toMatchObject([
+    { name: 'log-holds-every-event', breaches: { first: [{ subject: 'screen:o-flying' }] } },
+  ]);
 });
