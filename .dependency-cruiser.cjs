@@ -1,5 +1,5 @@
-const { globSync, readFileSync } = require('node:fs');
-const { dirname } = require('node:path');
+const { globSync, readFileSync } = process.getBuiltinModule('node:fs');
+const { dirname } = process.getBuiltinModule('node:path');
 
 const TESTS = '\\.(test|contract)\\.ts$|/contract/';
 const WORKSPACE = '^((?:packages|services|platform)/[^/]+|operator)/';
@@ -92,7 +92,14 @@ module.exports = {
     forbid(
       'domain-is-pure',
       { path: '^((?:packages|services)/[^/]+)/domain/', pathNot: TESTS },
-      { pathNot: ['^$1/domain/', '^services/contracts/', '^packages/messages/', '^node_modules/zod/'] },
+      {
+        pathNot: [
+          '^$1/domain/',
+          '^services/contracts/',
+          '^packages/(messages/|declaration/commands/engine-events\\.ts$)',
+          '^node_modules/zod/',
+        ],
+      },
     ),
     forbid('sources-need-no-tests', { path: WORKSPACE, pathNot: TESTS }, { path: ['^test/', TESTS] }),
     forbid(

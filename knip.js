@@ -9,6 +9,7 @@ export default {
       entry: [
         'test/**/*.{js,ts}',
         'examples/**/*.ts',
+        'scripts/pack-blocks.ts',
         'platform/docs-generator/generate.ts',
         'jest.compat.config.js',
         'compat/behaviour/**/*.compat.ts',
@@ -25,6 +26,7 @@ export default {
     },
     'packages/*': { entry: ['**/*.test.ts', 'contract/*.ts', '**/*.contract.ts'], project: '**/*.ts' },
     'services/*': { entry: ['**/*.test.ts', 'contract/*.ts', '**/*.contract.ts'], project: '**/*.ts' },
+    'services/gateway': { entry: ['main.ts'] },
     'services/shop': {
       entry: [
         '{cli,start,up-compose,console-pod}.ts',

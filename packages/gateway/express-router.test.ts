@@ -18,7 +18,7 @@ import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { manifestOf } from '@tradewind/declaration/manifest.ts';
 import type { Part } from '@tradewind/declaration/part.ts';
 import { part } from '@tradewind/declaration/parts/custom.ts';
-import { callerOf, router } from '@tradewind/declaration/parts/router.ts';
+import { callerOf, router } from '@tradewind/declaration/express/router.ts';
 import { settings } from '@tradewind/declaration/parts/settings.ts';
 import { createService } from '@tradewind/declaration/runtime/create-service.ts';
 import { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';

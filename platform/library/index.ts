@@ -32,7 +32,7 @@ export { invariant } from '@tradewind/ledger/invariant.ts';
 // Parts that are written by hand.
 export { part } from '@tradewind/declaration/parts/custom.ts';
 export { handler, type CommandContext } from '@tradewind/declaration/parts/handler.ts';
-export { callerOf, router } from '@tradewind/declaration/parts/router.ts';
+export { callerOf, router } from '@tradewind/declaration/express/router.ts';
 export type { Part, PartContext, Port } from '@tradewind/declaration/part.ts';
 export { defineRoute, type Caller } from '@tradewind/chassis/http/route.ts';
 export { Problem } from '@tradewind/chassis/http/problem.ts';

@@ -10,6 +10,11 @@ declare module 'tradewind' {
   export type { Duration } from 'tradewind/messages/duration.ts';
   export { system } from 'tradewind/declaration/system.ts';
   export { service } from 'tradewind/declaration/service.ts';
+  export { aggregate } from 'tradewind/declaration/parts/aggregate.ts';
+  export { worker } from 'tradewind/declaration/parts/worker.ts';
+  export { saga } from 'tradewind/sagas/saga.ts';
+  export { view } from 'tradewind/views/view.ts';
+  export { post } from 'tradewind/declaration/routes/post.ts';
   export { get } from 'tradewind/declaration/routes/route.ts';
   export { port } from 'tradewind/declaration/parts/port.ts';
   export { settings } from 'tradewind/declaration/parts/settings.ts';
@@ -17,7 +22,7 @@ declare module 'tradewind' {
   export { invariant } from 'tradewind/ledger/invariant.ts';
   export { part } from 'tradewind/declaration/parts/custom.ts';
   export { handler, type CommandContext } from 'tradewind/declaration/parts/handler.ts';
-  export { callerOf, router } from 'tradewind/declaration/parts/router.ts';
+  export { callerOf, router } from 'tradewind/declaration/express/router.ts';
   export type { Part, PartContext, Port } from 'tradewind/declaration/part.ts';
   export { defineRoute, type Caller } from 'tradewind/chassis/http/route.ts';
   export { Problem } from 'tradewind/chassis/http/problem.ts';
@@ -375,21 +380,6 @@ declare module 'tradewind/chassis/keyed-queue.ts' {
   }
 }
 
-declare module 'tradewind/chassis/log-fields.ts' {
-  import type { Lineage } from 'tradewind/messages/envelope.ts';
-  /** Fields by which a log line is found from a trace. Their names are OpenTelemetry's. */
-  export interface TraceFields {
-    trace_id?: string;
-    span_id?: string;
-  }
-  /** What a line about a request says of its trace. */
-  export function traceFields(traceparent: string | undefined): TraceFields;
-  /** What a line about an event or a command says of its trace and its order. */
-  export function messageFields({ traceparent, correlationid, }: Pick<Lineage, 'traceparent' | 'correlationid'>): TraceFields & {
-    correlation_id: string;
-  };
-}
-
 declare module 'tradewind/chassis/logger.ts' {
   export type { Logger } from 'pino';
 }
@@ -693,6 +683,192 @@ declare module 'tradewind/chassis/wakeup.ts' {
   export function localWakeup(): Wakeup;
 }
 
+declare module 'tradewind/declaration/commands/aggregate-executor.ts' {
+  import { type VersionedState } from 'tradewind/event-store/aggregates.ts';
+  import type { Named } from 'tradewind/messages/contract.ts';
+  import type { PartContext } from 'tradewind/declaration/part.ts';
+  import type { Execution, ExecutionContext, Executor } from 'tradewind/declaration/commands/guard.ts';
+  import { type Decided } from 'tradewind/declaration/commands/own-events.ts';
+  /** The definition of an aggregate, without the types of its messages and its state. */
+  export interface AggregateRules {
+    name: string;
+    id: string;
+    initial: unknown;
+    decide: Record<string, (command: unknown, state: unknown, world: {
+      now: number;
+    }) => Decided<Named>>;
+    evolve: Record<string, (state: unknown, event: unknown) => unknown>;
+    snapshots?: string;
+  }
+  /** A decision of an aggregate, with the state that it was made on. */
+  export interface AggregateExecution extends Execution {
+    before?: VersionedState<unknown>;
+    events: Named[];
+  }
+  /** Loads aggregates and decides their commands. States are frozen, since a changed one would be wrong in the cache. */
+  export class AggregateExecutor implements Executor {
+    #private;
+    readonly actsOutside = false;
+    constructor(rules: AggregateRules, context: PartContext);
+    /** The state of an aggregate as the store holds it now; version 0 if it has no events. */
+    load(id: string): Promise<VersionedState<unknown>>;
+    inTurn<T>({ data }: Named, _: unknown, work: () => Promise<T>): Promise<T>;
+    execute({ type, data }: Named, { lineage, fresh }: ExecutionContext): Promise<AggregateExecution>;
+  }
+}
+
+declare module 'tradewind/declaration/commands/engine-events.ts' {
+  import { z } from 'zod';
+  /** A message inside another, in the version that it was written in. */
+  export const wireMessage: z.ZodObject<{
+    type: z.ZodString;
+    data: z.ZodUnknown;
+  }, z.core.$strip>;
+  /** The runtime's own answer to a command. Its `causationid` is the id of that command. */
+  export const CommandAnswered: import("tradewind/messages/contract.ts").EventType<"CommandAnswered", {
+    outcome: "done";
+  } | {
+    outcome: "rejected";
+    detail: string;
+  } | {
+    outcome: "events";
+    events: {
+      type: string;
+      data: unknown;
+    }[];
+  }, "engine"> & {
+    readonly definition: {
+      schema: z.ZodDiscriminatedUnion<[z.ZodObject<{
+        outcome: z.ZodLiteral<"done">;
+      }, z.core.$strip>, z.ZodObject<{
+        outcome: z.ZodLiteral<"rejected">;
+        detail: z.ZodString;
+      }, z.core.$strip>, z.ZodObject<{
+        outcome: z.ZodLiteral<"events">;
+        events: z.ZodArray<z.ZodObject<{
+          type: z.ZodString;
+          data: z.ZodUnknown;
+        }, z.core.$strip>>;
+      }, z.core.$strip>], "outcome">;
+    };
+  };
+  /** Extension attributes by which a compensation names the command that it undoes. */
+  export interface UndoAttributes {
+    /** The id of that command. */
+    undoes?: string;
+    /** Its wire type, without the version. */
+    undoestype?: string;
+    /** Wire types of the events that say it had no effect, without versions, separated by spaces. */
+    undoesunless?: string;
+  }
+}
+
+declare module 'tradewind/declaration/commands/guard.ts' {
+  import type { StreamWrite } from 'tradewind/event-store/port.ts';
+  import type { CommandType, Named } from 'tradewind/messages/contract.ts';
+  import type { Refusal } from 'tradewind/messages/decider.ts';
+  import type { Lineage } from 'tradewind/messages/envelope.ts';
+  import type { Consumer } from 'tradewind/tasks/port.ts';
+  import type { Part, PartContext } from 'tradewind/declaration/part.ts';
+  /** Runs the user's code for some commands. */
+  export interface Executor {
+    /** Whether `execute` has effects that no transaction takes back. */
+    readonly actsOutside: boolean;
+    /** Runs `work` when no other command for the same thing does, so that they do not conflict in the store. */
+    inTurn<T>(command: Named, lineage: Lineage, work: () => Promise<T>): Promise<T>;
+    execute(command: Named, context: ExecutionContext): Promise<Execution>;
+  }
+  export interface ExecutionContext {
+    /** Its `causationid` is the id of the command. */
+    lineage: Lineage;
+    /** The id of the command that this one undoes. */
+    undoes?: string | undefined;
+    /** Decide on what the store holds now, not on memory. */
+    fresh: boolean;
+  }
+  /** A decision that is not committed yet. A write without events checks the version that it was made on. */
+  export interface Execution {
+    write?: StreamWrite;
+    refusal?: Refusal;
+    committed?(): void;
+  }
+  /**
+   * Stands before aggregates and workers. It answers a repeated command without a second effect, refuses one that its
+   * compensation overtook, and passes a compensation on only if there is something to undo. Receipts commit with the events.
+   */
+  export class Guard {
+    #private;
+    constructor(context: PartContext);
+    /** @returns what starts the consumers of these commands */
+    register(commands: readonly CommandType[], executor: Executor): () => Promise<Consumer[]>;
+  }
+  /** The guard of a service, which all of its aggregates and workers share. */
+  export const guard: Part<Guard, never>;
+}
+
+declare module 'tradewind/declaration/commands/own-events.ts' {
+  import type { ServiceRuntime } from 'tradewind/chassis/service.ts';
+  import type { Contract, EventType, Named } from 'tradewind/messages/contract.ts';
+  import type { Lineage, NewEvent } from 'tradewind/messages/envelope.ts';
+  /** What the user's code may return: an event, several, or none. */
+  export type Decided<Event> = Event | readonly Event[] | undefined;
+  /** The names of the events in what a function returns. */
+  export type NamesIn<Result> = Result extends readonly (infer Event)[] ? NamesIn<Event> : Result extends Named ? Result['type'] : never;
+  /**
+   * Checks what the user's code returned against the contract, since readers trust stored events.
+   * @returns the events as they are stored, without fields that their schemas do not know
+   * @throws CodedError `message-type-unknown` · `message-invalid`
+   */
+  export function checkEvents(contract: Contract, decided: Decided<Named>): Named[];
+  export function eventTypeOf({ service, events }: Contract, event: Named): EventType;
+  /** Makes the envelopes of one decision, which all have the same key and cause. */
+  export class EventWriter {
+    #private;
+    constructor({ contract, runtime }: {
+      contract: Contract;
+      runtime: Pick<ServiceRuntime, 'clock' | 'random'>;
+    }, partitionkey: string, lineage: Lineage);
+    /** Events of the service's own contract. */
+    events(events: readonly Named[]): NewEvent[];
+    message({ definition }: Pick<EventType, 'definition'>, data: unknown, id?: string): NewEvent;
+  }
+}
+
+declare module 'tradewind/declaration/commands/stream-id.ts' {
+  /** An id is part of the names of streams, commands and receipts, which brokers and stores limit. */
+  export const MAX_ID_BYTES = 128;
+  export const ID_RULE = "An id is a text of 1 to 128 bytes without slashes and control characters.";
+  export function isStreamId(id: unknown): id is string;
+  /** The id in a field of a message. @throws Refusal `id-invalid` */
+  export function readStreamId(data: unknown, field: string): string;
+  /** The names of the fields of `Data` that always hold a text. */
+  export type TextField<Data> = {
+    [Field in keyof Data & string]: Data[Field] extends string ? Field : never;
+  }[keyof Data & string];
+}
+
+declare module 'tradewind/declaration/express/router.ts' {
+  import type { ProblemKinds } from 'tradewind/chassis/http/problem.ts';
+  import type { RequestHandler } from 'express';
+  import type { Needs, Part, PartContext } from 'tradewind/declaration/part.ts';
+  import { type RouteOptions } from 'tradewind/declaration/routes/route.ts';
+  export { callerOf } from 'tradewind/chassis/http/express/serve-in-memory.ts';
+  interface RouterOptions extends Omit<RouteOptions, 'owner'>, Needs {
+    uses?: readonly Part[];
+    /** The codes of the `Problem`s and `Refusal`s that the router throws, besides the general ones. */
+    problems?: ProblemKinds;
+  }
+  type CreateRouter = (context: PartContext) => RequestHandler;
+  /**
+   * Declares an Express router that answers a path and all beneath it. It becomes ordinary routes, so the gateway checks
+   * the token and the service checks the role before it runs. `callerOf(request)` says who calls.
+   */
+  export function router(path: string, create: CreateRouter, options: RouterOptions & {
+    store: true;
+  }): Part<undefined>;
+  export function router(path: string, create: CreateRouter, options?: RouterOptions): Part<undefined, never>;
+}
+
 declare module 'tradewind/declaration/handled-events.ts' {
   import { type Contract, type DataOf, type EventType } from 'tradewind/messages/contract.ts';
   /** What the functions of a view or an invariant know of an event besides its data. */
@@ -752,6 +928,8 @@ declare module 'tradewind/declaration/part.ts' {
     store?: boolean;
     /** Migrates the event store in the place of its own migration, which it must call. */
     storeMigration?: (url: string) => Promise<void>;
+    /** The part has the streams `NAME-ID` in that store. No other part may have a name that would share them. */
+    streams?: string;
     /** Commands that the part consumes. The runtime declares their queues, unless they have an exchange of their own. */
     handles?: readonly CommandType[];
     /**
@@ -870,6 +1048,52 @@ declare module 'tradewind/declaration/part.ts' {
   }
 }
 
+declare module 'tradewind/declaration/parts/aggregate.ts' {
+  import { type CommandType, type Contract, type DataOf, type EventIn } from 'tradewind/messages/contract.ts';
+  import { AggregateExecutor, type AggregateRules } from 'tradewind/declaration/commands/aggregate-executor.ts';
+  import type { Decided, NamesIn } from 'tradewind/declaration/commands/own-events.ts';
+  import type { TextField } from 'tradewind/declaration/commands/stream-id.ts';
+  import type { Part } from 'tradewind/declaration/part.ts';
+  import type { Readable } from 'tradewind/declaration/routes/route.ts';
+  type Decisions<C extends Contract, State> = {
+    [Name in keyof C['commands']]?: (command: DataOf<C['commands'][Name]>, state: State, world: {
+      now: number;
+    }) => Decided<EventIn<C>>;
+  };
+  type Evolutions<C extends Contract, State> = {
+    [Name in keyof C['events']]?: (state: State, event: DataOf<C['events'][Name]>) => State;
+  };
+  type Emitted<D> = {
+    [Name in keyof D]: D[Name] extends (...args: never[]) => infer R ? NamesIn<R> : never;
+  }[keyof D];
+  export interface AggregateDefinition<C extends Contract, State, D> {
+    /** The field of each of its commands that names the aggregate. */
+    id: TextField<DataOf<C['commands'][keyof NoInfer<D> & keyof C['commands']]>>;
+    initial: State;
+    /** For each command, the events that follow. It throws a `Refusal` if the state does not allow the command. */
+    decide: D;
+    /** For each event that changes the state, the new state. */
+    evolve: Evolutions<C, NoInfer<State>>;
+    /** Stores the state as JSON after every 200 events. Change this name whenever `evolve` or the shape of the state changes. */
+    snapshots?: string;
+  }
+  export interface Aggregate<Emits extends string = string> extends Part<AggregateExecutor, Emits>, Readable {
+    readonly kind: 'aggregate';
+    readonly name: string;
+    readonly rules: AggregateRules;
+    readonly commands: readonly CommandType[];
+  }
+  /**
+   * Declares an event-sourced aggregate, as pure functions. Each has the stream `NAME-ID`.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function aggregate<C extends Contract, State, D extends Decisions<C, NoInfer<State>>>(contract: C, name: string, definition: AggregateDefinition<C, State, D>): Aggregate<Emitted<D>>;
+  export function isAggregate(part: {
+    kind: string;
+  }): part is Aggregate;
+  export {};
+}
+
 declare module 'tradewind/declaration/parts/custom.ts' {
   import type { CreatedPart, Needs, Part, PartContext } from 'tradewind/declaration/part.ts';
   interface CustomPart<Value> extends Needs {
@@ -927,28 +1151,6 @@ declare module 'tradewind/declaration/parts/port.ts' {
   }): part is Port;
 }
 
-declare module 'tradewind/declaration/parts/router.ts' {
-  import type { ProblemKinds } from 'tradewind/chassis/http/problem.ts';
-  import type { RequestHandler } from 'express';
-  import type { Needs, Part, PartContext } from 'tradewind/declaration/part.ts';
-  import { type RouteOptions } from 'tradewind/declaration/routes/route.ts';
-  export { callerOf } from 'tradewind/chassis/http/express/serve-in-memory.ts';
-  interface RouterOptions extends Omit<RouteOptions, 'owner'>, Needs {
-    uses?: readonly Part[];
-    /** The codes of the `Problem`s and `Refusal`s that the router throws, besides the general ones. */
-    problems?: ProblemKinds;
-  }
-  type CreateRouter = (context: PartContext) => RequestHandler;
-  /**
-   * Declares an Express router that answers a path and all beneath it. It becomes ordinary routes, so the gateway checks
-   * the token and the service checks the role before it runs. `callerOf(request)` says who calls.
-   */
-  export function router(path: string, create: CreateRouter, options: RouterOptions & {
-    store: true;
-  }): Part<undefined>;
-  export function router(path: string, create: CreateRouter, options?: RouterOptions): Part<undefined, never>;
-}
-
 declare module 'tradewind/declaration/parts/settings.ts' {
   import type { z } from 'zod';
   import type { Settings } from 'tradewind/declaration/part.ts';
@@ -957,6 +1159,35 @@ declare module 'tradewind/declaration/parts/settings.ts' {
   export function isSettings(part: {
     kind: string;
   }): part is Settings;
+}
+
+declare module 'tradewind/declaration/parts/worker.ts' {
+  import type { CommandType, DataOf, Named } from 'tradewind/messages/contract.ts';
+  import { type Decided, type NamesIn } from 'tradewind/declaration/commands/own-events.ts';
+  import type { Part, PartContext } from 'tradewind/declaration/part.ts';
+  export interface WorkContext extends Pick<PartContext, 'use' | 'runtime' | 'http'> {
+    /** The same for every attempt at this command. Give it to the outside as its idempotency key. */
+    key: string;
+    /** For a compensation, the `key` of the command that it undoes. */
+    undoes: string | undefined;
+  }
+  interface WorkerDefinition<Command extends CommandType, Result> {
+    /** Ports and settings that `run` gets from `use`. */
+    uses?: readonly Part[];
+    /** May run more than once for a key. It throws a `Refusal` to reject the command; any other error is retried. */
+    run(command: DataOf<Command>, context: WorkContext): Result | Promise<Result>;
+  }
+  /** Declares the handler of a command that acts outside, through a port. Its events go to the stream `COMMAND:SAGA-ID`. */
+  export function worker<Command extends CommandType, Result extends Decided<Named> | void>(command: Command, { uses, run }: WorkerDefinition<Command, Result>): Part<undefined, NamesIn<Result>>;
+  export {};
+}
+
+declare module 'tradewind/declaration/routes/post.ts' {
+  import type { CommandType } from 'tradewind/messages/contract.ts';
+  import type { Part } from 'tradewind/declaration/part.ts';
+  import { type RouteOptions, type Writable } from 'tradewind/declaration/routes/route.ts';
+  /** Declares a `POST` that hands a command to an aggregate of this service, starts a saga, or cancels one. */
+  export function post(path: string, target: CommandType | Writable, options?: RouteOptions): Part<unknown, never>;
 }
 
 declare module 'tradewind/declaration/routes/route.ts' {
@@ -1066,7 +1297,7 @@ declare module 'tradewind/declaration/service.ts' {
   import type { z } from 'zod';
   import type { Needs, Part, Port } from 'tradewind/declaration/part.ts';
   /** The needs of all parts of a service, each thing once. */
-  export type ServiceNeeds = Required<Omit<Needs, 'storeMigration'>> & Pick<Needs, 'storeMigration'>;
+  export type ServiceNeeds = Required<Omit<Needs, 'storeMigration' | 'streams'>> & Pick<Needs, 'storeMigration'>;
   export interface ServiceOptions {
     /** The parameter of its paths, such as `bookingId`, whose value the logs of a request show as `correlation_id`. */
     readonly correlatedBy?: string;
@@ -1532,6 +1763,7 @@ declare module 'tradewind/ledger/audit.ts' {
   import type { Contract, EventIn, Named } from 'tradewind/messages/contract.ts';
   import type { Breaches } from 'tradewind/ledger/breaches.ts';
   import type { CheckResult, InvariantResult } from 'tradewind/ledger/check-result.ts';
+  import type { SagaProgress } from 'tradewind/ledger/saga-progress.ts';
   import type { LedgerSources, StoreRow } from 'tradewind/ledger/sources.ts';
   import type { StateTable } from 'tradewind/ledger/states.ts';
   /** One or more invariants that are written by hand, for what a keyed fold cannot say. */
@@ -1560,7 +1792,6 @@ declare module 'tradewind/ledger/audit.ts' {
      */
     sagaProgress(id: string): SagaProgress | undefined;
   }
-  export type SagaProgress = 'ended' | 'waiting' | 'in-flight';
   export interface AuditRun<Event = Named> {
     /** Shown in this order: the acknowledged ids, each store as of one instant, the log. */
     on?: Handlers<Event>;
@@ -1702,6 +1933,27 @@ declare module 'tradewind/ledger/invariant.ts' {
   export {};
 }
 
+declare module 'tradewind/ledger/postgres/snapshot.ts' {
+  import type pg from 'pg';
+  /** One database as of one instant. */
+  export interface Snapshot {
+    /** Rows of a query, fetched in batches. Read one query to its end before the next. */
+    rows<Row extends pg.QueryResultRow>(query: string, values?: unknown[]): AsyncIterable<Row>;
+  }
+  /**
+   * Reads a database as of one instant, on a read-only connection that is closed at the end.
+   * @throws CodedError `source-unavailable` (canRetry)
+   */
+  export function snapshot<T>(url: string, read: (from: Snapshot) => AsyncIterable<T>): AsyncIterable<T>;
+}
+
+declare module 'tradewind/ledger/saga-progress.ts' {
+  /** How far a saga is. `waiting`: for a time or an outside event, so that nothing of it is in flight. */
+  export type SagaProgress = 'ended' | 'waiting' | 'in-flight';
+  /** The progress of two sagas together. If one of them waits, it is of no use to wait for the other. */
+  export function slower(a: SagaProgress | undefined, b: SagaProgress | undefined): SagaProgress;
+}
+
 declare module 'tradewind/ledger/sources.ts' {
   import type { SystemMemory } from 'tradewind/declaration/runtime/memory-ports.ts';
   import type { Level, StoredResponse } from 'tradewind/event-store/port.ts';
@@ -1712,7 +1964,7 @@ declare module 'tradewind/ledger/sources.ts' {
   /** Everything that the ledger reads: data at rest, never an answer of a service. */
   export interface LedgerSources {
     store(service: string): StoreSource;
-    log: Pick<Log, 'read' | 'ends'>;
+    log: Pick<Log, 'read' | 'ends' | 'lag'>;
     tasks: Pick<Tasks, 'depths' | 'deadLetters'>;
     /** What the consumer groups of all services have parked or dropped. */
     setAside(): AsyncIterable<ExcludedRecord & {
@@ -2337,17 +2589,6 @@ declare module 'tradewind/log/port.ts' {
   export const MAX_MESSAGE_BYTES = 1000000;
 }
 
-declare module 'tradewind/log/trace-handling.ts' {
-  import { type Tracer } from 'tradewind/chassis/tracer.ts';
-  import type { LogRecord } from 'tradewind/log/port.ts';
-  /** Records a span for each record that `handle` handles. It gets the record with the trace context of that span. */
-  export function traceHandling(handle: (record: LogRecord) => Promise<void>, { tracer, system, group }: {
-    tracer: Tracer;
-    system: string;
-    group: string;
-  }): (record: LogRecord) => Promise<void>;
-}
-
 declare module 'tradewind/log/unreadable.ts' {
   import { type LogRecord } from 'tradewind/log/port.ts';
   interface UnreadableRecord extends Pick<LogRecord, 'topic' | 'partition' | 'offset' | 'at'> {
@@ -2416,7 +2657,7 @@ declare module 'tradewind/messages/codec.ts' {
 }
 
 declare module 'tradewind/messages/contract.ts' {
-  import type { z } from 'zod';
+  import { z } from 'zod';
   import { type MessageDefinition } from 'tradewind/messages/define-message.ts';
   import { type Exchange } from 'tradewind/messages/names.ts';
   import type { Versioned } from 'tradewind/messages/versions.ts';
@@ -2704,6 +2945,662 @@ declare module 'tradewind/messages/versions.ts' {
   }
   /** Begins the versions of a message: `versions(first).next(second, (old) => …)`. */
   export function versions<Schema extends z.ZodType>(first: Schema): Versioned<Schema>;
+}
+
+declare module 'tradewind/sagas/definition.ts' {
+  import type { OutgoingTask, StreamWrite } from 'tradewind/event-store/port.ts';
+  import type { Part } from 'tradewind/declaration/part.ts';
+  import type { Decided } from 'tradewind/declaration/commands/own-events.ts';
+  import type { CommandType, Contract, EventType, Named } from 'tradewind/messages/contract.ts';
+  import type { Lineage } from 'tradewind/messages/envelope.ts';
+  import type { Plan, SagaEvent } from 'tradewind/sagas/domain/events.ts';
+  import type { Cancellation } from 'tradewind/sagas/domain/state.ts';
+  import type { Conclusion } from 'tradewind/sagas/domain/transition.ts';
+  /** A saga as the engine runs it, without the types of its messages. `saga.ts` builds it. */
+  export interface SagaDefinition {
+    name: string;
+    contract: Contract;
+    /** Schema and versions of its input. */
+    input: EventType;
+    /** The field of the input that names the saga. */
+    id: string;
+    /** For new sagas. */
+    plan: Plan;
+    /** Steps and compensations by name, the retired ones too. */
+    steps: ReadonlyMap<string, StepDefinition>;
+    triggers: readonly Trigger[];
+    started?(input: unknown): Decided<Named>;
+    confirmed?(input: unknown): Decided<Named>;
+    cancelled?(input: unknown, why: Cancellation): Decided<Named>;
+    subject?: Part<SagaSubject>;
+    format?: SagaFormat;
+    operatorRoutes?: boolean;
+  }
+  export type StepDefinition = CommandStep | EventStep | TimeStep;
+  export interface CommandStep {
+    kind: 'command';
+    name: string;
+    send: CommandType;
+    data(input: unknown, answers: Record<string, unknown>): unknown;
+    done: readonly EventType[];
+    rejected: readonly EventType[];
+    key?: string;
+    reason: string;
+    detail?(event: unknown): string;
+    timeoutMs?: number;
+    attempts: number;
+    /** The name of its compensation. */
+    undo?: string;
+    /** For a compensation, the name of the step that it undoes. */
+    undoes?: string;
+  }
+  export interface EventStep {
+    kind: 'event';
+    name: string;
+    event: EventType;
+    key: string;
+    timeoutMs?: number;
+  }
+  export interface TimeStep {
+    kind: 'time';
+    name: string;
+    timeoutMs: number;
+  }
+  /** An event that starts or cancels a saga. `read` returns undefined for one that does not. */
+  export type Trigger = {
+    type: 'start';
+    event: EventType;
+    read(data: unknown): unknown;
+  } | {
+    type: 'cancel';
+    event: EventType;
+    read(data: unknown): ({
+      id: string;
+    } & Cancellation) | undefined;
+  };
+  /** An aggregate of the saga's own service that is confirmed or cancelled in the same commit as the saga. */
+  export interface SagaSubject {
+    /** @param fresh from the store, not from memory. */
+    load(id: string, fresh: boolean): Promise<LoadedSubject>;
+  }
+  export interface LoadedSubject {
+    /** Why it is cancelled already, if it is. The saga is then cancelled for that reason, and never confirmed. */
+    cancelledFor?: string | undefined;
+    /** What commits with the saga's outcome. The write expects the version that was loaded, even if it has no events. */
+    conclude(conclusion: Conclusion, lineage: Lineage): {
+      write: StreamWrite;
+      tasks: OutgoingTask[];
+      committed(): void;
+    };
+  }
+  /** For a saga that was stored by other code before: it goes on writing what that code and its readers know. */
+  export interface SagaFormat<Event extends Named = Named> {
+    /** The events to store: some of the service's contract, and `event` itself where they cannot say all of it. */
+    write(event: SagaEvent, id: string): (Event | SagaEvent)[];
+    /** What a stored event of the contract means to the engine. */
+    read(event: Event): SagaEvent | undefined;
+    /** Id and `subject` of a step's command, if not the engine's. Its answers are then found by the step's `key`. */
+    command(step: string, input: never, resumed: number): {
+      id: string;
+      subject: string;
+    } | undefined;
+    timerId(id: string): string;
+  }
+}
+
+declare module 'tradewind/sagas/domain/events.ts' {
+  import { wireMessage } from 'tradewind/declaration/commands/engine-events.ts';
+  import { type EventIn } from 'tradewind/messages/contract.ts';
+  import { z } from 'zod';
+  const planSchema: z.ZodObject<{
+    steps: z.ZodArray<z.ZodArray<z.ZodString>>;
+    afterwards: z.ZodArray<z.ZodArray<z.ZodString>>;
+  }, z.core.$strip>;
+  /** The steps of one saga, by name. */
+  export type Plan = z.infer<typeof planSchema>;
+  /** How the engine stores the progress of any saga. Names of steps and reasons are open: each system has its own. */
+  export const engine: import("tradewind/messages/contract.ts").ContractOf<"engine", {}, {
+    SagaStarted: {
+      schema: z.ZodObject<{
+        input: z.ZodObject<{
+          type: z.ZodString;
+          data: z.ZodUnknown;
+        }, z.core.$strip>;
+        plan: z.ZodObject<{
+          steps: z.ZodArray<z.ZodArray<z.ZodString>>;
+          afterwards: z.ZodArray<z.ZodArray<z.ZodString>>;
+        }, z.core.$strip>;
+      }, z.core.$strip>;
+      summary: string;
+    };
+    SagaStepDone: {
+      schema: z.ZodObject<{
+        step: z.ZodString;
+        answer: z.ZodOptional<z.ZodObject<{
+          type: z.ZodString;
+          data: z.ZodUnknown;
+        }, z.core.$strip>>;
+      }, z.core.$strip>;
+      summary: string;
+    };
+    SagaStepResent: {
+      schema: z.ZodObject<{
+        step: z.ZodString;
+        attempt: z.ZodInt;
+      }, z.core.$strip>;
+      summary: string;
+    };
+    SagaCompensating: {
+      schema: z.ZodObject<{
+        reason: z.ZodString;
+        detail: z.ZodOptional<z.ZodString>;
+        steps: z.ZodArray<z.ZodString>;
+      }, z.core.$strip>;
+      summary: string;
+    };
+    SagaCompensationFailed: {
+      schema: z.ZodObject<{
+        step: z.ZodString;
+        detail: z.ZodString;
+      }, z.core.$strip>;
+      summary: string;
+    };
+    SagaResumed: {
+      schema: z.ZodObject<{
+        step: z.ZodString;
+        by: z.ZodString;
+      }, z.core.$strip>;
+      summary: string;
+    };
+    SagaEnded: {
+      schema: z.ZodObject<{
+        outcome: z.ZodEnum<{
+          confirmed: "confirmed";
+          cancelled: "cancelled";
+        }>;
+      }, z.core.$strip>;
+      summary: string;
+    };
+  }>;
+  export type SagaEvent = EventIn<typeof engine>;
+  /** An input in its first version, as a format reads it from an event of its own. */
+  export function firstInput(data: unknown): z.infer<typeof wireMessage>;
+  export {};
+}
+
+declare module 'tradewind/sagas/domain/state.ts' {
+  import type { WireMessage } from 'tradewind/messages/codec.ts';
+  import type { Plan, SagaEvent } from 'tradewind/sagas/domain/events.ts';
+  /** How far one saga is. Snapshots store this: another shape needs another schema in `runtime/sagas.ts`. */
+  export type SagaState = {
+    status: 'absent';
+  } | Underway | CompensationFailed | Ended;
+  /** `running`: it may yet be cancelled. `completing`: it is confirmed, and does the steps that follow. */
+  export interface Underway {
+    status: 'running' | 'completing' | 'compensating';
+    input: WireMessage;
+    plan: Plan;
+    /** What the saga works through: its plan, or its compensations. */
+    stages: string[][];
+    /** Steps that are done, with their answers. */
+    done: {
+      step: string;
+      answer?: WireMessage;
+    }[];
+    /** The steps of the first stage that is not done. */
+    pending: PendingStep[];
+    cancellation?: Cancellation;
+  }
+  /** A compensation, or a step after the confirmation, was rejected. The saga waits for an operator. */
+  export interface CompensationFailed {
+    status: 'compensation-failed';
+    step: string;
+    detail: string;
+    halted: Underway;
+  }
+  export interface Ended {
+    status: 'ended';
+    outcome: 'confirmed' | 'cancelled';
+    input?: WireMessage;
+    cancellation?: Cancellation;
+  }
+  export interface Cancellation {
+    reason: string;
+    detail?: string;
+  }
+  export interface PendingStep {
+    step: string;
+    /** How often the saga has asked for it. Another attempt keeps the id of the command. */
+    attempt: number;
+    /** How often an operator has had it tried again. Each resumption gets an id of its own. */
+    resumed: number;
+  }
+  export const absent: SagaState;
+  /** Steps that the saga waits for. */
+  export function pendingSteps(saga: SagaState): PendingStep[];
+  /** The saga as it runs, or as it will go on when it is resumed. */
+  export function underway(saga: SagaState): Underway | undefined;
+  export function isDone({ done }: Underway, step: string): boolean;
+  /** Never throws; an event that does not follow from `saga` changes nothing. */
+  export function evolve(saga: SagaState, event: SagaEvent): SagaState;
+}
+
+declare module 'tradewind/sagas/domain/transition.ts' {
+  import type { WireMessage } from 'tradewind/messages/codec.ts';
+  import { type Plan, type SagaEvent } from 'tradewind/sagas/domain/events.ts';
+  import { type Cancellation, type PendingStep, type SagaState } from 'tradewind/sagas/domain/state.ts';
+  /** What a saga reacts to. */
+  export type SagaInput = {
+    type: 'start';
+    input: WireMessage;
+    plan: Plan;
+  } | {
+    type: 'done';
+    step: string;
+    answer?: WireMessage;
+  }
+  /** `resumed` tells which resumption was rejected, where the answer says so. */
+   | {
+    type: 'rejected';
+    step: string;
+    detail: string;
+    resumed?: number | undefined;
+  }
+  /** The saga's timer is due. It was set for `awaited`, and the time of those that are `expired` is over. */
+   | {
+    type: 'timeout';
+    awaited: (PendingStep & {
+      expired: boolean;
+    })[];
+  } | ({
+    type: 'cancel';
+  } & Cancellation)
+  /** An operator has a failed compensation tried again. */
+   | {
+    type: 'resume';
+    by: string;
+  };
+  /** What a transition needs to know of a step. */
+  export type StepRule = {
+    kind: 'command';
+    attempts: number;
+    reason: string;
+    undo?: string;
+  } | {
+    kind: 'event';
+    timeoutMs?: number;
+  } | {
+    kind: 'time';
+    timeoutMs: number;
+  };
+  export interface SagaRules {
+    /** @throws if this program does not know the step */
+    ruleOf(step: string): StepRule;
+    /** Why the saga's subject is cancelled already, if it is. That is then the reason, whatever the saga ran into. */
+    cancelledFor?: string | undefined;
+  }
+  /** All that follows from one input: to be committed together, or not at all. */
+  export interface Transition {
+    events: SagaEvent[];
+    after: SagaState;
+    /** Steps that begin, or are asked for again. */
+    asked: PendingStep[];
+    /** The outcome, if this transition decides it. */
+    conclusion?: Conclusion;
+    /** A saga has one timer: it waits for its steps, or reminds of a failed compensation. */
+    timer?: 'await' | 'remind' | 'clear';
+  }
+  export type Conclusion = {
+    outcome: 'confirmed';
+  } | ({
+    outcome: 'cancelled';
+  } & Cancellation);
+  /** An input that comes late, again or out of date changes nothing. */
+  export function transition(input: SagaInput, before: SagaState, rules: SagaRules): Transition;
+  export function includesAttempt(steps: readonly PendingStep[], { step, attempt, resumed }: PendingStep): boolean;
+}
+
+declare module 'tradewind/sagas/runtime/commands.ts' {
+  import type { EventWriter } from 'tradewind/declaration/commands/own-events.ts';
+  import type { OutgoingTask } from 'tradewind/event-store/port.ts';
+  import type { SagaDefinition, StepDefinition } from 'tradewind/sagas/definition.ts';
+  import type { PendingStep, Underway } from 'tradewind/sagas/domain/state.ts';
+  /** What the id of a command says. */
+  export interface CommandName extends Pick<PendingStep, 'step' | 'resumed'> {
+    /** `SERVICE.SAGA`. */
+    saga: string;
+    id: string;
+  }
+  export function parseCommandId(commandId: string): CommandName | undefined;
+  export function qualifiedName({ contract, name }: SagaDefinition): string;
+  /** Makes the commands of one kind of saga. */
+  export class SagaCommands {
+    #private;
+    constructor(definition: SagaDefinition);
+    /** @throws CodedError `saga-step-unknown` */
+    stepOf(name: string): StepDefinition;
+    /** The input of a saga, at its current version. */
+    inputOf({ input }: Pick<Underway, 'input'>): unknown;
+    /** Another attempt keeps the id, so that the other service handles the command once. */
+    idOf(id: string, saga: Underway, pending: Pick<PendingStep, 'step' | 'resumed'>): string;
+    /** @throws CodedError `message-invalid` if the data of a step does not fit its command */
+    tasksFor(id: string, saga: Underway, asked: readonly PendingStep[], writer: EventWriter): OutgoingTask[];
+  }
+}
+
+declare module 'tradewind/sagas/runtime/saga-timers.ts' {
+  import type { Clock } from 'tradewind/chassis/clock.ts';
+  import type { AppendEffects } from 'tradewind/event-store/port.ts';
+  import type { SagaDefinition } from 'tradewind/sagas/definition.ts';
+  import { type SagaState } from 'tradewind/sagas/domain/state.ts';
+  import type { SagaInput, Transition } from 'tradewind/sagas/domain/transition.ts';
+  import type { SagaCommands } from 'tradewind/sagas/runtime/commands.ts';
+  import { type TimerData } from 'tradewind/sagas/runtime/timer.ts';
+  export interface TimerSettings {
+    stepTimeoutMs: number;
+    reminderMs: number;
+  }
+  interface TimerContext {
+    id: string;
+    traceparent: string | undefined;
+    /** Data of the timer that is being handled, if any. */
+    before: TimerData | undefined;
+  }
+  /** Sets and reads the one timer that each saga of a kind has until it ends. */
+  export class SagaTimers {
+    #private;
+    constructor(definition: SagaDefinition, commands: SagaCommands, clock: Clock, settings: TimerSettings);
+    /** What a due timer means to a saga in this state. */
+    toInput(id: string, saga: SagaState, data: TimerData): SagaInput;
+    /** The timers to commit with a transition. */
+    effectsOf({ timer, after }: Transition, context: TimerContext): AppendEffects['timers'];
+    /** Learns from a committed transition how long answers take. */
+    learn(id: string, input: SagaInput, before: SagaState, { after, asked }: Transition): void;
+  }
+  export {};
+}
+
+declare module 'tradewind/sagas/runtime/sagas.ts' {
+  import type { PartContext } from 'tradewind/declaration/part.ts';
+  import type { StoredResponse, Timer } from 'tradewind/event-store/port.ts';
+  import type { Envelope, Lineage } from 'tradewind/messages/envelope.ts';
+  import type { SagaDefinition, SagaSubject } from 'tradewind/sagas/definition.ts';
+  import type { Plan, SagaEvent } from 'tradewind/sagas/domain/events.ts';
+  import { type SagaState } from 'tradewind/sagas/domain/state.ts';
+  import { type TimerSettings } from 'tradewind/sagas/runtime/saga-timers.ts';
+  import { type FailedSaga } from 'tradewind/sagas/runtime/timer.ts';
+  /** The message or request that led to an input, and its trace. */
+  export type Cause = Omit<Lineage, 'correlationid'>;
+  interface SagasOptions extends TimerSettings {
+    context: Pick<PartContext, 'contract' | 'runtime' | 'store'>;
+    subject: SagaSubject | undefined;
+    /** The plan for a new saga. @throws CodedError `saga-not-deployed` */
+    choosePlan(): Plan;
+    /** Called with events after their commit. */
+    count(events: SagaEvent[]): void;
+  }
+  export interface InputOptions {
+    cause: Cause;
+    /** Called with the saga as the store holds it now. It throws to refuse the input. */
+    check?(saga: SagaState): void;
+    /** Makes the response to store with the transition, from the version that the saga's stream gets. */
+    respond?(written: {
+      stream: string;
+      version: number;
+    }): StoredResponse;
+  }
+  /** Runs the sagas of one kind. Each transition is one commit: events, commands, timer, and inbox row or response. */
+  export class Sagas {
+    #private;
+    readonly definition: SagaDefinition;
+    constructor(definition: SagaDefinition, options: SagasOptions);
+    /**
+     * Starts a saga, unless one has its id.
+     * @throws Refusal `id-invalid` · CodedError `message-invalid` · `saga-not-deployed`
+     */
+    start(input: unknown, options: InputOptions): Promise<void>;
+    /** Cancels a saga, unless it is confirmed or cancelled already. */
+    cancel(id: string, reason: string, options: InputOptions): Promise<void>;
+    /** Tries the failed compensation of a saga again, if it has one. */
+    resume(id: string, by: string, options: InputOptions): Promise<void>;
+    /** A saga as the store holds it now. */
+    load(id: string): Promise<SagaState>;
+    /** The input of a saga, at its current version; undefined if there is no such saga. */
+    inputOf(saga: SagaState): unknown;
+    /** Sagas that wait for an operator, longest first. `complete` is false if there may be more. */
+    listFailed(): Promise<{
+      failed: FailedSaga[];
+      complete: boolean;
+    }>;
+    concerns(envelope: Envelope): boolean;
+    /** Handles an event from the log. It takes effect once, however often it is delivered. */
+    handleEvent(envelope: Envelope): Promise<void>;
+    /** A timer without the name of a saga was set by the code that a format stands for. */
+    owns({ data }: Timer): boolean;
+    /** Handles a due timer. If several replicas do, one succeeds and the others find it replaced. */
+    handleTimer({ id: timerId, data }: Timer): Promise<void>;
+  }
+  export {};
+}
+
+declare module 'tradewind/sagas/runtime/timer.ts' {
+  import type { EventStore, Timer } from 'tradewind/event-store/port.ts';
+  import type { SagaDefinition, StepDefinition } from 'tradewind/sagas/definition.ts';
+  import type { PendingStep, SagaState, Underway } from 'tradewind/sagas/domain/state.ts';
+  /** A step that a timer waits for. */
+  export interface AwaitedStep {
+    step: string;
+    attempt: number;
+    /** Tells one resumption from another. */
+    commandId: string;
+    /** Epoch milliseconds. Without it, the step is due with the timer. */
+    dueAt?: number;
+  }
+  /** Stored with the timer of a saga: the steps it waits for, or the compensation that failed. Older timers have fewer fields. */
+  export interface TimerData {
+    saga?: string;
+    id?: string;
+    /** The name of the saga and the steps that it may still need, separated by spaces. */
+    needs?: string;
+    awaited?: AwaitedStep[];
+    /** When they were first asked for, in epoch milliseconds. */
+    since?: number;
+    parked?: Omit<FailedSaga, 'id'>;
+    /** From the message that set the timer, so that what follows is in the same trace. */
+    traceparent?: string;
+  }
+  export interface FailedSaga {
+    id: string;
+    step: string;
+    detail: string;
+    /** Epoch milliseconds. */
+    since: number;
+  }
+  /** Sagas in progress that are at the same step. */
+  export interface WaitingSagas {
+    step: string;
+    waitsFor: 'answer' | 'operator';
+    sagas: number;
+    /** Since when the first of them waits, in epoch milliseconds. */
+    since: number;
+  }
+  export function timerIdOf({ name, format }: SagaDefinition, id: string): string;
+  /**
+   * Milliseconds to wait for a step: constant while it may time out; ever longer for a command that must be done.
+   * @param usualMs for a command without a timeout of its own.
+   */
+  export function timeoutOf(step: StepDefinition, { attempt }: PendingStep, status: Underway['status'], usualMs: number): number;
+  /** The longest time for which a timer is set, for this step. */
+  export function longestTimeoutOf(step: StepDefinition, usualMs: number): number;
+  /**
+   * Whether the time of a step is over, when its timer is due. A timer that a wrong clock set too late is brought forward:
+   * its first command then counts as expired, but a wait does not end early.
+   */
+  export function isExpired(step: AwaitedStep, { awaited }: TimerData, now: number, isCommand: boolean): boolean;
+  /** What `TimerData.needs` says of a saga. */
+  export function describeNeeds(name: string, saga: SagaState): string;
+  /** A command that is sent again keeps the instant of the first time. */
+  export function firstAsked([first]: AwaitedStep[], before: TimerData | undefined, now: number): number;
+  export function toFailedSaga({ id, data }: Timer): FailedSaga | undefined;
+  /** The store counts: every saga in progress has a timer. */
+  export function countWaitingSagas(store: Pick<EventStore, 'countTimers'>): Promise<WaitingSagas[]>;
+  /** The steps that sagas in progress may still need, with the number of sagas for each set of them. */
+  export function countNeeds(store: Pick<EventStore, 'countTimers'>): Promise<{
+    saga: string;
+    steps: string[];
+    sagas: number;
+  }[]>;
+}
+
+declare module 'tradewind/sagas/saga.ts' {
+  import type { Decided, NamesIn } from 'tradewind/declaration/commands/own-events.ts';
+  import type { TextField } from 'tradewind/declaration/commands/stream-id.ts';
+  import type { CreatedPart, Needs, Part, PartContext } from 'tradewind/declaration/part.ts';
+  import type { Readable, RouteSpec, Writable } from 'tradewind/declaration/routes/route.ts';
+  import { type CommandType, type Contract, type DataOf, type EventIn, type EventType } from 'tradewind/messages/contract.ts';
+  import type { Duration } from 'tradewind/messages/duration.ts';
+  import type { Versioned } from 'tradewind/messages/versions.ts';
+  import type { z } from 'zod';
+  import type { SagaFormat, SagaSubject } from 'tradewind/sagas/definition.ts';
+  import type { Cancellation } from 'tradewind/sagas/domain/state.ts';
+  import type { Sagas } from 'tradewind/sagas/runtime/sagas.ts';
+  import { type Draft } from 'tradewind/sagas/steps.ts';
+  export interface SagaOptions<C extends Contract, Schema extends z.ZodType, Started, Confirmed, Cancelled> {
+    /** What the saga is started with. Sagas in flight keep theirs, so a change needs `versions`. */
+    input: Schema | Versioned<Schema>;
+    /** The field of the input that names the saga. */
+    id: TextField<z.output<Schema>>;
+    /** Events of the service's contract to publish when the saga starts, is confirmed, or is cancelled. */
+    started?(input: z.output<Schema>): Started;
+    confirmed?(input: z.output<Schema>): Confirmed;
+    cancelled?(input: z.output<Schema>, why: Cancellation): Cancelled;
+    subject?: Part<SagaSubject>;
+    format?: SagaFormat<EventIn<C>>;
+    /** `false` leaves out the routes under `/sagas/NAME`, for a service that has its own. */
+    operatorRoutes?: boolean;
+  }
+  export interface PlacementOptions {
+    /** Unique in the saga, and stored with it. Default: the name of the command or event, such as `reserve-stock`. */
+    name?: string;
+    /** Runs side by side with the step before. */
+    alongside?: boolean;
+    /** New sagas leave the step out. Those in flight still do it, and undo it. */
+    retired?: boolean;
+  }
+  type OneOrMore<T> = T | readonly T[];
+  type AnswerOf<Command extends CommandType> = EventType<string, DataOf<EventType>, Command['service']>;
+  interface CommandOptions<Done extends EventType, Rejected extends EventType> {
+    done: OneOrMore<Done>;
+    rejected?: OneOrMore<Rejected>;
+    /** For answers that the command does not cause itself, as after a callback: their field that has the id of the saga. */
+    key?: TextField<DataOf<Done | Rejected>>;
+    /** Says why it was rejected. Default: the event's `detail` or `reason`, or else its name. */
+    detail?(event: DataOf<Rejected>): string;
+    /** How long to wait for an answer before the command is sent again. Default: `STEP_TIMEOUT_MS`. */
+    timeout?: Duration;
+  }
+  export interface StepOptions extends PlacementOptions {
+    /** Attempts without an answer after which the saga is cancelled. Default 3. */
+    attempts?: number;
+    /** The reason of the cancellation if the step is rejected. Default: `STEP-rejected`. */
+    reason?: string;
+  }
+  /** The saga's input is the data of the command, unless `data` makes that. It must where the input does not fit. */
+  type DataOption<Input, Answers, Command extends CommandType> = [Input] extends [DataOf<Command>] ? {
+    data?(input: Input, answers: Answers): DataOf<Command>;
+  } : {
+    data(input: Input, answers: Answers): DataOf<Command>;
+  };
+  /** A step that is retired, or had nothing to do, leaves no answer. */
+  type With<Answers, Event extends EventType> = Answers & {
+    [Each in Event as Each['type']]?: DataOf<Each>;
+  };
+  /** A saga as a part of its service. Each method returns a new one. */
+  export class Saga<Input = unknown, Answers = unknown, Emits extends string = string> implements Part<Sagas, Emits>, Readable, Writable {
+    #private;
+    readonly kind = "saga";
+    readonly name: string;
+    readonly uses: readonly Part[];
+    readonly definition: Draft;
+    readonly emits?: Emits;
+    constructor(definition: Draft);
+    /** Sends a command, and waits for its answer. */
+    step<Command extends CommandType, Done extends AnswerOf<Command>, Rejected extends AnswerOf<Command> = never>(send: Command, options: CommandOptions<Done, Rejected> & StepOptions & DataOption<Input, Answers, NoInfer<Command>>): Saga<Input, With<Answers, Done>, Emits>;
+    /** Undoes the step before, if the saga is cancelled. It is sent until it is done, or rejected: then a person must look. */
+    undo<Command extends CommandType, Done extends AnswerOf<Command>, Rejected extends AnswerOf<Command> = never>(send: Command, options: CommandOptions<Done, Rejected> & {
+      name?: string;
+    } & DataOption<Input, Answers, NoInfer<Command>>): Saga<Input, Answers, Emits>;
+    /** Waits for an event whose field `key` has the id of the saga. After `timeout` the saga is cancelled. */
+    waitFor<Event extends EventType>(event: Event, options: PlacementOptions & {
+      key: TextField<DataOf<Event>>;
+      timeout?: Duration;
+    }): Saga<Input, With<Answers, Event>, Emits>;
+    /** Waits for some time. */
+    wait(duration: Duration, options?: PlacementOptions): Saga<Input, Answers, Emits>;
+    /** The saga is confirmed here, and not at its end. Later steps cannot cancel it: they are sent until they are done. */
+    confirm(): Saga<Input, Answers, Emits>;
+    /** Starts a saga for each such event for which `toInput` returns an input, once for an id. */
+    startOn<Event extends EventType>(event: Event, toInput: (event: DataOf<Event>) => Input | undefined): this;
+    /** Cancels the saga that `which` names, unless it is confirmed already. */
+    cancelOn<Event extends EventType>(event: Event, which: (event: DataOf<Event>) => ({
+      id: string;
+    } & Cancellation) | undefined): this;
+    /** For `post('/bookings/{id}/cancel', booking.cancel)`. */
+    get cancel(): Writable;
+    post(route: RouteSpec): Part<unknown, never>;
+    get(route: RouteSpec): Part<unknown, never>;
+    /** The id of the timer that a saga has until it ends. */
+    timerId(id: string): string;
+    needs(contract: Contract): Needs;
+    create(context: PartContext): CreatedPart<Sagas>;
+  }
+  /**
+   * Declares a saga of a service. Its steps follow as calls of `step`, `undo`, `waitFor` and `wait`.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function saga<C extends Contract, Schema extends z.ZodType, Started extends Decided<EventIn<C>> = never, Confirmed extends Decided<EventIn<C>> = never, Cancelled extends Decided<EventIn<C>> = never>(contract: C, name: string, options: SagaOptions<C, Schema, Started, Confirmed, Cancelled>): Saga<z.output<Schema>, unknown, NamesIn<Started | Confirmed | Cancelled>>;
+  export function isSaga(part: {
+    kind: string;
+  }): part is Saga;
+  export {};
+}
+
+declare module 'tradewind/sagas/steps.ts' {
+  import { type CommandType, type EventType } from 'tradewind/messages/contract.ts';
+  import { type Duration } from 'tradewind/messages/duration.ts';
+  import type { CommandStep, EventStep, SagaDefinition, StepDefinition, TimeStep } from 'tradewind/sagas/definition.ts';
+  /** A saga while its steps are declared. */
+  export interface Draft extends SagaDefinition {
+    /** The part of the plan that the next step joins. */
+    section: 'steps' | 'afterwards';
+    /** The step that was declared last, and whether its stage is in the plan. */
+    last: {
+      name: string;
+      planned: boolean;
+    } | undefined;
+  }
+  interface CommandOptions extends Partial<Pick<CommandStep, 'name' | 'key' | 'reason' | 'attempts'>> {
+    done: EventType | readonly EventType[];
+    rejected?: EventType | readonly EventType[];
+    timeout?: Duration;
+    data?(input: never, answers: never): unknown;
+    detail?(event: never): string;
+  }
+  export function commandStep(saga: string, send: CommandType, options: CommandOptions): CommandStep;
+  export function eventStep(saga: string, event: EventType, { name, key, timeout }: {
+    name?: string;
+    key: string;
+    timeout?: Duration;
+  }): EventStep;
+  export function timeStep(saga: string, duration: Duration, { name }: {
+    name?: string;
+  }): TimeStep;
+  export function addStep(draft: Draft, step: StepDefinition, { alongside, retired }: {
+    alongside?: boolean;
+    retired?: boolean;
+  }): Draft;
+  export function addCompensation(draft: Draft, compensation: CommandStep): Draft;
+  export {};
 }
 
 declare module 'tradewind/tasks/command-handler.ts' {
@@ -3029,6 +3926,136 @@ declare module 'tradewind/tasks/topology.ts' {
   export function topologyDiffersError(how: string): Error;
 }
 
+declare module 'tradewind/views/declared-view.ts' {
+  import type { Part } from 'tradewind/declaration/part.ts';
+  import type { Readable } from 'tradewind/declaration/routes/route.ts';
+  import type { z } from 'zod';
+  import type { FieldValue } from 'tradewind/views/definition.ts';
+  import type { Fold } from 'tradewind/views/fold/fold.ts';
+  export type AnyRow = Record<string, unknown>;
+  /** A view as it is declared: a part of a service, and something that a `GET` can show. */
+  export interface View<Row = AnyRow, By extends string = string> extends Part<ViewReader<Row, By>, never>, Readable {
+    readonly kind: 'view';
+    readonly name: string;
+    readonly version: number;
+    readonly row: z.ZodObject;
+    /** The name of the field that is the key, unless a function makes the key. */
+    readonly keyField: string | undefined;
+    readonly by: readonly string[];
+    readonly fold: Fold;
+  }
+  /**
+   * What other parts get from `context.use(view)`.
+   * Its methods throw CodedError `view-behind`, `view-rebuilding` and `view-unavailable` (all canRetry).
+   */
+  export interface ViewReader<Row = AnyRow, By extends string = string> {
+    get(key: string | number, options?: ReadOptions<By>): Promise<Row | undefined>;
+    /** Rows in the order of their keys. */
+    list(options?: ListOptions<By>): Promise<Page<Row>>;
+  }
+  export interface ReadOptions<By extends string = string> {
+    /** Only rows that have these values. */
+    where?: {
+      [Field in By]?: FieldValue | undefined;
+    };
+    /** The token of a write that the answer must show. */
+    after?: string | undefined;
+    /** Epoch milliseconds at which to stop waiting for `after`, if that is before the usual limit. */
+    deadline?: number;
+  }
+  export interface ListOptions<By extends string = string> extends ReadOptions<By> {
+    /** `nextCursor` of the previous page. */
+    cursor?: string | undefined;
+    /** Default 50. */
+    limit?: number;
+  }
+  export interface Page<Row> {
+    items: Row[];
+    /** Absent on the last page. */
+    nextCursor?: string;
+  }
+  export function isView(part: {
+    kind: string;
+  }): part is View;
+  /** The consumer group of one version of a view. Its records are parked under the same name. */
+  export function groupOf(service: string, { name, version }: Pick<View, 'name' | 'version'>): string;
+}
+
+declare module 'tradewind/views/definition.ts' {
+  import type { DataNamed, EventFacts, FieldsOf } from 'tradewind/declaration/handled-events.ts';
+  import type { Contract } from 'tradewind/messages/contract.ts';
+  import type { z } from 'zod';
+  /** Gives the row after an event. `undefined` means that there is no such row, as an argument and as the result. */
+  export type RowHandler<Row, Data> = (row: Row | undefined, data: Data, event: EventFacts) => Row | undefined;
+  /** A value by which rows can be looked up. */
+  export type FieldValue = string | number | boolean;
+  /** The fields of a row that can be listed in `by`. */
+  export type LookupField<Row> = FieldsOf<Row, FieldValue | null | undefined>;
+  /** A field that all handled events have, or a function. If the function returns `undefined`, the event is skipped. */
+  type KeyOf<Data> = FieldsOf<Data, string | number> | ((data: Data, event: EventFacts) => string | number | undefined);
+  /** TypeScript resolves a conditional type before it checks a handler's body, so a literal such as 'pending' stays one. */
+  type HandlerOf<Schema, Data> = [Schema] extends [z.ZodType] ? RowHandler<z.output<Schema>, Data> : never;
+  export interface ViewDefinition<C extends Contract, Schema extends z.ZodObject, Name extends string, By> {
+    /** The contracts whose events the view folds. */
+    from: readonly C[];
+    /** The schema of a row. Rows are stored as JSON. */
+    row: Schema;
+    /** Chooses the row that an event changes. */
+    key: NoInfer<KeyOf<DataNamed<C, Name>>>;
+    /** Fields of the row that lists can be filtered by. Each has an index. */
+    by?: readonly By[];
+    /** Raise it when a handler, `key`, `row` or `by` changes: the view is then built again from the log. Default 1. */
+    version?: number;
+    /** A pure function for each event that changes a row. Other events are skipped. */
+    on: {
+      [N in Name]: HandlerOf<Schema, DataNamed<C, N>>;
+    };
+  }
+  /** A definition without its types. */
+  export interface AnyDefinition {
+    from: readonly Contract[];
+    row: z.ZodObject;
+    key: string | ((data: never, event: EventFacts) => unknown);
+    by?: readonly string[];
+    version?: number;
+    on: Record<string, (row: never, data: never, event: EventFacts) => unknown>;
+  }
+  export {};
+}
+
+declare module 'tradewind/views/fold/fold.ts' {
+  import type { EventType } from 'tradewind/messages/contract.ts';
+  import type { Envelope } from 'tradewind/messages/envelope.ts';
+  import type { AnyDefinition } from 'tradewind/views/definition.ts';
+  /** The pure core of a view. It does not recognise a repeated event: `foldRecords` does. */
+  export interface Fold {
+    /** The events that have a handler. */
+    readonly events: readonly EventType[];
+    /** The topics that have those events. */
+    readonly topics: readonly string[];
+    /**
+     * What an event does to the view, after upcasting.
+     * @returns undefined if the view skips the event
+     * @throws CodedError `view-key-invalid` · `view-fold-failed` · `message-from-the-future`
+     */
+    stepOf(envelope: Envelope): Step | undefined;
+  }
+  /** The effect of one event on one row. */
+  export interface Step {
+    key: string;
+    /**
+     * Rows are JSON text, so that a handler cannot change one in place. `undefined` stands for no row.
+     * @throws CodedError `view-fold-failed` · `view-row-invalid`
+     */
+    apply(row: string | undefined): string | undefined;
+  }
+  /** A key must fit into an entry of a PostgreSQL index, and into a URL. */
+  export const MAX_KEY_LENGTH = 256;
+  /** @throws CodedError `declaration-invalid` */
+  export function createFold(view: string, { from, row: schema, key, on }: AnyDefinition): Fold;
+  export function isKey(text: string): boolean;
+}
+
 declare module 'tradewind/views/rebuild/errors.ts' {
   export const rebuildErrors: import("tradewind/messages/errors.ts").ErrorCatalogue<"log-too-short" | "rebuild-running" | "rebuild-waits" | "rebuild-differs" | "nothing-retired">;
 }
@@ -3116,4 +4143,17 @@ declare module 'tradewind/views/rebuild/state.ts' {
     detail: string;
     canRetry: boolean;
   }, now: number): RebuildState<C>;
+}
+
+declare module 'tradewind/views/view.ts' {
+  import type { EventName } from 'tradewind/declaration/handled-events.ts';
+  import type { Contract } from 'tradewind/messages/contract.ts';
+  import type { z } from 'zod';
+  import { type View } from 'tradewind/views/declared-view.ts';
+  import type { LookupField, ViewDefinition } from 'tradewind/views/definition.ts';
+  /**
+   * Declares a view: rows that are folded from events, and that `get` shows by key or as a list.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function view<C extends Contract, Schema extends z.ZodObject, Name extends EventName<C>, By extends LookupField<z.output<Schema>> = never>(name: string, definition: ViewDefinition<C, Schema, Name, By>): View<z.output<Schema>, By>;
 }
