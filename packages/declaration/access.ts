@@ -23,7 +23,7 @@ export function accessOf(declared: DeclaredService): ServiceAccess {
   const groups = needs.groups.some((group) => group.name === name)
     ? [name]
     : needs.groups.slice(0, 1).map(() => `${name}.`);
-  const publishes = unique(needs.sends.map(({ exchange }) => exchange.name));
+  const publishes = unique(needs.sends.map(({ exchange }) => exchange.name)).sort();
   const binds = unique(needs.handles.map(({ exchange }) => exchange.name));
   return {
     databases: databasesOf(declared),

@@ -13,6 +13,7 @@ import { logErrors } from '@tradewind/log/port.ts';
 import { readModelErrors } from '@tradewind/order-history/read-model/errors.ts';
 import { providerErrors } from '@tradewind/payments/provider/port.ts';
 import { policyErrors } from '@tradewind/resilience/errors.ts';
+import { sagaErrors } from '@tradewind/sagas/errors.ts';
 import { startupErrors } from '@tradewind/service-runner/errors.ts';
 import { tasksErrors } from '@tradewind/tasks/port.ts';
 import { viewErrors } from '@tradewind/views/errors.ts';
@@ -33,6 +34,7 @@ export const problems: Record<string, ProblemKinds> = {
 export const catalogues: ErrorCatalogue<string>[] = [
   messageErrors,
   declarationErrors,
+  sagaErrors,
   storeErrors,
   logErrors,
   parkingErrors,

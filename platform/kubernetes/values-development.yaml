@@ -12,7 +12,7 @@ notifications: *developed
 order-history: *developed
 console:
   <<: *developed
-  args: [--max-semi-space-size=6, platform/kubernetes/restart/main.ts, platform/kubernetes/console/main.ts, packages, platform]
+  args: [--max-semi-space-size=6, platform/kubernetes/restart/main.ts, platform/kubernetes/console/main.ts, packages, platform, services]
 tradewind-operator:
   development: true
   # A second process watches the files, and nothing is compiled beforehand.
