@@ -22,7 +22,7 @@ function findInStack(error: unknown): string | undefined {
   const stack = error instanceof Error ? (error.stack ?? '') : '';
   for (const [, place = '', line] of stack.matchAll(PLACE)) {
     const url = place.startsWith('file:') ? place : pathToFileURL(place).href;
-    if (isUsersFile(url) && existsSync(new URL(url))) return `${fileURLToPath(url)}:${line}`;
+    if (isUsersFile(url) && importedFiles.has(fileURLToPath(url))) return `${fileURLToPath(url)}:${line}`;
   }
   return undefined;
 }
