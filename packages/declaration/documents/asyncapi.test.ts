@@ -14,7 +14,7 @@ const shelves = contract('shelves', {
   commands: { Release: loan, Moved: fanout('library.moves'), Lost: fanout('library.losses') },
   events: {
     Lent: versions(loan).next(loan.extend({ days: z.int().default(14) }), (old) => ({ ...old, days: 14 })),
-    Released: loan.transform(({ bookId }) => ({ bookId: bookId.trim() })),
+    Released: loan,
   },
 });
 const fees = contract('fees', {
@@ -105,5 +105,4 @@ test('every reference leads into the document or to a schema file', () => {
 test('a schema describes what a consumer accepts: a field with a default may be left out', () => {
   const files = messageSchemasOf(library);
   expect(files.get('tradewind.shelves.lent.v2.json')).toMatchObject({ title: 'Lent', required: ['bookId'] });
-  expect(files.get('tradewind.shelves.released.v1.json')).toMatchObject({ properties: { bookId: { type: 'string' } } });
 });

@@ -30,7 +30,7 @@ export function messageSchemasOf(system: System): Map<string, object> {
   const files = new Map<string, object>([[ENVELOPE_FILE, { title: 'Envelope', ...z.toJSONSchema(envelopeSchema) }]]);
   for (const message of messagesOf(system))
     for (const { wireType, schema } of versionsOf(message)) {
-      const { $schema, ...rest } = z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' });
+      const { $schema, ...rest } = z.toJSONSchema(schema, { io: 'input' });
       files.set(`${wireType}.json`, { $schema, title: message.type, description: message.definition.summary, ...rest });
     }
   return files;
