@@ -139,7 +139,7 @@ compat-behaviour: ## clients and data folders of each release work on today's co
 	@./scripts/install complete
 	@$(NODE) compat/behaviour/main.ts --testPathIgnorePatterns=/behaviour/rolling/
 
-compat-rolling: ## the newest release beside today's code under load: a rolling upgrade, then a rollback (LOAD=n)
+compat-rolling: ## the newest release beside today's code under load: a rolling upgrade, then a rollback; and a new step of the saga (LOAD=n)
 	@./scripts/install complete
 	@$(NODE) compat/behaviour/main.ts compat/behaviour/rolling/
 

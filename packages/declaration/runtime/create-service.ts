@@ -5,7 +5,7 @@ import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import type { Outbox } from '@tradewind/event-store/outbox.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import { startPruning } from '@tradewind/event-store/pruning.ts';
-import { startRelay } from '@tradewind/event-store/relay/relay.ts';
+import { startRelay, type RelayOptions } from '@tradewind/event-store/relay/relay.ts';
 import { measureConsumers } from '@tradewind/log/metrics.ts';
 import type { ParkingLot } from '@tradewind/log/parking/port.ts';
 import type { Log } from '@tradewind/log/port.ts';
@@ -51,25 +51,19 @@ export function createService(
   settings: SettingValues = readSettings(declared, {}),
 ): Service {
   const created = createParts(declared, ports, runtime, { ...defaultsOf(declared), ...settings });
-  const { store, log, tasks, wakeup } = ports;
-  const { name } = declared;
-  const topology = taskTopologyOf(declared);
-  const topics = topicsOf(declared);
-  if (tasks && topology.queues.length > 0) registerQueueMetrics(topology.queues, { tasks, ...runtime });
+  const { store, tasks } = ports;
+  const { queues } = taskTopologyOf(declared);
+  if (tasks && queues.length > 0) registerQueueMetrics(queues, { tasks, ...runtime });
   const partsOf = created.find((each) => each.derivedEvents)?.derivedEvents;
   const running: Stoppable[] = [];
   return {
-    name,
+    name: declared.name,
     correlatedBy: declared.correlatedBy,
     routes: created.flatMap(({ routes = [] }) => routes),
     problems: Object.assign({}, ...created.map(({ problems }) => problems)) as Service['problems'],
     async start() {
-      if (topics.length > 0) await log?.ensureTopics(topics);
-      if (topology.exchanges.length > 0) await tasks?.declare(topology);
-      if (declared.needs.store && store && log && tasks) {
-        running.push(startPruning({ store, ...runtime }));
-        running.push(startRelay({ outbox: store, log, tasks, wakeup, ...runtime, name, ...(partsOf && { partsOf }) }));
-      }
+      await declareBrokers(declared, ports);
+      running.push(...startStoreWorkers(declared, ports, { ...runtime, ...(partsOf && { partsOf }) }));
       for (const each of created) running.push(...((await each.start?.()) ?? []));
     },
     async stop() {
@@ -81,6 +75,23 @@ export function createService(
       return [...new Set(reasons.flat())];
     },
   };
+}
+
+async function declareBrokers(declared: DeclaredService, { log, tasks }: ServicePorts): Promise<void> {
+  const topics = topicsOf(declared);
+  const topology = taskTopologyOf(declared);
+  if (topics.length > 0) await log?.ensureTopics(topics);
+  if (topology.exchanges.length > 0) await tasks?.declare(topology);
+}
+
+/** An event store has a relay for its outbox, and is pruned. */
+function startStoreWorkers(
+  { name, needs }: DeclaredService,
+  { store, log, tasks, wakeup }: ServicePorts,
+  options: ServiceRuntime & Pick<RelayOptions, 'partsOf'>,
+): Stoppable[] {
+  if (!needs.store || !store || !log || !tasks) return [];
+  return [startPruning({ store, ...options }), startRelay({ outbox: store, log, tasks, wakeup, name, ...options })];
 }
 
 /** The values of the settings that have a default. */

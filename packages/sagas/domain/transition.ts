@@ -56,16 +56,14 @@ const decider = { evolve, initial: absent };
 
 /** An input that comes late, again or out of date changes nothing. */
 export function transition(input: SagaInput, before: SagaState, rules: SagaRules): Transition {
-  const events = decide(input, before, rules);
-  let after = fold(decider, events, before);
-  const conclusion = conclusionOf(before, after);
-  if (conclusion?.outcome === 'confirmed' && rules.cancelledFor !== undefined && before.status === 'running')
+  const decided = decide(input, before, rules);
+  const turned = fold(decider, decided, before);
+  const conclusion = conclusionOf(before, turned);
+  if (conclusion?.outcome === 'confirmed' && rules.cancelledFor !== undefined)
     return transition({ type: 'cancel', reason: rules.cancelledFor }, before, rules);
-  if (events.length > 0 && 'pending' in after && after.pending.length === 0) {
-    const ended = engine.SagaEnded({ outcome: after.status === 'compensating' ? 'cancelled' : 'confirmed' });
-    events.push(ended);
-    after = evolve(after, ended);
-  }
+  const ending = decided.length > 0 ? endIfDone(turned) : [];
+  const events = [...decided, ...ending];
+  const after = fold(decider, ending, turned);
   const asked = pendingSteps(after).filter((each) => !includesAttempt(pendingSteps(before), each));
   const timer = timerChange(input, { events, after, asked });
   return { events, after, asked, ...(conclusion && { conclusion }), ...(timer && { timer }) };
@@ -80,7 +78,7 @@ function decide(input: SagaInput, saga: SagaState, rules: SagaRules): SagaEvent[
     case 'rejected':
       return rejected(input, saga, rules);
     case 'timeout':
-      return 'pending' in saga ? timedOut(input, saga, rules) : [];
+      return timedOut(input, saga, rules);
     case 'cancel':
       return saga.status === 'running' ? [compensate(saga, input, rules)] : [];
     case 'resume':
@@ -108,7 +106,8 @@ function rejected({ step, detail, resumed }: Input<'rejected'>, saga: SagaState,
 }
 
 /** A timer may be older than the attempt that replaced it: it speaks only of the attempts that it was set for. */
-function timedOut({ awaited }: Input<'timeout'>, saga: Underway, rules: SagaRules): SagaEvent[] {
+function timedOut({ awaited }: Input<'timeout'>, saga: SagaState, rules: SagaRules): SagaEvent[] {
+  if (!('pending' in saga)) return [];
   const expiredAttempts = awaited.filter(({ expired }) => expired);
   const expired = saga.pending.filter((each) => includesAttempt(expiredAttempts, each));
   const detail = expired.map((each) => describeGivingUp(each, rules.ruleOf(each.step))).find(Boolean);
@@ -142,6 +141,11 @@ function compensate(saga: Underway, why: Cancellation, rules: SagaRules, rejecte
   return engine.SagaCompensating({ reason, ...(why.detail !== undefined && { detail: why.detail }), steps });
 }
 
+function endIfDone(saga: SagaState): SagaEvent[] {
+  if (!('pending' in saga) || saga.pending.length > 0) return [];
+  return [engine.SagaEnded({ outcome: saga.status === 'compensating' ? 'cancelled' : 'confirmed' })];
+}
+
 function conclusionOf(before: SagaState, after: SagaState): Conclusion | undefined {
   if (before.status !== 'running') return undefined;
   if (after.status === 'completing') return { outcome: 'confirmed' };
@@ -162,6 +166,6 @@ function timerChange(input: SagaInput, { events, after, asked }: Omit<Transition
     : undefined;
 }
 
-export function includesAttempt(steps: readonly PendingStep[], { step, attempt, resumed }: PendingStep): boolean {
+function includesAttempt(steps: readonly PendingStep[], { step, attempt, resumed }: PendingStep): boolean {
   return steps.some((each) => each.step === step && each.attempt === attempt && each.resumed === resumed);
 }
