@@ -1,4 +1,4 @@
-import { execFileSync, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { chmodSync, globSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 
@@ -29,22 +29,25 @@ export class InstallFolder {
 
   /** @returns what it printed. @throws Error with that when it ends with another code than 0 */
   run(program: string, ...args: string[]): string {
-    return execFileSync(program, args, { cwd: this.folder, encoding: 'utf8', env: this.env });
+    const { status, stdout, stderr, error } = this.#spawn(program, args);
+    if (status !== 0)
+      throw error ?? new Error(`${[program, ...args].join(' ')} ended with ${status}:\n${stdout}${stderr}`);
+    return stdout;
   }
 
   /** The first line of each error that the compiler finds. */
   typeErrors(...args: string[]): string[] {
     const compiler = path.join(ROOT, 'node_modules/typescript/bin/tsc');
-    const { status, stdout, stderr } = spawnSync(process.execPath, [compiler, '--noEmit', ...args], {
-      cwd: this.folder,
-      encoding: 'utf8',
-      env: this.env,
-    });
+    const { status, stdout, stderr } = this.#spawn(process.execPath, [compiler, '--noEmit', ...args]);
     if (status !== 0 && stdout === '') throw new Error(`the compiler failed: ${stderr}`);
     return stdout.split('\n').filter((line) => /^\S/.test(line));
   }
 
   remove(): void {
     rmSync(this.folder, { recursive: true });
+  }
+
+  #spawn(program: string, args: string[]) {
+    return spawnSync(program, args, { cwd: this.folder, encoding: 'utf8', env: this.env });
   }
 }

@@ -1,15 +1,36 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
 import type { CheckResult } from '@tradewind/ledger/check-result.ts';
+import { copyHotel, expectHotelToSurviveKill, typeErrorsWithHotel } from './hotel.ts';
 import { InstallFolder, ROOT } from './install-folder.ts';
+import { InstalledSystem } from './installed-system.ts';
 
 let elsewhere: InstallFolder;
 beforeAll(() => {
   elsewhere = new InstallFolder();
+  copyHotel(elsewhere);
   execFileSync('npm', ['pack', '--silent', '--pack-destination', elsewhere.folder], { cwd: ROOT });
-  elsewhere.install(...elsewhere.tarballs('*'));
+  elsewhere.install('--ignore-scripts', ...elsewhere.tarballs('*'));
+  const readme = readFileSync(path.join(ROOT, 'platform/library/README.md'), 'utf8');
+  elsewhere.write('reports.ts', /^import express .*?(?=^```)/ms.exec(readme)?.[0] ?? '');
+  elsewhere.write('by-hand.ts', BY_HAND);
 });
 afterAll(() => elsewhere.remove());
+
+/** The router of the README, and one that throws a `Problem`, with a module for parts that are written by hand. */
+const BY_HAND = `
+import { contract, Problem, router, service, system } from 'tradewind';
+import { Problem as OfChassis } from 'tradewind/chassis/http/problem.ts';
+import { reports } from './reports.ts';
+
+if (Problem !== OfChassis) throw new Error('two copies of Tradewind are loaded');
+const closed = router('/closed', () => () => {
+  throw new Problem('forbidden', 'Closed today.');
+});
+export default system('office', { services: [service(contract('office'), [reports, closed])] });
+`;
 
 test('the demo runs where the package was installed, and the ledger holds', () => {
   const report = elsewhere.run('npx', 'tradewind', 'demo', '--once', '--orders', '200', '--port', '0', '--json');
@@ -19,4 +40,34 @@ test('the demo runs where the package was installed, and the ledger holds', () =
   };
   expect(verdict).toMatchObject({ holds: true, inFlight: 0, orders: { placed: 200 } });
   expect(Object.values(outcomes.byKind).reduce((sum, n) => sum + n, 0)).toBe(200);
+});
+
+test("the hotel fits the package's types under strict options, and so do the package's own declarations", () => {
+  const strictest = ['--exactOptionalPropertyTypes', '--noPropertyAccessFromIndexSignature', '--verbatimModuleSyntax'];
+  expect(typeErrorsWithHotel(elsewhere, '--module', 'nodenext', ...strictest, 'by-hand.ts')).toEqual([]);
+});
+
+test('a plain node runs a test that imports tradewind', () => {
+  elsewhere.write(
+    'own.test.ts',
+    `import assert from 'node:assert';
+     import { test } from 'node:test';
+     import rooms from './rooms.ts';
+     test('rooms', () => assert.equal(rooms.name, 'rooms'));`,
+  );
+  expect(elsewhere.run(process.execPath, '--test', '--test-reporter=tap', 'own.test.ts')).toContain('# pass 1');
+  expect(elsewhere.run(process.execPath, '--import', 'tradewind', 'by-hand.ts')).toBe('');
+});
+
+test('the hotel is killed under load, starts again, and its ledger holds', () => expectHotelToSurviveKill(elsewhere));
+
+test('an Express router answers through the gateway, and its Problem is the one that the command knows', async () => {
+  const office = new InstalledSystem(elsewhere, 'by-hand.ts');
+  try {
+    await office.start();
+    expect((await office.call('/reports/mine/2026')).body).toMatchObject({ year: '2026', for: { role: 'operator' } });
+    expect(await office.call('/closed')).toMatchObject({ status: 403, body: { detail: 'Closed today.' } });
+  } finally {
+    await office.close();
+  }
 });
