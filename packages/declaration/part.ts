@@ -30,6 +30,8 @@ export interface Needs {
    */
   queues?: readonly { name: string; command: CommandType; patterns: readonly string[] }[];
   sends?: readonly CommandType[];
+  /** Events of the runtime that the part publishes on the service's topic, besides those of the contract. */
+  publishes?: readonly EventType[];
   /** Events that the part reads from the log. */
   reads?: readonly EventType[];
   /** Events that the part must get in answer to its commands. */

@@ -110,6 +110,7 @@ function mergeNeeds({ events }: Contract, ofParts: Needs[]): ServiceNeeds {
     handles: all(({ handles = [], queues = [] }) => [...handles, ...queues.map(({ command }) => command)], nameOf),
     queues: ofParts.flatMap(({ queues = [] }) => queues),
     sends: all(({ sends }) => sends, nameOf),
+    publishes: all(({ publishes }) => publishes, nameOf),
     reads: all(({ reads }) => reads, nameOf),
     awaits: ofParts.flatMap(({ awaits = [] }) => awaits),
     groups: all(

@@ -2,6 +2,7 @@ import type { Needs } from '@tradewind/declaration/part.ts';
 import type { Contract, EventType } from '@tradewind/messages/contract.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import type { SagaDefinition, StepDefinition } from './definition.ts';
+import { engine } from './domain/events.ts';
 
 /** What a saga sends, reads and stores. @throws CodedError `declaration-invalid` */
 export function sagaNeeds(definition: SagaDefinition, { service }: Contract): Needs {
@@ -12,6 +13,7 @@ export function sagaNeeds(definition: SagaDefinition, { service }: Contract): Ne
   return {
     store: true,
     streams: name,
+    publishes: Object.values(engine.events),
     sends: commands.map(({ send }) => send),
     reads: eventsReadBy(definition),
     awaits: commands.flatMap((step) => answersTo(step).map((answer) => ({ command: step.send, answer }))),

@@ -157,7 +157,7 @@ export class Guard {
 export const guard: Part<Guard, never> = {
   kind: 'guard',
   uses: [commandSettings],
-  needs: () => ({ store: true }),
+  needs: () => ({ store: true, publishes: [CommandAnswered] }),
   create: (context) => ({ value: new Guard(context) }),
 };
 

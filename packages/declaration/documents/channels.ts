@@ -27,14 +27,17 @@ export function channelsOf({ services }: System): Channel[] {
 }
 
 /** A reader gets every event of the topic, also those that it skips. */
-function topicChannel({ name, contract }: DeclaredService, services: readonly DeclaredService[]): Channel[] {
-  const messages = Object.values(contract.events);
+function topicChannel({ name, contract, needs }: DeclaredService, services: readonly DeclaredService[]): Channel[] {
+  const events = Object.values(contract.events);
+  const messages = [...events, ...needs.publishes];
   if (messages.length === 0) return [];
   const topic = topicOf(name);
   const readers = services.flatMap((reader): Channel['operations'] => {
     const read = reader.needs.reads.filter(({ service }) => service === name).map(({ type }) => type);
     const summary =
-      read.length < messages.length ? `Reads ${read.join(', ')}, and skips the rest.` : 'Reads every event.';
+      read.length < events.length
+        ? `Reads ${read.join(', ')}, and skips the rest.`
+        : 'Reads every event of the contract.';
     return read.length > 0 ? [{ id: `${reader.name}.reads.${name}`, action: 'receive', summary, messages }] : [];
   });
   const fields = {
@@ -138,10 +141,12 @@ function handlersOf(command: CommandType, services: readonly DeclaredService[]):
     }));
 }
 
-/** `Hold`, or `rooms.Hold` if another service among these has a message of that name. */
+/** `Hold`, or `rooms.Hold` if another service among these has a message of that name. The engine's always have its name. */
 export function shortName(message: Message, among: readonly Message[]): string {
-  const isShared = among.some(({ type, service }) => type === message.type && service !== message.service);
-  return isShared ? nameOf(message) : message.type;
+  const others = among.filter(({ service }) => service !== message.service && service !== 'engine');
+  return message.service === 'engine' || others.some(({ type }) => type === message.type)
+    ? nameOf(message)
+    : message.type;
 }
 
 function includes(messages: readonly Message[], wanted: Message): boolean {

@@ -7,12 +7,13 @@ export const ENVELOPE_FILE = 'envelope.json';
 
 export type Message = EventType | CommandType;
 
-/** The events of all services, then their commands. */
+/** The events of all services, their commands, and the events of the runtime. */
 export function messagesOf({ services }: System): Message[] {
   const contracts = services.map(({ contract }) => contract);
   return [
     ...contracts.flatMap(({ events }) => Object.values(events)),
     ...contracts.flatMap(({ commands }) => Object.values(commands)),
+    ...new Set(services.flatMap(({ needs }) => needs.publishes)),
   ];
 }
 

@@ -4,13 +4,16 @@ import { worker } from '@tradewind/declaration/parts/worker.ts';
 import { post } from '@tradewind/declaration/routes/post.ts';
 import { get } from '@tradewind/declaration/routes/route.ts';
 import { service } from '@tradewind/declaration/service.ts';
+import { assembleSystem, system } from '@tradewind/declaration/system.ts';
 import { storeErrors } from '@tradewind/event-store/port.ts';
+import { check } from '@tradewind/ledger/check.ts';
+import { memorySources } from '@tradewind/ledger/memory/sources.ts';
 import { contract } from '@tradewind/messages/contract.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
 import { versions } from '@tradewind/messages/versions.ts';
+import { saga, type Saga } from '@tradewind/sagas/saga.ts';
 import { z } from 'zod';
-import { SystemTestBed, type Replica } from '../../test/system-test-bed.ts';
-import { saga, type Saga } from './saga.ts';
+import { SystemTestBed, type Replica } from './system-test-bed.ts';
 
 const ride = z.object({ tripId: z.string(), guest: z.string(), seat: z.string() });
 const ofTrip = ride.pick({ tripId: true });
@@ -92,6 +95,14 @@ beforeEach(() => {
 });
 afterEach(() => bed.stop());
 
+async function expectLedgerToHold(ofTrips = plain): Promise<void> {
+  const services = [seatService, bankService, ofTrips];
+  const travel = assembleSystem(system('travel', { services }), services);
+  await bed.clock.sleep(1_000);
+  const verdict = await check(travel, memorySources(travel, bed.memory, bed.clock), { now: Infinity });
+  expect(verdict).toMatchObject({ holds: true, inFlight: 0 });
+}
+
 async function startAll(declared = plain) {
   const [seatReplica, bankReplica] = [await bed.start(seatService), await bed.start(bankService)];
   api = await bed.start(declared);
@@ -162,6 +173,7 @@ test('a step that was refused while its saga was cancelled is not undone', async
   await bed.start(seatService);
   expect(await until('ended')).toMatchObject({ outcome: 'cancelled', reason: 'requested' });
   expect(count('seats', 'released')).toBe(0);
+  await expectLedgerToHold();
 });
 
 test('a command that its compensation overtook is refused, and neither reaches the worker', async () => {
@@ -188,6 +200,7 @@ test('a command that its compensation overtook is refused, and neither reaches t
   late.resolve();
   await bed.clock.until(() => bed.stored('bank').some(({ data }) => Object(data).outcome === 'rejected'));
   expect([charged(), bed.happened('bank'), bed.happened('seats')]).toEqual([[], [], ['held', 'released']]);
+  await expectLedgerToHold();
 });
 
 test('a charge whose outcome was lost is finished under its key, and then refunded', async () => {
@@ -199,6 +212,7 @@ test('a charge whose outcome was lost is finished under its key, and then refund
   outside = {};
   await until('ended');
   expect([charged(), bed.happened('bank')]).toEqual([[0], ['charged', 'refunded']]);
+  await expectLedgerToHold();
 });
 
 test('a repeated command has no second effect, and its answer alone moves the saga on', async () => {
@@ -232,6 +246,7 @@ test('a refused compensation waits for an operator, who resumes it', async () =>
   expect((await bed.request(api, 'POST /sagas/trip/t1/resume')).status).toBe(202);
   await until('ended');
   expect([charged(), bed.happened('seats')]).toEqual([[0], ['held', 'released']]);
+  await expectLedgerToHold();
 });
 
 test('stores that lose their answers, and two replicas of each service, make nothing happen twice', async () => {
@@ -255,6 +270,7 @@ test('stores that lose their answers, and two replicas of each service, make not
   for (const id of ids) await until('ended', id);
   expect([count('trips', 'booked'), count('trips', 'dropped'), count('seats', 'held')]).toEqual([8, 4, 8]);
   expect(charged()).toEqual(Array(8).fill(30));
+  await expectLedgerToHold();
 });
 
 test('a saga waits for days and for an event, also across a restart, and is cancelled if the event does not come', async () => {
@@ -277,6 +293,7 @@ test('a saga waits for days and for an event, also across a restart, and is canc
   expect([await progress('t1'), await progress('t2')]).toMatchObject([{ outcome: 'confirmed' }, { steps: ['signed'] }]);
   await pause(24);
   expect(await progress('t2')).toMatchObject({ status: 'ended', reason: 'step-timed-out' });
+  await expectLedgerToHold(waiting);
 });
 
 test('a new step is used only once every process knows it, and sagas in flight keep their steps', async () => {
@@ -294,6 +311,7 @@ test('a new step is used only once every process knows it, and sagas in flight k
   expect(bed.stored('bank').flatMap(({ type, data }) => (type.includes('screened') ? [data] : []))).toEqual([
     { tripId: 't2' },
   ]);
+  await expectLedgerToHold(screened());
 });
 
 test('a process without a step starts once the others have finished the sagas that have it', async () => {
@@ -309,6 +327,7 @@ test('a process without a step starts once the others have finished the sagas th
   await starting;
   for (const id of ['t1', 't2']) expect(await until('ended', id)).toMatchObject({ outcome: 'confirmed' });
   expect(count('bank', 'screened')).toBe(1);
+  await expectLedgerToHold(screened());
 });
 
 test('alone, such a process refuses to start and names the cure, which works', async () => {
@@ -324,6 +343,7 @@ test('alone, such a process refuses to start and names the cure, which works', a
   await bed.start(seatService);
   for (const id of ['t1', 't2']) await until('ended', id);
   expect([count('bank', 'screened'), count('bank', 'charged')]).toEqual([1, 2]);
+  await expectLedgerToHold(screened(true));
 });
 
 test('a step that replaces another beside running processes is refused, so that no saga goes without both', async () => {
