@@ -13,6 +13,10 @@ const adapters = [
   '**/rabbitmq/**',
   '**/main.ts',
   'packages/service-runner/**',
+  'packages/gateway/run.ts',
+  // Entry points, and programs that use the shop from outside.
+  'services/shop/{start,up-compose,console-pod}.ts',
+  'services/shop/{demo,load,tour}/**',
   '**/*.test.ts',
   '**/*.contract.ts',
   '**/contract/**',

@@ -68,7 +68,7 @@ export function gateway(
   const { timeoutMs, rate, maxInFlight, bodyLimit, proxies } = { ...DEFAULTS, ...settings };
   const { routes, services } = manifest;
   const correlators = new Map(services.map(({ name, correlatedBy }) => [name, correlatedBy]));
-  const { clock, logger } = runtime;
+  const { clock } = runtime;
   const limiter = new RateLimiter({ clock, rate, ...(sharedRate && { shared: sharedRate }) });
   const admit = createAdmission({ tokens, limiter, rate, bodyLimit });
   const places = new Places(maxInFlight);
@@ -81,26 +81,8 @@ export function gateway(
   );
   const find = createRouter<RoutedOperation>([...routes, ...ownOperations]);
   registerKeyMetrics(tokens, runtime.metrics);
-  const loggedAt = new Map<string, number>();
+  const ask = createAsk(http, runtime);
   let id: string | undefined;
-
-  /** Logs once a second for each service, so that an outage does not add a line for each request. */
-  const logFailure = ({ service, headers }: HttpRequest, error: unknown): void => {
-    if (clock.elapsed() - (loggedAt.get(service) ?? -Infinity) < LOG_INTERVAL_MS) return;
-    loggedAt.set(service, clock.elapsed());
-    logger.warn({ err: error, service, ...traceFields(headers['traceparent']) }, 'a service did not answer');
-  };
-
-  const ask = async (request: HttpRequest, caller: Caller): Promise<HttpResponse> => {
-    try {
-      const answer = await http.send(request);
-      rejectDistrust(answer, caller);
-      return answer;
-    } catch (error) {
-      if (!httpErrors.is(error, 'http-aborted')) logFailure(request, error);
-      throw error;
-    }
-  };
 
   const forward = async (
     entry: PublicRoute,
@@ -162,6 +144,29 @@ export function gateway(
       load: places.load,
       ...(tokens.keys && { keys: tokens.keys() }),
     }),
+  };
+}
+
+/** Sends a request to its service, and logs a failure. */
+function createAsk(http: HttpClient, { clock, logger }: ServiceRuntime) {
+  const loggedAt = new Map<string, number>();
+
+  /** Logs once a second for each service, so that an outage does not add a line for each request. */
+  const logFailure = ({ service, headers }: HttpRequest, error: unknown): void => {
+    if (clock.elapsed() - (loggedAt.get(service) ?? -Infinity) < LOG_INTERVAL_MS) return;
+    loggedAt.set(service, clock.elapsed());
+    logger.warn({ err: error, service, ...traceFields(headers['traceparent']) }, 'a service did not answer');
+  };
+
+  return async (request: HttpRequest, caller: Caller): Promise<HttpResponse> => {
+    try {
+      const answer = await http.send(request);
+      rejectDistrust(answer, caller);
+      return answer;
+    } catch (error) {
+      if (!httpErrors.is(error, 'http-aborted')) logFailure(request, error);
+      throw error;
+    }
   };
 }
 

@@ -48,7 +48,8 @@ beforeEach(() => {
 });
 afterEach(async () => {
   const alive = children.splice(0).filter((each) => each.exitCode === null && each.signalCode === null);
-  await Promise.all(alive.map((each) => each.kill() && once(each, 'exit')));
+  for (const each of alive) each.kill();
+  await Promise.all(alive.map((each) => once(each, 'exit')));
   rmSync(project, { recursive: true });
 });
 

@@ -10,19 +10,20 @@ const SAGA_STEPS: [string, string][] = [
 
 /** Orders in each state of the saga, in the order they pass through. */
 export function Flow({ status }: { status?: PlatformStatus }) {
+  const { orders = {}, sagas = {} } = status?.counts ?? {};
   return (
     <section class="wide" aria-labelledby="flow-title">
       <h2 id="flow-title">Orders on their way</h2>
       <ol class="flow">
         {SAGA_STEPS.map(([state, name]) => (
-          <FlowStep key={state} name={name} n={status?.counts.sagas?.[state] ?? 0} tone="busy" />
+          <FlowStep key={state} name={name} n={sagas[state] ?? 0} tone="busy" />
         ))}
-        <FlowStep name="Confirmed" n={status?.counts.orders?.confirmed} tone="good" />
+        <FlowStep name="Confirmed" n={orders.confirmed} tone="good" />
       </ol>
       <ol class="flow back">
-        <FlowStep name="Compensating" n={status?.counts.sagas?.compensating ?? 0} tone="busy" />
-        <FlowStep name="Cancelled" n={status?.counts.orders?.cancelled} tone="quiet" />
-        <FlowStep name="Needs a person" n={status?.counts.sagas?.['compensation-failed'] ?? 0} tone="bad" />
+        <FlowStep name="Compensating" n={sagas.compensating ?? 0} tone="busy" />
+        <FlowStep name="Cancelled" n={orders.cancelled} tone="quiet" />
+        <FlowStep name="Needs a person" n={sagas['compensation-failed'] ?? 0} tone="bad" />
       </ol>
     </section>
   );
