@@ -3,7 +3,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { RetryingClient } from '@tradewind/client/client.ts';
 import type { GatewayStatus, ReplicaAction, ReplicaStatus } from '@tradewind/console/status.ts';
-import manifest from '../manifest.json' with { type: 'json' };
+import { manifestOf } from '@tradewind/declaration/manifest.ts';
+import { shop } from '../loaded.ts';
 import { anyOrderIds, expectOwnOrderIdAccepted, expectOwnWritesShown } from '../../../test/own-writes.ts';
 import { runTradewind } from '../../../test/run-tradewind.ts';
 import { RunningPlatform } from '../../../test/running-platform.ts';
@@ -149,8 +150,8 @@ test('the gateway repeats only writes that a service answers once for each Idemp
   );
   expect(once.length).toBeGreaterThan(3);
   expect(
-    manifest.routes
-      .filter(({ idempotent }) => idempotent)
+    manifestOf(shop)
+      .routes.filter(({ idempotent }) => idempotent)
       .map(({ method, path }) => `${method} ${path}`)
       .sort(),
   ).toEqual(once.sort());
