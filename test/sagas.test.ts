@@ -22,7 +22,7 @@ const seats = contract('seats', {
   events: { Held: ride.extend({ price: z.int() }), Refused: ride, Released: ride, Signed: ride },
 });
 const bank = contract('bank', {
-  commands: { Charge: ofTrip.extend({ price: z.int() }), Refund: ofTrip, Screen: ofTrip },
+  commands: { Charge: ofTrip.extend({ price: z.int() }), Refund: ofTrip, Screen: ofTrip, Ask: ofTrip },
   events: { Charged: ofTrip, Refunded: ofTrip, Screened: ofTrip },
 });
 const trips = contract('trips', { events: { Booked: ofTrip, Dropped: ofTrip.extend({ reason: z.string() }) } });
@@ -54,11 +54,12 @@ const bankService = service(bank, [
   }),
   worker(bank.Refund, {
     run(given, { undoes = '' }) {
-      if (outside.refusesRefunds) throw new Refusal('account-closed', 'The account is closed.');
+      if (outside.refusesRefunds) throw new Refusal('account-closed', 'The account is closed.\0');
       charges.set(undoes, 0);
       return bank.Refunded(given);
     },
   }),
+  worker(bank.Ask, { run: (_, { key }) => void charges.set(key, 1) }),
   worker(bank.Screen, { run: (given) => bank.Screened(given) }),
 ]);
 
@@ -240,7 +241,7 @@ test('a refused compensation waits for an operator, who resumes it', async () =>
   outside = { refusesRefunds: true, afterCharge: () => bed.clock.sleep(5_000) };
   await book();
   await until('compensation-failed');
-  const detail = 'account-closed: The account is closed.';
+  const detail = 'account-closed: The account is closed.\uFFFD';
   expect((await bed.request(api, 'GET /sagas/trip')).body.sagas).toMatchObject([{ id: 't1', step: 'refund', detail }]);
   outside = {};
   expect((await bed.request(api, 'POST /sagas/trip/t1/resume')).status).toBe(202);
@@ -336,7 +337,7 @@ test('alone, such a process refuses to start and names the cure, which works', a
   await book('t1');
   await api.stop();
   await expect(bed.start(plain)).rejects.toThrow(
-    '1 of the saga trip may still need the step screen: keep it, with retired: true',
+    '1 of the saga trip has not ended, and may need the step screen: keep it, with retired: true',
   );
   api = await bed.start(screened(true));
   await book('t2');
@@ -352,11 +353,11 @@ test('a step that replaces another beside running processes is refused, so that 
   await expect(bed.start(replaced)).rejects.toThrow('other processes still give the saga trip the step charge');
 });
 
-test('a saga in flight keeps its input, upcast to the version that is deployed', async () => {
+test('a saga in flight keeps its input, upcast; a new version is stored only once every process reads it', async () => {
   const { seatReplica } = await startAll(tripService(holding));
   await seatReplica.stop();
   await book();
-  await api.stop();
+  const old = api;
   const input = versions(ride).next(ride.extend({ cabin: z.string() }), (old) => ({ ...old, cabin: 'second' }));
   const trip = saga(trips, 'trip', {
     input,
@@ -366,13 +367,86 @@ test('a saga in flight keeps its input, upcast to the version that is deployed',
   })
     .step(seats.Hold, { done: seats.Held })
     .undo(seats.Release, { done: seats.Released });
-  api = await bed.start(service(trips, [trip, get('/trips/{id}', trip)]));
+  api = await bed.start(service(trips, [trip, post('/trips', trip), get('/trips/{id}', trip)]));
   expect(await progress()).toMatchObject({ input: { cabin: 'second' } });
+  const bookCabin = () => bed.request(api, 'POST /trips', { body: { seat: 's', guest: 'ada', cabin: 'first' } });
+  expect((await bookCabin()).status).toBe(503);
+  await old.stop();
+  await bed.clock.sleep(3_000);
+  expect((await bookCabin()).status).toBe(202);
+  await api.stop();
+  await expect(bed.start(tripService(holding))).rejects.toThrow('with version 2 of its input');
+});
+
+test('a worker without an event leaves a step with a key waiting for its answer, and is undone', async () => {
+  const asking = tripService(
+    holding
+      .step(bank.Ask, { done: bank.Charged, key: 'tripId', timeout: '1s' })
+      .undo(bank.Refund, { done: bank.Refunded }),
+  );
+  await startAll(asking);
+  await book();
+  expect(await until('ended')).toMatchObject({ outcome: 'cancelled', reason: 'step-timed-out' });
+  expect(charged()).toEqual([0]);
+  await expectLedgerToHold(asking);
+});
+
+test('an answer that the step does not list cancels the saga, is named, and counts as an effect', async () => {
+  await startAll(
+    tripService(holding.step(bank.Screen, { done: bank.Charged }).undo(bank.Refund, { done: bank.Refunded })),
+  );
+  await book();
+  expect((await until('ended')).detail).toContain(
+    'answered by tradewind.bank.screened.v1, which the step lists neither',
+  );
+  expect(bed.happened('bank')).toEqual(['screened', 'refunded']);
+});
+
+test('sagas whose timers cannot be handled hold up no others', async () => {
+  const data = ({ tripId }: { tripId: string }) => ({ tripId, price: tripId === 'good' ? 1 : 0.5 });
+  await startAll(tripService(holding.wait('1s').step(bank.Charge, { data, done: bank.Charged })));
+  for (let at = 0; at < 101; at += 1) await book(`bad${at}`);
+  await bed.clock.sleep(3_000);
+  await book('good');
+  expect(await until('ended', 'good', 10_000)).toMatchObject({ outcome: 'confirmed' });
+});
+
+test('a new saga beside an old process gets every event that starts it, and its faults hold up no other saga', async () => {
+  await startAll();
+  const review = saga(trips, 'review', { input: ofTrip, id: 'tripId' })
+    .startOn(seats.Held, ({ tripId }) => ({ tripId: tripId === 't0' ? '' : tripId }))
+    .step(bank.Screen, { done: bank.Screened });
+  await bed.start(service(trips, [paying(holding), review]));
+  const ids = Array.from({ length: 8 }, (_, at) => `t${at}`);
+  for (const id of ids) await book(id);
+  for (const id of ids) expect(await until('ended', id)).toMatchObject({ outcome: 'confirmed' });
+  await bed.clock.until(() => count('bank', 'screened') === 7);
+});
+
+test('a compensation is part of the stored steps: a process that lacks it does not take such sagas over', async () => {
+  const { bankReplica } = await startAll();
+  await bankReplica.stop();
+  await book();
+  await api.stop();
+  const bare = holding.step(bank.Charge, { data: ({ tripId }) => ({ tripId, price: 1 }), done: bank.Charged });
+  await expect(bed.start(tripService(bare))).rejects.toThrow('may need the step refund');
+  await bed.start(tripService(bare.undo(bank.Refund, { done: bank.Refunded, retired: true })));
+});
+
+test('a process with shorter timeouts leaves the longer ones of sagas in flight as they are', async () => {
+  const screening = (timeout: '2h' | '1s') => tripService(holding.step(bank.Screen, { done: bank.Screened, timeout }));
+  const { bankReplica } = await startAll(screening('2h'));
+  await bankReplica.stop();
+  await book();
+  await until('screen');
+  await bed.start(screening('1s'));
+  await bed.clock.sleep(120_000);
+  expect(await progress()).toMatchObject({ status: 'running', steps: ['screen'] });
 });
 
 test.each<[string, () => unknown]>([
   ['two steps called hold', () => holding.step(seats.Hold, { done: seats.Held })],
-  ['has no other compensation', () => holding.undo(seats.Sign, { done: seats.Signed })],
+  ['has one already', () => holding.undo(seats.Sign, { done: seats.Signed })],
   [
     'must go to seats',
     () => holding.step(seats.Sign, { done: seats.Signed }).undo(bank.Refund, { done: bank.Refunded }),
@@ -380,6 +454,8 @@ test.each<[string, () => unknown]>([
   ['where nothing is undone', () => paying(holding.confirm())],
   ['no timeout can cancel it', () => holding.confirm().waitFor(seats.Signed, { key: 'tripId', timeout: '1s' })],
   ['no step to run alongside', () => holding.confirm().wait('1s', { alongside: true })],
+  ['has the option parallel', () => holding.step(seats.Sign, { done: seats.Signed, ...{ parallel: true } })],
+  ['no field of the input of a trip', () => get('/trips/{id}', holding, { owner: 'host' })],
   ['write 1ms to 3650d', () => holding.wait('-1s')],
   ['as done and as rejected', () => holding.step(seats.Sign, { done: seats.Signed, rejected: seats.Signed })],
   ['needs a step', () => service(contract('trips'), [saga(trips, 'trip', { input: ride, id: 'tripId' })])],

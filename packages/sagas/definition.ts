@@ -42,8 +42,6 @@ export interface CommandStep {
   detail?(event: unknown): string;
   timeoutMs?: number;
   attempts: number;
-  /** The name of its compensation. */
-  undo?: string;
   /** For a compensation, the name of the step that it undoes. */
   undoes?: string;
 }
@@ -64,7 +62,7 @@ export interface TimeStep {
 
 /** An event that starts or cancels a saga. `read` returns undefined for one that does not. */
 export type Trigger =
-  | { type: 'start'; event: EventType; read(data: unknown): unknown }
+  | { type: 'start'; event: EventType; read(data: unknown, facts: { time: string }): unknown }
   | { type: 'cancel'; event: EventType; read(data: unknown): ({ id: string } & Cancellation) | undefined };
 
 /** An aggregate of the saga's own service that is confirmed or cancelled in the same commit as the saga. */

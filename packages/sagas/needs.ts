@@ -13,6 +13,7 @@ export function sagaNeeds(definition: SagaDefinition, { service }: Contract): Ne
   return {
     store: true,
     streams: name,
+    groups: [{ name: qualifiedName(definition), parks: true }],
     publishes: Object.values(engine.events),
     sends: commands.map(({ send }) => send),
     reads: eventsReadBy(definition),
@@ -28,4 +29,9 @@ export function eventsReadBy({ steps, triggers }: SagaDefinition): EventType[] {
 export function answersTo(step: StepDefinition): EventType[] {
   if (step.kind === 'command') return [...step.done, ...step.rejected];
   return step.kind === 'event' ? [step.event] : [];
+}
+
+/** `SERVICE.SAGA`: the consumer group of a saga, and the beginning of the ids of its commands. */
+export function qualifiedName({ contract, name }: SagaDefinition): string {
+  return `${contract.service}.${name}`;
 }

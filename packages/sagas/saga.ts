@@ -20,6 +20,7 @@ import { sagaNeeds } from './needs.ts';
 import { operatorRoutes } from './routes/operator-routes.ts';
 import { sagaProblems } from './routes/problems.ts';
 import { cancelRoute, readRoute, startRoute } from './routes/saga-routes.ts';
+import { createConsumer } from './runtime/consumer.ts';
 import { sagaHost } from './runtime/host.ts';
 import type { Sagas } from './runtime/sagas.ts';
 import { timerIdOf } from './runtime/timer.ts';
@@ -105,9 +106,11 @@ export class Saga<Input = unknown, Answers = unknown, Emits extends string = str
   /** Undoes the step before, if the saga is cancelled. It is sent until it is done, or rejected: then a person must look. */
   undo<Command extends CommandType, Done extends AnswerOf<Command>, Rejected extends AnswerOf<Command> = never>(
     send: Command,
-    options: CommandOptions<Done, Rejected> & { name?: string } & DataOption<Input, Answers, NoInfer<Command>>,
+    options: CommandOptions<Done, Rejected> &
+      Omit<PlacementOptions, 'alongside'> &
+      DataOption<Input, Answers, NoInfer<Command>>,
   ): Saga<Input, Answers, Emits> {
-    return new Saga(addCompensation(this.definition, commandStep(this.name, send, options)));
+    return new Saga(addCompensation(this.definition, commandStep(this.name, send, options), options.retired ?? false));
   }
 
   /** Waits for an event whose field `key` has the id of the saga. After `timeout` the saga is cancelled. */
@@ -129,8 +132,11 @@ export class Saga<Input = unknown, Answers = unknown, Emits extends string = str
     return new Saga({ ...this.definition, section: 'afterwards', last: undefined });
   }
 
-  /** Starts a saga for each such event for which `toInput` returns an input, once for an id. */
-  startOn<Event extends EventType>(event: Event, toInput: (event: DataOf<Event>) => Input | undefined): this {
+  /** Starts a saga for each such event for which `toInput` returns an input, once for an id. Past events count too. */
+  startOn<Event extends EventType>(
+    event: Event,
+    toInput: (event: DataOf<Event>, facts: { time: string }) => Input | undefined,
+  ): this {
     return this.#withTrigger({ type: 'start', event, read: toInput });
   }
 
@@ -167,8 +173,10 @@ export class Saga<Input = unknown, Answers = unknown, Emits extends string = str
   create(context: PartContext): CreatedPart<Sagas> {
     const { definition } = this;
     const sagas = context.use(sagaHost).add(definition, definition.subject && context.use(definition.subject));
+    const consumer = createConsumer(context, sagas);
     const routes = definition.operatorRoutes === false ? [] : operatorRoutes(context, sagas);
-    return { value: sagas, routes, problems: routes.length > 0 ? sagaProblems : {} };
+    const problems = { ...consumer.problems, ...(routes.length > 0 && sagaProblems) };
+    return { value: sagas, start: consumer.start, routes: [...consumer.routes, ...routes], problems };
   }
 
   #withTrigger(trigger: Trigger): this {
@@ -196,7 +204,7 @@ export function saga<
   const { schema } = input.definition;
   if ('shape' in schema && !(options.id in Object(schema.shape)))
     refuseDeclaration(`the saga ${name} needs an id: the name of a field of its input`);
-  const plan = { steps: [], afterwards: [] };
+  const plan = { steps: [], afterwards: [], undo: {} };
   const definition = { ...options, name, contract, input, plan, steps: new Map(), triggers: [] } as SagaDefinition;
   return new Saga({ ...definition, section: 'steps', last: undefined });
 }

@@ -24,13 +24,30 @@ interface CommandOptions extends Partial<Pick<CommandStep, 'name' | 'key' | 'rea
 }
 
 export function commandStep(saga: string, send: CommandType, options: CommandOptions): CommandStep {
-  if (send?.kind !== 'command' || !hasOwnQueue(send))
-    refuseDeclaration(`a step of the saga ${saga} needs a command that has a queue of its own`);
+  checkCommand(saga, send);
+  checkOptions(`${nameOf(send)} in the saga ${saga}`, options);
   const { name = kebabCase(send.type), attempts = 3, timeout, data = (input: unknown) => input } = options;
   const what = `the step ${name} of the saga ${saga}`;
   if (!Number.isInteger(attempts) || attempts < 1) refuseDeclaration(`${what} needs one attempt or more`);
   const step = { reason: `${name}-rejected`, ...options, ...answersOf(what, options), name, send, attempts, data };
   return { ...step, kind: 'command', ...timeoutOf(what, timeout) } as CommandStep;
+}
+
+function checkCommand(saga: string, send: CommandType): void {
+  if (send?.kind !== 'command')
+    refuseDeclaration(
+      `a step of the saga ${saga} needs a command of a contract, and got ${send?.type ?? String(send)}`,
+    );
+  if (!hasOwnQueue(send))
+    refuseDeclaration(`the saga ${saga} cannot send ${nameOf(send)}, which has no queue of its own`);
+}
+
+const OPTIONS = 'done rejected data timeout attempts alongside key reason detail name retired'.split(' ');
+
+/** Node.js runs a file whatever its types say, and a misspelt option would change the saga in silence. */
+function checkOptions(what: string, options: object): void {
+  const unknown = Object.keys(options).find((option) => !OPTIONS.includes(option));
+  if (unknown) refuseDeclaration(`${what} has the option ${unknown}: there are ${OPTIONS.join(', ')}`);
 }
 
 function answersOf(what: string, options: CommandOptions): Pick<CommandStep, 'done' | 'rejected'> {
@@ -86,16 +103,18 @@ function checkPlace({ name, section, last }: Draft, step: StepDefinition, alongs
     refuseDeclaration(`${what} comes after confirm(), so no timeout can cancel it`);
 }
 
-export function addCompensation(draft: Draft, compensation: CommandStep): Draft {
+export function addCompensation(draft: Draft, compensation: CommandStep, retired: boolean): Draft {
+  const { plan, last, section } = draft;
   const what = `the compensation ${compensation.name} of the saga ${draft.name}`;
-  const step = draft.last && draft.steps.get(draft.last.name);
-  if (step?.kind !== 'command' || step.undo !== undefined)
-    refuseDeclaration(`${what} must follow a step that sends a command, and has no other compensation`);
-  if (draft.section === 'afterwards') refuseDeclaration(`${what} comes after confirm(), where nothing is undone`);
+  const step = last && draft.steps.get(last.name);
+  if (step?.kind !== 'command') refuseDeclaration(`${what} must follow a step that sends a command`);
+  if (section === 'afterwards') refuseDeclaration(`${what} comes after confirm(), where nothing is undone`);
   if (compensation.send.service !== step.send.service)
     refuseDeclaration(`${what} must go to ${step.send.service}, which alone knows whether the step was done`);
   const steps = withStep(draft, { ...compensation, undoes: step.name });
-  return { ...draft, steps: steps.set(step.name, { ...step, undo: compensation.name }) };
+  if (retired || !plan.steps.flat().includes(step.name)) return { ...draft, steps };
+  if (Object.hasOwn(plan.undo, step.name)) refuseDeclaration(`${what} follows a step that has one already`);
+  return { ...draft, steps, plan: { ...plan, undo: { ...plan.undo, [step.name]: compensation.name } } };
 }
 
 function withStep({ name, steps }: Draft, step: StepDefinition): Map<string, StepDefinition> {

@@ -7,7 +7,7 @@ import type { Envelope, Lineage } from '@tradewind/messages/envelope.ts';
 import type { Consumer } from '@tradewind/tasks/port.ts';
 import type { Part, PartContext } from '../part.ts';
 import { commandSettings, consumeCommands } from '../parts/handler.ts';
-import { CommandAnswered, type UndoAttributes } from './engine-events.ts';
+import { CommandAnswered, toDetail, type UndoAttributes } from './engine-events.ts';
 import { EventWriter } from './own-events.ts';
 import {
   decideCommand,
@@ -60,7 +60,6 @@ interface StoredReceipt {
 }
 
 const NO_RECEIPT: StoredReceipt = { revision: 0, receipt: {} };
-const MAX_DETAIL_LENGTH = 500;
 
 /**
  * Stands before aggregates and workers. It answers a repeated command without a second effect, refuses one that its
@@ -117,8 +116,9 @@ export class Guard {
     const begins = executor.actsOutside && !compensation && !found.receipt.begun;
     const stored = begins ? await this.#save(guarded, found, { begun: guarded.wire }) : found;
     const undoes = compensation && receiptId;
-    const { write, refusal, committed } = await executor.execute(command, { lineage, undoes, fresh });
-    const answer = toAnswer(write, refusal);
+    const execution = await executor.execute(command, { lineage, undoes, fresh });
+    const { write, committed } = execution;
+    const answer = toAnswer(execution, executor);
     const own = answer.outcome === 'events' ? [] : [this.#answerWrite(guarded, answer)];
     await this.#commit(guarded, stored, answer, [...(write ? [write] : []), ...own]);
     committed?.();
@@ -169,10 +169,8 @@ function toWire({ type, data }: WireMessage): WireMessage {
   return { type, data };
 }
 
-function toAnswer(write: StreamWrite | undefined, refusal: Refusal | undefined): Answer {
-  if (refusal) {
-    const detail = `${refusal.code}: ${refusal.message}`.slice(0, MAX_DETAIL_LENGTH).toWellFormed();
-    return { outcome: 'rejected', detail };
-  }
-  return write?.events.length ? { outcome: 'events', events: write.events.map(toWire) } : { outcome: 'done' };
+function toAnswer({ write, refusal }: Execution, { actsOutside }: Executor): Answer {
+  if (refusal) return { outcome: 'rejected', detail: toDetail(`${refusal.code}: ${refusal.message}`) };
+  if (write?.events.length) return { outcome: 'events', events: write.events.map(toWire) };
+  return { outcome: actsOutside ? 'accepted' : 'done' };
 }

@@ -2,7 +2,7 @@ import { parseWireType, type WireMessage } from '@tradewind/messages/codec.ts';
 import type { DataOf } from '@tradewind/messages/contract.ts';
 import type { CommandAnswered } from './engine-events.ts';
 
-/** What came of a command. `done` means that there was nothing to do. */
+/** What came of a command. */
 export type Answer = DataOf<typeof CommandAnswered>;
 
 /** What a service remembers of one command, and of the compensations of that command. */
@@ -43,7 +43,8 @@ export function decideCompensation({ begun, answer, undone }: Receipt, { id, unl
 }
 
 function hadEffect(answer: Answer, unless: string[]): boolean {
-  return answer.outcome === 'events' && !answer.events.some(({ type }) => unless.includes(parseWireType(type).type));
+  if (answer.outcome !== 'events') return answer.outcome === 'accepted';
+  return !answer.events.some(({ type }) => unless.includes(parseWireType(type).type));
 }
 
 /** The receipt after an answer to its command, or to a compensation of it. */

@@ -9,7 +9,7 @@ import { decodeWrite } from '../routes/write-token.ts';
 import { service } from '../service.ts';
 import { aggregate } from './aggregate.ts';
 
-const opening = z.object({ accountId: z.string(), holder: z.string() });
+const opening = z.object({ accountId: z.string(), holder: z.string().toLowerCase() });
 const payment = opening.extend({ amount: z.int() });
 const accounts = contract('accounts', {
   commands: { Open: opening, Pay: payment, Spoil: opening },
@@ -77,6 +77,7 @@ test('a customer neither sees nor changes what another owns', async () => {
   const eve = { caller: 'customer:eve' };
   const answers = [await pay(1, eve), await pay(99, eve), await bed.request(replica, 'GET /accounts/a1', eve)];
   expect(answers.map(({ status }) => status)).toEqual([404, 404, 404]);
+  expect((await bed.request(replica, 'POST /accounts', { caller: 'customer:ADA', body: {} })).status).toBe(403);
   expect(await balance()).toBe(10);
 });
 

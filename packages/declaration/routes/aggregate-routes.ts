@@ -35,6 +35,7 @@ const handledSchema = writtenSchema.extend({
 export function readAggregateRoute(aggregate: AggregatePart, route: RouteSpec): Part<undefined, never> {
   const { name, id: idField } = aggregate.rules;
   const param = idParam(route);
+  checkOwner(aggregate.rules, route);
   const create = (context: PartContext) =>
     defineRoute({
       ...describeRoute(context, route, `The state of a ${name}.`),
@@ -63,6 +64,7 @@ export function commandRoute(command: CommandType, route: RouteSpec): Part<undef
     create(context) {
       const aggregate = findAggregate(context, command, route);
       const reader = new WriteRequest(command.definition.schema, route, aggregate.rules.id);
+      checkOwner(aggregate.rules, route);
       const responses = new IdempotentResponses(context.store);
       const handle = (request: RouteRequest) => {
         if (!request.idempotency) throw new Problem('idempotency-key-missing', 'This needs an Idempotency-Key.');
@@ -122,6 +124,13 @@ async function decideAndAppend(
   const response = await executor.inTurn(command, lineage, () => retryOnConflict(context.runtime, attempt));
   if (response === 'already-handled') throw new Error('a request has no inbox row');
   return response;
+}
+
+function checkOwner({ name, id, initial }: AggregateRules, { path, owner }: RouteSpec): void {
+  if (owner !== undefined && owner !== id && !(owner in Object(initial)))
+    refuseDeclaration(
+      `${path} has the owner ${owner}, which is neither the id of a ${name} nor a field of its initial state`,
+    );
 }
 
 function findAggregate({ parts }: PartContext, command: CommandType, { path }: RouteSpec): AggregatePart {

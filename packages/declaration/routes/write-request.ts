@@ -52,14 +52,15 @@ export class WriteRequest {
   read({ params, body, caller }: RouteRequest, random: Random): { id: string; data: unknown } {
     const { owner } = this.#route;
     const given: Record<string, unknown> = { ...(body as object), ...(params as object) };
-    if (owner !== undefined && caller.role === 'customer') {
-      given[owner] ??= caller.customerId;
-      if (given[owner] !== caller.customerId) throw new Problem('forbidden', 'A customer acts for themselves only.');
-    }
-    const id = (given[this.#idField] ??= random.id());
+    if (owner !== undefined && caller.role === 'customer') given[owner] ??= caller.customerId;
+    given[this.#idField] ??= random.id();
+    // Id and owner count as the schema leaves them: it may trim them, or change their case.
+    const data = validate(this.#schema, given, 'body') as Record<string, unknown>;
+    if (!isOwnedBy(caller, this.#route, data)) throw new Problem('forbidden', 'A customer acts for themselves only.');
+    const id = data[this.#idField];
     const place = this.#route.params.includes(this.#idField) ? 'path' : 'body';
     if (!isStreamId(id)) throw requestInvalid([{ pointer: `/${place}/${this.#idField}`, detail: ID_RULE }]);
-    return { id, data: validate(this.#schema, given, 'body') };
+    return { id, data };
   }
 }
 

@@ -8,6 +8,7 @@ const stages = z.array(z.array(step));
 const planSchema = z.object({
   steps: stages.meta({ description: 'Until the saga is confirmed. The steps of one list run side by side.' }),
   afterwards: stages.meta({ description: 'After that. These steps cannot cancel the saga.' }),
+  undo: z.record(step, step).meta({ description: 'The compensation of each step that has one.' }),
 });
 
 /** The steps of one saga, by name. */

@@ -1,7 +1,7 @@
 import type { Plan } from './events.ts';
 
-/** What one process can do, by saga: the plan that it would give a new saga, and all steps that it knows. */
-export type Abilities = Record<string, { plan: Plan; knows: readonly string[] }>;
+/** What one process can do, by saga: the plan that it would give a new saga, all steps that it knows, and the version of the input. */
+export type Abilities = Record<string, { plan: Plan; knows: readonly string[]; inputVersion: number }>;
 
 export interface RosterEntry {
   /** When the process started, and when it last renewed this entry, in epoch milliseconds. */
@@ -23,24 +23,29 @@ export function withoutEnded(roster: Roster, now: number): Roster {
 
 /**
  * The plan for new sagas: that of the newest process whose steps every process knows. It is always a plan that somebody
- * has deployed, never a mixture of two.
+ * has deployed, never a mixture of two. Processes without the saga do not count: they read neither its events nor its timers.
  */
 export function choosePlan(roster: Roster, saga: string): Plan | undefined {
-  const entries = Object.values(roster).sort((a, b) => b.since - a.since);
-  const isKnown = (step: string) => entries.every(({ sagas }) => sagas[saga]?.knows.includes(step));
-  return entries.flatMap(({ sagas }) => sagas[saga]?.plan ?? []).find((plan) => stepsOf(plan).every(isKnown));
+  const all = abilitiesIn(roster, saga);
+  const isKnown = (step: string) => all.every(({ knows }) => knows.includes(step));
+  return all.map(({ plan }) => plan).find((plan) => stepsOf(plan).every(isKnown));
 }
 
-export function stepsOf({ steps, afterwards }: Plan): string[] {
-  return [...steps, ...afterwards].flat();
+/** Whether every process can read an input of this version. */
+export function isInputKnown(roster: Roster, saga: string, version: number): boolean {
+  return abilitiesIn(roster, saga).every(({ inputVersion }) => inputVersion >= version);
+}
+
+/** The steps of a plan, and their compensations. */
+export function stepsOf({ steps, afterwards, undo }: Plan): string[] {
+  return [...steps.flat(), ...afterwards.flat(), ...Object.values(undo)];
 }
 
 /** A step that another process gives its sagas, which this one does not know, where no plan suits them all. */
 export function findClash(others: Roster, own: RosterEntry): { saga: string; step: string } | undefined {
   for (const [saga, { knows }] of Object.entries(own.sagas)) {
-    const sharing = Object.entries(others).filter(([, { sagas }]) => sagas[saga]);
-    if (choosePlan({ ...Object.fromEntries(sharing), own }, saga)) continue;
-    const used = sharing.flatMap(([, { sagas }]) => (sagas[saga] ? stepsOf(sagas[saga].plan) : []));
+    if (choosePlan({ ...others, own }, saga)) continue;
+    const used = abilitiesIn(others, saga).flatMap(({ plan }) => stepsOf(plan));
     const step = used.find((each) => !knows.includes(each));
     if (step !== undefined) return { saga, step };
   }
@@ -49,7 +54,15 @@ export function findClash(others: Roster, own: RosterEntry): { saga: string; ste
 
 /** Whether other processes may start sagas that this one could not go on with. */
 export function knowsLess(others: Roster, own: Abilities): boolean {
-  return Object.values(others).some(({ sagas }) =>
-    Object.entries(sagas).some(([saga, { plan }]) => stepsOf(plan).some((step) => !own[saga]?.knows.includes(step))),
+  return Object.entries(own).some(([saga, { knows, inputVersion }]) =>
+    abilitiesIn(others, saga).some(
+      (other) => other.inputVersion > inputVersion || stepsOf(other.plan).some((step) => !knows.includes(step)),
+    ),
   );
+}
+
+/** Newest process first. */
+function abilitiesIn(roster: Roster, saga: string): Abilities[string][] {
+  const entries = Object.values(roster).sort((a, b) => b.since - a.since);
+  return entries.flatMap(({ sagas }) => (Object.hasOwn(sagas, saga) ? (sagas[saga] ?? []) : []));
 }

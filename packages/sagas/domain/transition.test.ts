@@ -5,18 +5,14 @@ import { engine, firstInput, type Plan, type SagaEvent } from './events.ts';
 import { absent, evolve, pendingSteps, underway, type PendingStep, type SagaState } from './state.ts';
 import { transition, type SagaInput, type StepRule, type Transition } from './transition.ts';
 
-const command = (step: string, undo?: string): StepRule => ({
-  kind: 'command',
-  attempts: 3,
-  reason: `no-${step}`,
-  undo,
-});
+const command = (step: string): StepRule => ({ kind: 'command', attempts: 3, reason: `no-${step}` });
+const undo = Object.fromEntries(['flight', 'room', 'car', 'pay'].map((step) => [step, `undo-${step}`]));
 const rules: Record<string, StepRule> = {
-  flight: command('flight', 'undo-flight'),
-  room: command('room', 'undo-room'),
-  car: command('car', 'undo-car'),
+  flight: command('flight'),
+  room: command('room'),
+  car: command('car'),
   check: command('check'),
-  pay: command('pay', 'undo-pay'),
+  pay: command('pay'),
   ticket: command('ticket'),
   mail: command('mail'),
   signed: { kind: 'event', timeoutMs: 1_000 },
@@ -24,7 +20,7 @@ const rules: Record<string, StepRule> = {
   night: { kind: 'time', timeoutMs: 1_000 },
 };
 const ruleOf = (step: string) => rules[step] ?? command(step);
-const trip: Plan = { steps: [['flight'], ['room', 'car'], ['check'], ['pay']], afterwards: [['ticket', 'mail']] };
+const trip: Plan = { steps: [['flight'], ['room', 'car'], ['check'], ['pay']], afterwards: [['ticket', 'mail']], undo };
 
 const start = (plan = trip): SagaInput => ({ type: 'start', input: firstInput({}), plan });
 const done = (...steps: string[]): SagaInput[] => steps.map((step) => ({ type: 'done', step }));
@@ -142,7 +138,7 @@ test('a step that is rejected after the confirmation waits for an operator, and 
 });
 
 test('an awaited event counts if it comes early; its timeout cancels; a wait ends by itself', () => {
-  const waiting = start({ steps: [['flight'], ['signed'], ['night'], ['arrived']], afterwards: [] });
+  const waiting = start({ steps: [['flight'], ['signed'], ['night'], ['arrived']], afterwards: [], undo });
   expect(asked(last([waiting, ...done('signed', 'flight')]))).toBe('night');
   expect(last([waiting, ...done('signed', 'signed')]).events).toEqual([]);
   expect(last([waiting, ...done('flight'), 'timeout']).conclusion).toMatchObject({ reason: 'step-timed-out' });
@@ -161,7 +157,7 @@ const anyPlan: fc.Arbitrary<Plan> = fc
       if (joins.next().value && stages.length > 0) stages.at(-1)!.push(step);
       else stages.push([step]);
     const cut = Math.max(1, stages.length - late);
-    return { steps: stages.slice(0, cut), afterwards: stages.slice(cut) };
+    return { steps: stages.slice(0, cut), afterwards: stages.slice(cut), undo };
   });
 /** A number picks one of the steps that the saga waits for. */
 const anyCue = fc.oneof(
@@ -208,7 +204,7 @@ test('whatever comes in whatever order, a saga concludes once, undoes all that m
     expect(fold({ evolve, initial: absent }, events)).toEqual(state);
     if (conclusion?.outcome === 'confirmed')
       return void expect(finished.sort()).toEqual([...plan.steps, ...plan.afterwards].flat().sort());
-    const toUndo = sent.filter((step) => !refused.has(step) && 'undo' in ruleOf(step) && Object(ruleOf(step)).undo);
+    const toUndo = sent.filter((step) => !refused.has(step) && step in undo);
     expect(finished.filter((step) => step.startsWith('undo-'))).toEqual(toUndo.reverse().map((step) => `undo-${step}`));
     expect(sent.filter((step) => plan.afterwards.flat().includes(step))).toEqual([]);
   });

@@ -17,8 +17,8 @@ import {
 export type SagaInput =
   | { type: 'start'; input: WireMessage; plan: Plan }
   | { type: 'done'; step: string; answer?: WireMessage }
-  /** `resumed` tells which resumption was rejected, where the answer says so. */
-  | { type: 'rejected'; step: string; detail: string; resumed?: number | undefined }
+  /** `resumed` tells which resumption was rejected, where the answer says so. An `unclear` step may have had an effect. */
+  | { type: 'rejected'; step: string; detail: string; resumed?: number | undefined; unclear?: boolean }
   /** The saga's timer is due. It was set for `awaited`, and the time of those that are `expired` is over. */
   | { type: 'timeout'; awaited: (PendingStep & { expired: boolean })[] }
   | ({ type: 'cancel' } & Cancellation)
@@ -27,7 +27,7 @@ export type SagaInput =
 
 /** What a transition needs to know of a step. */
 export type StepRule =
-  | { kind: 'command'; attempts: number; reason: string; undo?: string }
+  | { kind: 'command'; attempts: number; reason: string }
   | { kind: 'event'; timeoutMs?: number }
   | { kind: 'time'; timeoutMs: number };
 
@@ -97,12 +97,15 @@ function done({ step, answer }: Input<'done'>, saga: Underway | undefined, { rul
   return isExpected ? [engine.SagaStepDone({ step, ...(answer && { answer }) })] : [];
 }
 
-function rejected({ step, detail, resumed }: Input<'rejected'>, saga: SagaState, rules: SagaRules): SagaEvent[] {
+function rejected(input: Input<'rejected'>, saga: SagaState, rules: SagaRules): SagaEvent[] {
+  const { step, detail, resumed, unclear } = input;
   const pending = pendingSteps(saga).find((each) => each.step === step);
   if (!pending || (resumed ?? pending.resumed) !== pending.resumed) return [];
   if (saga.status !== 'running') return [engine.SagaCompensationFailed({ step, detail })];
   const rule = rules.ruleOf(step);
-  return rule.kind === 'command' ? [compensate(saga, { reason: rule.reason, detail }, rules, step)] : [];
+  return rule.kind === 'command'
+    ? [compensate(saga, { reason: rule.reason, detail }, rules, unclear ? undefined : step)]
+    : [];
 }
 
 /** A timer may be older than the attempt that replaced it: it speaks only of the attempts that it was set for. */
@@ -134,8 +137,7 @@ function compensate(saga: Underway, why: Cancellation, rules: SagaRules, rejecte
   const steps = saga.plan.steps
     .flat()
     .filter((step) => step !== rejectedStep && mayBeDone(step))
-    .map((step) => rules.ruleOf(step))
-    .flatMap((rule) => (rule.kind === 'command' ? (rule.undo ?? []) : []))
+    .flatMap((step) => (Object.hasOwn(saga.plan.undo, step) ? (saga.plan.undo[step] ?? []) : []))
     .reverse();
   const reason = rules.cancelledFor ?? why.reason;
   return engine.SagaCompensating({ reason, ...(why.detail !== undefined && { detail: why.detail }), steps });

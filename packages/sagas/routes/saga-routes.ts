@@ -13,6 +13,7 @@ import {
 import { encodeWrite } from '@tradewind/declaration/routes/write-token.ts';
 import { IdempotentResponses } from '@tradewind/event-store/idempotent-responses.ts';
 import type { StoredResponse } from '@tradewind/event-store/port.ts';
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { z } from 'zod';
 import type { SagaDefinition } from '../definition.ts';
 import { pendingSteps, underway, type SagaState } from '../domain/state.ts';
@@ -62,6 +63,7 @@ export function startRoute(saga: SagaPart, route: RouteSpec): Part<undefined, ne
 export function cancelRoute(saga: SagaPart, route: RouteSpec): Part<undefined, never> {
   const { name } = saga.definition;
   const param = idParam(route);
+  checkOwner(saga.definition, route);
   return toPart(saga, (context, sagas) => {
     const responses = new IdempotentResponses(context.store);
     return defineRoute({
@@ -90,6 +92,7 @@ export function cancelRoute(saga: SagaPart, route: RouteSpec): Part<undefined, n
 
 /** Shows how far a saga is, as its store holds it now. */
 export function readRoute(saga: SagaPart, route: RouteSpec): Part<undefined, never> {
+  checkOwner(saga.definition, route);
   return toPart(saga, (context, sagas) => createReadRoute(context, sagas, route));
 }
 
@@ -140,6 +143,11 @@ async function accept(
     keep(Object.assign(response, { body: { id, after: encodeWrite({ service, ...written }) } })),
   );
   return response;
+}
+
+function checkOwner({ name, input }: SagaDefinition, { path, owner }: RouteSpec): void {
+  if (owner !== undefined && !(owner in Object(Object(input.definition.schema).shape)))
+    refuseDeclaration(`${path} has the owner ${owner}, which is no field of the input of a ${name}`);
 }
 
 function checkVisible(sagas: Sagas, state: SagaState, caller: Caller, route: RouteSpec): void {

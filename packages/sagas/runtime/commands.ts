@@ -5,7 +5,7 @@ import { Decoder, parseData } from '@tradewind/messages/codec.ts';
 import type { CommandStep, SagaDefinition, StepDefinition } from '../definition.ts';
 import type { PendingStep, Underway } from '../domain/state.ts';
 import { sagaErrors } from '../errors.ts';
-import { answersTo } from '../needs.ts';
+import { answersTo, qualifiedName } from '../needs.ts';
 
 /** What the id of a command says. */
 export interface CommandName extends Pick<PendingStep, 'step' | 'resumed'> {
@@ -20,10 +20,6 @@ const COMMAND_ID = /^([a-z0-9-]+\.[a-z0-9-]+):([a-z0-9-]+):(\d+):(.+)$/s;
 export function parseCommandId(commandId: string): CommandName | undefined {
   const [, saga, step, resumed, id] = COMMAND_ID.exec(commandId) ?? [];
   return saga && step && id ? { saga, step, resumed: Number(resumed), id } : undefined;
-}
-
-export function qualifiedName({ contract, name }: SagaDefinition): string {
-  return `${contract.service}.${name}`;
 }
 
 /** Makes the commands of one kind of saga. */

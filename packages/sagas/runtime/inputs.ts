@@ -1,4 +1,4 @@
-import { CommandAnswered } from '@tradewind/declaration/commands/engine-events.ts';
+import { CommandAnswered, toDetail } from '@tradewind/declaration/commands/engine-events.ts';
 import { isStreamId } from '@tradewind/declaration/commands/stream-id.ts';
 import { Decoder, type WireMessage } from '@tradewind/messages/codec.ts';
 import type { DataOf, EventType } from '@tradewind/messages/contract.ts';
@@ -6,13 +6,11 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 import type { CommandStep, SagaDefinition, StepDefinition, Trigger } from '../definition.ts';
 import type { SagaInput } from '../domain/transition.ts';
-import { answersTo, eventsReadBy } from '../needs.ts';
-import { parseCommandId, qualifiedName, type CommandName } from './commands.ts';
+import { answersTo, eventsReadBy, qualifiedName } from '../needs.ts';
+import { parseCommandId, type CommandName } from './commands.ts';
 
 /** What an event means to one saga. A start has no plan yet: that is chosen when it is handled. */
 export type Addressed = { id: string; input: SagaInput } | { start: unknown };
-
-const MAX_DETAIL_LENGTH = 500;
 
 /** Finds out which sagas of one kind an event of the log concerns. */
 export class SagaInputs {
@@ -55,17 +53,18 @@ export class SagaInputs {
   #address(message: EventType, envelope: Envelope): Addressed[] {
     const { data } = this.#decoder.decode(envelope);
     const { type } = message.definition;
-    const cause = parseCommandId(envelope.causationid);
-    // The answer to a command of a saga belongs to that saga alone, whatever its fields say.
+    const named = parseCommandId(envelope.causationid);
+    const cause = named?.saga === qualifiedName(this.#definition) ? named : undefined;
+    // The answer to one of this saga's commands belongs to the step that sent it, whatever its fields say.
     const keyed = (this.#keyed.get(type) ?? []).filter((step) => step.kind === 'event' || !cause);
     return [
-      ...(cause?.saga === qualifiedName(this.#definition) ? this.#answers(cause, envelope) : []),
+      ...(cause ? this.#answers(cause, envelope) : []),
       ...keyed.flatMap((step) =>
         this.#toInputs(step, envelope).map((input) => ({ id: Object(data)[step.key], input })),
       ),
       ...this.#definition.triggers
         .filter(({ event }) => event.definition.type === type)
-        .flatMap((each) => fire(each, data)),
+        .flatMap((each) => fire(each, data, envelope)),
     ];
   }
 
@@ -81,9 +80,19 @@ export class SagaInputs {
 
   #ofRuntime(step: CommandStep, envelope: Envelope): SagaInput[] {
     const answer = this.#decoder.parse(envelope).data as DataOf<typeof CommandAnswered>;
-    if (answer.outcome === 'events') return answer.events.flatMap((event) => this.#toInputs(step, event));
-    if (answer.outcome === 'done') return [{ type: 'done', step: step.name }];
-    return [{ type: 'rejected', step: step.name, detail: answer.detail }];
+    if (answer.outcome === 'events') return this.#ofRepeated(step, answer.events);
+    if (answer.outcome === 'rejected') return [{ type: 'rejected', step: step.name, detail: answer.detail }];
+    // A step with a key waits on for the answer that comes later, as by a callback.
+    return answer.outcome === 'accepted' && hasKey(step) ? [] : [{ type: 'done', step: step.name }];
+  }
+
+  /** A repeated answer has all events of the command, so it alone shows that the step lists none of them. */
+  #ofRepeated(step: CommandStep, events: WireMessage[]): SagaInput[] {
+    const inputs = events.flatMap((event) => this.#toInputs(step, event));
+    if (inputs.length > 0 || step.key !== undefined) return inputs;
+    const types = events.map(({ type }) => type).join(', ');
+    const detail = toDetail(`it was answered by ${types}, which the step lists neither as done nor as rejected`);
+    return [{ type: 'rejected', step: step.name, detail, unclear: true }];
   }
 
   #toInputs(step: StepDefinition, { type, data }: WireMessage): SagaInput[] {
@@ -99,9 +108,9 @@ function hasKey(step: StepDefinition): step is StepDefinition & { key: string } 
   return step.kind !== 'time' && step.key !== undefined;
 }
 
-function fire(trigger: Trigger, data: unknown): Addressed[] {
+function fire(trigger: Trigger, data: unknown, { time }: Envelope): Addressed[] {
   if (trigger.type === 'start') {
-    const start = trigger.read(data);
+    const start = trigger.read(data, { time });
     return start === undefined ? [] : [{ start }];
   }
   const { id, ...why } = trigger.read(data) ?? {};
@@ -111,5 +120,5 @@ function fire(trigger: Trigger, data: unknown): Addressed[] {
 function detailOf(step: CommandStep, { type, data }: { type: string; data: unknown }): string {
   const { detail, reason } = Object(data) as Record<string, unknown>;
   const text = step.detail?.(data) ?? [detail, reason].find((each) => typeof each === 'string') ?? type;
-  return text.slice(0, MAX_DETAIL_LENGTH).toWellFormed();
+  return toDetail(text);
 }

@@ -3,7 +3,15 @@ import type { EventStore } from '@tradewind/event-store/port.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import type { Plan } from '../domain/events.ts';
-import { choosePlan, findClash, knowsLess, withoutEnded, type Abilities, type Roster } from '../domain/roster.ts';
+import {
+  choosePlan,
+  findClash,
+  isInputKnown,
+  knowsLess,
+  withoutEnded,
+  type Abilities,
+  type Roster,
+} from '../domain/roster.ts';
 import { sagaErrors } from '../errors.ts';
 import { countNeeds } from './timer.ts';
 
@@ -23,7 +31,7 @@ export class Presence {
   readonly #sagas: Abilities;
   #self = { id: '', since: 0 };
   #others: Roster = {};
-  #plans = new Map<string, Plan | undefined>();
+  readonly #plans = new Map<string, Plan | undefined>();
 
   constructor(store: EventStore, runtime: ServiceRuntime, sagas: Abilities) {
     this.#store = store;
@@ -34,7 +42,8 @@ export class Presence {
   /** @throws CodedError `saga-not-deployed` */
   planOf(saga: string): Plan {
     const plan = this.#plans.get(saga);
-    if (!plan) throw sagaErrors.error('saga-not-deployed', `not every process knows the steps of the saga ${saga} yet`);
+    if (!plan)
+      throw sagaErrors.error('saga-not-deployed', `not every process knows this version of the saga ${saga} yet`);
     return plan;
   }
 
@@ -79,11 +88,14 @@ export class Presence {
   }
 
   async #findStranded(): Promise<string | undefined> {
-    for (const { saga, steps, sagas } of await countNeeds(this.#store)) {
-      const knows = this.#sagas[saga]?.knows;
-      if (!knows) return `${sagas} of the saga ${saga} have not ended: keep it until they have`;
-      const step = steps.find((each) => !knows.includes(each));
-      if (step) return `${sagas} of the saga ${saga} may still need the step ${step}: keep it, with retired: true`;
+    for (const { saga, inputVersion, steps, sagas } of await countNeeds(this.#store)) {
+      const own = this.#sagas[saga];
+      const open = `${sagas} of the saga ${saga} ${sagas === 1 ? 'has' : 'have'} not ended`;
+      if (!own) return `${open}: keep the saga until then`;
+      if (inputVersion > own.inputVersion)
+        return `${open}, with version ${inputVersion} of its input: keep that version`;
+      const step = steps.find((each) => !own.knows.includes(each));
+      if (step) return `${open}, and may need the step ${step}: keep it, with retired: true`;
     }
     return undefined;
   }
@@ -131,7 +143,8 @@ export class Presence {
     const { [this.#self.id]: own, ...others } = withoutEnded((level?.data ?? {}) as Roster, this.#runtime.clock.now());
     this.#others = others;
     const roster = { [this.#self.id]: this.#entry(), ...others };
-    this.#plans = new Map(Object.keys(this.#sagas).map((saga) => [saga, choosePlan(roster, saga)]));
+    for (const [saga, { inputVersion }] of Object.entries(this.#sagas))
+      this.#plans.set(saga, isInputKnown(roster, saga, inputVersion) ? choosePlan(roster, saga) : undefined);
     return { revision: level?.revision ?? 0, ownAt: own?.at ?? -Infinity };
   }
 

@@ -1,7 +1,7 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { AppendEffects } from '@tradewind/event-store/port.ts';
 import type { SagaDefinition } from '../definition.ts';
-import { pendingSteps, type PendingStep, type SagaState, type Underway } from '../domain/state.ts';
+import { pendingSteps, underway, type PendingStep, type SagaState, type Underway } from '../domain/state.ts';
 import type { SagaInput, Transition } from '../domain/transition.ts';
 import { AnswerTimes } from './answer-times.ts';
 import type { SagaCommands } from './commands.ts';
@@ -49,7 +49,7 @@ export class SagaTimers {
     const awaited = pendingSteps(saga).flatMap((pending) => {
       const entry = this.#findEntry(data, this.#describe(id, saga as Underway, pending));
       const isCommand = this.#commands.stepOf(pending.step).kind === 'command';
-      return entry ? [{ ...pending, expired: isExpired(entry, data, now, isCommand) }] : [];
+      return entry ? [{ ...pending, expired: isExpired(entry, now, isCommand) }] : [];
     });
     return { type: 'timeout', awaited };
   }
@@ -61,9 +61,10 @@ export class SagaTimers {
     const timerId = timerIdOf(this.#definition, id);
     const set =
       timer === 'await' && 'pending' in after ? this.#awaiting(after, context) : this.#reminding(after, context);
-    if (!set) return { clear: [timerId] };
+    const going = underway(after);
+    if (!set || !going) return { clear: [timerId] };
     const { name: saga } = this.#definition;
-    const data = { saga, id, needs: describeNeeds(saga, after), ...set.data, ...(traceparent && { traceparent }) };
+    const data = { saga, id, needs: describeNeeds(saga, going), ...set.data, ...(traceparent && { traceparent }) };
     return { set: [{ id: timerId, dueAt: set.dueAt, data }] };
   }
 
@@ -84,10 +85,11 @@ export class SagaTimers {
     const now = this.#clock.now();
     const awaited = saga.pending.map((pending) => {
       const entry = this.#describe(id, saga, pending);
-      const { dueAt = now } = this.#findEntry(before, entry) ?? {};
+      const { dueAt = now, forMs: keptMs } = this.#findEntry(before, entry) ?? {};
+      if (dueAt > now) return { ...entry, dueAt, forMs: keptMs };
       const usualMs = this.#answerTimes.timeoutOf([entry]);
-      const step = this.#commands.stepOf(pending.step);
-      return { ...entry, dueAt: dueAt > now ? dueAt : now + timeoutOf(step, pending, saga.status, usualMs) };
+      const forMs = timeoutOf(this.#commands.stepOf(pending.step), pending, saga.status, usualMs);
+      return { ...entry, dueAt: now + forMs, forMs };
     });
     const dueAt = Math.min(...awaited.map((each) => each.dueAt));
     return { dueAt, data: { awaited, since: firstAsked(awaited, before, now) } };

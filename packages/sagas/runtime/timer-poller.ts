@@ -3,6 +3,8 @@ import { messageFields } from '@tradewind/chassis/log-fields.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { Stoppable } from '@tradewind/chassis/service.ts';
 import type { EventStore, Timer } from '@tradewind/event-store/port.ts';
+import { isOutage } from '@tradewind/log/parking/redelivery.ts';
+import { sagaErrors } from '../errors.ts';
 import type { TimerData } from './timer.ts';
 
 interface Parts {
@@ -19,10 +21,13 @@ interface Parts {
 
 const BATCH_SIZE = 100;
 const RESCHEDULE_INTERVAL_MS = 10_000;
+/** How long a timer is passed over after its handling failed, and how many are at most. */
+const PASS_OVER_MS = 30_000;
+const MAX_PASSED_OVER = 20_000;
 
 /**
- * Polls due timers. A timer stays due until an append of `handle` replaces or clears it, so a crash loses none.
- * Replicas may poll at the same time.
+ * Polls due timers. A timer stays due until an append of `handle` replaces or clears it, so a crash loses none. One
+ * that cannot be handled is passed over for a while, so that it holds up no others. Replicas may poll at the same time.
  */
 export function startTimerPoller(
   { store, clock, logger, intervalMs, duration }: Parts,
@@ -30,6 +35,8 @@ export function startTimerPoller(
 ): Stoppable {
   const stopping = new AbortController();
   let hastenAt = -Infinity;
+  /** Until when, by the id of each timer. */
+  const passedOver = new Map<string, number>();
 
   async function round(): Promise<void> {
     const now = clock.now();
@@ -37,17 +44,27 @@ export function startTimerPoller(
       await store.rescheduleTimersAfter(now + duration.mostMs, now + duration.usuallyMs);
       hastenAt = clock.elapsed() + RESCHEDULE_INTERVAL_MS;
     }
-    const due = await store.dueTimers(now, BATCH_SIZE);
-    await Promise.all(
-      due.map((timer) =>
-        handle(timer).catch((error: unknown) =>
-          logger.warn(
-            { err: error, timer: timer.id, ...describeTimer(timer) },
-            'a due timer was not handled and stays due',
-          ),
-        ),
-      ),
-    );
+    const due = await store.dueTimers(now, BATCH_SIZE + passedOver.size);
+    const ids = new Set(due.map(({ id }) => id));
+    for (const id of passedOver.keys()) if (!ids.has(id)) passedOver.delete(id);
+    const fresh = due.filter(({ id }) => !passedOver.has(id));
+    const again = due.filter(({ id }) => (passedOver.get(id) ?? Infinity) <= clock.elapsed());
+    await Promise.all([...fresh, ...again].slice(0, BATCH_SIZE).map(attempt));
+  }
+
+  async function attempt(timer: Timer): Promise<void> {
+    try {
+      await handle(timer);
+      passedOver.delete(timer.id);
+    } catch (error) {
+      logger.warn(
+        { err: error, timer: timer.id, ...describeTimer(timer) },
+        'a due timer was not handled and stays due',
+      );
+      const isOwnFault = !isOutage(error) || sagaErrors.is(error, 'saga-step-unknown');
+      const fits = passedOver.has(timer.id) || passedOver.size < MAX_PASSED_OVER;
+      if (isOwnFault && fits) passedOver.set(timer.id, clock.elapsed() + PASS_OVER_MS);
+    }
   }
 
   async function loop(): Promise<void> {

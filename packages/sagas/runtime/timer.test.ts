@@ -10,14 +10,13 @@ test('the wait for an answer is constant while a saga may be cancelled, and grow
   expect(waits('completing', [1, 2, 3, 20, 2000])).toEqual([10_000, 20_000, 40_000, 300_000, 300_000]);
 });
 
-test('a timer that was brought forward expires its first command, but no later one and no wait', () => {
-  const [first, later] = [500, 900].map((dueAt) => ({ step: 's', attempt: 1, commandId: `c${dueAt}`, dueAt }));
-  const timer = { awaited: [first!, later!] };
-  expect([isExpired(first!, timer, 100, true), isExpired(later!, timer, 100, true)]).toEqual([true, false]);
-  expect([isExpired(first!, timer, 100, false), isExpired(first!, timer, 500, false)]).toEqual([false, true]);
+test('a timer that was brought forward expires a command only if a clock that was ahead set it, and never a wait', () => {
+  const step = { step: 's', attempt: 1, commandId: 'c', dueAt: 900, forMs: 400 };
+  expect([100, 600, 900].map((now) => isExpired(step, now, true))).toEqual([true, false, true]);
+  expect([100, 600, 900].map((now) => isExpired(step, now, false))).toEqual([false, false, true]);
 });
 
 test('a step of a timer that an earlier release set is due with that timer', () => {
   const step = { step: 's', attempt: 1, commandId: 'c' };
-  expect(isExpired(step, { awaited: [step] }, 100, true)).toBe(true);
+  expect(isExpired(step, 100, true)).toBe(true);
 });

@@ -1,6 +1,8 @@
 import type { EventStore, Timer, TimerPlaces } from '@tradewind/event-store/port.ts';
+import { parseWireType } from '@tradewind/messages/codec.ts';
 import type { SagaDefinition, StepDefinition } from '../definition.ts';
-import type { PendingStep, SagaState, Underway } from '../domain/state.ts';
+import { stepsOf } from '../domain/roster.ts';
+import type { PendingStep, Underway } from '../domain/state.ts';
 
 /** A step that a timer waits for. */
 export interface AwaitedStep {
@@ -10,13 +12,15 @@ export interface AwaitedStep {
   commandId: string;
   /** Epoch milliseconds. Without it, the step is due with the timer. */
   dueAt?: number;
+  /** How long before that the wait began. */
+  forMs?: number;
 }
 
 /** Stored with the timer of a saga: the steps it waits for, or the compensation that failed. Older timers have fewer fields. */
 export interface TimerData {
   saga?: string;
   id?: string;
-  /** The name of the saga and the steps that it may still need, separated by spaces. */
+  /** The name of the saga, the version of its input, and the steps that it may still need, separated by spaces. */
   needs?: string;
   awaited?: AwaitedStep[];
   /** When they were first asked for, in epoch milliseconds. */
@@ -70,19 +74,17 @@ export function longestTimeoutOf(step: StepDefinition, usualMs: number): number 
 }
 
 /**
- * Whether the time of a step is over, when its timer is due. A timer that a wrong clock set too late is brought forward:
- * its first command then counts as expired, but a wait does not end early.
+ * Whether the time of a step is over, when its timer is due. A command whose wait seems not to have begun was timed by a
+ * clock that was ahead, and counts as expired. A wait for an event or a time never ends early.
  */
-export function isExpired(step: AwaitedStep, { awaited = [] }: TimerData, now: number, isCommand: boolean): boolean {
-  const { dueAt = now } = step;
-  return dueAt <= now || (isCommand && awaited.every((other) => (other.dueAt ?? now) >= dueAt));
+export function isExpired({ dueAt, forMs = Infinity }: AwaitedStep, now: number, isCommand: boolean): boolean {
+  return dueAt === undefined || dueAt <= now || (isCommand && dueAt - now > forMs);
 }
 
 /** What `TimerData.needs` says of a saga. */
-export function describeNeeds(name: string, saga: SagaState): string {
-  const going = saga.status === 'compensation-failed' ? saga.halted : saga;
-  if (!('stages' in going)) return name;
-  return [name, ...(going.status === 'completing' ? going.plan.afterwards : going.stages).flat()].join(' ');
+export function describeNeeds(name: string, { status, input, plan, stages }: Underway): string {
+  const steps = status === 'running' ? stepsOf(plan) : (status === 'completing' ? plan.afterwards : stages).flat();
+  return [name, parseWireType(input.type).version, ...steps].join(' ');
 }
 
 /** A command that is sent again keeps the instant of the first time. */
@@ -118,7 +120,7 @@ export async function countWaitingSagas(store: Pick<EventStore, 'countTimers'>):
 export async function countNeeds(store: Pick<EventStore, 'countTimers'>) {
   const counted = await store.countTimers({ text: ['needs'], since: ['since'] });
   return counted.map(({ text, timers: sagas }) => {
-    const [saga = '', ...steps] = text.split(' ');
-    return { saga, steps, sagas };
+    const [saga = '', inputVersion, ...steps] = text.split(' ');
+    return { saga, inputVersion: Number(inputVersion), steps, sagas };
   });
 }

@@ -12,6 +12,7 @@ const terms = { orderId, customerId: 'c1', paymentMethod: 'card', total, lines: 
 const plan = {
   steps: [['reserve-credit'], ['reserve-stock'], ['take-payment']],
   afterwards: [['use-credit', 'sell-stock']],
+  undo: { 'reserve-credit': 'release-credit', 'reserve-stock': 'release-stock', 'take-payment': 'refund-payment' },
 };
 const step = 'refund-payment';
 

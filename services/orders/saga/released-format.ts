@@ -13,6 +13,7 @@ type Stored = EventIn<typeof orders>;
 const releasedPlan: Plan = {
   steps: [['reserve-credit'], ['reserve-stock'], ['take-payment']],
   afterwards: [['use-credit', 'sell-stock']],
+  undo: { 'reserve-credit': 'release-credit', 'reserve-stock': 'release-stock', 'take-payment': 'refund-payment' },
 };
 const releasedPlanJson = JSON.stringify(releasedPlan);
 

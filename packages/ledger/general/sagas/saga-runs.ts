@@ -55,7 +55,7 @@ export class SagaRuns {
 
   event(service: string, envelope: Envelope, event: Named | undefined): void {
     if (service === this.#service.name && envelope.subject.startsWith(this.#prefix)) this.#evolve(envelope);
-    const id = event && this.#idStartedBy(service, event);
+    const id = event && this.#idStartedBy(service, event, envelope);
     if (id !== undefined && !this.#runs.get(id)) this.#triggered.set(id, Date.parse(envelope.time));
   }
 
@@ -122,13 +122,13 @@ export class SagaRuns {
     }
   }
 
-  #idStartedBy(service: string, { type, data }: Named): string | undefined {
+  #idStartedBy(service: string, { type, data }: Named, { time }: Envelope): string | undefined {
     const { triggers, id: field } = this.#saga.definition;
     const trigger = triggers.find(
       (each) => each.type === 'start' && each.event.type === type && each.event.service === service,
     );
     try {
-      const id = (trigger?.read(data) as Record<string, unknown> | undefined)?.[field];
+      const id = (trigger?.read(data, { time }) as Record<string, unknown> | undefined)?.[field];
       return typeof id === 'string' ? id : undefined;
     } catch {
       return undefined; // The saga's consumer fails alike, and parks the record.

@@ -31,7 +31,7 @@ export const messageBugs: Mutant[] = [
     description: "the saga's consumer reports a batch as handled as soon as it has begun",
     patches: [
       {
-        file: 'packages/sagas/runtime/host.ts',
+        file: 'packages/sagas/runtime/consumer.ts',
         find: '(batch) => parking.handleBatch(batch, { width, cares }, handle));',
         replace: 'async (batch) => void parking.handleBatch(batch, { width, cares }, handle).catch(() => undefined));',
       },

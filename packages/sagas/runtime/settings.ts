@@ -1,0 +1,12 @@
+import { count } from '@tradewind/declaration/parts/handler.ts';
+import { settings } from '@tradewind/declaration/parts/settings.ts';
+
+export const sagaSettings = settings({
+  STEP_TIMEOUT_MS: count
+    .default(10_000)
+    .describe(
+      'How long a saga waits for an answer before it sends the command again; up to six times as long while answers are slow',
+    ),
+  REMINDER_MS: count.default(900_000).describe('Interval at which the log repeats that a saga is compensation-failed'),
+  WIDTH: count.default(32).describe('Sagas whose messages are handled at the same time, in each partition'),
+});
