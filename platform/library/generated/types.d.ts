@@ -728,6 +728,8 @@ declare module 'tradewind/declaration/commands/engine-events.ts' {
   export const CommandAnswered: import("tradewind/messages/contract.ts").EventType<"CommandAnswered", {
     outcome: "done";
   } | {
+    outcome: "accepted";
+  } | {
     outcome: "rejected";
     detail: string;
   } | {
@@ -741,6 +743,8 @@ declare module 'tradewind/declaration/commands/engine-events.ts' {
       schema: z.ZodDiscriminatedUnion<[z.ZodObject<{
         outcome: z.ZodLiteral<"done">;
       }, z.core.$strip>, z.ZodObject<{
+        outcome: z.ZodLiteral<"accepted">;
+      }, z.core.$strip>, z.ZodObject<{
         outcome: z.ZodLiteral<"rejected">;
         detail: z.ZodString;
       }, z.core.$strip>, z.ZodObject<{
@@ -752,6 +756,8 @@ declare module 'tradewind/declaration/commands/engine-events.ts' {
       }, z.core.$strip>], "outcome">;
     };
   };
+  /** Any text as the detail of a rejection: short, and without what a store refuses. */
+  export function toDetail(text: string): string;
   /** Extension attributes by which a compensation names the command that it undoes. */
   export interface UndoAttributes {
     /** The id of that command. */
@@ -942,6 +948,8 @@ declare module 'tradewind/declaration/part.ts' {
       patterns: readonly string[];
     }[];
     sends?: readonly CommandType[];
+    /** Events of the runtime that the part publishes on the service's topic, besides those of the contract. */
+    publishes?: readonly EventType[];
     /** Events that the part reads from the log. */
     reads?: readonly EventType[];
     /** Events that the part must get in answer to its commands. */
@@ -2989,8 +2997,6 @@ declare module 'tradewind/sagas/definition.ts' {
     detail?(event: unknown): string;
     timeoutMs?: number;
     attempts: number;
-    /** The name of its compensation. */
-    undo?: string;
     /** For a compensation, the name of the step that it undoes. */
     undoes?: string;
   }
@@ -3010,7 +3016,9 @@ declare module 'tradewind/sagas/definition.ts' {
   export type Trigger = {
     type: 'start';
     event: EventType;
-    read(data: unknown): unknown;
+    read(data: unknown, facts: {
+      time: string;
+    }): unknown;
   } | {
     type: 'cancel';
     event: EventType;
@@ -3055,6 +3063,7 @@ declare module 'tradewind/sagas/domain/events.ts' {
   const planSchema: z.ZodObject<{
     steps: z.ZodArray<z.ZodArray<z.ZodString>>;
     afterwards: z.ZodArray<z.ZodArray<z.ZodString>>;
+    undo: z.ZodRecord<z.ZodString, z.ZodString>;
   }, z.core.$strip>;
   /** The steps of one saga, by name. */
   export type Plan = z.infer<typeof planSchema>;
@@ -3069,6 +3078,7 @@ declare module 'tradewind/sagas/domain/events.ts' {
         plan: z.ZodObject<{
           steps: z.ZodArray<z.ZodArray<z.ZodString>>;
           afterwards: z.ZodArray<z.ZodArray<z.ZodString>>;
+          undo: z.ZodRecord<z.ZodString, z.ZodString>;
         }, z.core.$strip>;
       }, z.core.$strip>;
       summary: string;
@@ -3199,12 +3209,13 @@ declare module 'tradewind/sagas/domain/transition.ts' {
     step: string;
     answer?: WireMessage;
   }
-  /** `resumed` tells which resumption was rejected, where the answer says so. */
+  /** `resumed` tells which resumption was rejected, where the answer says so. An `unclear` step may have had an effect. */
    | {
     type: 'rejected';
     step: string;
     detail: string;
     resumed?: number | undefined;
+    unclear?: boolean;
   }
   /** The saga's timer is due. It was set for `awaited`, and the time of those that are `expired` is over. */
    | {
@@ -3225,7 +3236,6 @@ declare module 'tradewind/sagas/domain/transition.ts' {
     kind: 'command';
     attempts: number;
     reason: string;
-    undo?: string;
   } | {
     kind: 'event';
     timeoutMs?: number;
@@ -3257,7 +3267,6 @@ declare module 'tradewind/sagas/domain/transition.ts' {
   } & Cancellation);
   /** An input that comes late, again or out of date changes nothing. */
   export function transition(input: SagaInput, before: SagaState, rules: SagaRules): Transition;
-  export function includesAttempt(steps: readonly PendingStep[], { step, attempt, resumed }: PendingStep): boolean;
 }
 
 declare module 'tradewind/sagas/runtime/commands.ts' {
@@ -3272,7 +3281,6 @@ declare module 'tradewind/sagas/runtime/commands.ts' {
     id: string;
   }
   export function parseCommandId(commandId: string): CommandName | undefined;
-  export function qualifiedName({ contract, name }: SagaDefinition): string;
   /** Makes the commands of one kind of saga. */
   export class SagaCommands {
     #private;
@@ -3386,7 +3394,7 @@ declare module 'tradewind/sagas/runtime/sagas.ts' {
 declare module 'tradewind/sagas/runtime/timer.ts' {
   import type { EventStore, Timer } from 'tradewind/event-store/port.ts';
   import type { SagaDefinition, StepDefinition } from 'tradewind/sagas/definition.ts';
-  import type { PendingStep, SagaState, Underway } from 'tradewind/sagas/domain/state.ts';
+  import type { PendingStep, Underway } from 'tradewind/sagas/domain/state.ts';
   /** A step that a timer waits for. */
   export interface AwaitedStep {
     step: string;
@@ -3395,12 +3403,14 @@ declare module 'tradewind/sagas/runtime/timer.ts' {
     commandId: string;
     /** Epoch milliseconds. Without it, the step is due with the timer. */
     dueAt?: number;
+    /** How long before that the wait began. */
+    forMs?: number;
   }
   /** Stored with the timer of a saga: the steps it waits for, or the compensation that failed. Older timers have fewer fields. */
   export interface TimerData {
     saga?: string;
     id?: string;
-    /** The name of the saga and the steps that it may still need, separated by spaces. */
+    /** The name of the saga, the version of its input, and the steps that it may still need, separated by spaces. */
     needs?: string;
     awaited?: AwaitedStep[];
     /** When they were first asked for, in epoch milliseconds. */
@@ -3433,12 +3443,12 @@ declare module 'tradewind/sagas/runtime/timer.ts' {
   /** The longest time for which a timer is set, for this step. */
   export function longestTimeoutOf(step: StepDefinition, usualMs: number): number;
   /**
-   * Whether the time of a step is over, when its timer is due. A timer that a wrong clock set too late is brought forward:
-   * its first command then counts as expired, but a wait does not end early.
+   * Whether the time of a step is over, when its timer is due. A command whose wait seems not to have begun was timed by a
+   * clock that was ahead, and counts as expired. A wait for an event or a time never ends early.
    */
-  export function isExpired(step: AwaitedStep, { awaited }: TimerData, now: number, isCommand: boolean): boolean;
+  export function isExpired({ dueAt, forMs }: AwaitedStep, now: number, isCommand: boolean): boolean;
   /** What `TimerData.needs` says of a saga. */
-  export function describeNeeds(name: string, saga: SagaState): string;
+  export function describeNeeds(name: string, { status, input, plan, stages }: Underway): string;
   /** A command that is sent again keeps the instant of the first time. */
   export function firstAsked([first]: AwaitedStep[], before: TimerData | undefined, now: number): number;
   export function toFailedSaga({ id, data }: Timer): FailedSaga | undefined;
@@ -3447,6 +3457,7 @@ declare module 'tradewind/sagas/runtime/timer.ts' {
   /** The steps that sagas in progress may still need, with the number of sagas for each set of them. */
   export function countNeeds(store: Pick<EventStore, 'countTimers'>): Promise<{
     saga: string;
+    inputVersion: number;
     steps: string[];
     sagas: number;
   }[]>;
@@ -3527,9 +3538,7 @@ declare module 'tradewind/sagas/saga.ts' {
     /** Sends a command, and waits for its answer. */
     step<Command extends CommandType, Done extends AnswerOf<Command>, Rejected extends AnswerOf<Command> = never>(send: Command, options: CommandOptions<Done, Rejected> & StepOptions & DataOption<Input, Answers, NoInfer<Command>>): Saga<Input, With<Answers, Done>, Emits>;
     /** Undoes the step before, if the saga is cancelled. It is sent until it is done, or rejected: then a person must look. */
-    undo<Command extends CommandType, Done extends AnswerOf<Command>, Rejected extends AnswerOf<Command> = never>(send: Command, options: CommandOptions<Done, Rejected> & {
-      name?: string;
-    } & DataOption<Input, Answers, NoInfer<Command>>): Saga<Input, Answers, Emits>;
+    undo<Command extends CommandType, Done extends AnswerOf<Command>, Rejected extends AnswerOf<Command> = never>(send: Command, options: CommandOptions<Done, Rejected> & Omit<PlacementOptions, 'alongside'> & DataOption<Input, Answers, NoInfer<Command>>): Saga<Input, Answers, Emits>;
     /** Waits for an event whose field `key` has the id of the saga. After `timeout` the saga is cancelled. */
     waitFor<Event extends EventType>(event: Event, options: PlacementOptions & {
       key: TextField<DataOf<Event>>;
@@ -3539,8 +3548,10 @@ declare module 'tradewind/sagas/saga.ts' {
     wait(duration: Duration, options?: PlacementOptions): Saga<Input, Answers, Emits>;
     /** The saga is confirmed here, and not at its end. Later steps cannot cancel it: they are sent until they are done. */
     confirm(): Saga<Input, Answers, Emits>;
-    /** Starts a saga for each such event for which `toInput` returns an input, once for an id. */
-    startOn<Event extends EventType>(event: Event, toInput: (event: DataOf<Event>) => Input | undefined): this;
+    /** Starts a saga for each such event for which `toInput` returns an input, once for an id. Past events count too. */
+    startOn<Event extends EventType>(event: Event, toInput: (event: DataOf<Event>, facts: {
+      time: string;
+    }) => Input | undefined): this;
     /** Cancels the saga that `which` names, unless it is confirmed already. */
     cancelOn<Event extends EventType>(event: Event, which: (event: DataOf<Event>) => ({
       id: string;
@@ -3599,7 +3610,7 @@ declare module 'tradewind/sagas/steps.ts' {
     alongside?: boolean;
     retired?: boolean;
   }): Draft;
-  export function addCompensation(draft: Draft, compensation: CommandStep): Draft;
+  export function addCompensation(draft: Draft, compensation: CommandStep, retired: boolean): Draft;
   export {};
 }
 

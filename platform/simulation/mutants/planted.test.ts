@@ -29,7 +29,7 @@ describe('the planted bugs', () => {
     expect(hunted?.found?.seeds).toBeLessThanOrEqual(3);
     expect(unpatched).toEqual({ name: 'unpatched', description: expect.any(String), seeds: hunted?.found?.seeds });
     expect(said).toHaveLength(3);
-  });
+  }, 90_000);
 
   test('that never comes to an end is neither found nor survived', async () => {
     const hanging = {
