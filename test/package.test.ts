@@ -40,7 +40,9 @@ test('the package holds what runs, and no tests', () => {
     ]),
   );
   expect(
-    files.filter((file) => /\.(test|contract)\.|\/(contract|dist|released)\/|Dockerfile|^(bench|charts|docs|e2e|test)\//.test(file)),
+    files.filter((file) =>
+      /\.(test|contract)\.|\/(contract|dist|released)\/|Dockerfile|^(bench|charts|docs|e2e|test)\//.test(file),
+    ),
   ).toEqual([]);
 });
 
