@@ -4,7 +4,7 @@ import { stripTypeScriptTypes } from 'node:module';
 import path from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { stripVTControlCharacters } from 'node:util';
-import { errorMessage } from '@tradewind/chassis/error-message.ts';
+import { isErrorLike } from '@tradewind/chassis/private-texts.ts';
 import { importedFiles, isUsersFile } from './user-modules.ts';
 
 /** A frame of a stack, or the line that Node.js puts before a syntax error. */
@@ -13,13 +13,19 @@ const PLACE = /^(?:\s+at (?:.*\()?(?:async )?)?((?:file:\/\/)?\/.+?):(\d+)(?::\d
 /** What went wrong in one line, after the user's file and line where they are known. */
 export function describeFault(error: unknown): string {
   const place = findInStack(error) ?? (error instanceof SyntaxError ? findSyntaxError() : undefined);
-  const [line = ''] = errorMessage(error).trim().split('\n');
+  return describeAt(place, error);
+}
+
+/** The first line of an error after its place, with paths relative to the current folder. */
+export function describeAt(place: string | undefined, error: unknown): string {
+  const [line = ''] = (isErrorLike(error) ? error.message : String(error)).trim().split('\n');
   const text = stripVTControlCharacters(`${place ? `${place}: ` : ''}${line}${cureOf(error)}`);
   return text.replaceAll('file://', '').replaceAll(new RegExp(`(?<=^|[ '])${escapeRegExp(process.cwd())}/`, 'g'), '');
 }
 
-function findInStack(error: unknown): string | undefined {
-  const stack = error instanceof Error ? (error.stack ?? '') : '';
+/** The innermost line of the user's files that an error came through, as `file:line`. */
+export function findInStack(error: unknown): string | undefined {
+  const stack = isErrorLike(error) ? (error.stack ?? '') : '';
   for (const [, place = '', line] of stack.matchAll(PLACE)) {
     const url = place.startsWith('file:') ? place : pathToFileURL(place).href;
     if (isUsersFile(url) && importedFiles.has(fileURLToPath(url))) return `${fileURLToPath(url)}:${line}`;

@@ -17,7 +17,7 @@ import { startAll, type LifecycleComponent } from '@tradewind/chassis/lifecycle.
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
-import { systemLogger } from '@tradewind/chassis/system/logger.ts';
+import { systemLogger, type LoggerOptions } from '@tradewind/chassis/system/logger.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import { bundle } from '@tradewind/console/bundle.ts';
@@ -36,6 +36,7 @@ import { z } from 'zod';
 import { createLogLevels, openAdminPort } from './admin.ts';
 import { closeAll } from './close-all.ts';
 import { ServiceComposer, type ComposedService } from './compose-services.ts';
+import { createFaultLines } from './fault-lines.ts';
 import { mountMetrics } from './metrics.ts';
 import { storageSources } from './status.ts';
 import { openTracers } from './tracers.ts';
@@ -52,6 +53,8 @@ export interface OneProcessOptions {
   logLevel?: 'info' | 'warn' | 'error' | 'silent';
   /** Settings of the services and the gateway, and the variables of OpenTelemetry. Default: none. */
   env?: Environment;
+  /** Gets a line for each error of the system's own code, parked record and failed compensation. */
+  sayFault?: ((line: string) => void) | undefined;
 }
 
 /** What was opened, in that order. */
@@ -60,9 +63,14 @@ type Closing = (() => Promise<void> | void)[];
 /** Starts all services of a system, and its gateway, in this process. */
 export async function startInOneProcess(options: OneProcessOptions): Promise<RunningServices> {
   const closing: Closing = [];
-  const stop = () => closeAll(closing.splice(0).reverse());
+  let { sayFault } = options;
+  const observe = sayFault && createFaultLines((line) => sayFault?.(line), clock);
+  const stop = () => {
+    sayFault = undefined; // What the stop interrupts is no fault.
+    return closeAll(closing.splice(0).reverse());
+  };
   try {
-    return { ...(await start(options, closing)), stop };
+    return { ...(await start(options, closing, observe)), stop };
   } catch (error) {
     await stop().catch(() => undefined);
     throw error;
@@ -72,11 +80,12 @@ export async function startInOneProcess(options: OneProcessOptions): Promise<Run
 async function start(
   { system, port, folder, databases, logLevel = 'warn', env = {} }: OneProcessOptions,
   closing: Closing,
+  observe: LoggerOptions['observe'],
 ): Promise<Omit<RunningServices, 'stop'>> {
   const manifest = manifestOf(system);
   const admission = readConfig(z.object(admissionConfig), env);
   const url = (name: string) => requireDatabaseUrl(databases, name);
-  const logger = systemLogger({ level: logLevel, file: path.join(folder, 'platform.log') });
+  const logger = systemLogger({ level: logLevel, file: path.join(folder, 'platform.log'), observe });
   const levels = createLogLevels(logger);
   const traces = new TraceStore();
   const registries = new Map([...system.services, { name: 'gateway' }].map(({ name }) => [name, new Registry()]));

@@ -7,6 +7,8 @@ import { startEmbedded } from './start.ts';
 import { formatUp, type Serving } from './welcome.ts';
 
 export interface ServeOptions extends ServingTerminal {
+  /** Whether errors of the system's own code are said too, and not only logged. */
+  saysFaults?: boolean;
   /** Called once, when the platform serves. */
   onReady?(serving: Serving): void;
 }
@@ -18,11 +20,12 @@ export interface ServeOptions extends ServingTerminal {
 export async function servePlatform(
   file: string,
   env: Environment,
-  { say, stopRequested, onReady }: ServeOptions,
+  { say, stopRequested, onReady, saysFaults }: ServeOptions,
 ): Promise<void> {
   const system = await loadSystemFile(file);
   const config = readLocalConfig(system, env);
-  const platform = await startEmbedded({ ...config, system, say }).catch((cause: unknown) => {
+  const sayFault = saysFaults ? say : undefined;
+  const platform = await startEmbedded({ ...config, system, say, sayFault }).catch((cause: unknown) => {
     throw new Error(describeFault(cause), { cause });
   });
   const { origin, folder } = platform;

@@ -1,4 +1,4 @@
-import { destination, pino, stdSerializers, stdTimeFunctions } from 'pino';
+import { destination, pino, stdSerializers, stdTimeFunctions, type LogFn } from 'pino';
 import type { Logger } from '../logger.ts';
 import { hideCredentials, isErrorLike } from '../private-texts.ts';
 
@@ -9,6 +9,15 @@ export interface LoggerOptions {
   file?: string;
   /** Added to each line. */
   service?: string;
+  /** Is shown each entry with fields that is logged. */
+  observe?: ((entry: LogEntry) => void) | undefined;
+}
+
+/** An entry before it is serialised: `fields.err` is still what was thrown. */
+export interface LogEntry {
+  service: string | undefined;
+  message: string;
+  fields: Record<string, unknown>;
 }
 
 /** Characters that are buffered while writing fails, as on a full disk. What exceeds them is lost. */
@@ -27,7 +36,7 @@ const ERROR_FIELDS = [
  * Logs JSON lines, by default to standard error. It writes synchronously, so that a crash loses no line. If writing
  * fails, the process continues without logging.
  */
-export function systemLogger({ level = 'info', file, service }: LoggerOptions = {}): Logger {
+export function systemLogger({ level = 'info', file, service, observe }: LoggerOptions = {}): Logger {
   const base = service ? { service, pid: process.pid } : { pid: process.pid };
   const target = destination({
     ...(file === undefined ? { fd: 2 } : { dest: file }),
@@ -35,7 +44,22 @@ export function systemLogger({ level = 'info', file, service }: LoggerOptions = 
     maxLength: MAX_BUFFERED,
   });
   target.on('error', () => undefined);
-  return pino({ level, base, timestamp: stdTimeFunctions.isoTime, serializers: { err: describeError } }, target);
+  const options = { level, base, timestamp: stdTimeFunctions.isoTime, serializers: { err: describeError } };
+  return pino({ ...options, ...(observe && { hooks: { logMethod: showingTo(observe) } }) }, target);
+}
+
+function showingTo(observe: (entry: LogEntry) => void) {
+  return function (this: Logger, args: Parameters<LogFn>, write: LogFn): void {
+    write.apply(this, args);
+    const [fields, message]: unknown[] = args;
+    if (typeof fields !== 'object' || fields === null || typeof message !== 'string') return;
+    const { service } = this.bindings() as { service?: string };
+    try {
+      observe({ service, message, fields: { ...fields } });
+    } catch {
+      // Whoever logs is often handling an error already, and must get no second one.
+    }
+  };
 }
 
 function describeError(error: unknown): unknown {

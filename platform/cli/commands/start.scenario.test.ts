@@ -22,6 +22,7 @@ const desk = part({
   create: ({ use }) => ({
     routes: [
       defineRoute({ ...route, path: '/greeting', operationId: 'greet', handle: async () => ({ status: 200, body: use(words).GREETING + ' ' + word }) }),
+      defineRoute({ ...route, path: '/bell', operationId: 'ring', handle: async () => { throw new Error('no bell'); } }),
       defineRoute({ ...route, path: '/visits', operationId: 'count', handle: async () => ({ status: 200, body: { guests: { waiting: 3 } } }) }),
     ],
   }),
@@ -141,6 +142,9 @@ test('--watch goes on serving through a broken save, and restarts on the same po
   save('word.ts', "export const word = 'second';\n");
   await watching.says(/Restarted/);
   expect([await greeting(address), postmaster()]).toEqual(['hello second', before]);
+
+  expect((await fetch(`${address}/bell`)).status).toBe(500);
+  await watching.says(/^desk: a request failed with 500: desk\.ts:11: no bell\n$/);
 
   watching.child.kill('SIGKILL');
   await watching.ended; // the services' process has its standard error too

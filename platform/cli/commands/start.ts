@@ -41,6 +41,7 @@ export function start(program: Command, context: CommandContext): void {
       await serve(own ?? context.edition.system.file, withOverrides(context.env, { PORT: port, DATA: data }), {
         say: context.err,
         stopRequested: told,
+        saysFaults: own !== undefined,
         onReady(serving) {
           const { origin, folder } = serving;
           if (own !== undefined) context.err(formatWelcome(serving));

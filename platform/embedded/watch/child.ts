@@ -44,8 +44,8 @@ try {
     inOneProcess: !replicas,
     files: files(),
   });
-  const [place] = (await once(process, 'message')) as [StartMessage];
-  running = await startServices({ ...config, ...place, system, say });
+  const [{ saysFaults, ...place }] = (await once(process, 'message')) as [StartMessage];
+  running = await startServices({ ...config, ...place, system, say, sayFault: saysFaults ? say : undefined });
   tell({ type: 'up', announcement: toAnnouncement(system, running, place.databases), files: files() });
 } catch (error) {
   fail(error);

@@ -18,6 +18,7 @@ export type ChildMessage = (Loaded | { type: 'up'; announcement: Announcement } 
 
 /** The only message to a child: it shall start the services. To stop them, the supervisor closes the channel. */
 export interface StartMessage {
+  saysFaults: boolean;
   port: number;
   folder: string;
   databases: Record<string, string>;

@@ -93,7 +93,9 @@ class Watcher {
     interrupted: Promise<unknown>,
   ): Promise<string | undefined> {
     const databases = await host.openDatabases(loaded.databases);
-    const announcement = await unless(interrupted, version.start({ port: this.#port, folder: host.folder, databases }));
+    const { saysFaults = false } = this.#options;
+    const message = { port: this.#port, folder: host.folder, databases, saysFaults };
+    const announcement = await unless(interrupted, version.start(message));
     if (!announcement) return undefined;
     host.announce({ ...announcement, pid: process.pid });
     this.#port = Number(new URL(announcement.gateway).port || 80);

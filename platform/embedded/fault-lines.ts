@@ -1,0 +1,80 @@
+import { describeAt, findInStack } from '@tradewind/access/describe-fault.ts';
+import { escapeControls } from '@tradewind/access/escape-controls.ts';
+import type { Clock } from '@tradewind/chassis/clock.ts';
+import { hideCredentials } from '@tradewind/chassis/private-texts.ts';
+import type { LogEntry } from '@tradewind/chassis/system/logger.ts';
+import { CodedError } from '@tradewind/messages/errors.ts';
+
+const HOLD_BACK_MS = 30_000;
+const MAX_LENGTH = 500;
+
+interface Fault {
+  /** Faults of one service with the same key are repeats. */
+  key: string;
+  text: string;
+}
+
+/**
+ * Picks from the log what the author of a system must see: errors of their code, parked records and failed compensations.
+ * Each is one line, and its repeats are left to the log for half a minute.
+ */
+export function createFaultLines(say: (line: string) => void, clock: Pick<Clock, 'elapsed'>): (entry: LogEntry) => void {
+  /** When each fault was told, oldest first. */
+  const told = new Map<string, number>();
+  return (entry) => {
+    const fault = toFault(entry);
+    if (!fault) return;
+    const now = clock.elapsed();
+    for (const [key, at] of told) {
+      if (now - at < HOLD_BACK_MS) break;
+      told.delete(key);
+    }
+    const { service = 'platform' } = entry;
+    const key = `${service} ${fault.key}`;
+    if (told.has(key)) return;
+    told.set(key, now);
+    const line = `${service}: ${hideCredentials(fault.text)}`;
+    say(escapeControls(line.length > MAX_LENGTH ? `${line.slice(0, MAX_LENGTH)}…` : line));
+  };
+}
+
+function toFault(entry: LogEntry): Fault | undefined {
+  const field = (name: string) => String(entry.fields[name]);
+  if (entry.fields['code'] === 'compensation-failed')
+    return {
+      key: `compensation ${field('step')}`,
+      text: `the compensation of ${field('step')} failed for ${field('correlation_id')}, and its saga waits to be resumed: ${field('detail')}`,
+    };
+  if (entry.message.startsWith('a record is parked'))
+    return {
+      key: `parked ${field('group')} ${field('code')}`,
+      text: `${field('type')} of ${field('key')} is parked, see GET /parked/${field('group')}: ${field('reason')}`,
+    };
+  return toErrorFault(entry);
+}
+
+function toErrorFault(entry: LogEntry): Fault | undefined {
+  const { err } = entry.fields;
+  // An outage is no fault of the code, and what ends the start is told by the command.
+  if (err === undefined || (err instanceof CodedError && err.canRetry) || entry.message === 'did not start') return;
+  const place = findInStack(err);
+  const handling = describeHandling(entry);
+  if (!place && !handling) return undefined;
+  const what = handling ?? entry.message;
+  const text = `${what}: ${describeAt(place, err)}`;
+  return { key: place ? `${what} ${place}` : text, text };
+}
+
+/** These entries are about the user's handlers even where the stack has none of their files, as for a result that fits no schema. */
+function describeHandling({ message, fields: { queue, group } }: LogEntry): string | undefined {
+  switch (message) {
+    case 'a request failed unexpectedly':
+      return 'a request failed with 500';
+    case 'task not done':
+      return `a task of ${String(queue)} failed, and may end in \`tradewind dead-letters list\``;
+    case 'a record was not handled':
+      return `${String(group)} failed on an event`;
+    default:
+      return undefined;
+  }
+}
