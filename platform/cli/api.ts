@@ -3,8 +3,9 @@ import { cacheToken } from '@tradewind/client/cache-token.ts';
 import type { Command } from 'commander';
 import { openGateway, openIssuer } from './gateway.ts';
 import { ChangeOutcome } from './change-outcome.ts';
+import { refuseIfShopOnly } from './shop-only.ts';
 import { resolveTarget } from './target.ts';
-import { flushOutput, UserError, type Terminal } from './terminal.ts';
+import { flushOutput, UserError, type CommandContext } from './terminal.ts';
 
 const RETRY_WINDOW_MS = 10_000;
 
@@ -49,11 +50,12 @@ interface ApiOptions {
  */
 export async function withApi<T>(
   command: Command,
-  terminal: Terminal,
+  terminal: CommandContext,
   work: (api: OperatorApi) => Promise<T>,
   { retryWindowMs = RETRY_WINDOW_MS, key, resumable }: ApiOptions = {},
 ): Promise<T> {
   const place = resolveTarget(command, terminal);
+  refuseIfShopOnly(command, place, terminal);
   const issuer = await openIssuer(place, terminal.env);
   const gateway = await openGateway(place, terminal.env);
   const token = cacheToken(() => issuer.issue({ operator: 'cli' }));

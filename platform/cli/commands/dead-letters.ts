@@ -3,7 +3,9 @@ import { Option, type Command } from 'commander';
 import { withBrokers } from '../brokers.ts';
 import { formatNumber } from '../number-format.ts';
 import { addCommandGroup, addCommand } from '../command-help.ts';
+import { foreignSystemOf } from '../system-file.ts';
 import { formatFields as entries, formatTable } from '../table.ts';
+import { resolveTarget } from '../target.ts';
 import { UserError, writeResult, type CommandContext } from '../terminal.ts';
 import { wholeNumberParser } from '../whole-number.ts';
 
@@ -42,11 +44,12 @@ function list(parent: Command, context: CommandContext): void {
         const letters = await (queue === undefined
           ? readAllDeadLetters(tasks, limit)
           : readDeadLetters(tasks, queue, limit));
+        const isShop = foreignSystemOf(resolveTarget(command, context), context) === undefined;
         writeResult(context, json, letters, () =>
           letters.length === 0
             ? 'There is no dead letter.'
             : formatTable(
-                ['QUEUE', 'ID', 'DIED', 'ATTEMPTS', 'ORDER', 'TYPE', 'REASON'],
+                ['QUEUE', 'ID', 'DIED', 'ATTEMPTS', isShop ? 'ORDER' : 'CORRELATION', 'TYPE', 'REASON'],
                 letters.map((each) => [
                   each.queue,
                   each.id,

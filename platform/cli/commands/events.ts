@@ -1,17 +1,21 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { escapeControls } from '@tradewind/access/escape-controls.ts';
 import { topics } from '@tradewind/contracts/topology.ts';
 import type { Log, LogRecord } from '@tradewind/log/port.ts';
+import { topicOf } from '@tradewind/messages/names.ts';
 import { Option, type Command } from 'commander';
 import { withBrokers } from '../brokers.ts';
 import { addCommandGroup, addCommand } from '../command-help.ts';
-import { INTERRUPTED, flushOutput, type CommandContext } from '../terminal.ts';
+import { foreignSystemOf, loadSystemOf } from '../system-file.ts';
+import { resolveTarget } from '../target.ts';
+import { INTERRUPTED, UserError, flushOutput, type CommandContext } from '../terminal.ts';
 import { wholeNumberParser } from '../whole-number.ts';
 
 const POLL_INTERVAL_MS = 250;
 const BATCH = 500;
 
 interface Options {
-  topic?: keyof typeof topics;
+  topic?: string;
   order?: string;
   product?: string;
   type?: string;
@@ -49,15 +53,20 @@ function tail(parent: Command, context: CommandContext): void {
     ],
     exits: { 0: 'printed', [INTERRUPTED]: 'interrupted while following' },
   })
-    .addOption(new Option('--topic <name>', 'of this service only').choices(Object.keys(topics)))
-    .option('--order <id>', 'of this order only (or of this customer or product, for what belongs to no order)')
+    .addOption(
+      // The choices serve help and completion. Which are valid is known only with the platform.
+      new Option('--topic <name>', "of this service only: one of your system's, or of the shop's")
+        .choices(Object.keys(topics))
+        .argParser((name) => name),
+    )
+    .option('--order <id>', 'of this order only (or of this customer or product, for what belongs to no order); in your own system, a correlation id')
     .option('--product <id>', 'of this product only, with the orders that have it')
     .option('--type <text>', 'of types that contain this, such as order.placed')
     .addOption(new Option('-n, --lines <n>', 'how many at first').argParser(wholeNumberParser(0, 10_000)).default(10))
     .option('-f, --follow', 'go on with what comes, until Ctrl-C')
     .action((options: Options, command: Command) =>
       withBrokers(command, context, async ({ log }) => {
-        const wanted = options.topic === undefined ? Object.values(topics) : [topics[options.topic]];
+        const wanted = pickTopics(await readTopics(command, context), options.topic);
         const places = (
           await Promise.all(wanted.map(async (topic) => (await log.ends(topic)).map((end) => ({ topic, ...end }))))
         ).flat();
@@ -68,6 +77,24 @@ function tail(parent: Command, context: CommandContext): void {
           await follow(log, places, (records) => print(context, options, records.filter(fits)), context);
       }),
     );
+}
+
+/** The topic of each service that has events, in the system that the platform runs. */
+async function readTopics(command: Command, context: CommandContext): Promise<Map<string, string>> {
+  const place = resolveTarget(command, context);
+  if (foreignSystemOf(place, context) === undefined) return new Map(Object.entries(topics));
+  const { services } = await loadSystemOf(place, context);
+  return new Map(services.filter(({ needs }) => needs.store).map(({ name }) => [name, topicOf(name)]));
+}
+
+/** @throws UserError */
+function pickTopics(all: Map<string, string>, service: string | undefined): string[] {
+  if (service === undefined) return [...all.values()];
+  const topic = all.get(service);
+  if (topic !== undefined) return [topic];
+  throw new UserError(
+    `option '--topic <name>' argument '${service}' is invalid. Allowed choices are ${[...all.keys()].join(', ')}.`,
+  );
 }
 
 /** Up to `count` records that fit, from the end of a partition backwards. */
@@ -146,7 +173,7 @@ function toJson({ topic, partition, offset, envelope }: LogRecord): object {
 
 function formatLine({ envelope: { time, type, subject, streamversion } }: LogRecord): string {
   const version = streamversion === undefined ? '' : `@${streamversion}`;
-  return `${time}  ${type.replace(/^tradewind\./, '').padEnd(28)}  ${subject}${version}`;
+  return `${time}  ${type.replace(/^tradewind\./, '').padEnd(28)}  ${escapeControls(subject)}${version}`;
 }
 
 function byTime(a: LogRecord, b: LogRecord): number {

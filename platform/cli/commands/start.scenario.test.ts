@@ -109,6 +109,11 @@ test('the system of the current folder runs with its settings, and after kill -9
   const status = await runTradewind(data, ['status']);
   expect(status).toMatchObject({ code: 0, out: expect.stringMatching(/^guests +3 waiting$/m) });
   expect(status.out).not.toMatch(/orders|sagas/);
+  expect(await runTradewind(data, ['parked', 'list'])).toMatchObject({
+    code: 2,
+    err: expect.stringContaining('a command of the shop, and this platform runs inn: use GET /parked/GROUP'),
+  });
+  expect(await runTradewind(data, ['events', 'tail', '--topic', 'desk'])).toMatchObject({ code: 0 });
   first.child.kill('SIGKILL');
   await first.ended;
 
