@@ -2,6 +2,7 @@ import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, test } from '@jest/globals';
 import { mergeDocuments } from '@tradewind/gateway/http/openapi.ts';
+import shop from '@tradewind/shop/system.ts';
 
 interface Manifest {
   version: string;
@@ -42,8 +43,9 @@ test.each([
   expect(new Set([...read(file).matchAll(pattern)].map(([, found]) => found))).toEqual(new Set([version]));
 });
 
-test("the API's OpenAPI document has the version of the release", () => {
-  expect(mergeDocuments([], { name: 'any', routes: [] }).info.version).toBe(version);
+test("the API's OpenAPI document has the version of the release, and that of another system has not", () => {
+  expect(mergeDocuments([], { ...shop, routes: [] }).info.version).toBe(version);
+  expect(mergeDocuments([], { name: 'any', routes: [] }).info.version).toBe('unversioned');
 });
 
 test('the changelog has a section for this version, then one for each earlier release', () => {

@@ -1,5 +1,5 @@
 import path from 'node:path';
-import type { Manifest } from '@tradewind/declaration/manifest.ts';
+import type { Manifest, PublicRoute } from '@tradewind/declaration/manifest.ts';
 
 /** A platform that has begun to serve. */
 export interface Serving {
@@ -14,23 +14,43 @@ export function formatUp(origin: string): string {
 }
 
 /** What a newcomer needs to call a system: its routes, a token, and where to look when something goes wrong. */
-export function formatWelcome({ origin, folder, manifest: { name, services, routes }, inOneProcess }: Serving): string {
+export function formatWelcome({ origin, folder, manifest, inOneProcess }: Serving): string {
+  const { name, services } = manifest;
+  const generated = manifest.routes.filter((route) => isForOperators(route, manifest));
+  const routes = manifest.routes.filter((route) => !generated.includes(route));
   const data = folder === path.resolve('.tradewind') ? '' : ` --data ${quote(folder)}`;
   const width = Math.max(0, ...routes.map((route) => route.path.length));
-  const sample = routes.find(({ method, path: each }) => method === 'GET' && !each.includes('{'));
   const posts = routes.some(({ idempotent }) => idempotent);
   return [
     '',
     `${name} (${services.map((each) => each.name).join(', ')}) serves at ${origin}:`,
     ...routes.map((route) => `  ${route.method.padEnd(6)} ${route.path.padEnd(width)}  ${route.service}`),
     ...(routes.length === 0 ? ['  no public route yet'] : []),
+    ...(generated.length > 0 ? [`  and ${generated.length} for operators under ${rootsOf(generated)}: see ${origin}/docs`] : []),
     '',
     `  token    TOKEN=$(npx tradewind token --role operator${data})`,
-    `  call     curl -H "authorization: Bearer $TOKEN" ${origin}${sample?.path ?? '/PATH'}`,
+    `  call     curl -H "authorization: Bearer $TOKEN" ${origin}${samplePath(routes)}`,
     ...(posts ? [`  to POST  add -H 'idempotency-key: KEY' --json '{…}', with a new key for each new request`] : []),
     `  metrics  ${inOneProcess ? `${origin}/metrics` : `at the addresses in ${path.join(folder, 'scrape-targets.json')}`}`,
     `  log      ${path.join(folder, inOneProcess ? 'platform.log' : 'logs')}`,
   ].join('\n');
+}
+
+/** Whether a route is one that each consumer group, saga or view comes with. */
+function isForOperators({ path: own, service }: PublicRoute, { services }: Manifest): boolean {
+  const parking = services.flatMap(({ groups }) => groups.map(({ name }) => `/parked/${name}/`));
+  return [...parking, '/sagas/', `/views/${service}.`].some((prefix) => `${own}/`.startsWith(prefix));
+}
+
+function rootsOf(routes: PublicRoute[]): string {
+  return [...new Set(routes.map((route) => `/${route.path.split('/')[1]}`))].sort().join(', ');
+}
+
+/** A `GET`, if possible one that can be called as it is. Parameters become capitals, since curl expands braces. */
+function samplePath(routes: PublicRoute[]): string {
+  const paths = routes.filter(({ method }) => method === 'GET').map((route) => route.path);
+  const sample = paths.find((each) => !each.includes('{')) ?? paths[0] ?? '/PATH';
+  return sample.replaceAll(/\{\W*(\w+)\W*?\}/g, (_, name: string) => name.toUpperCase());
 }
 
 function quote(word: string): string {

@@ -91,7 +91,8 @@ export function mergeDocuments(
     openapi: '3.1.0',
     info: {
       title,
-      version: '0.3.0',
+      // A system declares no version, and that of the release is true only of the API that bears its name.
+      version: title === 'Tradewind' ? '0.3.0' : 'unversioned',
       description: `${description} Errors are problem details (RFC 9457) with a stable \`code\`.`.trimStart(),
     },
     paths: {},

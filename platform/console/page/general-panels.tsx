@@ -70,7 +70,7 @@ function TraceSearch() {
     <section aria-labelledby="trace-search-title">
       <h2 id="trace-search-title">Traces</h2>
       <label>
-        Id of a trace, or the correlation id of its messages{' '}
+        Id of a saga or a trace, or the correlation id of its messages{' '}
         <input type="search" onInput={(event) => setId(event.currentTarget.value.trim())} />
       </label>
       {id !== '' && <Trace key={id} id={id} />}

@@ -1,0 +1,22 @@
+import { expect, test } from '@jest/globals';
+import type { PublicRoute } from '@tradewind/declaration/manifest.ts';
+import { formatWelcome } from './welcome.ts';
+
+function welcome(...paths: string[]): string {
+  const routes = paths.map((path): PublicRoute => ({ method: 'GET', path, service: 'desk' }));
+  const groups = [{ name: 'desk.stay', parks: true }];
+  const services = [{ name: 'desk', store: true, queues: [], groups, databases: {}, calls: [] }];
+  const manifest = { name: 'inn', services, routes };
+  return formatWelcome({ origin: 'http://inn', folder: '/data', manifest, inOneProcess: true });
+}
+
+test("the user's routes are listed and give the sample, and those for operators are one line", () => {
+  const text = welcome('/parked/desk.stay', '/sagas/stay', '/views/desk.free/rebuild', '/rooms/{roomId}', '/views/{id}');
+  expect(text.match(/(?<=^ {2}GET +)\S+/gm)).toEqual(['/rooms/{roomId}', '/views/{id}']);
+  expect(text).toContain('and 3 for operators under /parked, /sagas, /views: see http://inn/docs\n');
+  expect(text).toContain('$TOKEN" http://inn/rooms/ROOMID\n');
+});
+
+test('the sample is a route without parameters where there is one', () => {
+  expect(welcome('/rooms/{roomId}', '/rooms')).toContain('$TOKEN" http://inn/rooms\n');
+});
