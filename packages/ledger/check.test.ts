@@ -87,6 +87,15 @@ describe('a general invariant is broken', () => {
       /no schema knows/,
     ],
     [
+      'by an event that is newer than the code',
+      () =>
+        rewrite('rooms', (event) => [
+          isAt(event, 'room-r1', 2) ? { ...event, type: event.type.replace(/v1$/, 'v7') } : event,
+        ]),
+      'streams-gap-free',
+      /^room-r1: the event at position 2 of the stream is tradewind\.rooms\.\S+\.v7, but .* only up to v1$/,
+    ],
+    [
       'by an event that differs from its record',
       () => rewrite('rooms', (event) => [isAt(event, 'room-r1', 2) ? { ...event, id: 'other' } : event]),
       'log-holds-every-event',

@@ -1,5 +1,5 @@
 import { CommandAnswered } from '@tradewind/declaration/commands/engine-events.ts';
-import { Decoder } from '@tradewind/messages/codec.ts';
+import { Decoder, parseWireType } from '@tradewind/messages/codec.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { engine } from '@tradewind/sagas/domain/events.ts';
@@ -7,14 +7,23 @@ import type { AuditContext, Handlers } from '../audit.ts';
 import { hashOf } from '../hash.ts';
 import type { StateTable } from '../states.ts';
 
+export interface UnknownEvent {
+  /** Its position in the stream. */
+  version: number;
+  /** Its wire type. */
+  type: string;
+  /** Where the contract has the type in older versions only: the last of them. */
+  newestKnown?: number;
+}
+
 /** One stream, folded from its store, and how much of it was found in the log so far. */
 export interface StreamState {
   /** Version of its last event. */
   version: number;
   /** Each version that did not follow the one before it, with the highest that had come by then. */
   jumps?: { from: number; to: number }[];
-  /** First version of an unknown type. */
-  unknown?: number;
+  /** The first event that cannot be decoded. */
+  unknown?: UnknownEvent;
   /** Hash of all its events. */
   hash: number;
   /** Versions that wait in the outbox. */
@@ -36,7 +45,7 @@ export class Streams {
       const stream = this.get(service, envelope.subject) ?? emptyStream();
       const version = envelope.streamversion ?? 0;
       if (version !== stream.version + 1) (stream.jumps ??= []).push({ from: stream.version, to: version });
-      if (!event && !isOfEngine(envelope)) stream.unknown ??= version;
+      if (!event && !isOfEngine(envelope)) stream.unknown ??= this.#describeUnknown(service, envelope);
       stream.version = Math.max(stream.version, version);
       stream.hash = hashNext(stream.hash, envelope);
       this.set(service, envelope.subject, stream);
@@ -50,6 +59,15 @@ export class Streams {
 
   constructor(context: AuditContext) {
     this.#context = context;
+  }
+
+  #describeUnknown(service: string, { type, streamversion: version = 0 }: Envelope): UnknownEvent {
+    const { contract } = this.#context.system.services.find(({ name }) => name === service) ?? {};
+    const given = parseWireType(type);
+    const older = Object.values(contract?.events ?? {}).find(
+      ({ definition }) => definition.type === given.type && definition.version < given.version,
+    );
+    return { version, type, ...(older && { newestKnown: older.definition.version }) };
   }
 
   *all(): Iterable<[name: string, stream: StreamState]> {

@@ -15,12 +15,13 @@ export interface Lane {
 const MAX_EVENTS = 64;
 const MAX_STEPS = 5_000;
 
-export function foldStep(fold: Fold, envelope: Envelope, row: Row): Row {
+export function foldStep(fold: Fold, envelope: Envelope, row: Row, onFailure?: (error: unknown) => void): Row {
   if (row === FAILED) return FAILED;
   try {
     const step = fold.stepOf(envelope);
     return step ? (step.apply(row ?? undefined) ?? null) : row;
-  } catch {
+  } catch (error) {
+    onFailure?.(error);
     return FAILED;
   }
 }

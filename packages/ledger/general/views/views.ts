@@ -1,6 +1,9 @@
+import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { databaseName } from '@tradewind/declaration/access.ts';
 import type { RecordLocation } from '@tradewind/log/parking/port.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { messageErrors } from '@tradewind/messages/errors.ts';
 import { snapshotInDatabase, snapshotInMemory } from '@tradewind/views/audit.ts';
 import { groupOf, isView, type View } from '@tradewind/views/declared-view.ts';
 import { intentOf } from '@tradewind/views/fold/changes.ts';
@@ -19,6 +22,8 @@ interface RowState {
   stored: Row;
   /** The fold of the log up to the view's positions, one partition after the other. */
   folded: Row;
+  /** The event on which that fold failed, and why. */
+  failure?: string;
   /** A record of it lies beyond those positions. */
   lags?: true;
   /** A record of it has a key that is parked, so the view may or may not have folded it. */
@@ -70,7 +75,9 @@ class ViewCheck {
     await this.#readParkingLot();
     await this.#replay((key, record, standing) => {
       const row = this.#rows.get(key) ?? { stored: null, folded: null };
-      if (standing === 'folded') row.folded = foldStep(this.#view.fold, record.envelope, row.folded);
+      if (standing === 'folded') row.folded = foldStep(this.#view.fold, record.envelope, row.folded, (error) => {
+ row.failure = describeFailure(record.envelope, error);
+});
       else row[standing] = true;
       this.#rows.set(key, row);
     });
@@ -157,10 +164,18 @@ function differs({ stored, folded, parked }: RowState): boolean {
   return !parked && stored !== folded;
 }
 
-function describe({ stored, folded }: RowState): string {
+function describe({ stored, folded, failure }: RowState): string {
   const has = stored === null ? 'there is no row' : `the row is ${stored.slice(0, SHOWN)}`;
-  if (folded === FAILED) return `${has}, but the fold of the log fails`;
+  if (folded === FAILED) return `${has}, but the fold of the log fails on ${failure}`;
   return `${has}, but the log gives ${folded?.slice(0, SHOWN) ?? 'none'}`;
+}
+
+function describeFailure({ type, subject, streamversion }: Envelope, error: unknown): string {
+  const position = streamversion === undefined ? '' : ` at position ${streamversion}`;
+  const cause = messageErrors.is(error, 'message-from-the-future')
+    ? 'its version is newer than this code knows'
+    : errorMessage(error).slice(0, SHOWN);
+  return `${type}${position} of ${subject}: ${cause}`;
 }
 
 function placeOf({ topic, partition, offset }: RecordLocation): string {
