@@ -125,6 +125,20 @@ describe('reading', () => {
       expect((await pod.get(`/bookings?${query}`)).status).toBe(422);
   });
 
+  test('a filter on an enum or a boolean takes only its values', async () => {
+    const states = view('states', {
+      from: [bookings],
+      row: z.object({ state: z.enum(['open', 'shut']).optional(), paid: z.boolean() }),
+      key: 'bookingId',
+      by: ['state', 'paid'],
+      on: { Requested: () => ({ state: 'open' as const, paid: false }) },
+    });
+    const after = await book('a');
+    const pod = await bed.start([get('/states', states)]);
+    expect((await pod.get(`/states?state=open&paid=false&after=${after}`)).body['items']).toHaveLength(1);
+    for (const query of ['state=nope', 'paid=no']) expect((await pod.get(`/states?${query}`)).status).toBe(422);
+  });
+
   test("to a customer, another's row looks like none", async () => {
     await Promise.all([book('a'), book('b', 'bob')]);
     const pod = await bed.start(routes);

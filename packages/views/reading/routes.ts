@@ -77,14 +77,16 @@ function rowRoute(view: View, spec: RouteSpec, reader: ViewReader, keyParam: str
 }
 
 function listRoute(view: View, spec: RouteSpec, reader: ViewReader): Route {
-  const filters = view.by.filter((field) => !spec.params.includes(field));
+  const filters = view.by
+.filter((field) => !spec.params.includes(field))
+.map((field) => [field, filterOf(view.row.shape[field]).optional()] as const);
   const page = z.strictObject({
     items: z.array(view.row),
     nextCursor: z.string().optional().meta({ description: 'Absent on the last page.' }),
   });
   return defineRoute({
     ...describe(view, spec, `Rows of the view ${view.name}, in the order of their keys.`),
-    query: z.strictObject({ ...shapeOf(filters, z.string().optional()), ...paging }),
+    query: z.strictObject({ ...Object.fromEntries(filters), ...paging }),
     responses: { 200: { description: 'One page.', schema: page } },
     problems: ['cursor-invalid', ...READ_PROBLEMS],
     async handle({ params, query: { after, cursor, limit, ...fields }, caller, deadline }) {
@@ -95,6 +97,14 @@ function listRoute(view: View, spec: RouteSpec, reader: ViewReader): Route {
       };
     },
   });
+}
+
+/** A filter is text. Where its field has a fixed set of values, any other is refused: it is a typing error, not an empty list. */
+function filterOf(field: unknown): z.ZodType<string> {
+  if (field instanceof z.ZodOptional || field instanceof z.ZodNullable || field instanceof z.ZodDefault)
+    return filterOf(field.unwrap());
+  if (field instanceof z.ZodEnum) return z.enum(field.options.map(String));
+  return field instanceof z.ZodBoolean ? z.enum(['true', 'false']) : z.string();
 }
 
 function describe({ name }: View, { path, params, operationId, roles, summary }: RouteSpec, otherwise: string) {
