@@ -18,7 +18,10 @@ interface Fault {
  * Picks from the log what the author of a system must see: errors of their code, parked records and failed compensations.
  * Each is one line, and its repeats are left to the log for half a minute.
  */
-export function createFaultLines(say: (line: string) => void, clock: Pick<Clock, 'elapsed'>): (entry: LogEntry) => void {
+export function createFaultLines(
+  say: (line: string) => void,
+  clock: Pick<Clock, 'elapsed'>,
+): (entry: LogEntry) => void {
   /** When each fault was told, oldest first. */
   const told = new Map<string, number>();
   return (entry) => {

@@ -11,7 +11,13 @@ function welcome(...paths: string[]): string {
 }
 
 test("the user's routes are listed and give the sample, and those for operators are one line", () => {
-  const text = welcome('/parked/desk.stay', '/sagas/stay', '/views/desk.free/rebuild', '/rooms/{roomId}', '/views/{id}');
+  const text = welcome(
+    '/parked/desk.stay',
+    '/sagas/stay',
+    '/views/desk.free/rebuild',
+    '/rooms/{roomId}',
+    '/views/{id}',
+  );
   expect(text.match(/(?<=^ {2}GET +)\S+/gm)).toEqual(['/rooms/{roomId}', '/views/{id}']);
   expect(text).toContain('and 3 for operators under /parked, /sagas, /views: see http://inn/docs\n');
   expect(text).toContain('$TOKEN" http://inn/rooms/ROOMID\n');

@@ -26,7 +26,9 @@ export function formatWelcome({ origin, folder, manifest, inOneProcess }: Servin
     `${name} (${services.map((each) => each.name).join(', ')}) serves at ${origin}:`,
     ...routes.map((route) => `  ${route.method.padEnd(6)} ${route.path.padEnd(width)}  ${route.service}`),
     ...(routes.length === 0 ? ['  no public route yet'] : []),
-    ...(generated.length > 0 ? [`  and ${generated.length} for operators under ${rootsOf(generated)}: see ${origin}/docs`] : []),
+    ...(generated.length > 0
+      ? [`  and ${generated.length} for operators under ${rootsOf(generated)}: see ${origin}/docs`]
+      : []),
     '',
     `  token    TOKEN=$(npx tradewind token --role operator${data})`,
     `  call     curl -H "authorization: Bearer $TOKEN" ${origin}${samplePath(routes)}`,

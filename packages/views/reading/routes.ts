@@ -78,8 +78,8 @@ function rowRoute(view: View, spec: RouteSpec, reader: ViewReader, keyParam: str
 
 function listRoute(view: View, spec: RouteSpec, reader: ViewReader): Route {
   const filters = view.by
-.filter((field) => !spec.params.includes(field))
-.map((field) => [field, filterOf(view.row.shape[field]).optional()] as const);
+    .filter((field) => !spec.params.includes(field))
+    .map((field) => [field, filterOf(view.row.shape[field]).optional()] as const);
   const page = z.strictObject({
     items: z.array(view.row),
     nextCursor: z.string().optional().meta({ description: 'Absent on the last page.' }),

@@ -59,7 +59,10 @@ function tail(parent: Command, context: CommandContext): void {
         .choices(Object.keys(topics))
         .argParser((name) => name),
     )
-    .option('--order <id>', 'of this order only (or of this customer or product, for what belongs to no order); in your own system, a correlation id')
+    .option(
+      '--order <id>',
+      'of this order only (or of this customer or product, for what belongs to no order); in your own system, a correlation id',
+    )
     .option('--product <id>', 'of this product only, with the orders that have it')
     .option('--type <text>', 'of types that contain this, such as order.placed')
     .addOption(new Option('-n, --lines <n>', 'how many at first').argParser(wholeNumberParser(0, 10_000)).default(10))

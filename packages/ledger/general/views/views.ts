@@ -75,9 +75,10 @@ class ViewCheck {
     await this.#readParkingLot();
     await this.#replay((key, record, standing) => {
       const row = this.#rows.get(key) ?? { stored: null, folded: null };
-      if (standing === 'folded') row.folded = foldStep(this.#view.fold, record.envelope, row.folded, (error) => {
- row.failure = describeFailure(record.envelope, error);
-});
+      if (standing === 'folded')
+        row.folded = foldStep(this.#view.fold, record.envelope, row.folded, (error) => {
+          row.failure = describeFailure(record.envelope, error);
+        });
       else row[standing] = true;
       this.#rows.set(key, row);
     });
