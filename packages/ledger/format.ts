@@ -38,12 +38,22 @@ function broken({ breaches: { count, first } }: InvariantResult): string {
 
 /** The summary of a system whose audits give none. */
 export function defaultSummary({ duplicatesDelivered, parkedRecords }: CheckResult): string[] {
-  return [`Duplicates delivered: ${number(duplicatesDelivered)}.`, ...parkedRecords.map((each) => formatParked(each))];
+  return [
+    `Duplicates delivered: ${number(duplicatesDelivered)}.`,
+    ...parkedRecords.map((each) => formatParked(each, 'keys', `GET /parked/${each.group}`)),
+  ];
 }
 
-/** @param keysAre what the keys of the group's records name, in the plural. */
-export function formatParked({ group, keys, records }: CheckResult['parkedRecords'][number], keysAre = 'keys'): string {
-  return `Parked by ${group}: ${formatCount(records, 'records')} of ${formatCount(keys, keysAre)}, in flight until redriven (tradewind parked list).`;
+/**
+ * @param keysAre what the keys of the group's records name, in the plural.
+ * @param listedBy how a person sees them.
+ */
+export function formatParked(
+  { group, keys, records }: CheckResult['parkedRecords'][number],
+  keysAre = 'keys',
+  listedBy = 'tradewind parked list',
+): string {
+  return `Parked by ${group}: ${formatCount(records, 'records')} of ${formatCount(keys, keysAre)}, in flight until redriven (${listedBy}).`;
 }
 
 function conclusion({ holds, inFlight, invariants }: CheckResult): string {
