@@ -10,6 +10,9 @@ import { importedFiles, isUsersFile } from './user-modules.ts';
 /** A frame of a stack, or the line that Node.js puts before a syntax error. */
 const PLACE = /^(?:\s+at (?:.*\()?(?:async )?)?((?:file:\/\/)?\/.+?):(\d+)(?::\d+)?\)?$/gm;
 
+/** An error may be its own cause. */
+const MAX_CAUSES = 8;
+
 /** What went wrong in one line, after the user's file and line where they are known. */
 export function describeFault(error: unknown): string {
   const place = findInStack(error) ?? (error instanceof SyntaxError ? findSyntaxError() : undefined);
@@ -25,12 +28,17 @@ export function describeAt(place: string | undefined, error: unknown): string {
 
 /** The innermost line of the user's files that an error came through, as `file:line`. */
 export function findInStack(error: unknown): string | undefined {
-  const stack = isErrorLike(error) ? (error.stack ?? '') : '';
-  for (const [, place = '', line] of stack.matchAll(PLACE)) {
+  for (const [, place = '', line] of stacksOf(error).matchAll(PLACE)) {
     const url = place.startsWith('file:') ? place : pathToFileURL(place).href;
     if (isUsersFile(url) && importedFiles.has(fileURLToPath(url))) return `${fileURLToPath(url)}:${line}`;
   }
   return undefined;
+}
+
+/** The stacks of an error's causes, and then its own. */
+function stacksOf(error: unknown, causes = MAX_CAUSES): string {
+  if (!isErrorLike(error)) return '';
+  return `${causes > 0 ? stacksOf(error.cause, causes - 1) : ''}\n${error.stack ?? ''}`;
 }
 
 /** V8 tells an importer nothing of where a syntax error is, but a process of its own prints that. */

@@ -30,6 +30,16 @@ test('an error is told with its place, and again only after a while', () => {
   );
 });
 
+test("the place of a wrapped error is its cause's, and a parked record is told without the stack", () => {
+  const { lines, log } = open();
+  log('a record was not handled', { group: 'g', err: new Error('wrapped', { cause: thrownAt(7, 'no room') }) });
+  log('a record is parked: its key waits for a person', { group: 'g', key: 'k', type: 't', reason: 'no\n  at x' });
+  expect(lines).toEqual([
+    'desk: g failed on an event: /inn/desk.ts:7: wrapped',
+    'desk: t of k is parked, see GET /parked/g: no',
+  ]);
+});
+
 test('outages, a failed start and the warnings of the platform are left to the log', () => {
   const { lines, log } = open();
   log('task not done', { err: thrownAt(7, 'down', logErrors.error('log-unavailable')) });

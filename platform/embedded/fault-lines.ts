@@ -51,7 +51,7 @@ function toFault(entry: LogEntry): Fault | undefined {
   if (entry.message.startsWith('a record is parked'))
     return {
       key: `parked ${field('group')} ${field('code')}`,
-      text: `${field('type')} of ${field('key')} is parked, see GET /parked/${field('group')}: ${field('reason')}`,
+      text: `${field('type')} of ${field('key')} is parked, see GET /parked/${field('group')}: ${field('reason').split('\n')[0]}`,
     };
   return toErrorFault(entry);
 }
