@@ -14,7 +14,7 @@ import type { DeclaredService } from './service.ts';
 import type { System } from './system.ts';
 
 /** A system as JSON: what the gateway, the charts and tools need to know without loading its code. */
-export interface Manifest extends Pick<System, 'name' | 'title' | 'description' | 'counts'> {
+export interface Manifest extends Pick<System, 'name' | 'title' | 'version' | 'description' | 'counts'> {
   services: ServiceManifest[];
   routes: PublicRoute[];
 }
@@ -48,7 +48,7 @@ export interface PublicRoute {
 const TAKEN_PATH = /^\/(openapi\.json$|calls$|metrics$|(docs|console|health)(\/|$))/;
 
 /** @throws CodedError `declaration-invalid` for routes that cannot all be served */
-export function manifestOf({ name, title, description, counts, services }: System): Manifest {
+export function manifestOf({ name, title, version, description, counts, services }: System): Manifest {
   const routes = services.flatMap((each) => inspect(each).routes.map((route) => ({ service: each.name, route })));
   checkRoutes(routes);
   checkTails(routes);
@@ -58,6 +58,7 @@ export function manifestOf({ name, title, description, counts, services }: Syste
   return {
     name,
     ...(title !== undefined && { title }),
+    ...(version !== undefined && { version }),
     ...(description !== undefined && { description }),
     ...(counts !== undefined && { counts }),
     services: services.map(toServiceManifest),

@@ -94,7 +94,7 @@ test.each<[string, () => string[], number, RegExp]>([
 ])('%s that cannot be written, as on a full disk, is no success', async (_, args, code, says) => {
   writeFileSync(announcement(), announced);
   const full = openSync('/dev/full', 'w');
-  const child = spawn(process.execPath, [path.join(import.meta.dirname, 'main.ts'), ...args()], {
+  const child = spawn(process.execPath, [path.join(import.meta.dirname, '../../services/shop/cli.ts'), ...args()], {
     env: { ...process.env, NODE_OPTIONS: '', DATA: running.platform.folder },
     stdio: ['ignore', full, 'pipe'],
   });

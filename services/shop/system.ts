@@ -3,6 +3,7 @@ import { shopInvariants } from './ledger/invariants.ts';
 
 export default system('tradewind-shop', {
   title: 'Tradewind',
+  version: '0.3.0',
   description: 'Orders, customers, products and notifications.',
   counts: '/history/counts',
   replicated: ['orders', 'order-history'],

@@ -12,7 +12,7 @@ const INCOMPLETE_CACHE_TTL_MS = 2_000;
 
 const REFERENCE = /"#\/components\/schemas\/([^"]+)"/g;
 
-export type PublicApi = Pick<Manifest, 'name' | 'title' | 'description' | 'routes'>;
+export type PublicApi = Pick<Manifest, 'name' | 'title' | 'version' | 'description' | 'routes'>;
 
 interface ServiceDocument {
   service: string;
@@ -85,14 +85,13 @@ async function fetchDocument(
 /** Merges the operations that are public and have a route in the gateway. */
 export function mergeDocuments(
   sources: ServiceDocument[],
-  { name, title = name, description = '', routes }: PublicApi,
+  { name, title = name, version = 'unversioned', description = '', routes }: PublicApi,
 ): OpenApiDocument {
   const merged: OpenApiDocument = {
     openapi: '3.1.0',
     info: {
       title,
-      // A system declares no version, and that of the release is true only of the API that bears its name.
-      version: title === 'Tradewind' ? '0.3.0' : 'unversioned',
+      version,
       description: `${description} Errors are problem details (RFC 9457) with a stable \`code\`.`.trimStart(),
     },
     paths: {},

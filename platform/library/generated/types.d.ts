@@ -1355,6 +1355,8 @@ declare module 'tradewind/declaration/system.ts' {
     invariants?: readonly SystemInvariant[];
     /** For the public API's document. Default: the system's name. */
     title?: string;
+    /** Of the public API, for its document. */
+    version?: string;
     /** For the public API's document. */
     description?: string;
     /** The path of a public `GET` that counts things by state, as `{ "bookings": { "open": 3 } }`. `tradewind status` shows them. */

@@ -311,7 +311,7 @@ test('killed in the middle and run again, no order is lost or placed twice, and 
   const file = historyOf(orders(own, 60));
   const child: ChildProcess = spawn(
     process.execPath,
-    [path.join(import.meta.dirname, '../../main.ts'), 'orders', 'import', file, '--window', '5'],
+    [path.join(import.meta.dirname, '../../../../services/shop/cli.ts'), 'orders', 'import', file, '--window', '5'],
     {
       env: { ...process.env, NODE_OPTIONS: '', DATA: running.platform.folder },
       stdio: 'ignore',
