@@ -24,6 +24,7 @@ export function servicesHttp(simulation: Simulation, process: SimulatedProcess):
   const watch = new CallWatch({
     caller: process.name,
     now: () => process.clock.elapsed(),
+    aheadMs: () => Math.max(0, process.clock.now() - process.clock.elapsed()),
     viewOf: (target) => {
       const service = target.replace(/-\d+$/, '');
       const view = views.get(service) ?? createServiceView(originsOf(service));

@@ -9,6 +9,8 @@ export interface CallWatchOptions {
   caller: string;
   /** In ms, as the caller's timers have it. */
   now(): number;
+  /** How far the caller's clock, which its deadlines go by, is ahead of that. Default 0. */
+  aheadMs?(): number;
   /** The service that a name or the origin of a replica belongs to. */
   viewOf(target: string): ServiceView;
   report(breach: Breach): void;
@@ -55,7 +57,8 @@ export class CallWatch {
   async #call(http: HttpClient, request: HttpRequest): Promise<HttpResponse> {
     const { service, method, deadline, repeatable = method === 'GET' || method === 'HEAD' } = request;
     const id = (this.#count += 1);
-    const call: ObservedCall = { id, service, repeatable, deadline, attempts: [], returned: false };
+    const aheadMs = this.#options.aheadMs?.() ?? 0;
+    const call: ObservedCall = { id, service, repeatable, deadline, aheadMs, attempts: [], returned: false };
     this.#calls.set(String(id), call);
     this.#check(call, (rule, now) => rule.called?.(call, now));
     try {

@@ -5,6 +5,8 @@ export interface ObservedCall {
   /** It may be sent again though it may have arrived. */
   readonly repeatable: boolean;
   readonly deadline: number;
+  /** The caller's clock was this far ahead when it called, so it gives up that much sooner. */
+  readonly aheadMs?: number;
   readonly attempts: ObservedAttempt[];
   returned: boolean;
 }

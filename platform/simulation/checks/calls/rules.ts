@@ -80,8 +80,8 @@ export function ejectedGetProbesOnly(endpoints: SeenEndpoints): CallRule {
 export function healthyGetsIt(endpoints: SeenEndpoints, budget: { left(): number }): CallRule {
   return {
     invariant: 'somebody-healthy-gets-it',
-    returned({ repeatable, attempts, deadline }, end, now) {
-      if (end !== 'failed' || now >= deadline) return undefined;
+    returned({ repeatable, attempts, deadline, aheadMs = 0 }, end, now) {
+      if (end !== 'failed' || now + aheadMs >= deadline) return undefined;
       if (attempts.some(mayHaveArrived) && (!repeatable || budget.left() < 1)) return undefined;
       const free = endpoints.well(now).find((each) => !attempts.some(({ origin }) => origin === each));
       return free && `failed after ${attempts.length} attempts, though ${free} is well`;
