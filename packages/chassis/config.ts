@@ -1,9 +1,15 @@
 import { errorCatalogue } from '@tradewind/messages/errors.ts';
-import type { z } from 'zod';
+import { z } from 'zod';
 
 export const configErrors = errorCatalogue('config', {
   'config-invalid': { title: 'An environment variable is missing or invalid', canRetry: false },
 });
+
+/** A whole number of at least 1, as an environment variable. */
+export const count = z.coerce
+  .number('must be a whole number')
+  .int('must be a whole number')
+  .min(1, 'must be 1 or more');
 
 /**
  * Reads settings from environment variables by their schema. An empty variable counts as absent.

@@ -1,7 +1,7 @@
+import { count } from '@tradewind/chassis/config.ts';
 import { defaultClaims } from '@tradewind/chassis/auth/claims.ts';
 import {
   addressesOf,
-  count,
   databaseConfig,
   peersConfig,
   peerVariable,

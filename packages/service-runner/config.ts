@@ -1,4 +1,4 @@
-import { configErrors } from '@tradewind/chassis/config.ts';
+import { configErrors, count } from '@tradewind/chassis/config.ts';
 import { parseAddresses } from '@tradewind/balancer/discovery/address.ts';
 import { strategyNames } from '@tradewind/balancer/strategies/strategy.ts';
 import { z } from 'zod';
@@ -13,12 +13,6 @@ export const port = z.coerce
 const milliseconds = z.coerce.number('must be milliseconds').int('must be milliseconds').min(0, 'must be milliseconds');
 const databaseUrl = z.url({ protocol: /^postgres(ql)?$/, error: 'must be a postgres:// URL' });
 const file = z.string();
-
-/** A whole number of at least 1. */
-export const count = z.coerce
-  .number('must be a whole number')
-  .int('must be a whole number')
-  .min(1, 'must be 1 or more');
 
 /** Where another service listens. */
 export const addressesOf = (service: string) =>

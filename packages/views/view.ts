@@ -2,7 +2,7 @@ import { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
 import { storeUnreadyReasons } from '@tradewind/chassis/service.ts';
 import type { EventName } from '@tradewind/declaration/handled-events.ts';
 import type { CreatedPart, Part, PartContext } from '@tradewind/declaration/part.ts';
-import { count } from '@tradewind/declaration/parts/handler.ts';
+import { count } from '@tradewind/chassis/config.ts';
 import { settings } from '@tradewind/declaration/parts/settings.ts';
 import { Parking } from '@tradewind/log/parking/parking.ts';
 import { parkingRoutes } from '@tradewind/log/parking/routes.ts';

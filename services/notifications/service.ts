@@ -1,7 +1,7 @@
 import { storeUnreadyReasons } from '@tradewind/chassis/service.ts';
 import { notifications } from '@tradewind/contracts/notifications.ts';
 import { part } from '@tradewind/declaration/parts/custom.ts';
-import { count } from '@tradewind/declaration/parts/handler.ts';
+import { count } from '@tradewind/chassis/config.ts';
 import { port } from '@tradewind/declaration/parts/port.ts';
 import { settings } from '@tradewind/declaration/parts/settings.ts';
 import { service } from '@tradewind/declaration/service.ts';

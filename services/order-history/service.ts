@@ -2,7 +2,7 @@ import { storeUnreadyReasons } from '@tradewind/chassis/service.ts';
 import { events } from '@tradewind/contracts/catalogue.ts';
 import { orderHistory } from '@tradewind/contracts/order-history.ts';
 import { part } from '@tradewind/declaration/parts/custom.ts';
-import { count } from '@tradewind/declaration/parts/handler.ts';
+import { count } from '@tradewind/chassis/config.ts';
 import { port } from '@tradewind/declaration/parts/port.ts';
 import { settings } from '@tradewind/declaration/parts/settings.ts';
 import { service } from '@tradewind/declaration/service.ts';

@@ -1,4 +1,4 @@
-import { count } from '@tradewind/declaration/parts/handler.ts';
+import { count } from '@tradewind/chassis/config.ts';
 import { settings } from '@tradewind/declaration/parts/settings.ts';
 import { z } from 'zod';
 

@@ -1,6 +1,7 @@
+import { count } from '@tradewind/chassis/config.ts';
 import { payments } from '@tradewind/contracts/payments.ts';
 import { part } from '@tradewind/declaration/parts/custom.ts';
-import { count, handler } from '@tradewind/declaration/parts/handler.ts';
+import { handler } from '@tradewind/declaration/parts/handler.ts';
 import { port } from '@tradewind/declaration/parts/port.ts';
 import { settings } from '@tradewind/declaration/parts/settings.ts';
 import { service } from '@tradewind/declaration/service.ts';

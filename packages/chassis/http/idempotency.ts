@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { encodeCaller } from './caller.ts';
 import { Problem } from './problem.ts';
 import type { RawRequest } from './raw.ts';
-import type { Caller, IdempotencyKey, Route } from './route.ts';
+import type { Caller, IdempotencyKey, Route, RouteRequest } from './route.ts';
 
 const KEY = /^[\x21-\x7e]{1,128}$/;
 
@@ -18,6 +18,12 @@ export function readIdempotencyKey(route: Route, caller: Caller, raw: RawRequest
   const content = `${raw.method} ${raw.path}\n${canonicalJson(body)}`;
   const fingerprint = createHash('sha256').update(content).digest('base64url');
   return { scope: `${encodeCaller(caller) ?? 'anonymous'} ${route.operationId}`, key, fingerprint };
+}
+
+/** The key of a request to a route with `idempotent: true`. @throws Problem `idempotency-key-missing` on any other route */
+export function requireIdempotencyKey({ idempotency }: RouteRequest): IdempotencyKey {
+  if (!idempotency) throw new Problem('idempotency-key-missing', 'This needs an Idempotency-Key.');
+  return idempotency;
 }
 
 /** JSON with sorted keys: equal values give equal texts. `''` for undefined. */

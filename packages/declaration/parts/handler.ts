@@ -1,17 +1,11 @@
+import { count } from '@tradewind/chassis/config.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import type { CommandType } from '@tradewind/messages/contract.ts';
 import type { Envelope, Lineage } from '@tradewind/messages/envelope.ts';
 import { commandHandler } from '@tradewind/tasks/command-handler.ts';
 import type { Consumer, Delivery } from '@tradewind/tasks/port.ts';
-import { z } from 'zod';
 import type { Part, PartContext } from '../part.ts';
 import { settings } from './settings.ts';
-
-/** A whole number of at least 1, as an environment variable. */
-export const count = z.coerce
-  .number('must be a whole number')
-  .int('must be a whole number')
-  .min(1, 'must be 1 or more');
 
 export const commandSettings = settings({
   PREFETCH: count.default(20).describe('Commands handled at the same time, for each queue'),

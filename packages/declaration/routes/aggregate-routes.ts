@@ -1,3 +1,4 @@
+import { requireIdempotencyKey } from '@tradewind/chassis/http/idempotency.ts';
 import { Problem, type ProblemKinds } from '@tradewind/chassis/http/problem.ts';
 import { defineRoute, type RouteRequest, type RouteResponse } from '@tradewind/chassis/http/route.ts';
 import { IdempotentResponses } from '@tradewind/event-store/idempotent-responses.ts';
@@ -67,9 +68,9 @@ export function commandRoute(command: CommandType, route: RouteSpec): Part<undef
       checkOwner(aggregate.rules, route);
       const responses = new IdempotentResponses(context.store);
       const handle = (request: RouteRequest) => {
-        if (!request.idempotency) throw new Problem('idempotency-key-missing', 'This needs an Idempotency-Key.');
+        const key = requireIdempotencyKey(request);
         const { id, data } = reader.read(request, context.runtime.random);
-        const answered = responses.respondOnce(request.idempotency, context.runtime.clock.now(), (keep) =>
+        const answered = responses.respondOnce(key, context.runtime.clock.now(), (keep) =>
           decideAndAppend(context, { aggregate, route, request, id, command: command(data) }, keep),
         );
         return answerRefusals(request, answered);

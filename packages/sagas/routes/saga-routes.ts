@@ -1,3 +1,4 @@
+import { requireIdempotencyKey } from '@tradewind/chassis/http/idempotency.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import { defineRoute, type Caller, type Route, type RouteResponse } from '@tradewind/chassis/http/route.ts';
 import type { Part, PartContext } from '@tradewind/declaration/part.ts';
@@ -50,9 +51,9 @@ export function startRoute(saga: SagaPart, route: RouteSpec): Part<undefined, ne
       responses: { 202: { description: 'Started.', schema: writtenSchema } },
       problems: ['saga-exists'],
       handle(request) {
-        if (!request.idempotency) throw new Problem('idempotency-key-missing', 'This needs an Idempotency-Key.');
+        const key = requireIdempotencyKey(request);
         const { id, data } = reader.read(request, context.runtime.random);
-        return responses.respondOnce(request.idempotency, context.runtime.clock.now(), (keep) =>
+        return responses.respondOnce(key, context.runtime.clock.now(), (keep) =>
           accept(context, id, keep, (respond) => sagas.start(data, { cause: toLineage(id, request), check, respond })),
         );
       },
@@ -75,14 +76,14 @@ export function cancelRoute(saga: SagaPart, route: RouteSpec): Part<undefined, n
       responses: { 202: { description: 'Cancelled; what was done is being undone.', schema: writtenSchema } },
       problems: ['saga-unknown', 'saga-confirmed'],
       handle(request) {
-        if (!request.idempotency) throw new Problem('idempotency-key-missing', 'This needs an Idempotency-Key.');
+        const key = requireIdempotencyKey(request);
         const id = param.read(request.params);
         const check = (state: SagaState): void => {
           checkVisible(sagas, state, request.caller, route);
           if (outcomeOf(state) === 'confirmed') throw new Problem('saga-confirmed', `This ${name} is confirmed.`);
         };
         const cause = toLineage(id, request);
-        return responses.respondOnce(request.idempotency, context.runtime.clock.now(), (keep) =>
+        return responses.respondOnce(key, context.runtime.clock.now(), (keep) =>
           accept(context, id, keep, (respond) => sagas.cancel(id, 'requested', { cause, check, respond })),
         );
       },

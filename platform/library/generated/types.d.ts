@@ -48,6 +48,19 @@ declare module 'tradewind/chassis/clock.ts' {
   }
 }
 
+declare module 'tradewind/chassis/config.ts' {
+  import { z } from 'zod';
+  export const configErrors: import("tradewind/messages/errors.ts").ErrorCatalogue<"config-invalid">;
+  /** A whole number of at least 1, as an environment variable. */
+  export const count: z.ZodCoercedNumber<unknown>;
+  /**
+   * Reads settings from environment variables by their schema. An empty variable counts as absent.
+   * @throws CodedError `config-invalid`, with a line for each invalid variable. It never shows values: they may be
+   *   secret.
+   */
+  export function readConfig<Schema extends z.ZodObject>(schema: Schema, env: Record<string, string | undefined>): z.infer<Schema>;
+}
+
 declare module 'tradewind/chassis/connections.ts' {
   import { type Registry } from 'prom-client';
   /** Connections of one client to a server. */
@@ -168,6 +181,21 @@ declare module 'tradewind/chassis/http/fields.ts' {
   export const name: z.ZodString;
   /** Position of the next page in a list. */
   export const cursor: z.ZodString;
+}
+
+declare module 'tradewind/chassis/http/idempotency.ts' {
+  import type { RawRequest } from 'tradewind/chassis/http/raw.ts';
+  import type { Caller, IdempotencyKey, Route, RouteRequest } from 'tradewind/chassis/http/route.ts';
+  /**
+   * The key with its scope (caller and operation) and a fingerprint of method, path and body. The order of the body's
+   * fields does not matter.
+   * @throws Problem `idempotency-key-missing`
+   */
+  export function readIdempotencyKey(route: Route, caller: Caller, raw: RawRequest, body: unknown): IdempotencyKey;
+  /** The key of a request to a route with `idempotent: true`. @throws Problem `idempotency-key-missing` on any other route */
+  export function requireIdempotencyKey({ idempotency }: RouteRequest): IdempotencyKey;
+  /** JSON with sorted keys: equal values give equal texts. `''` for undefined. */
+  export function canonicalJson(value: unknown): string;
 }
 
 declare module 'tradewind/chassis/http/preconditions.ts' {
@@ -1117,12 +1145,9 @@ declare module 'tradewind/declaration/parts/handler.ts' {
   import type { CommandType } from 'tradewind/messages/contract.ts';
   import type { Envelope, Lineage } from 'tradewind/messages/envelope.ts';
   import type { Consumer } from 'tradewind/tasks/port.ts';
-  import { z } from 'zod';
   import type { Part, PartContext } from 'tradewind/declaration/part.ts';
-  /** A whole number of at least 1, as an environment variable. */
-  export const count: z.ZodCoercedNumber<unknown>;
   export const commandSettings: import("tradewind/declaration/part.ts").Settings<{
-    PREFETCH: z.ZodDefault<z.ZodCoercedNumber<unknown>>;
+    PREFETCH: import("zod").ZodDefault<import("zod").ZodCoercedNumber<unknown>>;
   }>;
   /** What a handler knows of a command besides its data. */
   export interface CommandContext {
@@ -1228,6 +1253,46 @@ declare module 'tradewind/declaration/routes/route.ts' {
   /** Declares a `GET` of a view, an aggregate or a saga. */
   export function get(path: string, target: Readable, options?: RouteOptions): Part<unknown, never>;
   export function toRouteSpec(verb: 'get' | 'post', path: string, options: RouteOptions): RouteSpec;
+}
+
+declare module 'tradewind/declaration/routes/write-request.ts' {
+  import type { Caller, RouteRequest, RouteResponse } from 'tradewind/chassis/http/route.ts';
+  import type { Random } from 'tradewind/chassis/random.ts';
+  import type { Lineage } from 'tradewind/messages/envelope.ts';
+  import { z } from 'zod';
+  import type { RouteSpec } from 'tradewind/declaration/routes/route.ts';
+  export const streamId: z.ZodString & z.ZodType<string, string, z.core.$ZodTypeInternals<string, string>>;
+  /** What every write answers. */
+  export const writtenSchema: z.ZodObject<{
+    id: z.ZodString;
+    after: z.ZodString;
+  }, z.core.$strict>;
+  /** Reads a command, or the input of a saga, from a request: from its path, its body and its caller. */
+  export class WriteRequest {
+    #private;
+    /** Schemas for the route. */
+    readonly schemas: {
+      params?: z.ZodType;
+      body: z.ZodType;
+    };
+    /** @throws CodedError `declaration-invalid` */
+    constructor(schema: z.ZodType, route: RouteSpec, idField: string);
+    /** An id that the request leaves out is made. @throws Problem `request-invalid` · `forbidden` */
+    read({ params, body, caller }: RouteRequest, random: Random): {
+      id: string;
+      data: unknown;
+    };
+  }
+  /** Whether the caller may see or change something whose `owner` field has this value. */
+  export function isOwnedBy(caller: Caller, { owner }: Pick<RouteSpec, 'owner'>, fields: unknown): boolean;
+  /** The schema of a path whose only parameter is an id. @throws CodedError `declaration-invalid` */
+  export function idParam({ path, params }: RouteSpec): {
+    schema: z.ZodType;
+    read(params: unknown): string;
+  };
+  export function toLineage(correlationid: string, { requestId, traceparent }: RouteRequest): Lineage;
+  /** Answers a `Refusal` of the user's code with 409, under its own code. */
+  export function answerRefusals(request: RouteRequest, work: Promise<RouteResponse>): Promise<RouteResponse>;
 }
 
 declare module 'tradewind/declaration/runtime/create-service.ts' {

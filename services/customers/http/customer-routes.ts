@@ -1,3 +1,5 @@
+import { requireIdempotencyKey } from '@tradewind/chassis/http/idempotency.ts';
+import { toLineage } from '@tradewind/declaration/routes/write-request.ts';
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { name } from '@tradewind/chassis/http/fields.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
@@ -55,9 +57,8 @@ function register({ customers, store, clock, random }: Parts): Route {
     responses: { 201: { ...customerFound, headers: { location: 'Where the customer is.' } } },
     problems: ['customer-exists'],
     async handle(request) {
-      const { idempotency, body } = request;
-      if (!idempotency) throw new Problem('idempotency-key-missing', 'This needs an Idempotency-Key.');
-      return answers.respondOnce(idempotency, clock.now(), async (keep) => {
+      const { body } = request;
+      return answers.respondOnce(requireIdempotencyKey(request), clock.now(), async (keep) => {
         const id = body.customerId ?? random.id();
         const created = (after: LoadedCustomer): RouteResponse => ({
           status: 201,
@@ -134,13 +135,10 @@ function assertMayRead(customerId: string, caller: Caller): void {
 function changeCustomer(
   customers: Customers,
   command: CustomerCommand,
-  { requestId, traceparent, checkVersion }: RouteRequest,
+  request: RouteRequest,
   effects?: (after: LoadedCustomer) => AppendEffects,
 ): Promise<LoadedCustomer> {
-  const lineage = {
-    correlationid: command.data.customerId,
-    causationid: requestId,
-    ...(traceparent !== undefined && { traceparent }),
-  };
+  const { checkVersion } = request;
+  const lineage = toLineage(command.data.customerId, request);
   return customers.change(command, { lineage, fresh: true, checkVersion, ...(effects && { effects }) });
 }

@@ -1,6 +1,7 @@
+import { requireIdempotencyKey } from '@tradewind/chassis/http/idempotency.ts';
+import { toLineage } from '@tradewind/declaration/routes/write-request.ts';
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { name } from '@tradewind/chassis/http/fields.ts';
-import { Problem } from '@tradewind/chassis/http/problem.ts';
 import { defineRoute, type RouteRequest, type RouteResponse, type Route } from '@tradewind/chassis/http/route.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
 import { IdempotentResponses } from '@tradewind/event-store/idempotent-responses.ts';
@@ -102,14 +103,9 @@ async function changeProduct(
   request: RouteRequest,
   { command, status, headers = {}, tasks }: ProductChange,
 ): Promise<RouteResponse> {
-  const { idempotency, requestId, traceparent, checkVersion } = request;
-  if (!idempotency) throw new Problem('idempotency-key-missing', 'This needs an Idempotency-Key.');
-  const { productId } = command.data;
-  const lineage = {
-    correlationid: productId,
-    causationid: requestId,
-    ...(traceparent !== undefined && { traceparent }),
-  };
+  const { checkVersion } = request;
+  const idempotency = requireIdempotencyKey(request);
+  const lineage = toLineage(command.data.productId, request);
   const answer = (after: KeptProduct): RouteResponse => ({
     status,
     headers: { ...headers, etag: `"${after.version}"` },

@@ -1,10 +1,10 @@
+import { requireIdempotencyKey } from '@tradewind/chassis/http/idempotency.ts';
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { requestInvalid } from '@tradewind/chassis/http/validation.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import {
   defineRoute,
   type Caller,
-  type IdempotencyKey,
   type RouteRequest,
   type RouteResponse,
   type Route,
@@ -188,9 +188,4 @@ function assertMayPrice({ role }: Caller, { lines }: NewOrder): void {
     throw requestInvalid([
       { pointer: `/body/lines/${priced}/unitPrice`, detail: 'Only an operator may name a price; leave it out.' },
     ]);
-}
-
-function requireIdempotencyKey({ idempotency }: RouteRequest): IdempotencyKey {
-  if (!idempotency) throw new Problem('idempotency-key-missing', 'This needs an Idempotency-Key.');
-  return idempotency;
 }

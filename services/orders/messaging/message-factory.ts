@@ -1,45 +1,31 @@
-import type { OutgoingTask } from '@tradewind/event-store/port.ts';
-import { encodeCommand, encodeEvent } from '@tradewind/contracts/codec.ts';
-import type { EnvelopeAttributes } from '@tradewind/messages/codec.ts';
-import type { NewEvent, Lineage } from '@tradewind/messages/envelope.ts';
+import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import type { OrderEvent } from '@tradewind/contracts/catalogue.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
 import { notifications } from '@tradewind/contracts/notifications.ts';
-import type { Clock } from '@tradewind/chassis/clock.ts';
-import type { Random } from '@tradewind/chassis/random.ts';
+import { orders } from '@tradewind/contracts/orders.ts';
+import { EventWriter } from '@tradewind/declaration/commands/own-events.ts';
+import type { OutgoingTask } from '@tradewind/event-store/port.ts';
+import type { Lineage } from '@tradewind/messages/envelope.ts';
 import { notifyCustomerMessages } from '../domain/notify-customer.ts';
 
-/** Makes the messages of one decision, all with the same cause. */
-export class MessageFactory {
-  readonly #stamp: Omit<EnvelopeAttributes, 'id'>;
-  readonly #random: Random;
-
+/** Makes the events and notifications of one decision about an order, all with the same cause. */
+export class MessageFactory extends EventWriter {
   /** @param cause causation and trace; the correlation id is the order's id. */
   constructor(
-    { clock, random }: { clock: Clock; random: Random },
+    runtime: Pick<ServiceRuntime, 'clock' | 'random'>,
     orderId: string,
     cause: Omit<Lineage, 'correlationid'>,
   ) {
-    this.#random = random;
-    this.#stamp = {
-      ...cause,
-      correlationid: orderId,
-      source: '/tradewind/orders',
-      partitionkey: orderId,
-      now: clock.now(),
-    };
-  }
-
-  events(events: OrderEvent[]): NewEvent[] {
-    return events.map((event) => encodeEvent(event, { ...this.#stamp, id: this.#random.id() }));
+    super({ contract: orders, runtime }, orderId, { ...cause, correlationid: orderId });
   }
 
   /** Notifications to the customer about these events. */
   notifications(events: OrderEvent[]): OutgoingTask[] {
-    return notifyCustomerMessages(events).map(({ id, routingKey, command }) => ({
-      exchange: notifications.NotifyCustomer.exchange.name,
+    const { NotifyCustomer } = notifications;
+    return notifyCustomerMessages(events).map(({ id, routingKey, command: { data } }) => ({
+      exchange: NotifyCustomer.exchange.name,
       routingKey,
-      envelope: encodeCommand(command, { ...this.#stamp, id }, streamName.order(command.data.orderId)),
+      envelope: { ...this.message(NotifyCustomer, data, id), subject: streamName.order(data.orderId) },
     }));
   }
 }
