@@ -10,6 +10,7 @@ import type { Log } from '@tradewind/log/port.ts';
 import type { CommandType, Contract, EventType } from '@tradewind/messages/contract.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
 import type { z } from 'zod';
+import type { PartOutline } from './outline-types.ts';
 
 /**
  * What a part needs of the platform, as data. Topics, queues, databases and rights derive from it, and a service gets no
@@ -58,6 +59,8 @@ export interface Part<Value = unknown, Emits extends string = string> {
   readonly uses?: readonly Part[];
   /** @param contract of the service that the part belongs to. @throws CodedError `declaration-invalid` */
   needs?(contract: Contract): Needs;
+  /** What the console draws of a saga or a view. */
+  outline?(contract: Contract): PartOutline;
   /** Called once in each process. It must not do I/O: that begins in `start`. */
   create(context: PartContext): CreatedPart<Value>;
   /** Never set: it only carries the type. */

@@ -22,6 +22,8 @@ export interface SystemDefinition {
   description?: string;
   /** The path of a public `GET` that counts things by state, as `{ "bookings": { "open": 3 } }`. `tradewind status` shows them. */
   counts?: string;
+  /** The file whose default export adds pages to the console, relative to the system's file. */
+  console?: string;
   /** The services that get several processes with `REPLICAS`. Default: all. */
   replicated?: readonly string[];
 }

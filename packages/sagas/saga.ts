@@ -1,5 +1,6 @@
 import type { Decided, NamesIn } from '@tradewind/declaration/commands/own-events.ts';
 import type { TextField } from '@tradewind/declaration/commands/stream-id.ts';
+import type { SagaOutline } from '@tradewind/declaration/outline-types.ts';
 import type { CreatedPart, Needs, Part, PartContext } from '@tradewind/declaration/part.ts';
 import type { Readable, RouteSpec, Writable } from '@tradewind/declaration/routes/route.ts';
 import {
@@ -17,6 +18,7 @@ import type { z } from 'zod';
 import type { SagaDefinition, SagaFormat, SagaSubject, Trigger } from './definition.ts';
 import type { Cancellation } from './domain/state.ts';
 import { sagaNeeds } from './needs.ts';
+import { sagaOutline } from './outline.ts';
 import { operatorRoutes } from './routes/operator-routes.ts';
 import { sagaProblems } from './routes/problems.ts';
 import { cancelRoute, readRoute, startRoute } from './routes/saga-routes.ts';
@@ -168,6 +170,10 @@ export class Saga<Input = unknown, Answers = unknown, Emits extends string = str
 
   needs(contract: Contract): Needs {
     return sagaNeeds(this.definition, contract);
+  }
+
+  outline(): SagaOutline {
+    return sagaOutline(this.definition);
   }
 
   create(context: PartContext): CreatedPart<Sagas> {

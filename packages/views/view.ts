@@ -15,6 +15,7 @@ import { groupOf, type View, type ViewReader } from './declared-view.ts';
 import type { AnyDefinition, LookupField, ViewDefinition } from './definition.ts';
 import { createFold } from './fold/fold.ts';
 import { ViewMetrics } from './metrics.ts';
+import { viewOutline } from './outline.ts';
 import { viewProblems } from './problems.ts';
 import { Arrivals } from './reading/arrivals.ts';
 import { Reader } from './reading/reader.ts';
@@ -59,6 +60,7 @@ export function view(name: string, definition: AnyDefinition): View {
     fold,
     uses: [viewSettings, viewStore, viewMetrics],
     needs: ({ service }) => ({ reads: fold.events, groups: [{ name: groupOf(service, declared), parks: true }] }),
+    outline: ({ service }) => viewOutline(service, declared),
     create: (context) => createView(declared, context),
     get: (route) => readRoute(declared, route),
   };

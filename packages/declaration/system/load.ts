@@ -29,7 +29,14 @@ export async function loadSystem(given: string): Promise<LoadedSystem> {
     services.push(declared);
     serviceFiles.set(declared.name, its);
   }
-  return { ...assembleSystem(declaration, services), file, serviceFiles };
+  return { ...assembleSystem(declaration, services), ...locateConsolePages(file, declaration), file, serviceFiles };
+}
+
+/** Makes the path of the system's own pages absolute. */
+function locateConsolePages(file: string, { console: pages }: SystemDeclaration): Pick<System, 'console'> {
+  if (pages === undefined) return {};
+  if (typeof pages !== 'string') refuseDeclaration(`the option console of ${file} must be the path of a file`);
+  return { console: path.resolve(path.dirname(file), pages) };
 }
 
 /** Loads one service, and none of the others. @throws as `loadSystem` */

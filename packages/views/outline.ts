@@ -1,0 +1,19 @@
+import type { ViewOutline } from '@tradewind/declaration/outline-types.ts';
+import { nameOf } from '@tradewind/messages/contract.ts';
+import { groupOf, type View } from './declared-view.ts';
+
+/** What a view reads and what its rows have, as JSON. */
+export function viewOutline(service: string, view: View): ViewOutline {
+  const { name, version, keyField, row, by, fold } = view;
+  return {
+    kind: 'view',
+    service,
+    name,
+    version,
+    group: groupOf(service, view),
+    ...(keyField !== undefined && { key: keyField }),
+    fields: Object.keys(row.shape),
+    by: [...by],
+    reads: fold.events.map(nameOf),
+  };
+}
