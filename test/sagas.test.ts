@@ -11,6 +11,7 @@ import { memorySources } from '@tradewind/ledger/memory/sources.ts';
 import { contract } from '@tradewind/messages/contract.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
 import { versions } from '@tradewind/messages/versions.ts';
+import { listSchema, storySchema } from '@tradewind/sagas/inspection/schemas.ts';
 import { saga, type Saga } from '@tradewind/sagas/saga.ts';
 import { z } from 'zod';
 import { SystemTestBed, type Replica } from './system-test-bed.ts';
@@ -118,6 +119,11 @@ async function until(wanted: string, tripId = 't1', withinMs = 120_000) {
     return status === wanted || String(steps) === wanted;
   }, withinMs);
   return progress(tripId);
+}
+const listed = async (query = '') => listSchema.parse((await bed.request(api, `GET /sagas/trip${query}`)).body);
+async function stepsOf(tripId: string): Promise<string> {
+  const story = storySchema.parse((await bed.request(api, `GET /sagas/trip/${tripId}`)).body);
+  return story.progress.map(({ name, state }) => `${name} ${state}`).join(', ');
 }
 const charged = () => [...charges.values()];
 const count = (name: string, what: string) => bed.happened(name).filter((each) => each === what).length;
@@ -242,12 +248,58 @@ test('a refused compensation waits for an operator, who resumes it', async () =>
   await book();
   await until('compensation-failed');
   const detail = 'account-closed: The account is closed.\uFFFD';
-  expect((await bed.request(api, 'GET /sagas/trip')).body.sagas).toMatchObject([{ id: 't1', step: 'refund', detail }]);
+  expect(await listed()).toMatchObject({
+    counts: { running: 0, 'compensation-failed': 1 },
+    atSteps: { refund: 1 },
+    sagas: [{ id: 't1', reason: 'step-timed-out', failure: { step: 'refund', detail } }],
+  });
+  expect(await stepsOf('t1')).toBe('hold done, charge stopped, refund failed, release not-started');
   outside = {};
   expect((await bed.request(api, 'POST /sagas/trip/t1/resume')).status).toBe(202);
   await until('ended');
+  expect(await stepsOf('t1')).toBe('hold done, charge stopped, refund done, release done');
   expect([charged(), bed.happened('seats')]).toEqual([[0], ['held', 'released']]);
   await expectLedgerToHold();
+});
+
+test('operators count sagas by state, page through those of a state, and read the history of one', async () => {
+  const { bankReplica } = await startAll();
+  for (const id of ['a', 'b', 'c', 'd']) {
+    await book(id, id === 'b' ? 'a' : id);
+    await until('ended', id);
+  }
+  await bankReplica.stop();
+  for (const id of ['f', 'e']) {
+    await book(id);
+    await until('charge', id);
+  }
+  const pages = async (state: string, cursor = ''): Promise<string[]> => {
+    const { sagas, nextCursor } = await listed(`?state=${state}&limit=1${cursor}`);
+    return [sagas.map(({ id }) => id).join(), ...(nextCursor ? await pages(state, `&cursor=${nextCursor}`) : [])];
+  };
+  const states = ['open', 'running', 'compensating', 'confirmed', 'cancelled', 'all'];
+  expect((await Promise.all(states.map((state) => pages(state)))).map((ids) => ids.join(' '))).toEqual([
+    'f e',
+    'f e',
+    '',
+    'a c d',
+    'b',
+    'a b c d e f',
+  ]);
+  expect(await listed('?countEnded=true')).toMatchObject({
+    flow: { steps: [[{ name: 'hold', service: 'seats', undo: { message: 'Release' } }], [{ timeoutMs: 1_000 }]] },
+    counts: { running: 2 },
+    ended: { confirmed: 3, cancelled: 1, complete: true },
+  });
+  expect(await stepsOf('b')).toBe('hold stopped, charge not-started');
+  expect((await bed.request(api, 'GET /sagas/trip/b')).body).toMatchObject({
+    state: 'cancelled',
+    reason: 'hold-rejected',
+    input: { seat: 'a' },
+    events: ['SagaStarted', 'SagaCompensating', 'SagaEnded', 'Dropped'].map((name) => ({ name })),
+  });
+  expect((await bed.request(api, 'GET /sagas/trip/g')).body.code).toBe('saga-unknown');
+  expect((await bed.request(api, 'GET /sagas/trip?cursor=x')).body.code).toBe('cursor-invalid');
 });
 
 test('stores that lose their answers, and two replicas of each service, make nothing happen twice', async () => {

@@ -28,7 +28,10 @@ export interface SagaDefinition {
   operatorRoutes?: boolean;
 }
 
-export type StepDefinition = CommandStep | EventStep | TimeStep;
+export type StepDefinition = (CommandStep | EventStep | TimeStep) & {
+  /** The step comes after the confirmation. */
+  afterwards?: boolean;
+};
 
 export interface CommandStep {
   kind: 'command';

@@ -90,7 +90,7 @@ export function addStep(
   const stages = joins ? [...before.slice(0, -1), [...(before.at(-1) ?? []), step.name]] : [...before, [step.name]];
   return {
     ...draft,
-    steps: withStep(draft, step),
+    steps: withStep(draft, { ...step, afterwards: section === 'afterwards' }),
     plan: retired ? plan : { ...plan, [section]: stages },
     last: { name: step.name, planned: joins || !retired },
   };

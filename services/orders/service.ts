@@ -3,6 +3,8 @@ import { orders } from '@tradewind/contracts/orders.ts';
 import { part } from '@tradewind/declaration/parts/custom.ts';
 import { service } from '@tradewind/declaration/service.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { operatorRoutes } from '@tradewind/sagas/routes/operator-routes.ts';
+import { sagaProblems } from '@tradewind/sagas/routes/problems.ts';
 import { orderRoutes } from './http/order-routes.ts';
 import { PriceCache } from './http/price-cache.ts';
 import { problems } from './http/problems.ts';
@@ -29,10 +31,16 @@ const prices = part({
 
 const api = part({
   uses: [ordersSettings, prices, allOrders, orderSaga],
-  create({ store, runtime, use }) {
+  create(context) {
+    const { store, runtime, use } = context;
     const { CUSTOMER_ORDER_IDS: customerOrderIds, ORDER_LOCATION: orderLocation } = use(ordersSettings);
     const parts = { orders: use(allOrders), prices: use(prices), store, customerOrderIds, orderLocation, ...runtime };
-    return { problems, routes: [...orderRoutes(parts), ...streamRoutes({ store }), ...sagaRoutes(use(orderSaga))] };
+    // The routes of every saga come last, so that `/sagas/saga/resume` still resumes an order whose id is "saga".
+    const ofSagas = [...sagaRoutes(use(orderSaga)), ...operatorRoutes(context, use(orderSaga))];
+    return {
+      problems: { ...problems, ...sagaProblems },
+      routes: [...orderRoutes(parts), ...streamRoutes({ store }), ...ofSagas],
+    };
   },
 });
 

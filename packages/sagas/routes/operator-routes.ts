@@ -1,4 +1,5 @@
 import { encodeCaller } from '@tradewind/chassis/http/caller.ts';
+import { createCursorCodec } from '@tradewind/chassis/http/cursor.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
@@ -7,44 +8,83 @@ import { toRouteSpec } from '@tradewind/declaration/routes/route.ts';
 import { streamId, toLineage } from '@tradewind/declaration/routes/write-request.ts';
 import { z } from 'zod';
 import type { SagaState } from '../domain/state.ts';
+import { SagaInspector, type Place } from '../inspection/inspector.ts';
+import { listSchema, sagaStates, storySchema } from '../inspection/schemas.ts';
 import type { Sagas } from '../runtime/sagas.ts';
-import { createReadRoute } from './saga-routes.ts';
 
-const failedSchema = z.strictObject({
-  sagas: z.array(z.strictObject({ id: z.string(), step: z.string(), detail: z.string(), since: z.iso.datetime() })),
-  complete: z.boolean().meta({ description: 'False where there may be more than are listed.' }),
+const params = z.strictObject({ id: streamId });
+const listQuery = z.strictObject({
+  state: z
+    .enum(['open', 'all', ...sagaStates])
+    .default('open')
+    .meta({
+      description: 'Open sagas come longest at their step first; with ended ones, the order is that of the ids.',
+    }),
+  limit: z.coerce.number().int().min(0).max(200).default(50),
+  cursor: z.string().optional().meta({ description: '`nextCursor` of the previous page.' }),
+  countEnded: z
+    .enum(['true', 'false'])
+    .default('false')
+    .meta({ description: 'Also count the sagas that have ended. That reads up to 5,000 of them.' }),
 });
 
-/** For operators: show a saga, list those that need a person, and resume them. */
+const cursors = createCursorCodec<Place>({
+  write: ({ since, id }) => `${since} ${id}`,
+  read(text) {
+    const [, since, id] = /^(\d{1,16}(?:\.\d+)?) ([^\0]+)$/.exec(text) ?? [];
+    return id === undefined ? undefined : { since: Number(since), id };
+  },
+});
+
+/** For operators: list the sagas of one kind, show one with its history, and resume one that waits for a person. */
 export function operatorRoutes(context: PartContext, sagas: Sagas): Route[] {
   const { name } = sagas.definition;
-  const path = `/sagas/${name}`;
-  const list = defineRoute({
-    ...describeRoute(context, toRouteSpec('get', path, {}), `Each ${name} that waits because a compensation failed.`),
-    method: 'GET',
-    responses: { 200: { description: 'Longest first.', schema: failedSchema } },
-    problems: [],
-    async handle() {
-      const { failed, complete } = await sagas.listFailed();
-      const listed = failed.map(({ since, ...rest }) => ({ ...rest, since: new Date(since).toISOString() }));
-      return { status: 200, body: { sagas: listed, complete } };
-    },
+  const inspector = new SagaInspector(sagas, context.store);
+  const describe = (verb: 'get' | 'post', tail: string, summary: string) => ({
+    ...describeRoute(context, toRouteSpec(verb, `/sagas/${name}${tail}`, {}), summary),
+    tag: 'Sagas',
   });
+  const unknown = () => new Problem('saga-unknown', `There is no such ${name}.`);
   const check = ({ status }: SagaState): void => {
-    if (status === 'absent') throw new Problem('saga-unknown', `There is no such ${name}.`);
+    if (status === 'absent') throw unknown();
     if (status !== 'compensation-failed') throw new Problem('saga-not-failed', `This ${name} is ${status}.`);
   };
-  const resume = defineRoute({
-    ...describeRoute(context, toRouteSpec('post', `${path}/{id}/resume`, {}), 'Try the failed compensation again.'),
-    method: 'POST',
-    params: z.strictObject({ id: streamId }),
-    responses: { 202: { description: 'Resumed.', schema: z.strictObject({ id: z.string() }) } },
-    problems: ['saga-unknown', 'saga-not-failed'],
-    async handle(request) {
-      const { id } = request.params;
-      await sagas.resume(id, encodeCaller(request.caller) ?? 'anonymous', { cause: toLineage(id, request), check });
-      return { status: 202, body: { id } };
-    },
-  });
-  return [list, createReadRoute(context, sagas, toRouteSpec('get', `${path}/{id}`, {})), resume];
+  return [
+    defineRoute({
+      ...describe('get', '', `The steps of a ${name}, how many are in each state, and a page of them.`),
+      method: 'GET',
+      query: listQuery,
+      responses: { 200: { description: 'One page.', schema: listSchema } },
+      problems: ['cursor-invalid'],
+      async handle({ query: { cursor, countEnded, ...query } }) {
+        const after = cursor === undefined ? undefined : cursors.decode(cursor);
+        const { next, ...list } = await inspector.list({ ...query, after, countEnded: countEnded === 'true' });
+        return { status: 200, body: { ...list, ...(next && { nextCursor: cursors.encode(next) }) } };
+      },
+    }),
+    defineRoute({
+      ...describe('get', '/{id}', `One ${name} with its steps, its events and its trace.`),
+      method: 'GET',
+      params,
+      responses: { 200: { description: 'As its store holds it now.', schema: storySchema } },
+      problems: ['saga-unknown'],
+      async handle({ params: { id } }) {
+        const story = await inspector.story(id);
+        if (!story) throw unknown();
+        return { status: 200, body: story };
+      },
+    }),
+    defineRoute({
+      ...describe('post', '/{id}/resume', `Try the failed compensation of a ${name} again.`),
+      method: 'POST',
+      params,
+      responses: { 202: { description: 'Resumed.', schema: z.strictObject({ id: z.string() }) } },
+      problems: ['saga-unknown', 'saga-not-failed'],
+      async handle(request) {
+        const { id } = request.params;
+        await sagas.resume(id, encodeCaller(request.caller) ?? 'anonymous', { cause: toLineage(id, request), check });
+        return { status: 202, body: { id } };
+      },
+    }),
+  ];
 }

@@ -1,3 +1,4 @@
+import { cursorProblems } from '@tradewind/chassis/http/cursor.ts';
 import type { ProblemKinds } from '@tradewind/chassis/http/problem.ts';
 
 export const sagaProblems: ProblemKinds = {
@@ -19,6 +20,7 @@ export const sagaProblems: ProblemKinds = {
   'saga-not-failed': {
     status: 409,
     title: 'The saga does not wait for an operator',
-    help: 'Only a saga whose compensation failed can be resumed; GET /sagas/NAME lists them.',
+    help: 'Only a saga whose compensation failed can be resumed; GET /sagas/NAME?state=compensation-failed lists them.',
   },
+  ...cursorProblems,
 };

@@ -97,7 +97,7 @@ export function readRoute(saga: SagaPart, route: RouteSpec): Part<undefined, nev
   return toPart(saga, (context, sagas) => createReadRoute(context, sagas, route));
 }
 
-export function createReadRoute(context: PartContext, sagas: Sagas, route: RouteSpec): Route {
+function createReadRoute(context: PartContext, sagas: Sagas, route: RouteSpec): Route {
   const param = idParam(route);
   return defineRoute({
     ...describeRoute(context, route, `How far a ${sagas.definition.name} is.`),

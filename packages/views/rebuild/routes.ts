@@ -1,5 +1,7 @@
 import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
+import { totalLag } from '@tradewind/log/total-lag.ts';
 import { z } from 'zod';
+import { groupOf } from '../declared-view.ts';
 import type { RunningView } from '../running-view.ts';
 import type { Generations } from './generations.ts';
 import type { Keeper } from './keeper.ts';
@@ -45,6 +47,20 @@ const statusSchema = rebuildSchema
   })
   .meta({ id: 'ViewRebuildAndGenerations' });
 
+const viewSchema = z
+  .strictObject({
+    service: z.string(),
+    name: z.string(),
+    version: statusSchema.shape.version,
+    group: z.string().meta({ description: 'Its consumer group, under whose name its records are parked.' }),
+    behind: count.meta({ description: 'Records of the log that it has yet to read.' }),
+    rebuild: rebuildSchema,
+    generations: statusSchema.shape.generations,
+  })
+  .meta({ id: 'ViewStatus' });
+
+export type ViewStatus = z.infer<typeof viewSchema>;
+
 const rebuildQuery = z.strictObject({
   from: z.enum(candidateSources).default('candidate').meta({
     description:
@@ -57,7 +73,7 @@ const rebuildQuery = z.strictObject({
 });
 
 /**
- * For operators: rebuild a view. A request is stored, and carried out in the background.
+ * For operators: see how a view is, and rebuild it. A request is stored, and carried out in the background.
  * @param operation part of the operation ids.
  */
 export function rebuildRoutes(running: RunningView, keeper: Keeper, operation: string): Route[] {
@@ -75,6 +91,15 @@ export function rebuildRoutes(running: RunningView, keeper: Keeper, operation: s
   });
   const accept = (state: Generations['rebuild']) => ({ status: 202, headers: { location: path }, body: toBody(state) });
   return [
+    defineRoute({
+      ...shared,
+      method: 'GET',
+      path: base,
+      operationId: `get${operation}`,
+      summary: `How far ${name} is behind the log, its generations and its last rebuild.`,
+      responses: { 200: { description: 'Its state.', schema: viewSchema } },
+      handle: async () => ({ status: 200, body: await describeView(running) }),
+    }),
     defineRoute({
       ...shared,
       method: 'POST',
@@ -115,6 +140,13 @@ export function rebuildRoutes(running: RunningView, keeper: Keeper, operation: s
       handle: () => keeper.dropOld().then(() => ({ status: 204 })),
     }),
   ];
+}
+
+async function describeView(running: RunningView): Promise<ViewStatus> {
+  const { service, view, log } = running;
+  const group = groupOf(service, view);
+  const [{ version, generations, ...rebuild }, behind] = await Promise.all([statusOf(running), totalLag(log, group)]);
+  return { service, name: view.name, version, group, behind, rebuild, generations };
 }
 
 async function statusOf({ view, store, catalogues }: RunningView): Promise<z.infer<typeof statusSchema>> {

@@ -60,7 +60,7 @@ export function sagaRoutes(sagas: Sagas): Route[] {
           params: { orderId },
           caller,
         } = request;
-        const by = (encodeCaller(caller) ?? 'anonymous').slice(0, 64);
+        const by = encodeCaller(caller) ?? 'anonymous';
         await sagas.resume(orderId, by, { cause: toCause(request), check: checkResumable });
         return { status: 202, body: { orderId } };
       },

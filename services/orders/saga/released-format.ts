@@ -63,7 +63,7 @@ function writeStepEvent(event: Extract<SagaEvent, { data: { step: string } }>, o
     case 'SagaCompensationFailed':
       return orders.SagaParked({ orderId, step, detail: event.data.detail });
     case 'SagaResumed':
-      return orders.SagaResumed({ orderId, step, by: event.data.by });
+      return orders.SagaResumed({ orderId, step, by: event.data.by.slice(0, 64) });
   }
 }
 
