@@ -59,6 +59,8 @@ const outbox = `outbox_oldest_seconds{${ofPod('orders')}, lane="log"}`;
 const leader = `outbox_leader{${ofPod('orders')}, lane="log"}`;
 const deadLetters = `tasks_messages{${ofPod('payments')}, queue="payments.take-payment", state="dead"}`;
 const parkedRecords = `parked_records{${ofPod('orders')}, group="orders.saga"}`;
+const partitions = `log_topic_partitions{${ofPod('orders')}, topic="tradewind.orders"}`;
+const expectedPartitions = `log_topic_partitions_expected{${ofPod('orders')}, topic="tradewind.orders"}`;
 const closed = `balancer_breaker_state{${ofPod('gateway')}, exported_service="orders", state="closed"}`;
 const refused = `balancer_refused_total{${ofPod('gateway')}, exported_service="orders", reason="breaker-open"}`;
 const keys = `token_keys_current{${ofPod('gateway')}, issuer="shop"}`;
@@ -175,6 +177,15 @@ const scenarios: [what: string, series: GivenSeries, firing: Record<string, stri
     'a record of the log cannot be handled',
     { ...busy, [parkedRecords]: meanwhile(0, 1) },
     { '12m': ['TradewindRecordsParked warning'], '44m': [] },
+  ],
+  [
+    'a topic gets more partitions',
+    {
+      ...busy,
+      [partitions]: meanwhile(4, 12),
+      [expectedPartitions]: meanwhile(4, 4),
+    },
+    { '12m': ['TradewindPartitionsChanged warning'], '44m': [] },
   ],
   [
     'a breaker stays open',

@@ -56,10 +56,10 @@ export function hasParkingLot({ needs }: Pick<DeclaredService, 'needs'>): boolea
   return needs.groups.some(({ parks }) => parks);
 }
 
-/** The topics that a service writes or reads. */
-export function topicsOf(declared: DeclaredService): TopicSpec[] {
+/** The topics that a service writes or reads. @param partitions of those that do not exist yet. */
+export function topicsOf(declared: DeclaredService, partitions = PARTITIONS): TopicSpec[] {
   const { writes = [], reads = [] } = accessOf(declared).log ?? {};
-  return unique([...writes, ...reads]).map((name) => ({ name, partitions: PARTITIONS }));
+  return unique([...writes, ...reads]).map((name) => ({ name, partitions, acceptExisting: true }));
 }
 
 /** The exchanges that a service uses, and the queues of its commands. */

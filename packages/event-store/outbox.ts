@@ -36,6 +36,11 @@ export interface Outbox {
   highWaterMark(lane: OutboxLane): Promise<number>;
   /** Deletes published rows if `epoch` still leads. @returns whether it leads. */
   removePublished(lane: OutboxLane, epoch: number, ids: number[]): Promise<boolean>;
+  /**
+   * Stores over how many partitions of the log the keys of the events are spread, unless a number is stored already.
+   * @returns the stored number.
+   */
+  pinPartitions(partitions: number): Promise<number>;
   /** How many rows wait, and the age of the oldest in ms: for metrics and the console. */
   backlog(lane: OutboxLane): Promise<{ rows: number; oldestMs: number }>;
 }

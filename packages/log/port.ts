@@ -5,7 +5,7 @@ import { errorCatalogue } from '@tradewind/messages/errors.ts';
 export interface Log {
   readonly features: LogFeatures;
 
-  /** Creates what is missing. @throws CodedError `topic-differs` when a topic exists with other partitions. */
+  /** Creates what is missing. @throws CodedError `topic-differs` when a topic exists with other partitions, unless `acceptExisting`. */
   ensureTopics(topics: TopicSpec[]): Promise<void>;
 
   /**
@@ -13,7 +13,7 @@ export interface Log {
    * durable; when it rejects, some may have been published (publish again: consumers deduplicate).
    * @throws CodedError `topic-unknown` · `log-unavailable` (canRetry) · `message-too-large`
    */
-  publish(topic: string, messages: Message[]): Promise<Position[]>;
+  publish(topic: string, messages: Message[], options?: PublishOptions): Promise<Position[]>;
 
   /**
    * Reads as a member of `group`. Each partition belongs to one member at a time; its batches come in
@@ -25,7 +25,7 @@ export interface Log {
   /** Reads one partition outside of any group: replays, audits, rebuilds. Empty at the end. */
   read(topic: string, partition: number, from: number, limit: number): Promise<LogRecord[]>;
 
-  /** First retained offset and next offset to be given, by partition. */
+  /** First retained offset and next offset to be given, by partition. A partition that was added shows within seconds. */
   ends(topic: string): Promise<PartitionEnds[]>;
 
   /** How far a group lags, for each partition in which it has a position. */
@@ -52,8 +52,14 @@ export interface LogFeatures {
 export interface TopicSpec {
   name: string;
   partitions: number;
+  /** A topic that exists is accepted with the number of partitions that it has. */
+  acceptExisting?: boolean;
   /** Older records may be deleted; undefined keeps all. */
   retentionMs?: number;
+}
+export interface PublishOptions {
+  /** Spreads keys over the first so many partitions. A topic that has fewer is `log-unavailable`. Default: all that it has. */
+  partitions?: number | undefined;
 }
 export interface Message {
   key: string;

@@ -1,4 +1,4 @@
-/** Partitions of each topic. Writers and readers both declare topics, and must agree. */
+/** Partitions of a new topic, unless `KAFKA_PARTITIONS` says otherwise. No code may assume that a topic has this number. */
 export const PARTITIONS = 4;
 
 /** An exchange of the work queue. */

@@ -1,6 +1,7 @@
-import { configErrors, count } from '@tradewind/chassis/config.ts';
+import { configErrors, count, readConfig } from '@tradewind/chassis/config.ts';
 import { parseAddresses } from '@tradewind/balancer/discovery/address.ts';
 import { strategyNames } from '@tradewind/balancer/strategies/strategy.ts';
+import { PARTITIONS } from '@tradewind/messages/names.ts';
 import { z } from 'zod';
 
 // Settings that several services share, by the names of their environment variables.
@@ -130,6 +131,21 @@ export const logConfig = {
   KAFKA_PASSWORD: z.string().optional().describe('Password of that user'),
 };
 
+/** Settings of whoever creates topics. */
+export const topicsConfig = {
+  KAFKA_PARTITIONS: count
+    .max(256, 'must be 256 or less')
+    .default(PARTITIONS)
+    .describe(
+      'Partitions of each topic that does not exist yet, up to 256, with either `LOG`. A topic that exists keeps [its number](partitions.md)',
+    ),
+};
+
+/** @throws CodedError `config-invalid` */
+export function readPartitions(env: Record<string, string | undefined>): number {
+  return readConfig(z.object(topicsConfig), env).KAFKA_PARTITIONS;
+}
+
 export const tasksConfig = {
   TASKS: z.enum(['rabbitmq', 'postgres']).default('rabbitmq').describe('What carries the work queue'),
   TASKS_DATABASE_URL: databaseUrl.optional().describe('With `TASKS=postgres`: its database'),
@@ -143,6 +159,7 @@ export const tasksConfig = {
 export type ProcessConfig = Settings<typeof processConfig>;
 export type PeersConfig = Settings<typeof peersConfig>;
 export type LogConfig = Settings<typeof logConfig>;
+export type TopicsConfig = Settings<typeof topicsConfig>;
 export type TasksConfig = Settings<typeof tasksConfig>;
 type Settings<Shape extends z.ZodRawShape> = z.infer<z.ZodObject<Shape>>;
 

@@ -9,6 +9,7 @@ import {
   peerVariable,
   processConfig,
   tasksConfig,
+  topicsConfig,
 } from './config.ts';
 
 /** All environment variables of a service's process: those of the ports that it needs, and its own settings. */
@@ -17,7 +18,7 @@ export function configOf(declared: DeclaredService): z.ZodObject<typeof processC
   const ofPorts: object = {
     ...(calls.length > 0 && peersConfig),
     ...databasesConfigOf(declared),
-    ...(log && logConfig),
+    ...(log && { ...logConfig, ...topicsConfig }),
     ...(tasks && tasksConfig),
     ...Object.fromEntries(declared.needs.calls.map((call) => [peerVariable(call.service), addressConfigOf(call)])),
     ...declared.settings,

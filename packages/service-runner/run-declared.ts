@@ -1,7 +1,14 @@
 import { accessOf } from '@tradewind/declaration/access.ts';
 import { createService, type ServicePorts, type SettingValues } from '@tradewind/declaration/runtime/create-service.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
-import { peerVariable, type LogConfig, type PeersConfig, type ProcessConfig, type TasksConfig } from './config.ts';
+import {
+  peerVariable,
+  type LogConfig,
+  type PeersConfig,
+  type ProcessConfig,
+  type TasksConfig,
+  type TopicsConfig,
+} from './config.ts';
 import { configOf } from './declared-config.ts';
 import { openLog } from './open-log.ts';
 import { openStorage } from './open-storage.ts';
@@ -11,7 +18,7 @@ import type { ServiceResources } from './resources.ts';
 import { runService } from './run.ts';
 
 /** `configOf` has the variables of each port that the service needs, and no other port is opened. */
-type Config = ProcessConfig & PeersConfig & LogConfig & TasksConfig & SettingValues;
+type Config = ProcessConfig & PeersConfig & LogConfig & TopicsConfig & TasksConfig & SettingValues;
 
 /** Runs a declared service as this process, as `runService` does. */
 export function runDeclared(declared: DeclaredService, env: Record<string, string | undefined>): Promise<void> {
@@ -39,5 +46,5 @@ async function openPorts(
     access.log && openLog(config, resources),
     access.tasks && openTasks(config, resources),
   ]);
-  return { ...storage, log, tasks, http, wakeup: resources.wakeup };
+  return { ...storage, log, partitions: config.KAFKA_PARTITIONS, tasks, http, wakeup: resources.wakeup };
 }

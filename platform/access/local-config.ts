@@ -4,6 +4,7 @@ import { readSettings } from '@tradewind/declaration/runtime/create-service.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { admissionConfig } from '@tradewind/gateway/config.ts';
 import { readWholeNumber } from '@tradewind/host/read-whole-number.ts';
+import { readPartitions } from '@tradewind/service-runner/config.ts';
 import { z } from 'zod';
 
 export type Environment = Record<string, string | undefined>;
@@ -27,6 +28,7 @@ export interface LocalConfig {
 export function readLocalConfig(system: System, env: Environment): LocalConfig {
   const port = readWholeNumber(env, 'PORT', { fallback: 8080, low: 0, high: 65_535 });
   readConfig(z.object(admissionConfig), env);
+  readPartitions(env);
   for (const each of system.services) readSettings(each, env);
   const count = readWholeNumber(env, 'REPLICAS', { fallback: 1, low: 1, high: 5 });
   const { replicated = system.services.map(({ name }) => name) } = system;

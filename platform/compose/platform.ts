@@ -5,6 +5,7 @@ import { lockDataFolder } from '@tradewind/access/data-folder.ts';
 import { assertGatewayPortAvailable } from '@tradewind/access/gateway-port.ts';
 import type { Platform } from '@tradewind/access/platform.ts';
 import type { LoadedSystem } from '@tradewind/declaration/system/load.ts';
+import { readPartitions } from '@tradewind/service-runner/config.ts';
 import type { KafkaClient } from './config.ts';
 import type { ServiceProcess } from './fleet/service-process.ts';
 import { startFleet, type FleetOptions } from './fleet/fleet.ts';
@@ -94,6 +95,7 @@ async function start({
 }: StartOptions): Promise<ComposePlatform> {
   const { folder } = held;
   const { system } = options;
+  const partitions = readPartitions(options.env ?? {});
   const generated = await generateServerFiles(system, project.folder, Date.now());
   await assertServerPortsAvailable(project.ports, found);
   say(`Starting Kafka, RabbitMQ and PostgreSQL in containers (project ${project.name})`);
@@ -102,7 +104,7 @@ async function start({
   const containers = await findContainers(project);
   const rabbitmq = containers.find(({ name }) => name === 'rabbitmq');
   await Promise.all([
-    setUpServers(system, access, generated.passwords),
+    setUpServers(system, access, generated.passwords, partitions),
     ...(rabbitmq && found.get('rabbitmq') !== rabbitmq.id ? [enableFeatureFlags(rabbitmq)] : []),
   ]);
   say(

@@ -1,10 +1,16 @@
-import { databaseConfig, logConfig, processConfig, tasksConfig } from '@tradewind/service-runner/config.ts';
+import {
+  databaseConfig,
+  logConfig,
+  processConfig,
+  tasksConfig,
+  topicsConfig,
+} from '@tradewind/service-runner/config.ts';
 import { z } from 'zod';
 
 const SHARED = {
   'Every service': processConfig,
   'A database': databaseConfig,
-  'The log': logConfig,
+  'The log': { ...logConfig, ...topicsConfig },
   'The work queue': tasksConfig,
 };
 

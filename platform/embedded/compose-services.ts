@@ -12,6 +12,7 @@ import { accessOf } from '@tradewind/declaration/access.ts';
 import { createService, readSettings, type ServicePorts } from '@tradewind/declaration/runtime/create-service.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { Log } from '@tradewind/log/port.ts';
+import { readPartitions } from '@tradewind/service-runner/config.ts';
 import { openStorage } from '@tradewind/service-runner/open-storage.ts';
 import { ServiceResources } from '@tradewind/service-runner/resources.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
@@ -62,7 +63,7 @@ export class ServiceComposer {
     const storage = await openStorage(declared, { url, settings, embedded: true }, resources);
     const http = access.calls.length > 0 ? this.openHttp(runtime) : undefined;
     const ports = { ...storage, wakeup, http, log: access.log && log, tasks: access.tasks && tasks };
-    const service = createService(declared, ports, runtime, settings);
+    const service = createService(declared, { ...ports, partitions: readPartitions(env) }, runtime, settings);
     const handler = verifyCallers(createServiceHandler(service, runtime), { secret: this.#secret }, runtime);
     return { ...storage, declared, service, handler, metrics: runtime.metrics };
   }

@@ -72,6 +72,13 @@
   expr: max by (service) (parked_records{ {{- $here }}}) > 0
   labels: { severity: warning }
   annotations: { summary: "{{ "{{ $labels.service }}" }} cannot handle records of the log: tradewind parked list" }
+# Kafka cannot take partitions away again, so the alert ends by itself after a day.
+- alert: TradewindPartitionsChanged
+  expr: >-
+    max by (topic) (log_topic_partitions{ {{- $here }}} != log_topic_partitions_expected{ {{- $here }}})
+    unless max by (topic) (log_topic_partitions{ {{- $here }}}) == max by (topic) (log_topic_partitions{ {{- $here }}} offset 1d)
+  labels: { severity: warning }
+  annotations: { summary: "The number of partitions of {{ "{{ $labels.topic }}" }} has changed to {{ "{{ $value }}" }}" }
 # A breaker stays open when nobody calls any more. Prometheus keeps the metric's own `service`, the one that is called, as `exported_service`.
 - alert: TradewindBreakerOpen
   expr: >-

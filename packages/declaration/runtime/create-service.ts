@@ -8,8 +8,10 @@ import { startPruning } from '@tradewind/event-store/pruning.ts';
 import { startRelay, type RelayOptions } from '@tradewind/event-store/relay/relay.ts';
 import { measureConsumers } from '@tradewind/log/metrics.ts';
 import type { ParkingLot } from '@tradewind/log/parking/port.ts';
+import { PartitionWatch } from '@tradewind/log/partition-watch.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { topicOf } from '@tradewind/messages/names.ts';
 import { registerQueueMetrics } from '@tradewind/tasks/metrics.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
 import { z } from 'zod';
@@ -23,6 +25,8 @@ import type { DeclaredService } from '../service.ts';
 export interface ServicePorts {
   store?: (EventStore & Outbox) | undefined;
   log?: Log | undefined;
+  /** Partitions of the topics that the service has to create. Default 4. */
+  partitions?: number | undefined;
   tasks?: Tasks | undefined;
   /** In the service's own database. */
   lot?: ParkingLot | undefined;
@@ -63,7 +67,7 @@ export function createService(
     problems: Object.assign({}, ...created.map(({ problems }) => problems)) as Service['problems'],
     async start() {
       await declareBrokers(declared, ports);
-      running.push(...startStoreWorkers(declared, ports, { ...runtime, ...(partsOf && { partsOf }) }));
+      running.push(...startWorkers(declared, ports, { ...runtime, ...(partsOf && { partsOf }) }));
       for (const each of created) running.push(...((await each.start?.()) ?? []));
     },
     async stop() {
@@ -77,21 +81,31 @@ export function createService(
   };
 }
 
-async function declareBrokers(declared: DeclaredService, { log, tasks }: ServicePorts): Promise<void> {
-  const topics = topicsOf(declared);
+async function declareBrokers(declared: DeclaredService, { log, tasks, partitions }: ServicePorts): Promise<void> {
+  const topics = topicsOf(declared, partitions);
   const topology = taskTopologyOf(declared);
   if (topics.length > 0) await log?.ensureTopics(topics);
   if (topology.exchanges.length > 0) await tasks?.declare(topology);
 }
 
-/** An event store has a relay for its outbox, and is pruned. */
-function startStoreWorkers(
-  { name, needs }: DeclaredService,
-  { store, log, tasks, wakeup }: ServicePorts,
+/** The partitions of the service's topics are watched. An event store has a relay for its outbox, and is pruned. */
+function startWorkers(
+  declared: DeclaredService,
+  ports: ServicePorts,
   options: ServiceRuntime & Pick<RelayOptions, 'partsOf'>,
 ): Stoppable[] {
-  if (!needs.store || !store || !log || !tasks) return [];
-  return [startPruning({ store, ...options }), startRelay({ outbox: store, log, tasks, wakeup, name, ...options })];
+  const { name, needs } = declared;
+  const { log, tasks, wakeup } = ports;
+  if (!log) return [];
+  const store = needs.store ? ports.store : undefined;
+  const topics = topicsOf(declared).map((topic) => topic.name);
+  const written = store && { topic: topicOf(name), pin: (partitions: number) => store.pinPartitions(partitions) };
+  const watch = new PartitionWatch({ log, topics, written, ...options });
+  watch.start();
+  if (!store || !tasks) return [watch];
+  const pinnedLog = { features: log.features, publish: watch.publish };
+  const relay = startRelay({ outbox: store, log: pinnedLog, tasks, wakeup, name, ...options });
+  return [watch, startPruning({ store, ...options }), relay];
 }
 
 /** The values of the settings that have a default. */

@@ -26,6 +26,7 @@ export class DurableState {
   /** By id, in its order. */
   readonly outbox: Record<OutboxLane, Map<number, OutboxEntry>> = { log: new Map(), tasks: new Map() };
   readonly leases = new Map<OutboxLane, Lease>();
+  pinnedPartitions: number | undefined;
   /** The sequence that events and outbox rows share. */
   position = 0;
 

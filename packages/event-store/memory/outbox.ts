@@ -32,6 +32,7 @@ export function memoryOutbox(durable: DurableState, clock: Clock): Outbox {
       for (const id of ids) durable.outbox[lane].delete(id);
       return true;
     },
+    pinPartitions: async (partitions) => (durable.pinnedPartitions ??= partitions),
     async backlog(lane) {
       const [oldest] = durable.outbox[lane].values();
       return { rows: durable.outbox[lane].size, oldestMs: oldest ? Math.max(0, clock.now() - oldest.at) : 0 };

@@ -25,6 +25,14 @@ const YIELD = {
   text: `update relay_leases set expires_at = '-infinity' where lane = $1 and holder = $2`,
 };
 
+/** The update changes nothing. It makes the statement return the row of a concurrent insert, too. */
+const PIN = {
+  name: 'pin-partitions',
+  text: `
+    insert into pinned_partitions as p (partitions) values ($1)
+    on conflict (single) do update set partitions = p.partitions returning partitions`,
+};
+
 /** Each event is looked up by its key: with a plain join, a plan that was made for few events may read them all. */
 const ROWS: Record<OutboxLane, string> = {
   log: `
@@ -76,6 +84,10 @@ export function postgresOutbox(database: Database, topic: string): Outbox {
     scan: async (lane, floor, limit) => (await steps[lane].scan(floor, limit)).map((row) => outboxRow(row, topic)),
     highWaterMark: (lane) => horizons[lane].read(),
     removePublished: (lane, epoch, ids) => steps[lane].remove(epoch, ids),
+    async pinPartitions(partitions) {
+      const [row] = await database.query<{ partitions: number }>(PIN, [partitions]);
+      return row?.partitions ?? partitions;
+    },
     async backlog(lane) {
       const [row] = await database.query<{ rows: number; oldest: number }>(BACKLOG[lane]);
       return { rows: row?.rows ?? 0, oldestMs: Math.max(0, row?.oldest ?? 0) };

@@ -18,6 +18,24 @@ export function publishingContract(use: () => LogTestBed, features: LogFeatures)
     expect(await log.ends(name)).toHaveLength(3);
   });
 
+  test('a topic that exists can be accepted with the partitions that it has', async () => {
+    const { log, topic } = use();
+    const name = await topic(3);
+    await log.ensureTopics([{ name, partitions: 12, acceptExisting: true }]);
+    expect(await log.ends(name)).toHaveLength(3);
+  });
+
+  test('a publisher can spread its keys over fewer partitions than the topic has, but not over more', async () => {
+    const { log, topic } = use();
+    const name = await topic(5);
+    const sent = messages(40, { keys: 20 });
+    const positions = await log.publish(name, sent, { partitions: 2 });
+    expect(positions.map(({ partition }) => partition)).toEqual(sent.map(({ key }) => partitionForKey(key, 2)));
+    const refused = { code: 'log-unavailable', canRetry: true };
+    await expect(log.publish(name, sent, { partitions: 6 })).rejects.toMatchObject(refused);
+    expect(await readTopic(log, name)).toHaveLength(40);
+  });
+
   test('a topic that nobody created is unknown to publishers and readers', async () => {
     const { log, group } = use();
     const unknown = { code: 'topic-unknown', canRetry: false };

@@ -17,6 +17,8 @@ const FIRST_DELAY_MS = 20;
 const MAX_DELAY_MS = 500;
 /** Not every broker knows a new topic at once. */
 const MAX_TOPIC_LOOKUPS = 3;
+/** How long a cached number of partitions counts as recent. */
+const RECENT_MS = 5_000;
 
 interface ClusterOptions {
   clock: Clock;
@@ -31,6 +33,7 @@ export class KafkaCluster {
   readonly connections: ConnectionPool;
   readonly #options: ClusterOptions;
   readonly #topics = new Map<string, Map<number, number>>();
+  readonly #learnedAt = new Map<string, number>();
   readonly #coordinators = new Map<string, BrokerNode>();
   readonly #asking = new Map<string, Promise<void>>();
   #brokers = new Map<number, BrokerNode>();
@@ -43,6 +46,13 @@ export class KafkaCluster {
   /** @throws CodedError `topic-unknown` · `log-forbidden` · `log-unavailable` */
   async partitionCount(topic: string): Promise<number> {
     return this.#topics.get(topic)?.size ?? this.retry(async () => (await this.#topic(topic)).size);
+  }
+
+  /** As `partitionCount`, but it asks a broker again after a while: no error tells a client that partitions were added. */
+  async recentPartitionCount(topic: string): Promise<number> {
+    const age = this.#options.clock.elapsed() - (this.#learnedAt.get(topic) ?? Infinity);
+    if (age > RECENT_MS) await this.retry(() => this.#ask(topic));
+    return this.partitionCount(topic);
   }
 
   /** @throws CodedError `topic-unknown` */
@@ -187,6 +197,7 @@ export class KafkaCluster {
       if (name !== asked || error === 'UNKNOWN_TOPIC_OR_PARTITION') continue;
       requireSuccess({ error }, `topic ${name}`);
       this.#topics.set(name, new Map(partitions.map(({ partition, leader }) => [partition, leader])));
+      this.#learnedAt.set(name, this.#options.clock.elapsed());
     }
   }
 

@@ -103,7 +103,7 @@ export async function openKafkaLog(options: KafkaLogOptions): Promise<KafkaLog> 
     inspector: new GroupInspector(cluster),
     ensureTopics: (specs) =>
       ensureTopics({ cluster, logger, replicationFactor: options.replicationFactor ?? -1 }, specs),
-    publish: (topic, messages) => publisher.publish(topic, messages),
+    publish: (topic, messages, spread) => publisher.publish(topic, messages, spread),
     async subscribe(subscription, handle) {
       const begin = await ensureStartOffsets(cluster, subscription);
       const member = new KafkaGroupMember(runtime, random.id(), { ...subscription, startOffsets: begin }, handle);

@@ -12,6 +12,8 @@ import { MEMBERSHIP_LOST_CODES, GroupSession, type KafkaGroupRuntime } from './s
 const PROTOCOL = 'tradewind-cooperative';
 const REJOIN_DELAY_MS = 250;
 const REFUSED_REJOIN_DELAY_MS = 5_000;
+/** Kafka starts no rebalance when partitions are added, so the leader of a group looks for them this often. */
+const RECOUNT_EVERY_MS = 10_000;
 const IDLE_HANDOVER_MS = 50;
 /** A broker assigns the id of a new member at once. */
 const MEMBER_ID_TIMEOUT_MS = 1_000;
@@ -28,6 +30,8 @@ export class KafkaGroupMember implements Subscription {
   readonly #session: GroupSession;
   readonly #assigned: AssignedPartitions;
   readonly #rejoin: Signal;
+  /** The number of partitions, by topic, that this member assigned as the leader. */
+  #shared = new Map<string, number>();
   #joining = false;
   #left = false;
   #stopping: Promise<void> | undefined;
@@ -98,7 +102,7 @@ export class KafkaGroupMember implements Subscription {
         await this.#join();
         failures = 0;
         this.#joining = false;
-        await this.#rejoin.wait(REFUSED_REJOIN_DELAY_MS * 1_000);
+        await this.#untilRebalance();
       } catch (error) {
         this.#joining = false;
         if (this.#left) return;
@@ -108,6 +112,18 @@ export class KafkaGroupMember implements Subscription {
         failures += 1;
         await this.#rejoin.wait(refused ? REFUSED_REJOIN_DELAY_MS : REJOIN_DELAY_MS);
       }
+    }
+  }
+
+  async #untilRebalance(): Promise<void> {
+    while (!(await this.#rejoin.wait(RECOUNT_EVERY_MS))) void this.#rejoinIfResized();
+  }
+
+  /** Never rejects: a count that fails is made again later. */
+  async #rejoinIfResized(): Promise<void> {
+    for (const [topic, shared] of this.#shared) {
+      const now = await this.#runtime.cluster.recentPartitionCount(topic).catch(() => shared);
+      if (now !== shared) this.#rejoin.raise();
     }
   }
 
@@ -137,6 +153,7 @@ export class KafkaGroupMember implements Subscription {
     const { cluster, clock, rebalanceMs } = this.#runtime;
     const group = this.#group;
     this.#session.setIdentity(joined.member, joined.generation);
+    this.#shared = new Map();
     const assignments = joined.leader === joined.member ? await this.#share(joined.members) : [];
     const sent = clock.elapsed();
     const request = { ...this.#session.identity, assignments };
@@ -161,6 +178,7 @@ export class KafkaGroupMember implements Subscription {
     const partitions = new Map<string, number>();
     for (const topic of new Set(readers.flatMap(({ topics }) => topics)))
       partitions.set(topic, await this.#runtime.cluster.partitionCount(topic));
+    this.#shared = partitions;
     return [...assignPartitions(readers, partitions)].map(([member, assigned]) => ({
       member,
       assignment: encodeAssignment(assigned),

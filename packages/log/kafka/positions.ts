@@ -74,7 +74,7 @@ export function requireGroupSuccess<Answered extends { error: KafkaErrorCode }>(
 }
 
 export async function topicPartitions(cluster: KafkaCluster, topic: string): Promise<TopicPartition[]> {
-  return Array.from({ length: await cluster.partitionCount(topic) }, (_, partition) => ({ topic, partition }));
+  return Array.from({ length: await cluster.recentPartitionCount(topic) }, (_, partition) => ({ topic, partition }));
 }
 
 /** The part of the log's port that deals with offsets. */

@@ -1,7 +1,8 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
+import { spreadOver } from '../partition-count.ts';
 import { partitionForKey } from '../partition.ts';
-import { logErrors, type Message, type Position } from '../port.ts';
+import { logErrors, type Message, type Position, type PublishOptions } from '../port.ts';
 import type { KafkaErrorCode } from './error-codes.ts';
 import type { KafkaCluster } from './cluster.ts';
 import { toLogError, BrokerError, requireSuccess, isRetriable } from './failure.ts';
@@ -61,8 +62,10 @@ export class KafkaPublisher {
   }
 
   /** @throws CodedError */
-  async publish(topic: string, messages: Message[]): Promise<Position[]> {
-    const queues = this.#queues.get(topic) ?? (await this.#open(topic));
+  async publish(topic: string, messages: Message[], options: PublishOptions = {}): Promise<Position[]> {
+    const known = this.#queues.get(topic);
+    const all = known && known.length >= (options.partitions ?? 0) ? known : await this.#open(topic, options);
+    const queues = all.slice(0, spreadOver(topic, all.length, options));
     // All are encoded before any is sent, so a message that is too large leaves nothing of its call in the log.
     const encoded = messages.map(encodeRecord);
     if (messages.length === 0) return [];
@@ -71,11 +74,13 @@ export class KafkaPublisher {
     );
   }
 
-  async #open(topic: string): Promise<PartitionQueue[]> {
-    const partitions = await this.#options.cluster.partitionCount(topic);
-    const queues =
-      this.#queues.get(topic) ??
-      Array.from({ length: partitions }, (_, partition) => new PartitionQueue({ topic, partition }));
+  /** Without a number in `options` the queues stay as they were first made, so a running publisher never moves a key by itself. */
+  async #open(topic: string, options: PublishOptions): Promise<PartitionQueue[]> {
+    const { cluster } = this.#options;
+    const length = await (options.partitions ? cluster.recentPartitionCount(topic) : cluster.partitionCount(topic));
+    const queues = this.#queues.get(topic) ?? [];
+    for (let partition = queues.length; partition < length; partition += 1)
+      queues.push(new PartitionQueue({ topic, partition }));
     this.#queues.set(topic, queues);
     return queues;
   }

@@ -1,4 +1,5 @@
 import type { Logger } from '@tradewind/chassis/logger.ts';
+import { requireAcceptedCount } from '../partition-count.ts';
 import { logErrors, type TopicSpec } from '../port.ts';
 import type { KafkaCluster } from './cluster.ts';
 import { BrokerError, requireSuccess } from './failure.ts';
@@ -17,11 +18,8 @@ interface EnsureTopicsOptions {
 export async function ensureTopics(options: EnsureTopicsOptions, specs: TopicSpec[]): Promise<void> {
   const { cluster } = options;
   for (const spec of specs) {
-    const { name, partitions } = spec;
     const created = await cluster.retry(() => createIfMissing(options, spec));
-    const there = await cluster.retry(() => countLedPartitions(cluster, name));
-    if (there !== partitions)
-      throw logErrors.error('topic-differs', `${name} has ${there} partitions, not ${partitions}`);
+    requireAcceptedCount(spec, await cluster.retry(() => countLedPartitions(cluster, spec.name)));
     if (!created) await correctSettings(options, spec);
   }
 }

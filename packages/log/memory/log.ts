@@ -4,6 +4,7 @@ import { localWakeup, type Wakeup } from '@tradewind/chassis/wakeup.ts';
 import { GroupMember, wakeReaders, type GroupRuntime } from '../group/member.ts';
 import type { GroupStore } from '../group/store.ts';
 import { encodeMessage } from '../message.ts';
+import { requireAcceptedCount, spreadOver } from '../partition-count.ts';
 import { partitionForKey } from '../partition.ts';
 import { logErrors, type Log, type SeekTarget } from '../port.ts';
 import { DurableLog, MemoryTopic, type MemoryPartition } from './durable.ts';
@@ -54,22 +55,20 @@ export function memoryLog(options: MemoryLogOptions): Log {
     async ensureTopics(topics) {
       for (const spec of topics) {
         const topic = durable.topics.get(spec.name);
-        if (!topic) durable.topics.set(spec.name, new MemoryTopic(spec));
-        else if (topic.partitions.length === spec.partitions) topic.retentionMs = spec.retentionMs;
-        else
-          throw logErrors.error(
-            'topic-differs',
-            `${spec.name} has ${topic.partitions.length} partitions, not ${spec.partitions}`,
-          );
+        if (topic) {
+          requireAcceptedCount(spec, topic.partitions.length);
+          topic.retentionMs = spec.retentionMs;
+        } else durable.topics.set(spec.name, new MemoryTopic(spec));
       }
     },
-    async publish(name, messages) {
+    async publish(name, messages, options) {
       const topic = durable.topic(name);
+      const partitions = spreadOver(name, topic.partitions.length, options);
       const lines = messages.map(encodeMessage);
       const at = clock.now();
       topic.retain(at);
       const positions = messages.map(({ key }, n) => {
-        const partition = partitionForKey(key, topic.partitions.length);
+        const partition = partitionForKey(key, partitions);
         return {
           partition,
           offset: durable.partition({ topic: name, partition }).append({ at, line: lines[n] ?? '' }),

@@ -5,6 +5,7 @@ import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import { GroupMember, wakeReaders, type GroupRuntime } from '../group/member.ts';
+import { spreadOver } from '../partition-count.ts';
 import type { Log } from '../port.ts';
 import { connectLogDatabase } from './database.ts';
 import { postgresLogFeatures } from './features.ts';
@@ -72,8 +73,9 @@ export async function openPostgresLog(options: PostgresLogOptions): Promise<Log>
   return {
     features: postgresLogFeatures,
     ensureTopics: (specs) => topics.ensure(specs),
-    async publish(topic, messages) {
-      const given = await publisher.publish(await topics.find(topic), messages);
+    async publish(topic, messages, spread) {
+      const stored = await topics.find(topic);
+      const given = await publisher.publish(stored, messages, spreadOver(topic, stored.partitionIds.length, spread));
       wakeReaders(wakeup, topic, given);
       return given;
     },

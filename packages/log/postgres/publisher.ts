@@ -31,9 +31,9 @@ export class PostgresPublisher {
   }
 
   /** Sends what exceeds one statement in sequence, so that no message is in the log without those before it. */
-  async publish(topic: StoredTopic, messages: Message[]): Promise<Position[]> {
+  async publish(topic: StoredTopic, messages: Message[], partitions: number): Promise<Position[]> {
     const positions: Position[] = [];
-    for (const lot of splitIntoBatches(topic, messages)) positions.push(...(await this.#lots.add(lot)));
+    for (const lot of splitIntoBatches(topic, messages, partitions)) positions.push(...(await this.#lots.add(lot)));
     return positions;
   }
 
@@ -81,7 +81,7 @@ function groupByPartition(lots: PublishBatch[]): {
   return { ids, counts, slots, places };
 }
 
-function splitIntoBatches(topic: StoredTopic, messages: Message[]): PublishBatch[] {
+function splitIntoBatches(topic: StoredTopic, messages: Message[], partitions: number): PublishBatch[] {
   const all: PublishBatch[] = [];
   // All are encoded before any is sent, so a message that is too large leaves nothing of its call in the log.
   const lines = messages.map(encodeMessage);
@@ -90,7 +90,7 @@ function splitIntoBatches(topic: StoredTopic, messages: Message[]): PublishBatch
     if (!lot || lot.size + line.length > MAX_STATEMENT_LENGTH)
       all.push((lot = { topic, partitions: [], lines: [], size: 0 }));
     lot.lines.push(line);
-    lot.partitions.push(partitionForKey(messages[at]?.key ?? '', topic.partitionIds.length));
+    lot.partitions.push(partitionForKey(messages[at]?.key ?? '', partitions));
     lot.size += line.length;
   }
   return all;

@@ -1,3 +1,4 @@
+import { requireAcceptedCount } from '../partition-count.ts';
 import { logErrors, type TopicSpec } from '../port.ts';
 import type { TopicPartition } from '../group/store.ts';
 import type { LogDatabase } from './database.ts';
@@ -46,12 +47,12 @@ export class TopicCache {
 
   /** @throws CodedError `topic-differs` */
   async ensure(specs: TopicSpec[]): Promise<void> {
-    for (const { name, partitions, retentionMs = null } of specs) {
+    for (const spec of specs) {
+      const { name, partitions, retentionMs = null } = spec;
       await this.#database.rows(CREATE, [name, partitions, retentionMs]);
       const { length } = (await this.find(name)).partitionIds;
-      if (length !== partitions)
-        throw logErrors.error('topic-differs', `${name} has ${length} partitions, not ${partitions}`);
-      await this.#database.rows(SET_RETENTION, [name, partitions, retentionMs]);
+      requireAcceptedCount(spec, length);
+      await this.#database.rows(SET_RETENTION, [name, length, retentionMs]);
     }
   }
 

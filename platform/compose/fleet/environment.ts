@@ -3,7 +3,7 @@ import { tokenIdentity } from '@tradewind/access/token-identity.ts';
 import { accessOf, type ServiceAccess } from '@tradewind/declaration/access.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { admissionConfig } from '@tradewind/gateway/config.ts';
-import { peerVariable } from '@tradewind/service-runner/config.ts';
+import { peerVariable, topicsConfig } from '@tradewind/service-runner/config.ts';
 
 /** The servers that the services use, and how each service reaches them. */
 export type ServerConnections =
@@ -44,7 +44,7 @@ export function serviceEnvironment(
   const { env = {} } = all;
   const { databases, log, tasks, calls, settings } = describeProcess(all.system, service);
   return {
-    ...pickVariables(env, (name) => name in settings),
+    ...pickVariables(env, (name) => name in settings || (log !== undefined && name in topicsConfig)),
     NODE_ENV: 'production',
     PORT: String(port),
     ADMIN_PORT: String(adminPort),

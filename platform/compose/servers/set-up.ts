@@ -21,11 +21,17 @@ const AGAIN_MS = 250;
 
 /**
  * Does what only an administrator may: creates the topics and says who may use them, and adds the databases of new services.
+ * @param partitions of the topics that do not exist yet.
  * @throws Error in one line
  */
-export async function setUpServers(system: System, access: ServerAccess, passwords: Passwords): Promise<void> {
+export async function setUpServers(
+  system: System,
+  access: ServerAccess,
+  passwords: Passwords,
+  partitions: number,
+): Promise<void> {
   await Promise.all([
-    setUpKafka(system, readFileSync(access.caFile, 'utf8'), access.brokers('admin')),
+    setUpKafka(system, readFileSync(access.caFile, 'utf8'), access.brokers('admin'), partitions),
     setUpPostgres(system, access, passwords),
   ]).catch((error: unknown) => {
     if (!startupErrors.is(error, 'server-refused')) throw error;
@@ -60,6 +66,7 @@ async function setUpKafka(
   system: System,
   ca: string,
   { kafka: { brokers, username, password } }: PasswordCredentials,
+  partitions: number,
 ): Promise<void> {
   const log = await retryTransientErrors(() =>
     openKafkaLog({
@@ -73,7 +80,9 @@ async function setUpKafka(
   );
   try {
     await applyAcls({ brokers, ca, username, password }, kafkaAclsOf(system), userNamesOf(system));
-    const topics = new Map(system.services.flatMap(topicsOf).map((topic) => [topic.name, topic]));
+    const topics = new Map(
+      system.services.flatMap((each) => topicsOf(each, partitions)).map((topic) => [topic.name, topic]),
+    );
     await retryTransientErrors(() => log.ensureTopics([...topics.values()]));
   } finally {
     await log.close();

@@ -31,6 +31,7 @@ const operationsOn = (name: string) =>
       'acquireLease',
       'releaseLease',
       'removePublished',
+      'pinPartitions',
     ],
   });
 

@@ -1,0 +1,92 @@
+import type { Clock } from '@tradewind/chassis/clock.ts';
+import type { Logger } from '@tradewind/chassis/logger.ts';
+import { Gauge, type Registry } from 'prom-client';
+import type { Log } from './port.ts';
+
+const WATCH_EVERY_MS = 30_000;
+
+export interface PartitionWatchOptions {
+  log: Pick<Log, 'ends' | 'publish'>;
+  clock: Clock;
+  logger: Logger;
+  metrics: Registry;
+  topics: string[];
+  /** The topic that this process writes. `pin` stores a number for good unless one is stored, and returns the stored one. */
+  written?: { topic: string; pin(partitions: number): Promise<number> } | undefined;
+}
+
+/**
+ * Reports a topic whose number of partitions has changed, and publishes as if it had not. A key's partition follows from
+ * that number, so under another number the key's next message could be read before its last one.
+ */
+export class PartitionWatch {
+  readonly #options: PartitionWatchOptions;
+  readonly #actual = new Map<string, number>();
+  /** The pinned number of the written topic; for the other topics, the number that this process saw first. */
+  readonly #expected = new Map<string, number>();
+  #cancelNext: (() => void) | undefined;
+  #stopped = false;
+
+  constructor(options: PartitionWatchOptions) {
+    this.#options = options;
+    this.#show('log_topic_partitions', 'Partitions that a topic of the log has.', this.#actual);
+    this.#show(
+      'log_topic_partitions_expected',
+      'Partitions over which this service spreads the keys of its own topic; for another topic, those at the start of this process.',
+      this.#expected,
+    );
+  }
+
+  start(): void {
+    void this.#round();
+  }
+
+  async stop(): Promise<void> {
+    this.#stopped = true;
+    this.#cancelNext?.();
+  }
+
+  /** Publishes over the pinned number of partitions. */
+  readonly publish: Log['publish'] = async (topic, messages) => {
+    if (!this.#expected.has(topic)) await this.#look(topic);
+    return this.#options.log.publish(topic, messages, { partitions: this.#expected.get(topic) });
+  };
+
+  async #round(): Promise<void> {
+    const { topics, clock, logger } = this.#options;
+    const look = (topic: string) =>
+      this.#look(topic).catch((err: unknown) => logger.debug({ err, topic }, 'partitions of the topic not counted'));
+    await Promise.all(topics.map(look));
+    if (!this.#stopped) this.#cancelNext = clock.after(WATCH_EVERY_MS, () => void this.#round());
+  }
+
+  async #look(topic: string): Promise<void> {
+    const { log, written, logger } = this.#options;
+    const writes = written?.topic === topic;
+    const { length: partitions } = await log.ends(topic);
+    const expected = this.#expected.get(topic) ?? (writes ? await written.pin(partitions) : partitions);
+    const isNews = partitions !== expected && partitions !== this.#actual.get(topic);
+    this.#expected.set(topic, expected);
+    this.#actual.set(topic, partitions);
+    if (isNews) logger.error({ topic, partitions, expected }, describeChange({ writes, grown: partitions > expected }));
+  }
+
+  #show(name: string, help: string, byTopic: ReadonlyMap<string, number>): void {
+    new Gauge({
+      name,
+      help,
+      labelNames: ['topic'],
+      registers: [this.#options.metrics],
+      collect() {
+        for (const [topic, partitions] of byTopic) this.set({ topic }, partitions);
+      },
+    });
+  }
+}
+
+function describeChange({ writes, grown }: { writes: boolean; grown: boolean }): string {
+  if (!writes) return 'the number of partitions of a topic that this service reads has changed';
+  return grown
+    ? 'the topic has more partitions than before: the new ones stay empty, so that keys keep their order'
+    : 'the topic has fewer partitions than before: events wait in the outbox until it has as many again';
+}
