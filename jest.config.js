@@ -15,6 +15,7 @@ export default {
   },
   moduleNameMapper: {
     '^tradewind$': '<rootDir>/platform/library/index.ts',
+    '^tradewind/testing$': '<rootDir>/platform/library/testing.ts',
     '^tradewind/(.+\\.ts)$': '<rootDir>/packages/$1',
   },
   testMatch: [
@@ -25,6 +26,7 @@ export default {
     '<rootDir>/.tradewind/',
     '\\.(brokers|scenario)\\.test\\.ts$',
     '<rootDir>/test/packages/',
+    '<rootDir>/platform/starter/template/',
   ],
   globalSetup: '<rootDir>/test/global-setup.js',
   globalTeardown: '<rootDir>/test/global-teardown.js',

@@ -23,7 +23,7 @@ beforeAll(() => {
   files = packed?.files.map((file) => file.path) ?? [];
 });
 
-test('the package holds what runs, and no tests', () => {
+test('the package holds what runs and its manual, and no tests of its own', () => {
   expect(files).toEqual(
     expect.arrayContaining([
       'compose.yaml',
@@ -37,11 +37,16 @@ test('the package holds what runs, and no tests', () => {
       'platform/node/hooks.js',
       'packages/log/postgres/migrations/001_log.sql',
       'services/orders/main.ts',
+      'docs/declaration.md',
+      'platform/library/jest/preset.js',
+      'platform/starter/template/accounts.test.ts',
     ]),
   );
   expect(
-    files.filter((file) =>
-      /\.(test|contract)\.|\/(contract|dist|released)\/|Dockerfile|^(bench|charts|docs|e2e|test)\//.test(file),
+    files.filter(
+      (file) =>
+        !file.startsWith('platform/starter/template/') &&
+        /\.(test|contract)\.|\/(contract|dist|released)\/|Dockerfile|^(bench|charts|e2e|test)\//.test(file),
     ),
   ).toEqual([]);
 });

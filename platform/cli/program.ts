@@ -11,8 +11,10 @@ import { parked } from './commands/parked.ts';
 import { products } from './commands/products.ts';
 import { projections } from './commands/projections/projections.ts';
 import { sagas } from './commands/sagas.ts';
+import { newProject } from './commands/new.ts';
 import { start } from './commands/start.ts';
 import { status } from './commands/status.ts';
+import { runTests } from './commands/test.ts';
 import { token } from './commands/token.ts';
 import { topologies } from './target.ts';
 import {
@@ -25,7 +27,9 @@ import {
 } from './terminal.ts';
 
 const commands = [
+  newProject,
   start,
+  runTests,
   status,
   orders,
   customers,

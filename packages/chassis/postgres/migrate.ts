@@ -1,5 +1,4 @@
 import { fileURLToPath } from 'node:url';
-import { runner } from 'node-pg-migrate';
 import { PostgresClient, applySessionSettings } from './client.ts';
 
 export interface Migrations {
@@ -18,6 +17,8 @@ const silent = { info: () => undefined, warn: () => undefined, error: () => unde
  * @throws the driver's error
  */
 export async function migrate({ url, folder, table }: Migrations): Promise<void> {
+  // The library is an ES module only, which Jest cannot load for a user's test that only imports a view.
+  const { runner } = await import('node-pg-migrate');
   const dbClient = new PostgresClient({ url, queryTimeoutMs: 0 });
   dbClient.on('error', () => undefined);
   await dbClient.connect();

@@ -37,14 +37,10 @@ export class AggregateExecutor implements Executor {
     this.#rules = rules;
     this.#context = context;
     const decoder = new Decoder(Object.values(context.contract.events));
-    const evolve = (state: unknown, { type, data }: Named) => {
-      const step = rules.evolve[type];
-      return step ? deepFreeze(step(state, data)) : state;
-    };
     this.#states = new Aggregates({
       store: context.store,
       ...context.runtime,
-      decider: { initial: deepFreeze(rules.initial), evolve },
+      decider: foldOf(rules),
       decode: (envelope) => decoder.decode(envelope),
       snapshotSchema: `${rules.name}:${rules.snapshots ?? ''}`,
       ...(rules.snapshots === undefined && { snapshotEvery: Infinity }),
@@ -86,10 +82,19 @@ export class AggregateExecutor implements Executor {
   }
 }
 
+/** How an aggregate's events become its frozen state. */
+export function foldOf(rules: AggregateRules) {
+  const evolve = (state: unknown, { type, data }: Named): unknown => {
+    const step = rules.evolve[type];
+    return step ? deepFreeze(step(state, data)) : state;
+  };
+  return { initial: deepFreeze(rules.initial), evolve };
+}
+
 /** An event on which `evolve` throws must not be stored: its stream could never be loaded again. */
-function checkFoldable(fold: () => unknown): void {
+export function checkFoldable<State>(fold: () => State): State {
   try {
-    fold();
+    return fold();
   } catch (cause) {
     throw new Error(`evolve must return a new state, and never throw: ${String(cause)}`, { cause });
   }

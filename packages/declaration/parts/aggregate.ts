@@ -34,11 +34,20 @@ export interface AggregateDefinition<C extends Contract, State, D> {
   snapshots?: string;
 }
 
-export interface Aggregate<Emits extends string = string> extends Part<AggregateExecutor, Emits>, Readable {
+export interface Aggregate<
+  Emits extends string = string,
+  C extends Contract = Contract,
+  State = unknown,
+  Decides = string,
+>
+  extends Part<AggregateExecutor, Emits>, Readable {
   readonly kind: 'aggregate';
   readonly name: string;
+  readonly contract: C;
   readonly rules: AggregateRules;
   readonly commands: readonly CommandType[];
+  /** Never set: it only carries the type of the state, and the names of the commands. */
+  readonly types?: { state: State; decides: Decides };
 }
 
 /**
@@ -49,7 +58,7 @@ export function aggregate<C extends Contract, State, D extends Decisions<C, NoIn
   contract: C,
   name: string,
   definition: AggregateDefinition<C, State, D>,
-): Aggregate<Emitted<D>> {
+): Aggregate<Emitted<D>, C, State, keyof D & string> {
   checkName('an aggregate', name);
   const rules = { ...definition, name } as AggregateRules;
   const commands = Object.keys(rules.decide).map(
@@ -62,9 +71,10 @@ export function aggregate<C extends Contract, State, D extends Decisions<C, NoIn
     ({ definition: { schema } }) => 'shape' in schema && !(rules.id in Object(schema.shape)),
   );
   if (nameless) refuseDeclaration(`${nameOf(nameless)} lacks the field ${rules.id}, which names a ${name}`);
-  const declared: Aggregate<Emitted<D>> = {
+  const declared: Aggregate<Emitted<D>, C, State, keyof D & string> = {
     kind: 'aggregate',
     name,
+    contract,
     rules,
     commands,
     uses: [guard],

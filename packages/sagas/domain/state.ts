@@ -59,6 +59,13 @@ export function underway(saga: SagaState): Underway | undefined {
   return 'pending' in saga ? saga : undefined;
 }
 
+/** The outcome of a saga, as soon as it is decided. */
+export function outcomeOf(state: SagaState): 'confirmed' | 'cancelled' | undefined {
+  if (state.status === 'ended') return state.outcome;
+  const status = underway(state)?.status;
+  return status === 'completing' ? 'confirmed' : status === 'compensating' ? 'cancelled' : undefined;
+}
+
 export function isDone({ done }: Underway, step: string): boolean {
   return done.some((each) => each.step === step);
 }

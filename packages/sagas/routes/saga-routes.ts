@@ -17,7 +17,7 @@ import type { StoredResponse } from '@tradewind/event-store/port.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { z } from 'zod';
 import type { SagaDefinition } from '../definition.ts';
-import { pendingSteps, underway, type SagaState } from '../domain/state.ts';
+import { outcomeOf, pendingSteps, underway, type SagaState } from '../domain/state.ts';
 import type { InputOptions, Sagas } from '../runtime/sagas.ts';
 import { sagaProblems } from './problems.ts';
 
@@ -154,10 +154,4 @@ function checkOwner({ name, input }: SagaDefinition, { path, owner }: RouteSpec)
 function checkVisible(sagas: Sagas, state: SagaState, caller: Caller, route: RouteSpec): void {
   if (state.status === 'absent' || !isOwnedBy(caller, route, sagas.inputOf(state)))
     throw new Problem('saga-unknown', `There is no such ${sagas.definition.name}.`);
-}
-
-function outcomeOf(state: SagaState): 'confirmed' | 'cancelled' | undefined {
-  if (state.status === 'ended') return state.outcome;
-  const status = underway(state)?.status;
-  return status === 'completing' ? 'confirmed' : status === 'compensating' ? 'cancelled' : undefined;
 }

@@ -1,13 +1,12 @@
 import { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
 import { messageFields } from '@tradewind/chassis/log-fields.ts';
-import { checkEvents, EventWriter } from '@tradewind/declaration/commands/own-events.ts';
+import { EventWriter } from '@tradewind/declaration/commands/own-events.ts';
 import { readStreamId } from '@tradewind/declaration/commands/stream-id.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
 import { Aggregates, type VersionedState } from '@tradewind/event-store/aggregates.ts';
 import type { AppendEffects, StoredResponse, Timer } from '@tradewind/event-store/port.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import { parseData, wireType } from '@tradewind/messages/codec.ts';
-import type { Named } from '@tradewind/messages/contract.ts';
 import type { Envelope, Lineage } from '@tradewind/messages/envelope.ts';
 import type { LoadedSubject, SagaDefinition, SagaSubject } from '../definition.ts';
 import type { Plan, SagaEvent } from '../domain/events.ts';
@@ -15,6 +14,7 @@ import { underway, type SagaState } from '../domain/state.ts';
 import { transition, type SagaInput, type Transition } from '../domain/transition.ts';
 import { Journal, type JournalEntry } from '../journal.ts';
 import { qualifiedName } from '../needs.ts';
+import { announcedBy } from './announcements.ts';
 import { SagaCommands } from './commands.ts';
 import { SagaInputs } from './inputs.ts';
 import { SagaTimers, type TimerSettings } from './saga-timers.ts';
@@ -214,21 +214,11 @@ export class Sagas {
   }
 
   #entriesOf({ id, before, result }: Decision): JournalEntry[] {
-    const announced = checkEvents(this.definition.contract, this.#announce(before.state, result));
+    const announced = announcedBy(this.definition, before.state, result, () => this.inputOf(result.after));
     return [
       ...result.events.flatMap((event) => this.#journal.write(event, id)),
       ...announced.map((event) => this.#journal.ofContract(event)),
     ];
-  }
-
-  /** The events of the contract that the saga publishes when it starts, and when its outcome is decided. */
-  #announce(before: SagaState, { after, conclusion }: Transition): Named | readonly Named[] | undefined {
-    const { started, confirmed, cancelled } = this.definition;
-    if (before.status === 'absent' && after.status !== 'absent') return started?.(this.inputOf(after));
-    if (!conclusion) return undefined;
-    return conclusion.outcome === 'confirmed'
-      ? confirmed?.(this.inputOf(after))
-      : cancelled?.(this.inputOf(after), conclusion);
   }
 
   #report(id: string, { events, after, timer }: Transition, { traceparent }: Cause): void {

@@ -1,0 +1,20 @@
+import { checkEvents } from '@tradewind/declaration/commands/own-events.ts';
+import type { Named } from '@tradewind/messages/contract.ts';
+import type { SagaDefinition } from '../definition.ts';
+import type { SagaState } from '../domain/state.ts';
+import type { Transition } from '../domain/transition.ts';
+
+/** The events of the contract that a saga publishes when it starts, and when its outcome is decided. */
+export function announcedBy(
+  { contract, started, confirmed, cancelled }: SagaDefinition,
+  before: SagaState,
+  { after, conclusion }: Transition,
+  input: () => unknown,
+): Named[] {
+  if (before.status === 'absent' && after.status !== 'absent') return checkEvents(contract, started?.(input()));
+  if (!conclusion) return [];
+  return checkEvents(
+    contract,
+    conclusion.outcome === 'confirmed' ? confirmed?.(input()) : cancelled?.(input(), conclusion),
+  );
+}

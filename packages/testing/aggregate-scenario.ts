@@ -1,0 +1,121 @@
+import { checkFoldable, foldOf } from '@tradewind/declaration/commands/aggregate-executor.ts';
+import { checkEvents, eventTypeOf } from '@tradewind/declaration/commands/own-events.ts';
+import { readStreamId } from '@tradewind/declaration/commands/stream-id.ts';
+import type { Aggregate } from '@tradewind/declaration/parts/aggregate.ts';
+import type { Named } from '@tradewind/messages/contract.ts';
+import { fold, Refusal } from '@tradewind/messages/decider.ts';
+import { differencesAt, show, showValue, Story } from './story.ts';
+import { BEGINNING } from './time.ts';
+
+interface Moment {
+  aggregate: Aggregate;
+  story: Story;
+  state: unknown;
+  /** The id that the messages so far have named. */
+  id?: string | undefined;
+  /** What the last command led to. */
+  outcome?: Named[] | Refusal;
+}
+
+/** One aggregate, after some events and commands. A scenario never changes, so several tests can go on from one. */
+export class AggregateScenario<Command extends Named = Named, Event extends Named = Named, State = unknown> {
+  readonly #moment: Moment;
+
+  private constructor(moment: Moment) {
+    this.#moment = moment;
+  }
+
+  static after(aggregate: Aggregate, history: readonly Named[]): AggregateScenario {
+    const { name, contract, rules } = aggregate;
+    const empty = new Story(`the aggregate ${name}`);
+    const events = history.map((event) => {
+      const known =
+        contract.events[event.type] ?? empty.fail(`was given ${event.type}, no event of ${contract.service}`);
+      return empty.parse(event, known.definition);
+    });
+    const story = empty.with('given', events.length > 0 ? events.map(show) : ['no events']);
+    const state = checkFoldable(() => fold(foldOf(rules), events));
+    return new AggregateScenario(events.reduce(withIdOf, { aggregate, story, state }));
+  }
+
+  /** The state after all events so far. */
+  get state(): State {
+    return this.#moment.state as State;
+  }
+
+  /** Decides a command, and applies its events. @param now what `decide` gets as the time: epoch milliseconds, or RFC 3339. */
+  when(given: Command, { now = BEGINNING }: { now?: number | string } = {}): AggregateScenario<Command, Event, State> {
+    const { aggregate, story: before, state } = this.#moment;
+    const known = aggregate.commands.find(({ type }) => type === given.type);
+    const command = before.parse(given, known?.definition ?? before.fail(`does not decide ${given.type}`));
+    const moment = withIdOf({ ...this.#moment, story: before.with('when', [show(command)]) }, command);
+    const instant = new Date(now).getTime();
+    if (Number.isNaN(instant)) moment.story.fail(`got ${showValue(now)} as now, which is no time`);
+    const outcome = decide(moment, command, instant);
+    if (outcome instanceof Refusal) return new AggregateScenario({ ...moment, outcome });
+    const after = checkFoldable(() => fold(foldOf(aggregate.rules), outcome, state));
+    return new AggregateScenario({ ...moment, outcome, state: after });
+  }
+
+  /** The last command led to exactly these events. Without arguments: to none, and it was not refused. */
+  thenEvents(...expected: Event[]): this {
+    const { story, aggregate } = this.#moment;
+    const outcome = this.#outcome();
+    if (outcome instanceof Refusal) return story.mismatch('refused the command', expected.map(show), describe(outcome));
+    const actual = outcome.map((event) => ({
+      ...event,
+      definition: eventTypeOf(aggregate.contract, event).definition,
+    }));
+    story.expectMessages('decided on other events', expected, actual);
+    return this;
+  }
+
+  /** The last command was refused, with this code if one is given. */
+  thenRefused(code?: string): this {
+    const outcome = this.#outcome();
+    if (outcome instanceof Refusal && (code === undefined || code === outcome.code)) return this;
+    const fault = outcome instanceof Refusal ? 'refused with another code' : 'did not refuse the command';
+    return this.#moment.story.mismatch(
+      fault,
+      [code === undefined ? 'a refusal' : `the refusal ${code}`],
+      describe(outcome),
+    );
+  }
+
+  /** The state is exactly this. */
+  thenState(expected: State): this {
+    const { story, state } = this.#moment;
+    const differences = differencesAt('state', expected, state);
+    if (differences.length === 0) return this;
+    const compared = story.with('expected', [showValue(expected)]).with('but got', [showValue(state)]);
+    return compared.with('differs', differences).fail('has another state');
+  }
+
+  #outcome(): Named[] | Refusal {
+    return this.#moment.outcome ?? this.#moment.story.fail('has had no command yet: call when(…) first');
+  }
+}
+
+function decide({ aggregate: { contract, rules }, state }: Moment, { type, data }: Named, now: number) {
+  try {
+    readStreamId(data, rules.id);
+    return checkEvents(contract, rules.decide[type]?.(data, state, { now }));
+  } catch (error) {
+    if (error instanceof Refusal) return error;
+    throw error;
+  }
+}
+
+/** In a running service, a message with another id would reach another aggregate, with another state. */
+function withIdOf(moment: Moment, { data }: Named): Moment {
+  const { id: field } = moment.aggregate.rules;
+  const id: unknown = Object(data)[field];
+  if (typeof id !== 'string') return moment;
+  if (moment.id !== undefined && moment.id !== id)
+    moment.story.fail(`has the ${field} ${showValue(moment.id)}, so ${showValue(id)} needs a scenario of its own`);
+  return { ...moment, id };
+}
+
+function describe(outcome: Named[] | Refusal): string[] {
+  return outcome instanceof Refusal ? [`the refusal ${outcome.code}: ${outcome.message}`] : outcome.map(show);
+}

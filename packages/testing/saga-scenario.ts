@@ -1,0 +1,188 @@
+import { CommandAnswered } from '@tradewind/declaration/commands/engine-events.ts';
+import type { CommandType, DataOf, EventType, Named } from '@tradewind/messages/contract.ts';
+import { toMilliseconds, type Duration } from '@tradewind/messages/duration.ts';
+import { outcomeOf, pendingSteps, underway, type SagaState } from '@tradewind/sagas/domain/state.ts';
+import { answersTo, eventsReadBy } from '@tradewind/sagas/needs.ts';
+import type { Saga } from '@tradewind/sagas/saga.ts';
+import { apply, beginRun, deliver, pass, start, type SagaRun, type SentCommand } from './saga-run.ts';
+import { show, showValue, Story } from './story.ts';
+
+/** How far a saga is, as its route shows it. */
+export type SagaStatus = 'absent' | 'running' | 'completing' | 'compensating' | 'compensation-failed' | 'ended';
+
+/** Needed only where steps that run side by side have commands or answers of the same name. */
+interface WhichStep {
+  step?: string;
+}
+
+interface Moment {
+  run: SagaRun;
+  /** The saga before the last `when`. */
+  before: SagaRun;
+  story: Story;
+}
+
+const MAX_SHOWN = 8;
+
+/** One saga, after some inputs. A scenario never changes, so several tests can go on from one. */
+export class SagaScenario<Input = unknown> {
+  readonly #moment: Moment;
+
+  private constructor(moment: Moment) {
+    this.#moment = moment;
+  }
+
+  static of({ name, definition }: Saga): SagaScenario {
+    const run = beginRun(definition);
+    return new SagaScenario({ run, before: run, story: new Story(`the saga ${name}`) });
+  }
+
+  /** The saga is started, as by its route. */
+  whenStarted(input: Input): SagaScenario<Input> {
+    const { run, story } = this.#moment;
+    if (run.started) story.fail('has started already');
+    const { data } = story.parse({ type: 'its input', data: input }, run.definition.input.definition);
+    return this.#next(`it starts with ${showValue(data)}`, start(run, data));
+  }
+
+  /** An event arrives: the answer to a command, or one for `waitFor`, `startOn` or `cancelOn`. */
+  when(event: Named, which: WhichStep = {}): SagaScenario<Input> {
+    const { run, story } = this.#moment;
+    const isNamed = ({ type }: EventType) => type === event.type;
+    const cause = this.#findSent(event.type, which, ({ step }) => answersTo(step).some(isNamed));
+    const known = (cause ? answersTo(cause.step) : uncausedEvents(run)).find(isNamed);
+    if (!known) {
+      const why = eventsReadBy(run.definition).some(isNamed) ? 'has sent no command whose answer is' : 'does not read';
+      return story.with('when', [show(event)]).fail(`${why} ${event.type}`);
+    }
+    const { data } = story.parse(event, known.definition);
+    const byId = cause?.step.key === undefined ? cause : undefined;
+    return this.#next(show({ type: event.type, data }), deliver(run, known, data, byId));
+  }
+
+  /** The handler of a command threw a `Refusal`. */
+  whenRefused(
+    command: CommandType,
+    { detail = 'refused', ...which }: WhichStep & { detail?: string } = {},
+  ): SagaScenario<Input> {
+    return this.#answer(command, which, { outcome: 'rejected', detail }, 'is refused');
+  }
+
+  /** The handler of a command had no event, or a compensation found nothing to undo. */
+  whenNothingToDo(command: CommandType, which: WhichStep = {}): SagaScenario<Input> {
+    return this.#answer(command, which, { outcome: 'done' }, 'has nothing to do');
+  }
+
+  /** Time passes without any answer. */
+  whenTimePasses(duration: Duration): SagaScenario<Input> {
+    return this.#next(`${duration} pass`, pass(this.#started(), toMilliseconds(duration, 'the time that passes')));
+  }
+
+  /** Somebody calls the saga's route `cancel`. */
+  whenCancelled(): SagaScenario<Input> {
+    return this.#next('it is told to cancel', apply(this.#started(), { type: 'cancel', reason: 'requested' }));
+  }
+
+  /** An operator has a failed compensation tried again. */
+  whenResumed(): SagaScenario<Input> {
+    return this.#next('an operator resumes it', apply(this.#started(), { type: 'resume', by: 'test' }));
+  }
+
+  /** The last `when` made the saga send exactly these commands. Without arguments: none. */
+  thenSent(...expected: Named[]): this {
+    const { run, before, story } = this.#moment;
+    story.expectMessages('sent other commands', expected, run.sent.slice(before.sent.length));
+    return this;
+  }
+
+  /** The last `when` made the saga publish exactly these events, by `started`, `confirmed` or `cancelled`. */
+  thenPublished(...expected: Named[]): this {
+    const { run, before, story } = this.#moment;
+    story.expectMessages('published other events', expected, run.published.slice(before.published.length));
+    return this;
+  }
+
+  /** The saga is confirmed. Steps after `confirm()` may still run. */
+  thenConfirmed(): this {
+    return this.#expect(outcomeOf(this.#moment.run.state) === 'confirmed', 'is not confirmed', 'confirmed');
+  }
+
+  /** The saga is cancelled, for this reason if one is given. Compensations may still run. */
+  thenCancelled(reason?: string): this {
+    const actual = cancellationOf(this.#moment.run.state)?.reason;
+    const expected = reason === undefined ? 'cancelled' : `cancelled for ${reason}`;
+    if (actual === undefined) return this.#expect(false, 'is not cancelled', expected);
+    return this.#expect((reason ?? actual) === actual, 'is cancelled for another reason', expected);
+  }
+
+  thenStatus(status: SagaStatus): this {
+    return this.#expect(this.#moment.run.state.status === status, 'has another status', status);
+  }
+
+  /** The saga waits for exactly the steps with these names, in any order. */
+  thenWaitsFor(...steps: string[]): this {
+    const isSame = stepsOf(this.#moment.run.state).sort().join() === [...steps].sort().join();
+    return this.#expect(isSame, 'waits for other steps', `waiting for ${steps.join(' and ') || 'nothing'}`);
+  }
+
+  #expect(holds: boolean, fault: string, expected: string): this {
+    const { run, story } = this.#moment;
+    return holds ? this : story.mismatch(fault, [expected], [describe(run.state)]);
+  }
+
+  #started(): SagaRun {
+    const { run, story } = this.#moment;
+    return run.started ? run : story.fail('has not started: call whenStarted(…) first');
+  }
+
+  #answer(command: CommandType, which: WhichStep, answer: DataOf<typeof CommandAnswered>, says: string) {
+    const { run, story } = this.#moment;
+    const cause = this.#findSent(command.type, which, ({ step }) => step.send === command);
+    if (!cause) return story.fail(`has not sent ${command.type}`);
+    return this.#next(`${command.type} ${says}`, deliver(run, CommandAnswered, answer, cause));
+  }
+
+  /** The command that is answered: one that the saga waits for, or else the last that fits, whose answer is late. */
+  #findSent(name: string, { step }: WhichStep, fits: (sent: SentCommand) => boolean): SentCommand | undefined {
+    const { run, story } = this.#moment;
+    const candidates = run.sent.filter((each) => fits(each) && (step ?? each.step.name) === each.step.name);
+    const awaited = stepsOf(run.state).filter((each) => candidates.some((sent) => sent.step.name === each));
+    if (awaited.length > 1) story.fail(`waits for ${name} in ${awaited.join(' and ')}: add { step: '${awaited[0]}' }`);
+    return candidates.findLast((each) => awaited.length === 0 || each.step.name === awaited[0]);
+  }
+
+  #next(happened: string, run: SagaRun): SagaScenario<Input> {
+    const { run: before, story } = this.#moment;
+    const effects = [
+      ...run.published.slice(before.published.length).map((event) => `  publishes ${show(event)}`),
+      ...run.sent.slice(before.sent.length).map((command) => `  sends ${show(command)}`),
+    ];
+    const more = effects.length > MAX_SHOWN ? [`  and ${effects.length - MAX_SHOWN} more`] : [];
+    return new SagaScenario({
+      run,
+      before,
+      story: story.with('when', [happened, ...effects.slice(0, MAX_SHOWN), ...more]),
+    });
+  }
+}
+
+/** Events that can reach a saga without a command of its own. */
+function uncausedEvents({ definition: { steps, triggers } }: SagaRun): EventType[] {
+  const keyed = [...steps.values()].filter((step) => step.kind !== 'time' && step.key !== undefined);
+  return [...keyed.flatMap(answersTo), ...triggers.map(({ event }) => event)];
+}
+
+function stepsOf(state: SagaState): string[] {
+  return pendingSteps(underway(state) ?? state).map(({ step }) => step);
+}
+
+function cancellationOf(state: SagaState) {
+  return (state.status === 'ended' ? state : underway(state))?.cancellation;
+}
+
+function describe(state: SagaState): string {
+  const { reason, detail } = cancellationOf(state) ?? {};
+  const steps = stepsOf(state);
+  const outcome = reason === undefined ? outcomeOf(state) : `cancelled for ${reason}${detail ? ` (${detail})` : ''}`;
+  return [state.status, outcome, steps.length > 0 && `waiting for ${steps.join(' and ')}`].filter(Boolean).join(', ');
+}

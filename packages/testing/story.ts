@@ -1,0 +1,103 @@
+import { inspect, isDeepStrictEqual } from 'node:util';
+import type { Named } from '@tradewind/messages/contract.ts';
+import type { MessageDefinition } from '@tradewind/messages/define-message.ts';
+
+type Line = readonly [label: string, text: string];
+
+/** A scenario did not go as its test expects. The message tells the whole scenario. */
+class ScenarioFailure extends Error {
+  override readonly name = 'ScenarioFailure';
+}
+
+/** What has happened in a scenario so far, for the message of a failure. */
+export class Story {
+  readonly #subject: string;
+  readonly #lines: readonly Line[];
+
+  /** @param subject such as `the aggregate room`. */
+  constructor(subject: string, lines: readonly Line[] = []) {
+    this.#subject = subject;
+    this.#lines = lines;
+  }
+
+  /** The story with a line for each text. Only the first has the label. */
+  with(label: string, texts: readonly string[]): Story {
+    return new Story(this.#subject, [...this.#lines, ...texts.map((text, at): Line => [at === 0 ? label : '', text])]);
+  }
+
+  /** @param fault the rest of a sentence that begins with the subject. */
+  fail(fault: string): never {
+    const lines = this.#lines.map(([label, text]) => `  ${label.padEnd(9)} ${text}`);
+    throw withoutOwnFrames(new ScenarioFailure([`${this.#subject} ${fault}`, '', ...lines, ''].join('\n')));
+  }
+
+  /** Fails with what was expected, and what came. */
+  mismatch(fault: string, expected: readonly string[], actual: readonly string[]): never {
+    return this.with('expected', orNothing(expected)).with('but got', orNothing(actual)).fail(fault);
+  }
+
+  /** Expected messages count as their schemas leave them, as real ones do. */
+  expectMessages(fault: string, expected: readonly Named[], actual: readonly DefinedMessage[]): void {
+    const wanted = expected.map((message) => {
+      const parsed = actual.find(({ type }) => type === message.type)?.definition.schema.safeParse(message.data);
+      return parsed?.success ? { type: message.type, data: parsed.data } : message;
+    });
+    const differences = listDifferences(wanted, actual);
+    if (differences.length === 0) return;
+    const compared = this.with('expected', orNothing(wanted.map(show))).with('but got', orNothing(actual.map(show)));
+    compared.with('differs', differences).fail(fault);
+  }
+
+  /** The data of a message that a test gives, as its schema leaves it. */
+  parse({ type, data }: Named, { schema }: MessageDefinition): Named {
+    const parsed = schema.safeParse(data);
+    if (parsed.success) return { type, data: parsed.data };
+    const issues = parsed.error.issues.map(({ path, message }) => `${path.join('.') || 'data'}: ${message}`);
+    return this.with('invalid', [show({ type, data }), ...issues]).fail(`got data that does not fit ${type}`);
+  }
+}
+
+export interface DefinedMessage extends Named {
+  definition: MessageDefinition;
+}
+
+export function show({ type, data }: Named): string {
+  return `${type} ${showValue(data)}`;
+}
+
+export function showValue(value: unknown): string {
+  return inspect(value, { depth: null, breakLength: Infinity, compact: true });
+}
+
+function orNothing(texts: readonly string[]): readonly string[] {
+  return texts.length > 0 ? texts : ['nothing'];
+}
+
+function listDifferences(expected: readonly Named[], actual: readonly Named[]): string[] {
+  if (expected.length !== actual.length) return [`in number: expected ${expected.length}, got ${actual.length}`];
+  return expected.flatMap(({ type, data }, at) => {
+    const other = actual[at];
+    if (type !== other?.type) return [`in type: expected ${type}, got ${other?.type}`];
+    return differencesAt(type, asStored(data), asStored(other.data));
+  });
+}
+
+/** A line for each place at which two values differ. Classes do not count: a test runner may have its own `Object`. */
+export function differencesAt(place: string, expected: unknown, actual: unknown): string[] {
+  if (isDeepStrictEqual(structuredClone(expected), structuredClone(actual))) return [];
+  const [one, other] = [Object(expected), Object(actual)] as [Record<string, unknown>, Record<string, unknown>];
+  const fields = one === expected && other === actual ? Object.keys({ ...one, ...other }) : [];
+  const inner = fields.flatMap((field) => differencesAt(`${place}.${field}`, one[field], other[field]));
+  return inner.length > 0 ? inner : [`at ${place}: expected ${showValue(expected)}, got ${showValue(actual)}`];
+}
+
+function asStored(data: unknown): unknown {
+  return JSON.parse(JSON.stringify(data) ?? 'null');
+}
+
+/** A test runner then points at the line of the test. */
+function withoutOwnFrames(error: Error): Error {
+  const isOwn = (line: string) => /^\s+at .*packages[\\/]testing[\\/][\w-]+\.ts\b/.test(line);
+  const lines = (error.stack ?? '').split('\n');
+  return Object.assign(error, { stack: lines.filter((line) => !isOwn(line)).join('\n') });
+}

@@ -1,0 +1,49 @@
+import path from 'node:path';
+import type { Command } from 'commander';
+import { createProject } from '@tradewind/starter/create-project.ts';
+import { findDependency, parseDependency } from '@tradewind/starter/dependency.ts';
+import { addCommand } from '../command-help.ts';
+import { shellQuote } from '../completion/shell-quote.ts';
+import { writeResult, type CommandContext } from '../terminal.ts';
+
+interface Options {
+  name?: string;
+  from?: string;
+  json?: true;
+}
+
+const ROOT = path.resolve(import.meta.dirname, '../../..');
+
+/** `tradewind new`: writes a project to begin with. */
+export function newProject(program: Command, context: CommandContext): void {
+  addCommand(program, 'new <folder>', {
+    summary: 'write a small working project',
+    description:
+      'Writes a system of two services, with tests, a workload, an invariant and a README, into a new or empty folder. ' +
+      'The project depends on Tradewind as this command was installed: by a copy of its tarball, its git URL, or a link to its clone.',
+    examples: ['new hotel', 'new . --name hotel', 'new hotel --from ./tradewind.tgz'],
+    exits: { 0: 'written' },
+  })
+    .option('--name <name>', "of the package and the system (default: the folder's)")
+    .option(
+      '--from <source>',
+      'the tarball, git URL or clone of Tradewind to depend on (default: that of this command)',
+    )
+    .action((folder: string, { name, from, json }: Options) => {
+      const project = createProject(folder, from === undefined ? findDependency(ROOT) : parseDependency(from), name);
+      const place = /^\w[\w./-]*$/.test(folder) ? folder : shellQuote(project.folder);
+      writeResult(context, json, project, () =>
+        [
+          `Wrote the system ${project.name}, which takes Tradewind from ${project.tradewind}. Next:`,
+          '',
+          ...(project.folder === process.cwd() ? [] : [`  cd ${place}`]),
+          '  npm install',
+          '  npm test',
+          '  npx tradewind simulate --seeds 200',
+          '  npm start',
+          '',
+          'README.md explains the files, and leads to the tutorial.',
+        ].join('\n'),
+      );
+    });
+}

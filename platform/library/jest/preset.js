@@ -1,0 +1,29 @@
+// What `"jest": { "preset": "tradewind" }` sets. Jest loads modules by itself, so the hooks of platform/node do not reach it.
+// Jest loads this file in a Node.js as old as 20.
+import { readdirSync } from 'node:fs';
+import path from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
+const workspaces = ['packages', 'platform'].flatMap((group) =>
+  readdirSync(path.join(ROOT, group)).map((name) => [
+    `^@tradewind/${name}/(.+\\.ts)$`,
+    path.join(ROOT, group, name, '$1'),
+  ]),
+);
+
+export default {
+  transform: { '\\.[cm]?ts$': path.join(ROOT, 'platform/library/jest/transformer.js') },
+  // Of all that is installed, only TypeScript is transformed.
+  transformIgnorePatterns: ['/node_modules/.*(?<!\\.ts)$'],
+  moduleNameMapper: {
+    '^tradewind$': path.join(ROOT, 'platform/library/index.ts'),
+    '^tradewind/testing$': path.join(ROOT, 'platform/library/testing.ts'),
+    '^tradewind/(.+\\.ts)$': path.join(ROOT, 'packages/$1'),
+    ...Object.fromEntries(workspaces),
+  },
+  // The data folder of `tradewind start` holds no modules, and changes all the time.
+  modulePathIgnorePatterns: ['<rootDir>/\\.tradewind/'],
+  // A test that plays seeds takes longer than Jest's five seconds.
+  testTimeout: 120_000,
+};

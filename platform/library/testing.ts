@@ -1,0 +1,3 @@
+// What `import … from 'tradewind/testing'` gives. After a change, `make docs` writes generated/ anew.
+
+export { given } from '@tradewind/testing/given.ts';

@@ -1,0 +1,70 @@
+import { existsSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+
+/** How a new project gets Tradewind. */
+export type Dependency =
+  /** What npm can fetch or link by itself: a git URL, the URL of a tarball, a version, or the folder of a clone. */
+  | { type: 'spec'; spec: string }
+  /** A tarball on this machine. The project gets a copy, so that it also installs elsewhere. */
+  | { type: 'tarball'; file: string }
+  /** The installed files, where their source is unknown or gone. The project gets them as a tarball. */
+  | { type: 'installed'; folder: string };
+
+const GIT = /^(git[+:@]|github:|gitlab:|bitbucket:)|\.git(#.*)?$/;
+const VERSION_RANGE = /^[\^~]?\d/;
+
+/** @param root the real path of the Tradewind that runs. */
+export function findDependency(root: string): Dependency {
+  const at = root.lastIndexOf('/node_modules/');
+  if (at < 0) return { type: 'spec', spec: `file:${root}` };
+  const owner = root.slice(0, at);
+  const { declared = '', resolved = '', version } = readInstallation(owner, root.slice(at + 1));
+  if (GIT.test(resolved)) return { type: 'spec', spec: pinToCommit(declared, resolved) };
+  if (/^https?:/.test(declared)) return { type: 'spec', spec: declared };
+  if (VERSION_RANGE.test(declared) && version && !resolved.startsWith('file:')) return { type: 'spec', spec: version };
+  const file = path.resolve(owner, resolved.replace(/^file:/, ''));
+  return isTarball(resolved) && existsSync(file) ? { type: 'tarball', file } : { type: 'installed', folder: root };
+}
+
+/** What `--from` names: a tarball or a clone on this machine, or a URL. @throws Error in one line */
+export function parseDependency(given: string): Dependency {
+  if (GIT.test(given) && !existsSync(given)) return { type: 'spec', spec: given };
+  if (/^https?:\/\//.test(given)) return { type: 'spec', spec: given };
+  const file = path.resolve(given.replace(/^file:/, ''));
+  if (isTarball(file) && existsSync(file)) return { type: 'tarball', file };
+  if (readJson(path.join(file, 'package.json')).name === 'tradewind') return { type: 'spec', spec: `file:${file}` };
+  throw new Error(`${JSON.stringify(given)} is neither a tarball nor a clone of Tradewind, nor a git or https URL`);
+}
+
+/** The line of `.npmrc` without which npm 12 refuses a dependency, if it needs one. */
+export function permissionFor(spec: string): string | undefined {
+  if (spec.startsWith('file:')) return undefined;
+  if (GIT.test(spec)) return 'allow-git=root';
+  return /^https?:/.test(spec) ? 'allow-remote=root' : undefined;
+}
+
+/** What npm noted in the project that it installed into, which for `npx` is a folder of its cache. */
+function readInstallation(owner: string, place: string): { declared?: string; resolved?: string; version?: string } {
+  const { dependencies, devDependencies } = readJson(path.join(owner, 'package.json'));
+  const { packages } = readJson(path.join(owner, 'node_modules/.package-lock.json'));
+  return { ...Object(packages)[place], declared: { ...Object(devDependencies), ...Object(dependencies) }.tradewind };
+}
+
+/** For some hosts npm notes an ssh URL whatever it was given, so the URL as it was given comes first. */
+function pinToCommit(declared: string, resolved: string): string {
+  const [noted, commit] = resolved.split('#');
+  const [url] = GIT.test(declared) ? declared.split('#') : [noted];
+  return commit ? `${url}#${commit}` : `${url}`;
+}
+
+function isTarball(file: string): boolean {
+  return /\.(tgz|tar\.gz)$/.test(file);
+}
+
+function readJson(file: string): Record<string, unknown> {
+  try {
+    return Object(JSON.parse(readFileSync(file, 'utf8'))) as Record<string, unknown>;
+  } catch {
+    return {};
+  }
+}
