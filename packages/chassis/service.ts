@@ -28,6 +28,8 @@ export interface Service {
   start(): Promise<void>;
   /** Accepts no new work, finishes what is in progress, and releases leases. */
   stop(): Promise<void>;
+  /** Answers the requests that wait for news, so that they do not delay the closing of its port. */
+  interruptWaits?(): void;
   /** Why it cannot handle requests now; empty if it can. */
   unreadyReasons(): Promise<string[]>;
   /** More fields for the response of `/health/ready`. Never rejects. */

@@ -1,5 +1,5 @@
 import { count } from '@tradewind/chassis/config.ts';
-import { defaultClaims } from '@tradewind/chassis/auth/claims.ts';
+import { defaultClaims, LISTENER_ROLE } from '@tradewind/chassis/auth/claims.ts';
 import {
   addressesOf,
   databaseConfig,
@@ -59,6 +59,10 @@ const identityConfig = {
     .default(defaultClaims.customer)
     .describe('Role of customers; `*` makes everyone with a valid token a customer'),
   TOKENS_OPERATOR_ROLE: z.string().default(defaultClaims.operator).describe('Role of operators'),
+  TOKENS_LISTENER_ROLE: z
+    .string()
+    .default(LISTENER_ROLE)
+    .describe('Role of programs that read the log over HTTP, and may do nothing else'),
   OPERATIONS_JWKS_URL: z
     .url('must be a URL')
     .optional()

@@ -78,6 +78,7 @@ function createTokenVerifier(settings: Settings, { clock, logger }: ServiceRunti
     role: settings.TOKENS_ROLE_CLAIM,
     customer: settings.TOKENS_CUSTOMER_ROLE,
     operator: settings.TOKENS_OPERATOR_ROLE,
+    listener: settings.TOKENS_LISTENER_ROLE,
   };
   const own = createJoseTokenVerifier({
     keys: readKeysOption(settings, published),

@@ -18,6 +18,7 @@ import { describeCalls } from './http/calls.ts';
 import { createPublicDocument, type PublicApi } from './http/openapi.ts';
 import { createClientAddress } from './http/client-address.ts';
 import { toServiceHeaders } from './http/headers.ts';
+import { isLogRoute, LogReaders } from './http/log-readers.ts';
 import { Places } from './http/places.ts';
 import { createReadinessCheck } from './http/readiness.ts';
 
@@ -82,6 +83,7 @@ export function gateway(
   const find = createRouter<RoutedOperation>([...routes, ...ownOperations]);
   registerKeyMetrics(tokens, runtime.metrics);
   const ask = createAsk(http, runtime);
+  const logReaders = new LogReaders({ http, ask, clock, timeoutMs });
   let id: string | undefined;
 
   const forward = async (
@@ -89,13 +91,15 @@ export function gateway(
     raw: RawRequest,
     { trace, deadline, limits }: { trace: TraceContext; deadline: number; limits: Record<string, string> },
   ): Promise<RawResponse> => {
-    const leave = places.enter(entry.priority);
+    const readsLog = isLogRoute(entry);
+    const leave = readsLog ? () => undefined : places.enter(entry.priority);
     let rest: RawResponse['rest'];
     try {
       const client = clientAddress(raw);
       const caller = await admit(entry, raw, { client, limits });
       const headers = toServiceHeaders(raw.headers, caller, trace);
-      const answer = await ask(toServiceRequest(entry, raw, { headers, deadline, client }), caller);
+      const request = toServiceRequest(entry, raw, { headers, deadline, client });
+      const answer = await (readsLog ? logReaders.read(request, caller) : ask(request, caller));
       rest = answer.rest;
       return { ...answer, headers: endToEndHeaders(answer.headers) };
     } finally {
@@ -135,6 +139,7 @@ export function gateway(
     handler,
     start: () => Promise.resolve(),
     stop: () => Promise.resolve(),
+    interruptWaits: () => logReaders.interruptWaits(),
     async unreadyReasons() {
       reached ||= Object.values(await readiness()).includes('ready');
       return reached ? [] : ['no service was ready yet'];

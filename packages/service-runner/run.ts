@@ -149,7 +149,10 @@ function createComponents<M extends RunnableService>({
         listening.drain();
         return clock.sleep(settings.DRAIN_MS);
       },
-      onClose: () => shared?.leave(),
+      onClose() {
+ shared?.leave();
+ service?.interruptWaits?.();
+},
     },
   );
   return [

@@ -185,6 +185,7 @@ function toComponent(
       origins.set(service.name, server.url);
     },
     async stop() {
+      service.interruptWaits?.();
       await server?.stop();
       await service.stop();
     },

@@ -25,6 +25,8 @@ test.each<[string, object, Partial<ClaimMapping>, object | undefined]>([
     ada,
   ],
   ['with both roles', { sub: 'ann', role: ['customer', 'operator'] }, {}, ann],
+  ['of a listener', { sub: 'bi', role: ['customer', 'tradewind-listener'] }, {}, { role: 'listener', name: 'bi' }],
+  ["with a provider's own role called listener", { sub: 'ada', role: 'listener' }, { customer: '*' }, ada],
   ['without a role, where every bearer is a customer', { sub: 'ada' }, { customer: '*' }, ada],
   ['without a role', { sub: 'ada' }, {}, undefined],
   ['with a role that only begins like one', { sub: 'ada', role: 'operators' }, {}, undefined],

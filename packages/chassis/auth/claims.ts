@@ -9,19 +9,26 @@ export interface ClaimMapping {
   /** Role that makes the bearer a customer; `*` makes everyone with a valid token a customer. */
   customer: string;
   operator: string;
+  /** Default: `LISTENER_ROLE`. */
+  listener?: string;
 }
+
+/** The role has a prefix, since an identity provider may already give the role `listener` to people who must not read the log. */
+export const LISTENER_ROLE = 'tradewind-listener';
 
 export const defaultClaims: ClaimMapping = { id: 'sub', role: 'role', customer: 'customer', operator: 'operator' };
 
 /**
- * The caller that a token names: an operator if it has both roles, undefined if a claim is missing or has no known
- * role.
+ * The caller that a token names: of several roles, operator counts first and customer last. Undefined if a claim is
+ * missing or has no known role.
  */
-export function callerFromClaims(payload: object, { id, role, customer, operator }: ClaimMapping): Caller | undefined {
+export function callerFromClaims(payload: object, mapping: ClaimMapping): Caller | undefined {
+  const { id, role, customer, operator, listener = LISTENER_ROLE } = mapping;
   const subject = findClaim(payload, id);
   if (typeof subject !== 'string' || subject === '' || !subject.isWellFormed()) return undefined;
   const roles = [findClaim(payload, role)].flat();
   if (roles.includes(operator)) return { role: 'operator', name: subjectToId(subject) };
+  if (roles.includes(listener)) return { role: 'listener', name: subjectToId(subject) };
   return customer === '*' || roles.includes(customer)
     ? { role: 'customer', customerId: subjectToId(subject) }
     : undefined;

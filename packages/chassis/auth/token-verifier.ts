@@ -1,5 +1,6 @@
 import { errorCatalogue } from '@tradewind/messages/errors.ts';
 import type { Caller } from '../http/route.ts';
+import type { LISTENER_ROLE } from './claims.ts';
 
 /** Verifies bearer tokens. */
 export interface TokenVerifier {
@@ -19,7 +20,7 @@ export type KeysState = 'current' | 'outdated' | 'missing';
 /** Claims about the bearer, in addition to `iss`, `aud` and `exp`. */
 export interface TokenClaims {
   sub: string;
-  role: 'customer' | 'operator';
+  role: 'customer' | 'operator' | typeof LISTENER_ROLE;
 }
 
 export type TokenRejectionReason =

@@ -3,7 +3,7 @@ import { bearerChallenge } from './bearer-challenge.ts';
 import { Problem } from './problem.ts';
 import type { Caller, Route } from './route.ts';
 
-/** The value of `x-caller`: `customer:ID`, `operator:NAME` or `service:NAME`; undefined for an anonymous caller. */
+/** The value of `x-caller`: `customer:ID`, `operator:NAME`, `listener:NAME` or `service:NAME`; undefined for an anonymous caller. */
 export function encodeCaller(caller: Caller): string | undefined {
   switch (caller.role) {
     case 'anonymous':
@@ -11,9 +11,9 @@ export function encodeCaller(caller: Caller): string | undefined {
     case 'customer':
       return `customer:${caller.customerId}`;
     case 'operator':
-      return `operator:${caller.name}`;
+    case 'listener':
     case 'service':
-      return `service:${caller.name}`;
+      return `${caller.role}:${caller.name}`;
   }
 }
 
@@ -26,7 +26,7 @@ export function decodeCaller(header: string | undefined): Caller {
   const [role, name = ''] = splitAtColon(header);
   if (id.safeParse(name).success) {
     if (role === 'customer') return { role, customerId: name };
-    if (role === 'operator' || role === 'service') return { role, name };
+    if (role === 'operator' || role === 'listener' || role === 'service') return { role, name };
   }
   throw new Problem('token-invalid', 'The header x-caller is malformed.');
 }

@@ -2,11 +2,12 @@ import type { z } from 'zod';
 import type { VersionCheck } from './preconditions.ts';
 import type { RawRequest } from './raw.ts';
 
-/** Who calls. `service` is another service of the platform. */
+/** Who calls. `service` is another service of the platform; `listener` is a program that reads the log. */
 export type Caller =
   | { role: 'anonymous' }
   | { role: 'customer'; customerId: string }
   | { role: 'operator'; name: string }
+  | { role: 'listener'; name: string }
   | { role: 'service'; name: string };
 
 export type Role = Caller['role'];

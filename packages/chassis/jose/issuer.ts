@@ -10,6 +10,7 @@ import {
   type JSONWebKeySet,
   type JWK,
 } from 'jose';
+import { LISTENER_ROLE } from '../auth/claims.ts';
 import { tokenErrors, type TokenClaims } from '../auth/token-verifier.ts';
 import type { Clock } from '../clock.ts';
 
@@ -25,7 +26,7 @@ export interface LocalIssuerOptions extends IssuerIdentity {
   folder: string;
 }
 
-export type TokenSubject = { customer: string } | { operator: string };
+export type TokenSubject = { customer: string } | { operator: string } | { listener: string };
 
 /** Issues tokens for local use; in production an identity provider does. */
 export interface LocalIssuer {
@@ -74,11 +75,7 @@ async function createIssuer(
     jwks: { keys: [{ ...publicKey, kid, alg: ALGORITHM, use: 'sig' }] },
     issue(subject, ttlMs = 3_600_000) {
       const now = Math.floor(clock.now() / 1000);
-      const claims: TokenClaims =
-        'customer' in subject
-          ? { sub: subject.customer, role: 'customer' }
-          : { sub: subject.operator, role: 'operator' };
-      return new SignJWT({ ...claims })
+      return new SignJWT({ ...claimsOf(subject) })
         .setProtectedHeader({ alg: ALGORITHM, kid })
         .setIssuer(issuer)
         .setAudience(audience)
@@ -87,6 +84,12 @@ async function createIssuer(
         .sign(key);
     },
   };
+}
+
+function claimsOf(subject: TokenSubject): TokenClaims {
+  if ('customer' in subject) return { sub: subject.customer, role: 'customer' };
+  if ('listener' in subject) return { sub: subject.listener, role: LISTENER_ROLE };
+  return { sub: subject.operator, role: 'operator' };
 }
 
 function requireEd25519(key: JWK): JWK {

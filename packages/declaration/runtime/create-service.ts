@@ -16,6 +16,7 @@ import { registerQueueMetrics } from '@tradewind/tasks/metrics.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
 import { z } from 'zod';
 import { taskTopologyOf, topicsOf } from '../access.ts';
+import { createFeed } from '../feed/route.ts';
 import type { CreatedPart, Part, PartContext, Port } from '../part.ts';
 import { isPort } from '../parts/port.ts';
 import { isSettings } from '../parts/settings.ts';
@@ -54,7 +55,8 @@ export function createService(
   runtime: ServiceRuntime,
   settings: SettingValues = readSettings(declared, {}),
 ): Service {
-  const created = createParts(declared, ports, runtime, { ...defaultsOf(declared), ...settings });
+  const parts = createParts(declared, ports, runtime, { ...defaultsOf(declared), ...settings });
+  const created = [...parts, createFeed(declared, ports.log)];
   const { store, tasks } = ports;
   const { queues } = taskTopologyOf(declared);
   if (tasks && queues.length > 0) registerQueueMetrics(queues, { tasks, ...runtime });

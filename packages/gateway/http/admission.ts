@@ -8,6 +8,7 @@ import type { RateLimiter } from '@tradewind/resilience/rate-limiter.ts';
 import type { Rate } from '@tradewind/resilience/token-buckets.ts';
 import { authenticate } from './authenticate.ts';
 import { clientNetwork } from './client-address.ts';
+import { isLogRoute } from './log-readers.ts';
 import { createRateLimitHeaders } from './rate-limit-headers.ts';
 
 export interface AdmissionOptions {
@@ -28,7 +29,7 @@ interface Arrival {
 
 /**
  * Checks token, rate limit and size of each request.
- * @returns a function that throws Problem `token-missing` · `token-invalid` · `rate-limited` · `body-too-large`
+ * @returns a function that throws Problem `token-missing` · `token-invalid` · `forbidden` · `rate-limited` · `body-too-large`
  */
 export function createAdmission({ tokens, limiter, rate, bodyLimit }: AdmissionOptions) {
   const describeLimit = createRateLimitHeaders(rate);
@@ -42,6 +43,8 @@ export function createAdmission({ tokens, limiter, rate, bodyLimit }: AdmissionO
       throw new Problem('rate-limited', 'You sent too many requests.', {
         headers: { 'retry-after': String(Math.ceil(state.retryAfterMs / 1000)) },
       });
+    if (caller.role === 'listener' && !entry.tokenOptional && !isLogRoute(entry))
+      throw new Problem('forbidden', 'The role listener may only read the log.');
     if (body.length > bodyLimit) throw new Problem('body-too-large', `The body is larger than ${bodyLimit} bytes.`);
     return caller;
   };

@@ -7,7 +7,11 @@ import { listOffsets } from './positions.ts';
 import { decodeRecord } from './record.ts';
 
 const READ_CHANNEL = 'read';
-const PARTITION_BYTES = 4_000_000;
+/** A fetch asks for this much for each wanted record, so that a short read does not decode megabytes. */
+const RECORD_BYTES = 2_000;
+const MAX_FETCH_BYTES = 4_000_000;
+/** A read of large records ends early after this much. */
+const MAX_READ_BYTES = 8_000_000;
 
 /** Reads one partition outside of any group, from an offset or the first retained record. @throws CodedError */
 export async function readPartition(
@@ -18,8 +22,10 @@ export async function readPartition(
 ): Promise<LogRecord[]> {
   await cluster.requirePartition(of);
   const records: LogRecord[] = [];
-  for (let at = from, more = true; more && records.length < limit;) {
-    const page = await cluster.retry(() => fetchPage(cluster, of, at));
+  const maxBytes = Math.min(MAX_FETCH_BYTES, limit * RECORD_BYTES);
+  for (let at = from, bytes = 0, more = true; more && records.length < limit && bytes < MAX_READ_BYTES;) {
+    const page = await cluster.retry(() => fetchPage(cluster, of, at, maxBytes));
+    bytes += page.bytes;
     records.push(...page.records);
     [at, more] = [page.next, page.more];
   }
@@ -28,20 +34,21 @@ export async function readPartition(
 
 interface RecordPage {
   records: LogRecord[];
+  bytes: number;
   next: number;
   more: boolean;
 }
 
-async function fetchPage(cluster: KafkaCluster, of: TopicPartition, from: number): Promise<RecordPage> {
-  const wanted = [{ ...of, from, maxBytes: PARTITION_BYTES }];
+async function fetchPage(cluster: KafkaCluster, of: TopicPartition, from: number, maxBytes: number): Promise<RecordPage> {
+  const wanted = [{ ...of, from, maxBytes }];
   const [answer] = await cluster.callLeaders(
     wanted,
-    (connection) => connection.fetch({ maxWaitMs: 0, maxBytes: PARTITION_BYTES, wanted }),
+    (connection) => connection.fetch({ maxWaitMs: 0, maxBytes, wanted }),
     READ_CHANNEL,
   );
   if (answer?.error === 'OFFSET_OUT_OF_RANGE') {
     const first = (await listOffsets(cluster, [of], EARLIEST)).values().next().value ?? 0;
-    return { records: [], next: first, more: from < first };
+    return { records: [], bytes: 0, next: first, more: from < first };
   }
   if (!answer || answer.error !== 'NONE') {
     cluster.forgetTopic(of.topic);
@@ -53,5 +60,6 @@ async function fetchPage(cluster: KafkaCluster, of: TopicPartition, from: number
 function toRecordPage(of: TopicPartition, answer: FetchedPartition, from: number): RecordPage {
   const fresh = answer.records.filter(({ offset }) => offset >= from);
   const next = Math.max(from, answer.next ?? 0);
-  return { records: fresh.map((each) => decodeRecord(of, each)), next, more: next > from && next < answer.end };
+  const bytes = fresh.reduce((sum, { value }) => sum + (value?.length ?? 0), 0);
+  return { records: fresh.map((each) => decodeRecord(of, each)), bytes, next, more: next > from && next < answer.end };
 }

@@ -8,7 +8,8 @@ import { UserError, writeResult, type CommandContext } from '../terminal.ts';
 
 interface Options {
   customer?: string;
-  role?: 'operator';
+  role?: 'operator' | 'listener';
+  name: string;
   ttl: number;
   json?: true;
 }
@@ -21,24 +22,28 @@ export function token(program: Command, context: CommandContext): void {
     examples: [
       'token --customer c-17',
       'token --role operator --ttl 8h',
+      'token --role listener --name billing --ttl 24h',
       'token --role operator --json | jq -r .token',
     ],
     exits: { 0: 'printed' },
   })
     .option('--customer <id>', 'for this customer, who sees their own orders only')
     .addOption(
-      new Option('--role <role>', 'for an operator, who sees everything').choices(['operator']).conflicts('customer'),
+      new Option('--role <role>', 'for an operator, who sees everything, or a listener, which only reads the log').choices(['operator', 'listener']).conflicts('customer'),
     )
+.addOption(new Option('--name <name>', 'of the operator or listener; each has limits of its own').default('cli').conflicts('customer'))
     .addOption(new Option('--ttl <duration>', 'how long it is valid').argParser(parseDuration).default(3_600_000, '1h'))
-    .action(async ({ customer, role, ttl, json }: Options, command: Command) => {
+    .action(async ({ ttl, json, ...bearer }: Options, command: Command) => {
       const issuer = await openIssuer(resolveTarget(command, context), context.env);
-      const issued = await issuer.issue(subjectOf(customer, role), ttl);
+      const issued = await issuer.issue(subjectOf(bearer), ttl);
       writeResult(context, json, { token: issued }, () => issued);
     });
 }
 
-function subjectOf(customer: string | undefined, role: 'operator' | undefined): TokenSubject {
+function subjectOf({ customer, role, name }: Pick<Options, 'customer' | 'role' | 'name'>): TokenSubject {
   if (customer !== undefined) return { customer };
-  if (role === 'operator') return { operator: 'cli' };
-  throw new UserError('say for whom: --customer ID or --role operator');
+  if (name === '') throw new UserError('--name must not be empty');
+  if (role === 'operator') return { operator: name };
+  if (role === 'listener') return { listener: name };
+  throw new UserError('say for whom: --customer ID or --role operator, or --role listener');
 }

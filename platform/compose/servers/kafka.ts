@@ -63,7 +63,7 @@ function serviceAcls(declared: DeclaredService): KafkaAcl[] {
       user: service,
       resource: 'topic',
       name,
-      operations: ['write', 'describe', 'describe-configs'],
+      operations: ['write', 'read', 'describe', 'describe-configs'],
     })),
     ...log.reads.map((name): KafkaAcl => ({
       user: service,

@@ -1,0 +1,26 @@
+import { createCursorCodec, type CursorCodec } from '@tradewind/chassis/http/cursor.ts';
+import { Problem } from '@tradewind/chassis/http/problem.ts';
+import type { PartitionEnds } from '@tradewind/log/port.ts';
+
+/** The next offset to read, by partition. */
+export type Offsets = number[];
+
+/** A cursor names its service, so that one topic is never read from the offsets of another. */
+export function createFeedCursor(service: string): CursorCodec<Offsets> {
+  return createCursorCodec({
+    write: (offsets) => `${service}:${offsets.join(',')}`,
+    read: (text) => /^[^:]+:(\d{1,15}(?:,\d{1,15})*)$/.exec(text)?.[1]?.split(',').map(Number),
+  });
+}
+
+/**
+ * Where to go on in each partition that the topic has now. A partition that is newer than the cursor is read from 0.
+ * @throws Problem `cursor-gone` if going on would skip records
+ */
+export function resume(offsets: Offsets, ends: PartitionEnds[]): Offsets {
+  const isAhead = offsets.length > ends.length || ends.some(({ partition, next }) => (offsets[partition] ?? 0) > next);
+  if (isAhead) throw new Problem('cursor-gone', 'The cursor is beyond the end of the log: it belongs to another one.');
+  if (ends.some(({ partition, first }) => (offsets[partition] ?? 0) < first))
+    throw new Problem('cursor-gone', 'Events after the cursor have been deleted by the retention of the topic.');
+  return ends.map(({ partition }) => offsets[partition] ?? 0);
+}

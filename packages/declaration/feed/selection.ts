@@ -1,0 +1,62 @@
+import { requestInvalid } from '@tradewind/chassis/http/validation.ts';
+import { parseWireType } from '@tradewind/messages/codec.ts';
+import type { EventType } from '@tradewind/messages/contract.ts';
+import type { MessageDefinition } from '@tradewind/messages/define-message.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+
+/** The event as a reader gets it; undefined if the reader does not want it. */
+export type Select = (event: Envelope) => Envelope | undefined;
+
+export interface Wanted {
+  /** Wire types, with or without a version. None means all. */
+  types: string[];
+  upcast: boolean;
+}
+
+/**
+ * A version in a type says how far to upcast. It never filters: an event of a newer version comes as it was written.
+ * @throws Problem `request-invalid` for a type that the topic does not have
+ */
+export function createSelection(offered: readonly EventType[], { types, upcast }: Wanted): Select {
+  const definitions = offered.map(({ definition }) => definition);
+  const targets = types.length > 0 ? types.map((type) => findTarget(type, definitions)) : definitions.map(newest);
+  const byType = new Map(targets.map((target) => [target.definition.type, target]));
+  return (event) => {
+    const target = byType.get(parseWireType(event.type).type);
+    if (!target) return types.length > 0 ? undefined : event;
+    return upcast ? upcastTo(target, event) : event;
+  };
+}
+
+interface Target {
+  definition: MessageDefinition;
+  version: number;
+}
+
+function newest(definition: MessageDefinition): Target {
+  return { definition, version: definition.version };
+}
+
+function findTarget(wanted: string, definitions: MessageDefinition[]): Target {
+  const whole = definitions.find(({ type }) => type === wanted);
+  if (whole) return newest(whole);
+  const { type, version } = parseWireType(wanted);
+  const definition = definitions.find((each) => each.type === type);
+  if (definition && Number.isInteger(version) && version >= 1 && version <= definition.version)
+    return { definition, version };
+  const known = definitions.map((each) => `${each.type}.v${each.version}`).join(', ');
+  throw requestInvalid([{ pointer: '/query/type', detail: `This topic has no such type. Its newest are ${known}.` }]);
+}
+
+/** An event whose upcaster throws comes as it was written, since a reader could never get past it otherwise. */
+function upcastTo({ definition, version }: Target, event: Envelope): Envelope {
+  const written = parseWireType(event.type).version;
+  if (!(written >= 1 && written < version)) return event;
+  try {
+    let { data } = event;
+    for (const step of definition.upcasters.slice(written - 1, version - 1)) data = step(data as never);
+    return { ...event, type: `${definition.type}.v${version}`, data };
+  } catch {
+    return event;
+  }
+}
