@@ -18,7 +18,7 @@ export CLUSTER CONTEXT NAMESPACE
 export DOCKER_BUILDKIT := 1
 export LOAD E2E_KEEP E2E_SHORT E2E_LOGS KAFKA_PORT RABBITMQ_PORT RABBITMQ_MANAGEMENT_PORT POSTGRES_PORT
 
-.PHONY: help demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak e2e-rate simulate packages test test-scenarios release-check test-brokers test-packages compat compat-surface compat-planted compat-add compat-behaviour compat-rolling lint docs schemas bench figures clean
+.PHONY: help demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak e2e-rate simulate packages test test-scenarios release-check test-brokers test-packages test-insights compat compat-surface compat-planted compat-add compat-behaviour compat-rolling lint docs schemas bench figures clean
 
 help: ## print this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-17s %s\n", $$1, $$2 }' Makefile
@@ -117,6 +117,14 @@ test-packages: ## what is packed, installed elsewhere and used
 	@./scripts/install complete
 	@npm run --silent test:packages
 
+test-insights: examples/insights/.venv/installed ## lint, types and tests of the listener in Python, examples/insights (needs Python 3.11 or newer)
+	@cd examples/insights && .venv/bin/ruff format --check --quiet . && .venv/bin/ruff check . && .venv/bin/mypy && .venv/bin/pytest --quiet
+
+examples/insights/.venv/installed: examples/insights/requirements.txt examples/insights/requirements-dev.txt
+	@python3 -c 'import sys; sys.exit(sys.version_info < (3, 11))' || { echo 'This needs Python 3.11 or newer as python3.' >&2; exit 2; }
+	@cd examples/insights && python3 -m venv --clear .venv && .venv/bin/pip install --quiet --no-compile --disable-pip-version-check --requirement requirements-dev.txt
+	@touch $@
+
 compat: compat-surface compat-behaviour ## programs that were written against a release still work: docs/compatibility.md
 
 compat-surface: compat/node_modules/.installed ## today's APIs, messages, commands, variables, metrics, charts and exports contain each release's (alerts need helm)
@@ -181,4 +189,4 @@ figures: ## draw the dashboards' queries while a replica and a gateway fail, int
 	@cd bench && npm ci --no-audit --no-fund --loglevel=error >/dev/null && ../$(NODE) figures/main.ts
 
 clean: ## remove installed packages and the demo's data (after down-compose: the containers' passwords are there)
-	rm -rf node_modules bench/node_modules compat/node_modules packages/*/dist .cache .packages .tradewind .sbom
+	rm -rf node_modules bench/node_modules compat/node_modules packages/*/dist .cache .packages .tradewind .sbom examples/insights/.venv

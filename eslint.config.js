@@ -32,6 +32,7 @@ export default tseslint.config(
       'platform/library/generated/',
       '.tradewind/',
       '.cache/',
+      '**/.venv/',
       'bench/node_modules/',
       'docs/',
     ],

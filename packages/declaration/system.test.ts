@@ -44,6 +44,8 @@ test('topics, queues, databases, rights, routes and the order of the start deriv
     routes: [
       { method: 'POST', path: '/lamps/{id}/on', service: 'lamps', idempotent: true },
       { method: 'GET', path: '/lamps/{id}', service: 'lamps', tokenOptional: true },
+      { method: 'GET', path: '/log/lamps', service: 'lamps' },
+      { method: 'GET', path: '/log/rooms', service: 'rooms' },
     ],
   });
 });

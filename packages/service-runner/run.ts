@@ -150,9 +150,9 @@ function createComponents<M extends RunnableService>({
         return clock.sleep(settings.DRAIN_MS);
       },
       onClose() {
- shared?.leave();
- service?.interruptWaits?.();
-},
+        shared?.leave();
+        service?.interruptWaits?.();
+      },
     },
   );
   return [

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { Command, CommanderError, Option } from 'commander';
+import { asyncApi } from './commands/asyncapi.ts';
 import { completion } from './commands/completion.ts';
 import { customers } from './commands/customers.ts';
 import { deadLetters } from './commands/dead-letters.ts';
@@ -42,6 +43,7 @@ const commands = [
   ledger,
   logLevel,
   token,
+  asyncApi,
   completion,
 ];
 

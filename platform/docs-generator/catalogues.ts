@@ -3,7 +3,6 @@ import { configErrors } from '@tradewind/chassis/config.ts';
 import { httpErrors } from '@tradewind/chassis/http/client.ts';
 import { listenErrors } from '@tradewind/chassis/http/express/listen.ts';
 import { generalProblems, type ProblemKinds } from '@tradewind/chassis/http/problem.ts';
-import { feedProblems } from '@tradewind/declaration/feed/route.ts';
 import { inspect } from '@tradewind/declaration/manifest.ts';
 import { storeErrors } from '@tradewind/event-store/port.ts';
 import { declarationErrors } from '@tradewind/messages/declaration-error.ts';
@@ -27,10 +26,8 @@ export const problems: Record<string, ProblemKinds> = {
   ...Object.fromEntries(
     shop.services
       .map(inspect)
-      .map(({ name, problems }) => [name, Object.entries(problems).filter(([code]) => !(code in feedProblems))] as const)
-      .flatMap(([name, own]) => (own.length > 0 ? [[name, Object.fromEntries(own)]] : [])),
+      .flatMap(({ name, problems = {} }) => (Object.keys(problems).length > 0 ? [[name, problems]] : [])),
   ),
-  'Cursors': feedProblems,
 };
 
 /** What packages and services throw inside; the test beside this holds the list complete. */

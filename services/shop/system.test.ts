@@ -77,12 +77,11 @@ const shop = await loadSystem(fileURLToPath(new URL('./system.ts', import.meta.u
 const manifest = manifestOf(shop);
 const released = shop.services.filter(({ name }) => name in releasedRights);
 
-test('the released services have the released public routes, and no others', () => {
+test('the released services have the released public routes, and besides them only the log', () => {
   const byOperation = (routes: PublicRoute[]) =>
     Object.fromEntries(routes.map((each) => [`${each.method} ${each.path}`, each]));
-  expect(byOperation(manifest.routes.filter(({ service }) => service in releasedRights))).toEqual(
-    byOperation(releasedRoutes),
-  );
+  const routes = manifest.routes.filter(({ service, path }) => service in releasedRights && path !== `/log/${service}`);
+  expect(byOperation(routes)).toEqual(byOperation(releasedRoutes));
 });
 
 test('the released services have the released rights, and beyond them read only the topics of added services', () => {

@@ -1,6 +1,9 @@
+import { createRequire } from 'node:module';
 import { expect, test } from '@jest/globals';
+import { encode } from '@tradewind/messages/codec.ts';
 import { contract, type CommandType } from '@tradewind/messages/contract.ts';
 import { versions } from '@tradewind/messages/versions.ts';
+import Ajv from 'ajv';
 import { z } from 'zod';
 import { part } from '../parts/custom.ts';
 import { service } from '../service.ts';
@@ -9,12 +12,19 @@ import { asyncApiOf } from './asyncapi.ts';
 import { messageSchemasOf } from './message-schemas.ts';
 
 const loan = z.object({ bookId: z.string() });
+const section = z.object({
+  at: z.tuple([z.int(), z.string()]),
+  get below() {
+    return z.array(section);
+  },
+});
 const fanout = (name: string) => ({ schema: loan, exchange: { name, kind: 'fanout' as const } });
 const shelves = contract('shelves', {
   commands: { Release: loan, Moved: fanout('library.moves'), Lost: fanout('library.losses') },
   events: {
     Lent: versions(loan).next(loan.extend({ days: z.int().default(14) }), (old) => ({ ...old, days: 14 })),
     Released: loan,
+    Sorted2: section,
   },
 });
 const fees = contract('fees', {
@@ -74,6 +84,7 @@ test('a topic carries every version of its events, and messages of one name are 
     'Lent.v1',
     'Lent.v2',
     'shelves.Released.v1',
+    'Sorted2.v1',
   ]);
   expect(document.components.messages['fees.Released.v1']?.name).toBe('tradewind.fees.released.v1');
   expect(document.channels['tradewind.desk']).toBeUndefined();
@@ -88,18 +99,42 @@ test('an exchange has the routing key of its command as its address, and names t
   expect(document.channels['library.moves']).toMatchObject({ address: null });
 });
 
-test('every reference leads into the document or to a schema file', () => {
-  const files = messageSchemasOf(library);
+test('every reference leads into the document', () => {
   const resolve = (pointer: string) =>
-    pointer.startsWith('./schemas/')
-      ? files.get(pointer.slice('./schemas/'.length))
-      : pointer
-          .split('/')
-          .slice(1)
-          .reduce<unknown>((value, key) => (value as Record<string, unknown> | undefined)?.[key], document);
+    pointer
+      .split('/')
+      .reduce<unknown>((value, key) => (value as Record<string, unknown> | undefined)?.[key], { '#': document });
   const pointers = [...JSON.stringify(document).matchAll(/"\$ref":"([^"]+)"/g)].map(([, pointer]) => pointer!);
   expect(pointers.length).toBeGreaterThan(40);
   expect(pointers.filter((pointer) => resolve(pointer) === undefined)).toEqual([]);
+});
+
+test("the document is valid by AsyncAPI's own schema", () => {
+  const official = createRequire(import.meta.url)('@asyncapi/specs/schemas/3.0.0-without-$id.json') as object;
+  const validate = new Ajv({ meta: false, validateSchema: false, format: false, logger: false }).compile(official);
+  expect([validate(document), validate.errors]).toEqual([true, null]);
+  expect(validate({ ...document, servers: { kafka: { host: 'kafka' } } })).toBe(false);
+});
+
+test('the payload of a message accepts an event with any id and nested data, and refuses wrong data', () => {
+  const ajv = new Ajv({ validateSchema: false, logger: false }).addSchema(document, 'document');
+  const validate = ajv.compile({ $ref: 'document#/components/messages/Sorted2.v1/payload' });
+  const id = 'Straße 7: ' + 'x'.repeat(100);
+  const attributes = { id: '1', source: '/tradewind/shelves2', partitionkey: id, correlationid: id, causationid: '0' };
+  const event = (data: object) => ({
+    ...encode(shelves.Sorted2.definition, data, { ...attributes, now: 0 }),
+    subject: id,
+  });
+  expect(validate(event({ at: [1, 'a'], below: [{ at: [2, 'b'], below: [] }] }))).toBe(true);
+  expect(validate(event({ at: [1, 'a'], below: [{ at: ['b', 2], below: [] }] }))).toBe(false);
+});
+
+test('a topic names its servers with their login, and an event the key and header of its record', () => {
+  expect(document).toMatchObject({
+    servers: { kafka: { security: [{ $ref: '#/components/securitySchemes/scram' }] } },
+    channels: { 'tradewind.fees': { servers: [{ $ref: '#/servers/kafka' }, { $ref: '#/servers/kafka-compose' }] } },
+    components: { messages: { 'Lent.v1': { bindings: { kafka: { key: {} } }, headers: { properties: {} } } } },
+  });
 });
 
 test('a schema describes what a consumer accepts: a field with a default may be left out', () => {

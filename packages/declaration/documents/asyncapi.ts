@@ -1,7 +1,9 @@
 import { CONTENT_TYPE } from '@tradewind/messages/envelope.ts';
 import type { System } from '../system.ts';
 import { channelsOf, shortName } from './channels.ts';
-import { ENVELOPE_FILE, messagesOf, versionsOf, type Message } from './message-schemas.ts';
+import { componentSchemasOf, ENVELOPE, schemaReference } from './component-schemas.ts';
+import { messagesOf, versionsOf, type Message } from './message-schemas.ts';
+import { securitySchemes, servers, serversOf } from './servers.ts';
 
 /** The `info` of the document. */
 export interface AsyncApiInfo {
@@ -11,10 +13,30 @@ export interface AsyncApiInfo {
   license?: { name: string; url?: string };
 }
 
-/**
- * The AsyncAPI 3 document of everything that the services of a system send to each other. It refers to the files of
- * `messageSchemasOf` in a folder `schemas` beside it.
- */
+const DESCRIPTION = `Events are on Kafka, commands on RabbitMQ. Every message is a CloudEvents 1.0 envelope as JSON in UTF-8 (structured mode). Its \`type\` names the schema of its \`data\`.
+
+A listener can rely on this:
+
+- Every committed event reaches its topic at least once. A repeated event has the same \`id\`: keep the ids that you have handled.
+- The key of a record is the \`partitionkey\` of its event. Events of one key are in one partition, and their first occurrences are in the order of their stream. There is no order across keys or topics.
+- A topic keeps all events, each in the version that it was written in. A version never changes its meaning. Handle every version of the types that you need.
+- New types, attributes and optional fields may appear. Ignore those that you do not know, even where a schema says \`additionalProperties: false\`.
+- A listener may read the topics that it was declared with, in the consumer group that has its name, or in groups that start with its name and a dot. Ask Kafka for the number of partitions.
+
+Without a Kafka client, read the topic \`tradewind.SERVICE\` at the gateway: \`GET /log/SERVICE\`, which \`/openapi.json\` describes.`;
+
+/** What the record of an event has besides its value. */
+const KAFKA_RECORD = {
+  headers: { type: 'object', properties: { 'content-type': { type: 'string', const: CONTENT_TYPE } } },
+  bindings: {
+    kafka: {
+      key: { type: 'string', description: 'The partitionkey of the event, in UTF-8.' },
+      bindingVersion: '0.5.0',
+    },
+  },
+};
+
+/** The AsyncAPI 3 document of everything that the services of a system send to each other. It refers to no other file. */
 export function asyncApiOf(
   system: System,
   { title = `${system.name} messages`, version, license }: AsyncApiInfo,
@@ -26,7 +48,10 @@ export function asyncApiOf(
     messages.flatMap((each) => versionsOf(each).map((one) => idOf(each, one.version)));
   const channelEntries = channels.map(({ id, fields: { bindings, ...fields }, messages }) => {
     const references = idsOf(messages).map((name) => [name, { $ref: `#/components/messages/${name}` }] as const);
-    return [id, { ...fields, messages: Object.fromEntries(references), bindings }] as const;
+    return [
+      id,
+      { ...fields, servers: serversOf(bindings), messages: Object.fromEntries(references), bindings },
+    ] as const;
   });
   const operationEntries = channels.flatMap((channel) =>
     channel.operations.map(({ id, action, summary, messages }) => {
@@ -43,27 +68,29 @@ export function asyncApiOf(
     info: {
       title,
       version,
-      description:
-        'Events on the log, commands on the task broker. Every message is a CloudEvents 1.0 envelope in JSON, which may have further extension attributes; the schema of its data is named by its type.',
+      description: DESCRIPTION,
       ...(license && { license }),
     },
     defaultContentType: CONTENT_TYPE,
+    servers,
     channels: Object.fromEntries(channelEntries),
     operations: Object.fromEntries(operationEntries),
-    components: { messages: Object.fromEntries(messageEntries) },
+    components: { messages: Object.fromEntries(messageEntries), schemas: componentSchemasOf(all), securitySchemes },
   };
 }
 
-function describeMessage({ type, definition }: Message, wireType: string): object {
+function describeMessage({ kind, type, definition }: Message, wireType: string): object {
   return {
     name: wireType,
     title: type,
     summary: definition.summary,
     contentType: CONTENT_TYPE,
+    correlationId: { location: '$message.payload#/correlationid' },
+    ...(kind === 'event' && KAFKA_RECORD),
     payload: {
       allOf: [
-        { $ref: `./schemas/${ENVELOPE_FILE}` },
-        { type: 'object', properties: { type: { const: wireType }, data: { $ref: `./schemas/${wireType}.json` } } },
+        schemaReference(ENVELOPE),
+        { type: 'object', properties: { type: { const: wireType }, data: schemaReference(wireType) } },
       ],
     },
   };

@@ -3,7 +3,7 @@ import { envelopeSchema } from '@tradewind/messages/envelope-schema.ts';
 import { z } from 'zod';
 import type { System } from '../system.ts';
 
-export const ENVELOPE_FILE = 'envelope.json';
+const ENVELOPE_FILE = 'envelope.json';
 
 export type Message = EventType | CommandType;
 

@@ -167,9 +167,9 @@ describe('on PostgreSQL', () => {
   const logs: Log[] = [];
   let database: Awaited<ReturnType<typeof testDatabase>> | undefined;
   afterAll(async () => {
- await Promise.all(logs.map((log) => log.close()));
- await database?.drop();
-});
+    await Promise.all(logs.map((log) => log.close()));
+    await database?.drop();
+  });
 
   test('a reader that changes between replicas misses nothing while writers race and connections are cut', async () => {
     const { url } = (database = await testDatabase());
@@ -198,7 +198,9 @@ describe('on PostgreSQL', () => {
     const [replicas, seeded, read] = [logs.map(serve), seededRandom(1), [] as Envelope[]];
     for (let cursor = '', done = false; !done;) {
       const wasWritten = written;
-      const page = await replicas[Math.floor(seeded.next() * 3)]!(`limit=${1 + Math.floor(seeded.next() * 20)}${cursor}`);
+      const page = await replicas[Math.floor(seeded.next() * 3)]!(
+        `limit=${1 + Math.floor(seeded.next() * 20)}${cursor}`,
+      );
       expect([200, 503]).toContain(page.status);
       // One answer in ten is lost on its way.
       if (page.status !== 200 || seeded.next() < 0.1) continue;

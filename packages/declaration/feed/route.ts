@@ -46,7 +46,9 @@ const page = z
   .object({
     events: z
       .array(z.looseObject({ id: z.string(), source: z.string(), type: z.string(), data: z.unknown() }))
-      .describe('CloudEvents, as AsyncAPI describes them. Those of one `partitionkey` are in order. One may come twice.'),
+      .describe(
+        'CloudEvents, as AsyncAPI describes them. Those of one `partitionkey` are in order. One may come twice.',
+      ),
     nextCursor: z.string().describe('Where to go on. It is there on an empty page too.'),
     more: z.boolean().describe('Whether the log has more at once. A page may be short or empty although it has.'),
   })
@@ -82,7 +84,10 @@ export function createFeed({ name, contract, needs }: DeclaredService, log: Log 
       const nextCursor = cursors.encode(next);
       return {
         status: 200,
-        headers: { 'content-type': 'application/json', ...(events.length === 0 && { [EMPTY_PAGE_CURSOR]: nextCursor }) },
+        headers: {
+          'content-type': 'application/json',
+          ...(events.length === 0 && { [EMPTY_PAGE_CURSOR]: nextCursor }),
+        },
         body: `{"events":[${events.join(',')}],"nextCursor":"${nextCursor}","more":${more}}`,
       };
     },

@@ -107,7 +107,8 @@ export class LogReaders {
   #readPage(request: HttpRequest, caller: Caller): Promise<HttpResponse> {
     const { clock, timeoutMs } = this.#options;
     const { service, signal } = request;
-    const bulkhead = this.#bulkheads.get(service) ?? new Bulkhead({ clock, limit: PAGES_AT_A_TIME, queue: MAX_READERS });
+    const bulkhead =
+      this.#bulkheads.get(service) ?? new Bulkhead({ clock, limit: PAGES_AT_A_TIME, queue: MAX_READERS });
     this.#bulkheads.set(service, bulkhead);
     const deadline = clock.now() + timeoutMs;
     return bulkhead.run(() => this.#askUnlessFailing({ ...request, deadline }, caller), { deadline, signal });

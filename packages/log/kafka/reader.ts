@@ -39,7 +39,12 @@ interface RecordPage {
   more: boolean;
 }
 
-async function fetchPage(cluster: KafkaCluster, of: TopicPartition, from: number, maxBytes: number): Promise<RecordPage> {
+async function fetchPage(
+  cluster: KafkaCluster,
+  of: TopicPartition,
+  from: number,
+  maxBytes: number,
+): Promise<RecordPage> {
   const wanted = [{ ...of, from, maxBytes }];
   const [answer] = await cluster.callLeaders(
     wanted,

@@ -52,7 +52,7 @@ export function start(program: Command, context: CommandContext): void {
 }
 
 /** @param given a file, or the folder that has it. @throws UserError */
-function resolveSystemFile(given: string): string {
+export function resolveSystemFile(given: string): string {
   if (!statSync(given, { throwIfNoEntry: false })?.isDirectory()) return path.resolve(given);
   const found = findSystemFile(given);
   if (!found)

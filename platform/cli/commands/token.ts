@@ -29,9 +29,15 @@ export function token(program: Command, context: CommandContext): void {
   })
     .option('--customer <id>', 'for this customer, who sees their own orders only')
     .addOption(
-      new Option('--role <role>', 'for an operator, who sees everything, or a listener, which only reads the log').choices(['operator', 'listener']).conflicts('customer'),
+      new Option('--role <role>', 'for an operator, who sees everything, or a listener, which only reads the log')
+        .choices(['operator', 'listener'])
+        .conflicts('customer'),
     )
-.addOption(new Option('--name <name>', 'of the operator or listener; each has limits of its own').default('cli').conflicts('customer'))
+    .addOption(
+      new Option('--name <name>', 'of the operator or listener; each has limits of its own')
+        .default('cli')
+        .conflicts('customer'),
+    )
     .addOption(new Option('--ttl <duration>', 'how long it is valid').argParser(parseDuration).default(3_600_000, '1h'))
     .action(async ({ ttl, json, ...bearer }: Options, command: Command) => {
       const issuer = await openIssuer(resolveTarget(command, context), context.env);

@@ -12,7 +12,7 @@ import { foldRecord, orderHistoryMatches } from './invariants/order-history.ts';
 import { paymentsMatch } from './invariants/payments.ts';
 import { providerBookAgrees } from './invariants/provider-book.ts';
 import { sagas } from './invariants/sagas.ts';
-import { countOrders } from './order-counts.ts';
+import { countOrders, sumSales } from './order-counts.ts';
 import { addEffect } from './order-effects.ts';
 import { LedgerOrders } from './orders.ts';
 import { shopSources } from './sources/shop-sources.ts';
@@ -52,7 +52,7 @@ export const orderAudit = audit({
         const ofStores = [sagas, confirmed, cancelled, paymentsMatch].map((judge) => judge(orders));
         return [acknowledged.finding(), effects.finding(), ...ofStores, ...downstream];
       },
-      summarize: (result) => summarize(countOrders(orders), result),
+      summarize: (result) => summarize({ orders: countOrders(orders), sales: sumSales(orders) }, result),
     };
   },
 });

@@ -13,6 +13,14 @@ export interface OrderCounts {
   parked: number;
 }
 
+/** Sums the totals of confirmed orders, in minor units by currency. */
+export function sumSales(orders: LedgerOrders): Record<string, number> {
+  const sales: Record<string, number> = {};
+  for (const [, { outcome, total }] of orders.all())
+    if (outcome === 'confirmed') sales[total.currency] = (sales[total.currency] ?? 0) + total.amount;
+  return sales;
+}
+
 export function countOrders(orders: LedgerOrders): OrderCounts {
   const outcomes: OrderCounts = { placed: 0, confirmed: 0, cancelled: 0, cancelledBecause: {}, inFlight: 0, parked: 0 };
   for (const [, { placed, outcome, reason, parked }] of orders.all()) {

@@ -5,6 +5,8 @@ import type { OrderCounts } from './order-counts.ts';
 /** What the ledger finds in the shop. The keys of the shop's records are orders. */
 export interface ShopCheckResult extends CheckResult {
   orders: OrderCounts;
+  /** The totals of confirmed orders, in minor units by currency. */
+  sales: Record<string, number>;
   parkedRecords: (CheckResult['parkedRecords'][number] & { orders: number })[];
 }
 
@@ -15,15 +17,15 @@ export function asShopResult(result: CheckResult): ShopCheckResult {
 }
 
 export function summarize(
-  orders: OrderCounts,
+  { orders, sales }: Pick<ShopCheckResult, 'orders' | 'sales'>,
   { duplicatesDelivered, parkedRecords }: CheckResult,
-): { lines: string[]; fields: Pick<ShopCheckResult, 'orders' | 'parkedRecords'> } {
+): { lines: string[]; fields: Pick<ShopCheckResult, 'orders' | 'sales' | 'parkedRecords'> } {
   return {
     lines: [
       `${outcomes(orders)}. Duplicates delivered: ${number(duplicatesDelivered)}.`,
       ...parkedRecords.map((each) => formatParked(each, 'orders')),
     ],
-    fields: { orders, parkedRecords: parkedRecords.map((each) => ({ ...each, orders: each.keys })) },
+    fields: { orders, sales, parkedRecords: parkedRecords.map((each) => ({ ...each, orders: each.keys })) },
   };
 }
 

@@ -1,0 +1,1 @@
+"""Sales a minute and best sellers, from the topic of the shop's orders."""

@@ -1,0 +1,24 @@
+import type { Command } from 'commander';
+import { addCommand } from '../command-help.ts';
+import { findSystemFile } from '../system-file.ts';
+import type { CommandContext } from '../terminal.ts';
+import { resolveSystemFile } from './start.ts';
+
+/** `tradewind asyncapi`: prints the AsyncAPI document of a system, which need not run. */
+export function asyncApi(program: Command, context: CommandContext): void {
+  addCommand(program, 'asyncapi [file]', {
+    summary: 'print the AsyncAPI document of a system',
+    description:
+      'Prints one JSON document with the servers, topics and schemas that a listener in any language needs. ' +
+      'The system is the one that `start` would start.',
+    examples: ['asyncapi', 'asyncapi hotel/system.ts | jq .channels'],
+    exits: { 0: 'printed' },
+  }).action(async (given: string | undefined) => {
+    const own = given === undefined ? findSystemFile('.') : resolveSystemFile(given);
+    // They take a while: not for a line of help.
+    const { asyncApiOf } = await import('@tradewind/declaration/documents/asyncapi.ts');
+    const { loadSystemFile } = await import('@tradewind/access/load-system.ts');
+    const system = await loadSystemFile(own ?? context.edition.system.file);
+    context.out(JSON.stringify(asyncApiOf(system, { version: system.version ?? 'unversioned' }), null, 2));
+  });
+}
