@@ -6,15 +6,6 @@ const WORKSPACE = '^((?:packages|services|platform)/[^/]+|operator)/';
 
 /** The files of platform/ that still know the shop, each with what it may import of services/. */
 const KNOW_THE_SHOP = {
-  'commands-of-the-shop': {
-    files:
-      'cli/(commands/(events|parked|products|orders/(place|import-options))|import/(registrar|assemble-orders|rows/parse-row))\\.ts$',
-    imports: '(contracts/(ids|topology)|orders/domain/order)\\.ts$',
-  },
-  'test-of-those-commands': {
-    files: 'cli/commands/commands\\.scenario\\.test\\.ts$',
-    imports: '(contracts|payments/provider)/',
-  },
   'documents-of-the-shop': {
     files: 'docs-generator/(access|catalogues|links\\.test)\\.ts$',
     imports: '(contracts/|order-history/read-model/errors\\.ts$|payments/provider/port\\.ts$)',
@@ -77,6 +68,11 @@ module.exports = {
       'services-have-no-private-door',
       { path: '^services/', pathNot: ['^services/shop/', TESTS] },
       { path: '^platform/', pathNot: '^platform/library/index\\.ts$' },
+    ),
+    forbid(
+      'commands-have-no-private-door',
+      { path: '^services/shop/commands[./]', pathNot: TESTS },
+      { path: '^platform/', pathNot: '^platform/cli/index\\.ts$' },
     ),
     forbid('facades-are-only-packed', { pathNot: '^services/shop/released/' }, { path: '^services/shop/released/' }),
     forbid(

@@ -15,8 +15,8 @@ const adapters = [
   'packages/service-runner/**',
   'packages/gateway/run.ts',
   // Entry points, and programs that use the shop from outside.
-  'services/shop/{start,up-compose,console-pod}.ts',
-  'services/shop/{demo,load,tour}/**',
+  'services/shop/{edition,start,up-compose,console-pod}.ts',
+  'services/shop/{commands,demo,load,tour}/**',
   '**/*.test.ts',
   '**/*.contract.ts',
   '**/contract/**',

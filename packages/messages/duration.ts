@@ -5,11 +5,16 @@ const UNIT_MS = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 /** A length of time, such as `500ms`, `10s`, `15m`, `2h` or `30d`. */
 export type Duration = `${number}${keyof typeof UNIT_MS}`;
 
+/** A duration in milliseconds; undefined if the text is none. */
+export function readDuration(text: string): number | undefined {
+  const [, amount, unit] = /^(\d+(?:\.\d+)?)(ms|s|m|h|d)$/.exec(text) ?? [];
+  return amount === undefined ? undefined : Math.round(Number(amount) * UNIT_MS[unit as keyof typeof UNIT_MS]);
+}
+
 /** @param what has this duration, for the message. @throws CodedError `declaration-invalid` */
 export function toMilliseconds(duration: Duration, what: string): number {
-  const [, amount, unit] = /^(\d+(?:\.\d+)?)(ms|s|m|h|d)$/.exec(duration) ?? [];
-  const ms = Math.round(Number(amount) * UNIT_MS[unit as keyof typeof UNIT_MS]);
-  if (!(ms >= 1 && ms <= 3_650 * UNIT_MS.d))
+  const ms = readDuration(duration) ?? 0;
+  if (ms < 1 || ms > 3_650 * UNIT_MS.d)
     refuseDeclaration(`${what} is ${JSON.stringify(duration)}: write 1ms to 3650d, such as 10s, 15m or 2h`);
   return ms;
 }

@@ -41,6 +41,8 @@ export type Announcement = ConnectionInfo & {
   systemName?: string;
   /** The system's route that counts things by state. */
   counts?: string | undefined;
+  /** The services that have a topic. */
+  publishers?: string[];
   /** Origin of each process's admin port. */
   admin?: Record<string, string>;
 };

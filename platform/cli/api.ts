@@ -1,11 +1,11 @@
+import type { TokenSubject } from '@tradewind/chassis/jose/issuer.ts';
 import { RetryingClient, type ClientReply, type ClientRequest } from '@tradewind/client/client.ts';
 import { cacheToken } from '@tradewind/client/cache-token.ts';
 import type { Command } from 'commander';
 import { openGateway, openIssuer } from './gateway.ts';
 import { ChangeOutcome } from './change-outcome.ts';
-import { refuseIfShopOnly } from './shop-only.ts';
 import { resolveTarget } from './target.ts';
-import { flushOutput, UserError, type CommandContext } from './terminal.ts';
+import { flushOutput, UserError, type CommandContext, type Wording } from './terminal.ts';
 
 const RETRY_WINDOW_MS = 10_000;
 
@@ -42,6 +42,8 @@ interface ApiOptions {
   key?: string;
   /** The command continues where it stopped when run again: no advice about uncertain changes is needed. */
   resumable?: true;
+  /** Whose token is sent. Default: an operator's. */
+  caller?: TokenSubject;
 }
 
 /**
@@ -52,13 +54,12 @@ export async function withApi<T>(
   command: Command,
   terminal: CommandContext,
   work: (api: OperatorApi) => Promise<T>,
-  { retryWindowMs = RETRY_WINDOW_MS, key, resumable }: ApiOptions = {},
+  { retryWindowMs = RETRY_WINDOW_MS, key, resumable, caller = { operator: 'cli' } }: ApiOptions = {},
 ): Promise<T> {
   const place = resolveTarget(command, terminal);
-  refuseIfShopOnly(command, place, terminal);
   const issuer = await openIssuer(place, terminal.env);
   const gateway = await openGateway(place, terminal.env);
-  const token = cacheToken(() => issuer.issue({ operator: 'cli' }));
+  const token = cacheToken(() => issuer.issue(caller));
   const client = new RetryingClient({ origin: () => gateway.origin, token, retryWindowMs });
   const outcome = new ChangeOutcome(key);
   const send = async (what: ClientRequest) => {
@@ -84,7 +85,7 @@ export async function withApi<T>(
       stopRetrying: () => client.stopRetrying(),
       async request<Body>(what: ClientRequest): Promise<Body> {
         const reply = await send(what);
-        if (reply.status >= 400) throw refusalFrom(reply, (pointer) => findOption(pointer, command));
+        if (reply.status >= 400) throw refusalFrom(reply, (pointer) => findOption(pointer, command, terminal.system));
         return reply.body as Body;
       },
     });
@@ -105,7 +106,7 @@ export function refusalFrom({ status, body }: ClientReply, name = (pointer: stri
     title,
     detail,
     errors = [],
-  } = (typeof body === 'object' ? body : {}) as {
+  } = (typeof body === 'object' && body ? body : {}) as {
     code?: string;
     title?: string;
     detail?: string;
@@ -118,20 +119,10 @@ export function refusalFrom({ status, body }: ClientReply, name = (pointer: stri
   return new Refused(code, status, `${said.replaceAll('\n', ' ').replace(/\.$/, '')} (${code})`);
 }
 
-/** Options whose names differ from those of the API's fields. */
-const OPTION_NAMES: Record<string, string[]> = {
-  placedAfter: ['after'],
-  placedBefore: ['before'],
-  customerId: ['customer', 'id'],
-  productId: ['id'],
-  orderId: ['id'],
-  lines: ['line'],
-};
-
 /** The option that a place in the request came from; the place itself where there is none. */
-function findOption(pointer: string, { options }: Command): string {
+function findOption(pointer: string, { options }: Command, { fieldOptions = {} }: Wording): string {
   const field = pointer.split('/')[2] ?? '';
-  const names = [field, ...(OPTION_NAMES[field] ?? [])];
+  const names = [field, ...(Object.hasOwn(fieldOptions, field) ? (fieldOptions[field] ?? []) : [])];
   return options.find((option) => names.includes(option.attributeName()))?.long ?? pointer;
 }
 

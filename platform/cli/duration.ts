@@ -1,11 +1,9 @@
+import { readDuration } from '@tradewind/messages/duration.ts';
 import { InvalidArgumentError } from 'commander';
 
-const UNITS: Record<string, number> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
-
-/** `60s`, `5m`, `1h`, `250ms` in milliseconds. */
+/** `60s`, `5m`, `1h`, `250ms` in milliseconds. The amount is a whole number of up to nine digits. */
 export function parseDuration(text: string): number {
-  const [, amount, unit] = /^(\d{1,9})(ms|s|m|h|d)$/.exec(text) ?? [];
-  if (amount === undefined || unit === undefined)
-    throw new InvalidArgumentError('Write it as 250ms, 60s, 5m, 1h or 7d.');
-  return Number(amount) * (UNITS[unit] ?? 0);
+  const ms = /^\d{1,9}[a-z]/.test(text) ? readDuration(text) : undefined;
+  if (ms === undefined) throw new InvalidArgumentError('Write it as 250ms, 60s, 5m, 1h or 7d.');
+  return ms;
 }

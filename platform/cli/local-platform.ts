@@ -14,11 +14,20 @@ export type LocalPlatform = Announcement & { folder: string };
  */
 export function findLocalPlatform(command: Command, { env }: Terminal): LocalPlatform {
   const { data } = command.optsWithGlobals<{ data?: string }>();
-  const folder = path.resolve(data ?? (env.DATA || '.tradewind'));
+  const platform = readLocalPlatform(data, env);
+  if (platform) return platform;
+  throw new UserError(
+    `no platform is running on ${dataFolder(data, env)}; start one (tradewind start, tradewind demo, make up-compose) or name its folder with --data`,
+  );
+}
+
+/** @param data the value of `--data`. @returns undefined when no platform is running there. */
+export function readLocalPlatform(data: string | undefined, env: NodeJS.ProcessEnv): LocalPlatform | undefined {
+  const folder = dataFolder(data, env);
   const announced = readAnnouncement(folder);
-  if (!announced || !isProcessAlive(announced.pid))
-    throw new UserError(
-      `no platform is running on ${folder}; start one (tradewind start, tradewind demo, make up-compose) or name its folder with --data`,
-    );
-  return { folder, ...announced };
+  return announced && isProcessAlive(announced.pid) ? { folder, ...announced } : undefined;
+}
+
+function dataFolder(data: string | undefined, env: NodeJS.ProcessEnv): string {
+  return path.resolve(data ?? (env.DATA || '.tradewind'));
 }

@@ -27,8 +27,7 @@ test('of each process only what is out of the ordinary is shown, and the verdict
     { process: 'payments-7d9c5f6b8-xyzzy', error: 'hangs' },
   ];
   expect(formatPlatformSummary({ services: { orders: 'ready', payments: 'unready' }, processes }, NOW)).toBe(
-    `orders  cannot be counted now
-sagas   cannot be counted now
+    `counts  cannot be counted now
 
 SERVICE   STATE
 orders    ready

@@ -10,11 +10,11 @@ export interface PlatformSummary {
   /** Of the platform's process, where it has one. */
   pid?: number;
   services?: Record<string, string>;
-  /** The name of a system other than the shop, and what it counts by state. */
+  /** The name of the system, and what it counts by state. */
   system?: string | undefined;
   counts?: Record<string, Record<string, number>> | undefined;
-  orders?: Record<string, number> | undefined;
-  sagas?: Record<string, number> | undefined;
+  /** For a system that counts nothing itself. Null while the service of a saga does not answer. */
+  openSagas?: Record<string, Record<string, number> | null> | undefined;
   queues?: QueueDepth[];
   /** `parked` where the processes tell it. */
   groups?: { group: string; lag: number; parked?: number }[];
@@ -43,13 +43,16 @@ export function formatPlatformSummary(summary: PlatformSummary, now: number): st
     .join('\n\n');
 }
 
-function formatHead({ gateway, pid, brokers, services, system, counts, orders, sagas }: PlatformSummary): string {
-  const counted = system === undefined ? { orders, sagas } : (counts ?? { counts });
+function formatHead({ gateway, pid, brokers, services, system, counts, openSagas = {} }: PlatformSummary): string {
+  const counted = [
+    ...Object.entries(counts ?? { counts }).map(([name, each]) => [name, formatCounts(each, 'none')] as const),
+    ...Object.entries(openSagas).map(([name, each]) => [`saga ${name}`, formatCounts(each, 'none open')] as const),
+  ];
   return formatFields({
     system,
     gateway: gateway && (pid === undefined ? gateway : `${gateway} (pid ${pid})`),
     brokers: brokers && `log on ${brokers.log}, tasks on ${brokers.tasks}`,
-    ...(services && Object.fromEntries(Object.entries(counted).map(([name, each]) => [name, formatCounts(each)]))),
+    ...(services && Object.fromEntries(counted)),
   });
 }
 
@@ -71,13 +74,13 @@ function formatGroups(groups: NonNullable<PlatformSummary['groups']>): string {
   return formatTable(['CONSUMERS', 'BEHIND', ...(told ? ['PARKED'] : [])], rows);
 }
 
-function formatCounts(counts: Record<string, number> | undefined): string {
+function formatCounts(counts: Record<string, number> | null | undefined, none: string): string {
   if (!counts) return 'cannot be counted now';
   return (
     Object.entries(counts)
       .filter(([, n]) => n > 0)
       .map(([name, n]) => `${formatNumber(n)} ${name}`)
-      .join(', ') || 'none'
+      .join(', ') || none
   );
 }
 

@@ -87,7 +87,6 @@ test('--data wins over DATA, before or after the command', async () => {
 });
 
 const world = {
-  edition: shopEdition,
   env: {},
   args: [],
   out: () => undefined,
@@ -97,12 +96,13 @@ const world = {
   interrupted: () => new AbortController().signal,
   exit: () => undefined,
 };
+const program = await createProgram(shopEdition, world);
 const all = (command: Command, path: string[] = []): { command: Command; path: string[] }[] => [
   { command, path },
   ...command.commands.flatMap((each) => all(each, [...path, each.name()])),
 ];
 
-test.each(all(createProgram(world)).map(({ command, path }) => [path.join(' '), command] as const))(
+test.each(all(program).map(({ command, path }) => [path.join(' '), command] as const))(
   '`tradewind %s --help` has examples that fit, and exit codes',
   async (path, command) => {
     const { code, out, err } = await tradewind(...path.split(' ').filter(Boolean), '--help');
@@ -120,7 +120,7 @@ test('--help in front of a command is about that command too', async () => {
 });
 
 test.each(
-  all(createProgram(world))
+  all(program)
     .filter(({ command, path }) => command.commands.length > 0 && path.length > 0)
     .map(({ path }) => path.join(' ')),
 )('`tradewind %s` alone says on one line what to do with it, exit 2', async (path) => {

@@ -1,40 +1,36 @@
 import { readFileSync } from 'node:fs';
-import { Command, CommanderError, Option } from 'commander';
+import { escapeControls } from '@tradewind/access/escape-controls.ts';
+import { Command, CommanderError, Help, Option } from 'commander';
 import { asyncApi } from './commands/asyncapi.ts';
+import { call } from './commands/call.ts';
 import { completion } from './commands/completion.ts';
-import { customers } from './commands/customers.ts';
 import { deadLetters } from './commands/dead-letters.ts';
 import { events } from './commands/events.ts';
 import { ledger } from './commands/ledger.ts';
 import { logLevel } from './commands/log-level.ts';
-import { orders } from './commands/orders/orders.ts';
-import { parked } from './commands/parked.ts';
-import { products } from './commands/products.ts';
-import { projections } from './commands/projections/projections.ts';
-import { sagas } from './commands/sagas.ts';
 import { newProject } from './commands/new.ts';
+import { parked } from './commands/parked.ts';
+import { projections } from './commands/projections/projections.ts';
+import { routes } from './commands/routes.ts';
+import { sagas } from './commands/sagas/sagas.ts';
 import { start } from './commands/start.ts';
 import { status } from './commands/status.ts';
 import { runTests } from './commands/test.ts';
 import { token } from './commands/token.ts';
+import type { Edition } from './edition.ts';
+import type { ExtensionDefinition } from './extension.ts';
+import { MeantSystem, toUsersFault } from './meant-system.ts';
+import { namesOf } from './system-names.ts';
 import { topologies } from './target.ts';
-import {
-  UncertainOutcome,
-  firstLine,
-  flushOutput,
-  type CommandContext,
-  type Edition,
-  type Terminal,
-} from './terminal.ts';
+import { UncertainOutcome, firstLine, flushOutput, type CommandContext, UserError, type Terminal } from './terminal.ts';
 
-const commands = [
+const commands: ((program: Command, context: CommandContext, extension: ExtensionDefinition) => void)[] = [
   newProject,
   start,
   runTests,
   status,
-  orders,
-  customers,
-  products,
+  routes,
+  call,
   sagas,
   projections,
   deadLetters,
@@ -46,6 +42,9 @@ const commands = [
   asyncApi,
   completion,
 ];
+
+/** The general commands that a system's commands.ts can add to. The others do not run that file. */
+const EXTENSIBLE = ['sagas', 'projections', 'dead-letters', 'parked', 'events'];
 
 const FAILED = 2;
 const { version: VERSION } = JSON.parse(readFileSync(new URL('./package.json', import.meta.url), 'utf8')) as {
@@ -64,27 +63,99 @@ export async function runProgram(
     code = value;
     ends(value);
   };
-  const program = createProgram({ ...terminal, edition, args, exit });
   try {
+    const program = await createProgram(edition, { ...terminal, args, exit });
     await program.parseAsync(withHelpLast(args), { from: 'user' });
     await flushOutput(terminal);
     return code;
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : FAILED;
-    terminal.err(`tradewind: ${firstLine(error)}`);
+    terminal.err(`tradewind: ${escapeControls(firstLine(error))}`);
     return error instanceof UncertainOutcome ? error.exitCode : FAILED;
   }
 }
 
+const isHelpOption = (word: string) => word === '--help' || word === '-h';
+
 /** `--help start` asks for the same as `start --help`. */
 function withHelpLast(args: string[]): string[] {
-  const words = args.filter((word) => word !== '--help' && word !== '-h');
+  const words = args.filter((word) => !isHelpOption(word));
   return words.length === args.length ? args : [...words, '--help'];
 }
 
-/** All commands, for `context`. */
-export function createProgram(context: CommandContext): Command {
-  const program = new Command('tradewind')
+/**
+ * All commands, in the words of the system that is meant. A user's files are loaded only as far as the command needs them, and
+ * a fault in them stops only the commands that they bring.
+ * @throws UserError
+ */
+export async function createProgram(
+  edition: Edition,
+  given: Omit<CommandContext, 'edition' | 'system'>,
+): Promise<Command> {
+  const meant = new MeantSystem(edition, given.args, given.env);
+  const system = { names: namesOf({ services: [], routes: [] }), manifest: () => meant.manifest() };
+  const context: CommandContext = { ...given, edition, system };
+  const assemble = (extension: ExtensionDefinition = {}) => {
+    const { keyName, fieldOptions } = extension;
+    return assembleProgram({ ...context, system: { ...system, keyName, fieldOptions } }, extension, {
+      commands: edition.commands,
+      hidden: !meant.isDefault,
+    });
+  };
+  const warn = (error: unknown) => given.err(`tradewind: ${escapeControls(firstLine(error))}`);
+  const { command = 'help' } = meant;
+  const explains = ['help', 'completion'].includes(command) || given.args.some(isHelpOption);
+  if (explains) await meant.manifest().then((manifest) => (system.names = namesOf(manifest)), warn);
+  const general = assemble();
+  const isGeneral = general.commands.some((each) => each.name() === command);
+  if (isGeneral && !explains && !EXTENSIBLE.includes(command)) return general;
+  try {
+    return assemble(await meant.extension());
+  } catch (error) {
+    const fault = error instanceof UserError ? error : await toUsersFault(error);
+    if (!isGeneral && command !== 'help') throw fault;
+    warn(fault);
+    return general;
+  }
+}
+
+function assembleProgram(
+  context: CommandContext,
+  extension: ExtensionDefinition,
+  edition: { commands: Edition['commands']; hidden: boolean },
+): Command {
+  const program = createRoot(extension.examples);
+  program.commandsGroup('Commands of this system:');
+  for (const register of edition.commands) register(program, context);
+  if (edition.hidden) hide(program);
+  for (const register of extension.commands ?? []) register(program, context);
+  program.commandsGroup('Commands:');
+  for (const register of commands) register(program, context, extension);
+  program.helpCommand(true);
+  redirectOutput(program, context);
+  return program;
+}
+
+/** Leaves the commands that the program has so far out of its help and its completion. They still work. */
+function hide(program: Command): void {
+  const hidden = [...program.commands];
+  program.configureHelp({
+    visibleCommands: (command) => new Help().visibleCommands(command).filter((each) => !hidden.includes(each)),
+  });
+}
+
+const EXAMPLES = {
+  start: 'run the system on this machine',
+  status: 'is all well?',
+  routes: 'what can be called, with `tradewind call`',
+  'ledger check --wait 60s': 'wait for what is in flight, then check the books',
+  '--topology kubernetes status': 'of the platform that kubectl reaches',
+};
+
+function createRoot(ownExamples: Record<string, string> = {}): Command {
+  const examples = Object.entries({ ...ownExamples, ...EXAMPLES });
+  const width = Math.max(...examples.map(([line]) => line.length));
+  return new Command('tradewind')
     .description(
       'Runs a Tradewind platform on this machine, and talks to one that runs here or in a Kubernetes cluster.',
     )
@@ -105,12 +176,7 @@ export function createProgram(context: CommandContext): Command {
       'after',
       `
 Examples:
-  $ tradewind demo                                                    2,000 orders, the ledger's verdict, and a console to look at
-  $ tradewind status                                                  is all well?
-  $ tradewind orders place --customer c-0001 --line p-0001:2 --watch  place an order and follow it
-  $ tradewind orders import history.csv --speed max                   replay your own order history
-  $ tradewind ledger check --wait 60s                                 wait for what is in flight, then check the books
-  $ tradewind --topology kubernetes status                            of the platform that kubectl reaches
+${examples.map(([line, meaning]) => `  $ tradewind ${line.padEnd(width)}  ${meaning}`).join('\n')}
 
 Exit codes:
   0  done
@@ -118,9 +184,6 @@ Exit codes:
   4  no certain answer came: it may have been done; one line says how to ask again without doing it twice
 Commands that judge add their own: see their help.`,
     );
-  for (const register of [...context.edition.commands, ...commands]) register(program, context);
-  redirectOutput(program, context);
-  return program;
 }
 
 /** Sends commander's output through the terminal, errors on one line, and keeps it from ending the process. */

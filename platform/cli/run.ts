@@ -1,8 +1,9 @@
 import { acceptUserModules } from '@tradewind/access/user-modules.ts';
 import { waitForSignal } from '@tradewind/host/signals.ts';
 import { waitForClosedOutput } from '@tradewind/host/closed-output.ts';
+import type { Edition } from './edition.ts';
 import { runProgram } from './program.ts';
-import { INTERRUPTED, type Edition } from './terminal.ts';
+import { INTERRUPTED } from './terminal.ts';
 
 const { env, stdout, stderr } = process;
 

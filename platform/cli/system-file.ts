@@ -4,31 +4,45 @@ import type { LoadedSystem } from '@tradewind/declaration/system/load.ts';
 import type { PlatformTarget } from './target.ts';
 import type { CommandContext } from './terminal.ts';
 
-const NAMES = ['system.ts', 'system.mts', 'system.js', 'system.mjs'];
+const ENDINGS = ['ts', 'mts', 'js', 'mjs'];
 const IMPORTS_SYSTEM = /['"](tradewind|@?tradewind\/declaration\/system\.ts)['"]/;
+const IMPORTS_COMMAND_LINE = /['"](tradewind\/cli|@tradewind\/cli\/index\.ts)['"]/;
 
-/**
- * The file of a folder that declares a system. It is recognised by its import: a file that only happens to have such a name
- * must not be run.
- */
+/** The file of a folder that declares a system. */
 export function findSystemFile(folder: string): string | undefined {
-  return NAMES.map((name) => path.resolve(folder, name)).find(
-    (file) => existsSync(file) && IMPORTS_SYSTEM.test(readFileSync(file, 'utf8')),
+  return findFile(folder, 'system', IMPORTS_SYSTEM);
+}
+
+/** The file with the commands that a system brings. */
+export function findCommandsFile(systemFile: string): string | undefined {
+  return findFile(path.dirname(systemFile), 'commands', IMPORTS_COMMAND_LINE);
+}
+
+/** A file is recognised by its import: one that only happens to have such a name must not be run. */
+function findFile(folder: string, name: string, imports: RegExp): string | undefined {
+  return ENDINGS.map((ending) => path.resolve(folder, `${name}.${ending}`)).find(
+    (file) => existsSync(file) && imports.test(readFileSync(file, 'utf8')),
   );
 }
 
-/** The file that declares the system of a platform; undefined where that is the edition's own. */
-export function foreignSystemOf(place: PlatformTarget, { edition }: CommandContext): string | undefined {
-  if (place.type !== 'folder') return undefined;
-  const { system, systemName } = place.platform;
-  return systemName === edition.system.name ? undefined : system;
+/** The file of the system that a platform runs. Where the platform does not tell it, that of the current folder counts. */
+export function systemFileOf(
+  running: { system?: string; systemName?: string } | undefined,
+  { system: own }: CommandContext['edition'],
+): string {
+  if (!running) return findSystemFile('.') ?? own.file;
+  return running.systemName === own.name ? own.file : (running.system ?? own.file);
 }
 
 /** Loads the system that a platform runs. @throws Error in one line */
-export async function loadSystemOf(place: PlatformTarget, context: CommandContext): Promise<LoadedSystem> {
-  const foreign = foreignSystemOf(place, context);
+export function loadSystemOf(place: PlatformTarget, { edition }: CommandContext): Promise<LoadedSystem> {
+  return loadSystemAt(systemFileOf(place.type === 'folder' ? place.platform : undefined, edition), edition);
+}
+
+/** @throws Error in one line */
+export async function loadSystemAt(file: string, edition: CommandContext['edition']): Promise<LoadedSystem> {
   // Both modules take a while: not for a line of help. Only a user's files need the module hooks of `loadSystemFile`.
-  return foreign === undefined
-    ? (await import('@tradewind/declaration/system/load.ts')).loadSystem(context.edition.system.file)
-    : (await import('@tradewind/access/load-system.ts')).loadSystemFile(foreign);
+  return file === edition.system.file
+    ? (await import('@tradewind/declaration/system/load.ts')).loadSystem(file)
+    : (await import('@tradewind/access/load-system.ts')).loadSystemFile(file);
 }

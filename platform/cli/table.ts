@@ -1,6 +1,6 @@
 import stringWidth from 'string-width';
 
-const NUMERIC = /^([A-Z]{3} )?[\d,.]+$/;
+const NUMERIC = /^([A-Z]{3} )?[\d,.]+\+?$/;
 
 /** Rows in columns as wide as they need to be, under their heads; a column of figures stands at its right edge. */
 export function formatTable(heads: string[], rows: string[][]): string {

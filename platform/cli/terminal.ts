@@ -1,5 +1,6 @@
 import type { Screen } from '@tradewind/client/progress.ts';
-import type { Command } from 'commander';
+import type { Manifest } from '@tradewind/declaration/manifest.ts';
+import type { SystemNames } from './system-names.ts';
 
 /** What a command needs of the terminal and the process. */
 export interface Terminal {
@@ -17,17 +18,30 @@ export interface Terminal {
   interrupted(): AbortSignal;
 }
 
-/** What an entry point adds to the command line. */
-export interface Edition {
-  /** The system that is meant where no other is named: by `start`, by the releases' announcements, and in a cluster. */
-  system: { name: string; file: string };
-  /** Its own commands, which the help lists first. */
-  commands: ((program: Command, context: CommandContext) => void)[];
+/** The system that is meant where no other is named: by `start`, by the releases' announcements, and in a cluster. */
+export interface DefaultSystem {
+  name: string;
+  file: string;
+}
+
+/** A system's own words, for help, tables and messages. */
+export interface Wording {
+  /** What its messages are correlated by, such as `order`. Default: `key`. */
+  keyName?: string | undefined;
+  /** For each field of a request, the options that it may come from, so that a refusal names the option. Default: the option of the same name. */
+  fieldOptions?: Record<string, string[]> | undefined;
 }
 
 /** What a command registers itself with. `exit` sets the code that the program ends with; `args` is what it was called with. */
 export interface CommandContext extends Terminal {
-  edition: Edition;
+  edition: { system: DefaultSystem };
+  /** The system that the command is about. */
+  system: Wording & {
+    /** Empty unless help or completion is asked for: to find them may take a second. */
+    names: SystemNames;
+    /** May load the system's files. @throws Error in one line */
+    manifest(): Promise<Manifest>;
+  };
   args: string[];
   exit(code: number): void;
 }

@@ -32,7 +32,7 @@ export async function startServices({
 
 /** What tells the command line how to reach the services of this process. */
 export function toAnnouncement(
-  { file, name, counts }: LoadedSystem,
+  { file, name, counts, services }: LoadedSystem,
   { origin, admin }: RunningServices,
   databases: Record<string, string>,
 ): Announcement {
@@ -42,6 +42,7 @@ export function toAnnouncement(
     system: file,
     systemName: name,
     counts,
+    publishers: services.filter(({ needs }) => needs.store).map((each) => each.name),
     gateway: origin,
     admin,
     databases,

@@ -26,6 +26,7 @@ const installed = root.includes('/node_modules/');
 function redirect(specifier, importer) {
   if (specifier === 'tradewind') return `${root}platform/library/index.ts`;
   if (specifier === 'tradewind/testing') return `${root}platform/library/testing.ts`;
+  if (specifier === 'tradewind/cli') return `${root}platform/cli/index.ts`;
   if (/^tradewind\/.+\.ts$/.test(specifier)) return `${root}packages/${specifier.slice('tradewind/'.length)}`;
   if (!installed || !importer?.startsWith(root)) return specifier;
   const [, name = '', file = ''] = /^(@tradewind\/[^/]+)\/(.+)$/.exec(specifier) ?? [];

@@ -1,6 +1,14 @@
-import type { Edition } from '@tradewind/cli/terminal.ts';
+import { readFileSync } from 'node:fs';
+import type { Edition } from '@tradewind/cli/edition.ts';
+import type { Manifest } from '@tradewind/declaration/manifest.ts';
+import extension from './commands.ts';
 import { demo } from './demo/command.ts';
 import { shopFile } from './file.ts';
 
-/** What the shop adds to the command line. */
-export const shopEdition: Edition = { system: { name: 'tradewind-shop', file: shopFile }, commands: [demo] };
+const manifest = () => JSON.parse(readFileSync(new URL('./manifest.json', import.meta.url), 'utf8')) as Manifest;
+
+/** Makes the shop the system that the command line means where no other is named. */
+export const shopEdition: Edition = {
+  system: { name: 'tradewind-shop', file: shopFile, extension, manifest },
+  commands: [demo],
+};

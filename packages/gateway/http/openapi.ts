@@ -111,8 +111,12 @@ export function mergeDocuments(
   const tags = Object.values(merged.paths)
     .flatMap((operations) => Object.values(operations))
     .flatMap((operation) => operation.tags);
+  const undescribed = routes
+    .filter((route) => !sources.some(({ service }) => service === route.service))
+    .map(({ method, path, idempotent = false }) => ({ method, path, idempotent }));
   return {
     ...merged,
+    ...(undescribed.length > 0 && { 'x-undescribed-routes': undescribed }),
     tags: [...new Set(tags)].map((tag) => ({ name: tag })),
     components: { ...merged.components, schemas: findReferencedSchemas(merged) },
   };

@@ -11,7 +11,8 @@ const SHELLS = { bash: bashCompletion, zsh: zshCompletion };
 export function completion(program: Command, context: CommandContext): void {
   addCommand(program, 'completion', {
     summary: 'print a completion script for your shell',
-    description: 'Prints a script that completes commands, options and choices. It needs `tradewind` on the PATH.',
+    description:
+      'Prints a script that completes commands, options, choices, and the names in the system that is meant now. It needs `tradewind` on the PATH.',
     examples: [
       'completion bash > ~/.local/share/bash-completion/completions/tradewind',
       'completion zsh > "${fpath[1]}/_tradewind"',

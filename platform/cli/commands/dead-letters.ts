@@ -1,11 +1,10 @@
 import { tasksErrors, type DeadLetter, type Tasks } from '@tradewind/tasks/port.ts';
-import { Option, type Command } from 'commander';
+import { Argument, Option, type Command } from 'commander';
 import { withBrokers } from '../brokers.ts';
 import { formatNumber } from '../number-format.ts';
 import { addCommandGroup, addCommand } from '../command-help.ts';
-import { foreignSystemOf } from '../system-file.ts';
+import { suggest } from '../completion/suggest.ts';
 import { formatFields as entries, formatTable } from '../table.ts';
-import { resolveTarget } from '../target.ts';
 import { UserError, writeResult, type CommandContext } from '../terminal.ts';
 import { wholeNumberParser } from '../whole-number.ts';
 
@@ -20,20 +19,23 @@ export function deadLetters(program: Command, context: CommandContext): void {
     summary: 'tasks that failed permanently: read them, and put them back',
     examples: [
       'dead-letters list',
-      'dead-letters show payments.take-payment 17',
-      'dead-letters redrive payments.take-payment --all',
+      `dead-letters show ${someQueue(context)} 17`,
+      `dead-letters redrive ${someQueue(context)} --all`,
     ],
   });
   for (const add of [list, show, redrive]) add(parent, context);
 }
 
+const someQueue = ({ system }: CommandContext) => system.names.queues[0] ?? 'QUEUE';
+const queueName = ({ system }: CommandContext) => suggest(new Argument('<queue>', 'its name'), system.names.queues);
+
 function list(parent: Command, context: CommandContext): void {
   addCommand(parent, 'list', {
     summary: 'list dead letters, oldest first, of all queues or of one',
-    examples: ['dead-letters list', 'dead-letters list --queue payments.take-payment --json'],
+    examples: ['dead-letters list', `dead-letters list --queue ${someQueue(context)} --json`],
     exits: { 0: 'listed, even where there is none' },
   })
-    .option('--queue <name>', 'of this queue only')
+    .addOption(suggest(new Option('--queue <name>', 'of this queue only'), context.system.names.queues))
     .addOption(
       new Option('--limit <n>', 'how many of a queue at most')
         .argParser(wholeNumberParser(1, MAX_DEAD_LETTERS))
@@ -44,12 +46,12 @@ function list(parent: Command, context: CommandContext): void {
         const letters = await (queue === undefined
           ? readAllDeadLetters(tasks, limit)
           : readDeadLetters(tasks, queue, limit));
-        const isShop = foreignSystemOf(resolveTarget(command, context), context) === undefined;
+        const { keyName = 'correlation' } = context.system;
         writeResult(context, json, letters, () =>
           letters.length === 0
             ? 'There is no dead letter.'
             : formatTable(
-                ['QUEUE', 'ID', 'DIED', 'ATTEMPTS', isShop ? 'ORDER' : 'CORRELATION', 'TYPE', 'REASON'],
+                ['QUEUE', 'ID', 'DIED', 'ATTEMPTS', keyName.toUpperCase(), 'TYPE', 'REASON'],
                 letters.map((each) => [
                   each.queue,
                   each.id,
@@ -66,37 +68,42 @@ function list(parent: Command, context: CommandContext): void {
 }
 
 function show(parent: Command, context: CommandContext): void {
-  addCommand(parent, 'show <queue> <id>', {
+  addCommand(parent, 'show', {
     summary: 'show a dead letter with its message',
-    examples: ['dead-letters show payments.take-payment 17'],
+    examples: [`dead-letters show ${someQueue(context)} 17`],
     exits: { 0: 'shown' },
-  }).action((queue: string, id: string, { json }: { json?: true }, command: Command) =>
-    withBrokers(command, context, async ({ tasks }) => {
-      const letter = (await readDeadLetters(tasks, queue, MAX_DEAD_LETTERS)).find((each) => each.id === id);
-      if (!letter) throw new UserError(`there is no dead letter ${id} in ${queue}`);
-      writeResult(context, json, letter, () => {
-        const { reason, attempts, exchange, routingKey, envelope } = letter;
-        const told = entries({
-          queue,
-          id,
-          died: time(letter),
-          attempts: formatNumber(attempts),
-          reason,
-          exchange,
-          'routing key': routingKey,
+  })
+    .addArgument(queueName(context))
+    .argument('<id>', 'its id in the list')
+    .action((queue: string, id: string, { json }: { json?: true }, command: Command) =>
+      withBrokers(command, context, async ({ tasks }) => {
+        const letter = (await readDeadLetters(tasks, queue, MAX_DEAD_LETTERS)).find((each) => each.id === id);
+        if (!letter) throw new UserError(`there is no dead letter ${id} in ${queue}`);
+        writeResult(context, json, letter, () => {
+          const { reason, attempts, exchange, routingKey, envelope } = letter;
+          const told = entries({
+            queue,
+            id,
+            died: time(letter),
+            attempts: formatNumber(attempts),
+            reason,
+            exchange,
+            'routing key': routingKey,
+          });
+          return `${told}\n\n${JSON.stringify(envelope, null, 2)}`;
         });
-        return `${told}\n\n${JSON.stringify(envelope, null, 2)}`;
-      });
-    }),
-  );
+      }),
+    );
 }
 
 function redrive(parent: Command, context: CommandContext): void {
-  addCommand(parent, 'redrive <queue> [ids...]', {
+  addCommand(parent, 'redrive', {
     summary: 'put dead letters back at the end of their queue, attempts counted from zero',
-    examples: ['dead-letters redrive payments.take-payment 17 18', 'dead-letters redrive payments.take-payment --all'],
+    examples: [`dead-letters redrive ${someQueue(context)} 17 18`, `dead-letters redrive ${someQueue(context)} --all`],
     exits: { 0: 'put back', 1: 'some of those ids are no dead letters of this queue; the others were put back' },
   })
+    .addArgument(queueName(context))
+    .argument('[ids...]', 'their ids in the list')
     .option('--all', 'every dead letter of the queue')
     .action((queue: string, ids: string[], { all, json }: { all?: true; json?: true }, command: Command) => {
       if (all ? ids.length > 0 : ids.length === 0) throw new UserError('say which dead letters: ids, or --all');

@@ -1,14 +1,16 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { escapeControls } from '@tradewind/access/escape-controls.ts';
-import { topics } from '@tradewind/contracts/topology.ts';
 import type { Log, LogRecord } from '@tradewind/log/port.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
-import { Option, type Command } from 'commander';
+import { InvalidArgumentError, Option, type Command } from 'commander';
 import { withBrokers } from '../brokers.ts';
 import { addCommandGroup, addCommand } from '../command-help.ts';
-import { foreignSystemOf, loadSystemOf } from '../system-file.ts';
+import { suggest } from '../completion/suggest.ts';
+import type { EventFilter, ExtensionDefinition } from '../extension.ts';
+import { unknownName } from '../served-routes.ts';
+import { namesOf } from '../system-names.ts';
 import { resolveTarget } from '../target.ts';
-import { INTERRUPTED, UserError, flushOutput, type CommandContext } from '../terminal.ts';
+import { INTERRUPTED, flushOutput, type CommandContext } from '../terminal.ts';
 import { wholeNumberParser } from '../whole-number.ts';
 
 const POLL_INTERVAL_MS = 250;
@@ -16,12 +18,19 @@ const BATCH = 500;
 
 interface Options {
   topic?: string;
-  order?: string;
-  product?: string;
+  correlation?: string;
+  where?: Condition[];
   type?: string;
   lines: number;
   follow?: true;
   json?: true;
+  /** The values of the system's own filters. */
+  [filter: string]: unknown;
+}
+
+interface Condition {
+  field: string;
+  value: string;
 }
 
 /** Where reading goes on in each partition. */
@@ -32,72 +41,61 @@ interface PartitionPosition {
 }
 
 /** `tradewind events …` */
-export function events(program: Command, context: CommandContext): void {
+export function events(program: Command, context: CommandContext, { eventFilters = [] }: ExtensionDefinition): void {
   const parent = addCommandGroup(program, 'events', {
     summary: 'what stands in the log',
-    examples: ['events tail', 'events tail --follow --order 7f3a'],
+    examples: ['events tail', 'events tail --follow --correlation 7f3a'],
   });
-  tail(parent, context);
+  tail(parent, context, eventFilters);
 }
 
-function tail(parent: Command, context: CommandContext): void {
-  addCommand(parent, 'tail', {
+function tail(parent: Command, context: CommandContext, filters: readonly EventFilter[]): void {
+  const { publishers } = context.system.names;
+  const added = addCommand(parent, 'tail', {
     summary: 'print the last events of the log, and with --follow those that come',
     description:
       'Prints the last events of the log, a line each (with --json, a CloudEvents object a line), in the order in which the log took them.',
     examples: [
       'events tail -n 50',
-      'events tail --follow --topic payments',
-      'events tail --topic inventory --product tea -n 100',
+      `events tail --follow --topic ${publishers[0] ?? 'SERVICE'}`,
+      'events tail --where FIELD=VALUE -n 100',
       'events tail --json | jq -r .type | sort | uniq -c',
     ],
     exits: { 0: 'printed', [INTERRUPTED]: 'interrupted while following' },
   })
-    .addOption(
-      // The choices serve help and completion. Which are valid is known only with the platform.
-      new Option('--topic <name>', "of this service only: one of your system's, or of the shop's")
-        .choices(Object.keys(topics))
-        .argParser((name) => name),
-    )
+    .addOption(suggest(new Option('--topic <name>', 'of this service only'), publishers))
+    .option('--correlation <id>', 'of this saga only, or of this aggregate for what belongs to no saga')
     .option(
-      '--order <id>',
-      'of this order only (or of this customer or product, for what belongs to no order); in your own system, a correlation id',
+      '--where <field=value>',
+      'with this value in a field of that name, at any depth of the data; repeat it for more',
+      parseCondition,
     )
-    .option('--product <id>', 'of this product only, with the orders that have it')
-    .option('--type <text>', 'of types that contain this, such as order.placed')
+    .option('--type <text>', 'of types that contain this')
     .addOption(new Option('-n, --lines <n>', 'how many at first').argParser(wholeNumberParser(0, 10_000)).default(10))
     .option('-f, --follow', 'go on with what comes, until Ctrl-C')
     .action((options: Options, command: Command) =>
       withBrokers(command, context, async ({ log }) => {
-        const wanted = pickTopics(await readTopics(command, context), options.topic);
+        const wanted = await chooseTopics(command, context, options.topic);
         const places = (
           await Promise.all(wanted.map(async (topic) => (await log.ends(topic)).map((end) => ({ topic, ...end }))))
         ).flat();
-        const fits = createFilter(options);
+        const fits = createFilter(options, filters);
         const last = (await Promise.all(places.map((place) => readLast(log, place, options.lines, fits)))).flat();
         print(context, options, last.sort(byTime).slice(-options.lines || last.length));
         if (options.follow)
           await follow(log, places, (records) => print(context, options, records.filter(fits)), context);
       }),
     );
+  for (const { flags, description } of filters) added.option(flags, description);
 }
 
-/** The topic of each service that has events, in the system that the platform runs. */
-async function readTopics(command: Command, context: CommandContext): Promise<Map<string, string>> {
+/** The topic of one service, or those of all. @throws UserError */
+async function chooseTopics(command: Command, context: CommandContext, service: string | undefined): Promise<string[]> {
   const place = resolveTarget(command, context);
-  if (foreignSystemOf(place, context) === undefined) return new Map(Object.entries(topics));
-  const { services } = await loadSystemOf(place, context);
-  return new Map(services.filter(({ needs }) => needs.store).map(({ name }) => [name, topicOf(name)]));
-}
-
-/** @throws UserError */
-function pickTopics(all: Map<string, string>, service: string | undefined): string[] {
-  if (service === undefined) return [...all.values()];
-  const topic = all.get(service);
-  if (topic !== undefined) return [topic];
-  throw new UserError(
-    `option '--topic <name>' argument '${service}' is invalid. Allowed choices are ${[...all.keys()].join(', ')}.`,
-  );
+  const announced = place.type === 'folder' ? place.platform.publishers : undefined;
+  const all = announced ?? namesOf(await context.system.manifest()).publishers;
+  if (service !== undefined && !all.includes(service)) throw unknownName('topic', service, all);
+  return (service === undefined ? all : [service]).map(topicOf);
 }
 
 /** Up to `count` records that fit, from the end of a partition backwards. */
@@ -153,17 +151,32 @@ async function follow(
   context.exit(INTERRUPTED);
 }
 
-function createFilter({ order, product, type }: Options): (record: LogRecord) => boolean {
-  return ({ envelope }) =>
-    (order === undefined || envelope.correlationid === order) &&
-    (product === undefined || concernsProduct(envelope.data, product)) &&
-    (type === undefined || envelope.type.includes(type));
+function parseCondition(text: string, before: Condition[] = []): Condition[] {
+  const [, field, value = ''] = /^([^=]+)=(.*)$/s.exec(text) ?? [];
+  if (field === undefined) throw new InvalidArgumentError('Write it as FIELD=VALUE.');
+  return [...before, { field, value }];
 }
 
-/** Whether the data of an event names a product, itself or in a line. */
-function concernsProduct(data: unknown, productId: string): boolean {
-  const { productId: own, lines } = data as { productId?: unknown; lines?: unknown };
-  return own === productId || (Array.isArray(lines) && lines.some((line) => concernsProduct(line, productId)));
+function createFilter(options: Options, own: readonly EventFilter[]): (record: LogRecord) => boolean {
+  const { correlation, where = [], type } = options;
+  const given = own.flatMap((filter) => {
+    const value = options[new Option(filter.flags).attributeName()];
+    return typeof value === 'string' ? [{ filter, value }] : [];
+  });
+  return ({ envelope }) =>
+    (correlation === undefined || envelope.correlationid === correlation) &&
+    (type === undefined || envelope.type.includes(type)) &&
+    where.every((condition) => holdsIn(envelope.data, condition)) &&
+    given.every(({ filter, value }) => filter.matches(envelope, value));
+}
+
+/** A field that is a list has each of its items as a value. */
+function holdsIn(data: unknown, condition: Condition): boolean {
+  if (typeof data !== 'object' || data === null) return false;
+  const isWanted = (value: unknown) => (typeof value === 'string' ? value : JSON.stringify(value)) === condition.value;
+  return Object.entries(data).some(
+    ([field, value]) => (field === condition.field && [value].flat().some(isWanted)) || holdsIn(value, condition),
+  );
 }
 
 function print({ out }: CommandContext, { json }: Options, records: LogRecord[]): void {

@@ -50,7 +50,7 @@ export function ledger(program: Command, context: CommandContext): void {
     )
     .option(
       '--acknowledged <file...>',
-      'ids that a client was told were accepted, of orders, sagas or aggregates, one a line: each must be there',
+      'ids that a client was told were accepted, of sagas or aggregates, one a line: each must be there',
     )
     .action(async ({ wait, acknowledged, json }: Options, command: Command) => {
       const place = resolveTarget(command, context);

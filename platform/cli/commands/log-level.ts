@@ -3,6 +3,7 @@ import { logLevelNames, type LogLevelStatus } from '@tradewind/chassis/log-level
 import { Argument, Option, type Command } from 'commander';
 import { mapAdminPorts } from '../admin-ports.ts';
 import { addCommand } from '../command-help.ts';
+import { suggest } from '../completion/suggest.ts';
 import { parseDuration } from '../duration.ts';
 import { formatTable } from '../table.ts';
 import { resolveTarget } from '../target.ts';
@@ -23,19 +24,25 @@ interface ServiceLevel extends LogLevelStatus {
 
 /** `tradewind log-level` */
 export function logLevel(program: Command, context: CommandContext): void {
+  const { services } = context.system.names;
   addCommand(program, 'log-level', {
     summary: 'what the services log, and a change of it for a while',
     description:
       'Tells what each service logs. With a level, it changes that at once in every process of the platform, or for one service; after a while, or when a process starts again, the usual level applies. A process that does not answer is named, and the others are changed.',
-    examples: ['log-level', 'log-level debug --service orders --for 5m', 'log-level usual'],
+    examples: ['log-level', `log-level debug --service ${services[0] ?? 'NAME'} --for 5m`, 'log-level usual'],
     exits: { 0: 'told, or changed everywhere' },
   })
     .addArgument(
       new Argument('[level]', 'usual: what the platform was started with').choices([...logLevelNames, 'usual']),
     )
-    .option(
-      '--service <name>',
-      'of this service only; platform: what its services share, where one process has them all',
+    .addOption(
+      suggest(
+        new Option(
+          '--service <name>',
+          'of this service only (platform is what the services share, where one process has them all)',
+        ),
+        services,
+      ),
     )
     .addOption(
       new Option('--for <time>', 'how long, as 90s, 10m or 2h; at most a day')

@@ -1,8 +1,11 @@
-import { consumerGroups } from '@tradewind/contracts/topology.ts';
+import { escapeControls } from '@tradewind/access/escape-controls.ts';
 import { Argument, Option, type Command } from 'commander';
-import { apiPath, withApi } from '../api.ts';
+import { apiPath, withApi, type OperatorApi } from '../api.ts';
+import { suggest } from '../completion/suggest.ts';
 import { formatCount, formatNumber } from '../number-format.ts';
 import { addCommandGroup, addCommand } from '../command-help.ts';
+import { fetchRoutes, unknownName } from '../served-routes.ts';
+import { partsIn } from '../system-names.ts';
 import { formatFields as entries, formatTable } from '../table.ts';
 import { UserError, writeResult, type CommandContext } from '../terminal.ts';
 import { wholeNumberParser } from '../whole-number.ts';
@@ -33,30 +36,45 @@ interface ParkedRecords {
 
 /** `tradewind parked …` */
 export function parked(program: Command, context: CommandContext): void {
+  const { group, noun } = wordsOf(context);
   const parent = addCommandGroup(program, 'parked', {
     summary: 'records of the log that a service cannot handle: read them, have them handled again, or drop them',
-    description:
-      'Records of the log that a consumer group cannot handle, each with all that came of its order later. They wait in their order until redriven; other orders go on.',
+    description: `Records of the log that a consumer group cannot handle, each with the later ones of its ${noun}. They wait in their order until redriven; all others go on.`,
     examples: [
       'parked list',
-      'parked show orders.saga 17',
-      'parked redrive orders.saga 7f3a',
-      'parked drop orders.saga 17 --reason "sent by hand"',
+      `parked show ${group} 17`,
+      `parked redrive ${group} 7f3a`,
+      `parked drop ${group} 17 --reason "sent by hand"`,
     ],
   });
   for (const add of [list, show, redrive, drop]) add(parent, context);
 }
 
-const groupName = () => new Argument('<group>', 'consumer group of the log').choices(Object.values(consumerGroups));
+/** For the help: a group of the system, and what the system calls a key. */
+function wordsOf({ system }: CommandContext): { group: string; noun: string } {
+  return { group: system.names.groups.at(-1) ?? 'GROUP', noun: system.keyName ?? 'key' };
+}
+
+const groupName = ({ system }: CommandContext) =>
+  suggest(new Argument('<group>', 'consumer group of the log'), system.names.groups);
+
+/** All groups that park records, or the one that is named. @throws UserError if the platform has no such group. */
+async function fetchGroups(api: OperatorApi, only: string | undefined): Promise<string[]> {
+  const { groups } = partsIn(await fetchRoutes(api));
+  if (only === undefined) return groups;
+  if (!groups.includes(only)) throw unknownName('consumer group', only, groups);
+  return [only];
+}
 
 function list(parent: Command, context: CommandContext): void {
+  const { group, noun } = wordsOf(context);
   addCommand(parent, 'list', {
     summary: 'list parked records, oldest first, of all groups or of one',
-    examples: ['parked list', 'parked list --group orders.saga --key 7f3a --json', 'parked list --dropped'],
+    examples: ['parked list', `parked list --group ${group} --key 7f3a --json`, 'parked list --dropped'],
     exits: { 0: 'listed, even where there is none' },
   })
-    .addOption(new Option('--group <name>', 'of this group only').choices(Object.values(consumerGroups)))
-    .option('--key <key>', 'of this order only')
+    .addOption(suggest(new Option('--group <name>', 'of this group only'), context.system.names.groups))
+    .option('--key <key>', `of this ${noun} only`)
     .option('--dropped', 'those that were dropped instead')
     .addOption(
       new Option('--limit <n>', 'how many of a group at most')
@@ -81,7 +99,7 @@ function list(parent: Command, context: CommandContext): void {
             ...(key !== undefined && { key }),
           });
           const lists = await Promise.all(
-            (only ? [only] : Object.values(consumerGroups)).map((name) =>
+            (await fetchGroups(api, only)).map((name) =>
               api.request<ParkedRecords>({ method: 'GET', path: `/parked/${name}?${query}` }),
             ),
           );
@@ -90,7 +108,7 @@ function list(parent: Command, context: CommandContext): void {
             records.length === 0
               ? `There is no ${dropped ? 'dropped' : 'parked'} record.`
               : formatTable(
-                  ['GROUP', 'ID', 'SINCE', 'ATTEMPTS', 'ORDER', 'TYPE', 'WHY'],
+                  ['GROUP', 'ID', 'SINCE', 'ATTEMPTS', noun.toUpperCase(), 'TYPE', 'WHY'],
                   records.map((each) => [
                     each.group,
                     each.id,
@@ -107,15 +125,17 @@ function list(parent: Command, context: CommandContext): void {
 }
 
 function show(parent: Command, context: CommandContext): void {
+  const { group, noun } = wordsOf(context);
   addCommand(parent, 'show', {
     summary: 'show a parked or dropped record with its event, and why it is there',
-    examples: ['parked show orders.saga 17'],
+    examples: [`parked show ${group} 17`],
     exits: { 0: 'shown' },
   })
-    .addArgument(groupName())
+    .addArgument(groupName(context))
     .argument('<id>', 'its id in the list')
     .action((name: string, id: string, { json }: { json?: true }, command: Command) =>
       withApi(command, context, async (api) => {
+        await fetchGroups(api, name);
         const record = await api.request<ParkedRecord>({ method: 'GET', path: apiPath`/parked/${name}/${id}` });
         writeResult(context, json, { group: name, ...record }, () => {
           const {
@@ -136,7 +156,7 @@ function show(parent: Command, context: CommandContext): void {
           const told = entries({
             group: name,
             id,
-            order: key,
+            [noun]: key,
             place: `${topic}/${partition}@${offset}`,
             taken: takenAt,
             state,
@@ -146,27 +166,30 @@ function show(parent: Command, context: CommandContext): void {
             'last tried': lastAt,
             ...(dropped && { dropped: `${dropped.at} by ${dropped.by}: ${dropped.reason}` }),
           });
-          return `${told}\n\n${reason}\n\n${JSON.stringify(envelope, null, 2)}`;
+          return `${told}\n\n${reason}\n\n${JSON.stringify(envelope, null, 2)}`.replaceAll(/[^\n]+/g, escapeControls);
         });
       }),
     );
 }
 
 function redrive(parent: Command, context: CommandContext): void {
+  const { group, noun } = wordsOf(context);
   addCommand(parent, 'redrive', {
-    summary: 'have the parked records of an order, or of all, handled again in their order',
+    summary: `have the parked records of one ${noun}, or of all, handled again in their order`,
     description:
       'Asks for parked records to be handled again, in their order, by the service as it is now. One that fails again stays, with its new reason, and what is behind it.',
-    examples: ['parked redrive orders.saga 7f3a', 'parked redrive order-history --all'],
+    examples: [`parked redrive ${group} 7f3a`, `parked redrive ${group} --all`],
     changes: true,
     exits: { 0: 'asked for: what could not be handled is in the list again' },
   })
-    .addArgument(groupName())
-    .argument('[order]', 'whose records')
-    .option('--all', 'the records of every order')
+    .addArgument(groupName(context))
+    .argument(`[${noun}]`, 'whose records')
+    .option('--all', `the records of every ${noun}`)
     .action((name: string, key: string | undefined, { all, json }: { all?: true; json?: true }, command: Command) => {
-      if ((key === undefined) !== (all === true)) throw new UserError('say which records: an order, or --all');
+      if ((key === undefined) !== (all === true))
+        throw new UserError(`say which records: ${/^[aeiou]/.test(noun) ? 'an' : 'a'} ${noun}, or --all`);
       return withApi(command, context, async (api) => {
+        await fetchGroups(api, name);
         const asked = await api.request<{ records: number }>({
           method: 'POST',
           path: `/parked/${name}/redrive`,
@@ -178,19 +201,21 @@ function redrive(parent: Command, context: CommandContext): void {
 }
 
 function drop(parent: Command, context: CommandContext): void {
+  const { group } = wordsOf(context);
   addCommand(parent, 'drop', {
     summary: 'give up one parked record permanently; it is kept as evidence',
     description:
       'Gives up one parked record permanently: it is never handled. The record stays, with who dropped it and why. Records behind it wait until you redrive them.',
-    examples: ['parked drop orders.saga 17 --reason "sent by hand"'],
+    examples: [`parked drop ${group} 17 --reason "sent by hand"`],
     exits: { 0: 'dropped' },
     changes: true,
   })
-    .addArgument(groupName())
+    .addArgument(groupName(context))
     .argument('<id>', 'its id in the list')
     .requiredOption('--reason <text>', 'why, for anyone who asks later')
     .action((name: string, id: string, { reason, json }: { reason: string; json?: true }, command: Command) =>
       withApi(command, context, async (api) => {
+        await fetchGroups(api, name);
         const record = await api.request<ParkedRecord>({
           method: 'POST',
           path: apiPath`/parked/${name}/${id}/drop`,
@@ -200,7 +225,7 @@ function drop(parent: Command, context: CommandContext): void {
           context,
           json,
           { group: name, ...record },
-          () => `${record.envelope.type} of ${record.key} is dropped.`,
+          () => `${record.envelope.type} of ${escapeControls(record.key)} is dropped.`,
         );
       }),
     );

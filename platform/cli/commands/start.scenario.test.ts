@@ -110,8 +110,8 @@ test('the system of the current folder runs with its settings, and after kill -9
   expect(status).toMatchObject({ code: 0, out: expect.stringMatching(/^guests +3 waiting$/m) });
   expect(status.out).not.toMatch(/orders|sagas/);
   expect(await runTradewind(data, ['parked', 'list'])).toMatchObject({
-    code: 2,
-    err: expect.stringContaining('a command of the shop, and this platform runs inn: use GET /parked/GROUP'),
+    code: 0,
+    out: 'There is no parked record.',
   });
   expect(await runTradewind(data, ['events', 'tail', '--topic', 'desk'])).toMatchObject({ code: 0 });
   first.child.kill('SIGKILL');

@@ -1,6 +1,7 @@
 import { totalLag } from '@tradewind/log/total-lag.ts';
 import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import type { Log } from '@tradewind/log/port.ts';
+import type { SagaList } from '@tradewind/sagas/inspection/schemas.ts';
 import type { Command } from 'commander';
 import { withApi, type OperatorApi } from '../api.ts';
 import { withBrokers } from '../brokers.ts';
@@ -9,7 +10,8 @@ import { colourStates } from '../colour-states.ts';
 import { findUnready, formatPlatformSummary, type PlatformSummary } from '../platform-summary.ts';
 import { readProcessReports, type ServiceProcessReport } from '../process-reports.ts';
 import { runCommandInCluster } from '../run-command-in-cluster.ts';
-import { foreignSystemOf } from '../system-file.ts';
+import { fetchRoutes } from '../served-routes.ts';
+import { partsIn } from '../system-names.ts';
 import { resolveTarget, type PlatformTarget } from '../target.ts';
 import { firstLine, UserError, writeResult, type CommandContext } from '../terminal.ts';
 
@@ -18,7 +20,7 @@ export function status(program: Command, context: CommandContext): void {
   addCommand(program, 'status', {
     summary: 'whether the services are ready, and how much is where',
     description:
-      'Says whether each service is ready, counts what the system counts (the shop: orders and sagas), and shows what queues hold, how far consumers are behind, and how each process is. If the gateway or a broker does not answer, it shows the rest.',
+      'Says whether each service is ready, counts what the system counts, or else its open sagas, and shows what queues hold, how far consumers are behind, and how each process is. If the gateway or a broker does not answer, it shows the rest.',
     examples: ['status', 'status --json | jq .services', 'status && echo all ready'],
     exits: { 0: 'every service is ready', 1: 'a service is not' },
   }).action(async ({ json }: { json?: true }, command: Command) => {
@@ -36,8 +38,11 @@ export function status(program: Command, context: CommandContext): void {
     );
     const all = processes.status === 'fulfilled' ? addProcesses(summary, processes.value) : summary; // not everybody may reach admin ports
     if (place.type !== 'kubernetes' && findUnready(all).length > 0) context.exit(1); // in a cluster, the Job has told
+    // Each thing that the system counts is also a field of its own, as in `jq .bookings`.
     if (Object.keys(all).length > 0)
-      writeResult(context, json, all, () => colourStates(context, formatPlatformSummary(all, Date.now())));
+      writeResult(context, json, { ...all.counts, ...all }, () =>
+        colourStates(context, formatPlatformSummary(all, Date.now())),
+      );
     const failures = parts.flatMap((part) => (part.status === 'rejected' ? [firstLine(part.reason)] : []));
     if (failures.length > 0) throw new UserError(failures.join('; '));
   });
@@ -96,18 +101,26 @@ async function fetchReadiness(api: OperatorApi): Promise<Record<string, string>>
   return (body as { services?: Record<string, string> }).services ?? { gateway: 'unready' };
 }
 
-/** The shop's counts have fields of their own, as released. */
+/** What the system's `counts` route tells. Without one, its open sagas are counted. */
 async function describeCounts(
   api: OperatorApi,
   place: PlatformTarget,
   context: CommandContext,
 ): Promise<PlatformSummary> {
-  if (place.type === 'folder' && foreignSystemOf(place, context) !== undefined) {
-    const { systemName: system, counts: path } = place.platform;
-    return { system, counts: path === undefined ? {} : await fetchCounts(api, path) };
-  }
-  const counts = await fetchCounts(api, '/history/counts');
-  return { orders: counts?.['orders'], sagas: counts?.['sagas'] };
+  const { name: system, counts: path } =
+    place.type === 'folder' && place.platform.systemName !== undefined
+      ? { name: place.platform.systemName, counts: place.platform.counts }
+      : await context.system.manifest();
+  if (path !== undefined) return { system, counts: await fetchCounts(api, path) };
+  return { system, counts: {}, openSagas: await countOpenSagas(api).catch(() => undefined) };
+}
+
+async function countOpenSagas(api: OperatorApi): Promise<PlatformSummary['openSagas']> {
+  const counted = partsIn(await fetchRoutes(api)).sagas.map(async (name) => {
+    const { status, body } = await api.send({ method: 'GET', path: `/sagas/${name}?limit=0` });
+    return [name, status === 200 ? (body as SagaList).counts : null] as const;
+  });
+  return Object.fromEntries(await Promise.all(counted));
 }
 
 /** Undefined while the service that counts does not answer. */

@@ -27,7 +27,7 @@ export function token(program: Command, context: CommandContext): void {
     ],
     exits: { 0: 'printed' },
   })
-    .option('--customer <id>', 'for this customer, who sees their own orders only')
+    .option('--customer <id>', 'for this customer, who reaches only what is their own')
     .addOption(
       new Option('--role <role>', 'for an operator, who sees everything, or a listener, which only reads the log')
         .choices(['operator', 'listener'])

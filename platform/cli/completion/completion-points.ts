@@ -1,4 +1,5 @@
 import type { Command, Option } from 'commander';
+import type { Suggesting } from './suggest.ts';
 
 /** What can follow on the command line after some words of it. */
 export interface CompletionPoint {
@@ -26,11 +27,13 @@ export function listCompletionPoints(
   inherited: CompletionOptions = { options: [], choices: {}, valued: [] },
 ): CompletionPoint[] {
   const here = mergeOptions(inherited, command);
-  const children = command.commands.map((child) => ({ word: child.name(), summary: child.summary() }));
-  const values = command.registeredArguments[0]?.argChoices?.map((word) => ({ word, summary: '' })) ?? [];
+  const visible = command.createHelp().visibleCommands(command);
+  const shown = command.commands.filter((child) => visible.includes(child));
+  const children = shown.map((child) => ({ word: child.name(), summary: child.summary() }));
+  const values = valuesOf(command.registeredArguments[0]).map((word) => ({ word, summary: '' }));
   return [
     { path, commands: [...children, ...values], ...here },
-    ...command.commands.flatMap((child) => listCompletionPoints(child, `${path} ${child.name()}`, here)),
+    ...shown.flatMap((child) => listCompletionPoints(child, `${path} ${child.name()}`, here)),
   ];
 }
 
@@ -38,7 +41,7 @@ function mergeOptions({ options, choices, valued }: CompletionOptions, command: 
   const own = command.createHelp().visibleOptions(command);
   const taking = own.filter((option) => option.required || option.optional);
   const chosen = taking
-    .flatMap((option) => namesOf(option).map((name) => [name, option.argChoices ?? []] as const))
+    .flatMap((option) => namesOf(option).map((name) => [name, valuesOf(option)] as const))
     .filter(([, values]) => values.length > 0);
   return {
     options: [
@@ -46,8 +49,12 @@ function mergeOptions({ options, choices, valued }: CompletionOptions, command: 
       ...options.filter(({ word }) => word !== '--help'),
     ],
     choices: { ...choices, ...Object.fromEntries(chosen) },
-    valued: [...taking.filter((option) => !option.argChoices).flatMap(namesOf), ...valued],
+    valued: [...taking.filter((option) => valuesOf(option).length === 0).flatMap(namesOf), ...valued],
   };
+}
+
+function valuesOf(taking: Suggesting | undefined): string[] {
+  return taking?.argChoices ?? taking?.suggestions ?? [];
 }
 
 function namesOf({ long, short }: Option): string[] {

@@ -1,8 +1,12 @@
 import { once } from 'node:events';
-import { Option, type Command } from 'commander';
-import { addCommand } from '@tradewind/cli/command-help.ts';
-import { writeResult, type CommandContext } from '@tradewind/cli/terminal.ts';
-import { wholeNumberParser } from '@tradewind/cli/whole-number.ts';
+import {
+  addCommand,
+  Option,
+  wholeNumberParser,
+  writeResult,
+  type Command,
+  type CommandContext,
+} from '@tradewind/cli/index.ts';
 import { portOption, withOverrides } from '@tradewind/cli/commands/start.ts';
 
 interface Options {

@@ -5,6 +5,8 @@ export interface OpenApiDocument {
   tags?: { name: string }[];
   paths: Record<string, Record<string, Operation>>;
   components: { schemas: Record<string, JsonSchema>; securitySchemes: Record<string, object> };
+  /** The routes of the gateway whose services have sent it no document, as while they are down. */
+  'x-undescribed-routes'?: { method: string; path: string; idempotent: boolean }[];
 }
 
 export interface OpenApiInfo {

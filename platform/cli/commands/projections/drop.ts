@@ -2,19 +2,21 @@ import type { Command } from 'commander';
 import { withApi } from '../../api.ts';
 import { addCommand } from '../../command-help.ts';
 import { writeResult, type CommandContext } from '../../terminal.ts';
-import { REBUILD_PATH, projectionArgument, type Rebuild } from './rebuild-state.ts';
+import type { Projections } from './projection.ts';
+import type { Rebuild } from './rebuild-state.ts';
 
-export function discard(parent: Command, context: CommandContext): void {
+export function discard(parent: Command, context: CommandContext, projections: Projections): void {
   addCommand(parent, 'discard', {
     summary: 'stop a rebuild, or refuse what it made, and drop that',
-    examples: ['projections discard order-history'],
+    examples: [`projections discard ${projections.example}`],
     changes: true,
     exits: { 0: 'it will be gone in a moment, or there was none' },
   })
-    .addArgument(projectionArgument())
-    .action((_name: string, { json }: { json?: true }, command: Command) =>
+    .addArgument(projections.argument())
+    .action((name: string, { json }: { json?: true }, command: Command) =>
       withApi(command, context, async (api) => {
-        const state = await api.request<Rebuild>({ method: 'DELETE', path: REBUILD_PATH });
+        const { path } = await projections.find(api, name);
+        const state = await api.request<Rebuild>({ method: 'DELETE', path: `${path}/rebuild` });
         writeResult(context, json, state, () =>
           state.state === 'discarding' ? 'The new generation is being dropped.' : 'There is no new generation.',
         );
@@ -22,19 +24,20 @@ export function discard(parent: Command, context: CommandContext): void {
     );
 }
 
-export function dropOld(parent: Command, context: CommandContext): void {
+export function dropOld(parent: Command, context: CommandContext, projections: Projections): void {
   addCommand(parent, 'drop-old', {
     summary: 'drop the generation that was read before the last switch',
     description:
-      'Drops the generation that was read before the last switch: its disk space is free, and there is no way back to it. The next switch does so too.',
-    examples: ['projections drop-old order-history'],
+      'Drops the generation that was read before the last switch: its disk space is free, and there is no way back to it. The next switch does so too. Of a view, it also drops the versions that no longer run.',
+    examples: [`projections drop-old ${projections.example}`],
     changes: true,
     exits: { 0: 'it is gone, or there was none' },
   })
-    .addArgument(projectionArgument())
-    .action((name: string, { json }: { json?: true }, command: Command) =>
+    .addArgument(projections.argument())
+    .action((given: string, { json }: { json?: true }, command: Command) =>
       withApi(command, context, async (api) => {
-        await api.request({ method: 'DELETE', path: '/history/retired' });
+        const { name, path } = await projections.find(api, given);
+        await api.request({ method: 'DELETE', path: `${path}/retired` });
         writeResult(
           context,
           json,

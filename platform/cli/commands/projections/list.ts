@@ -1,58 +1,69 @@
 import { totalLag } from '@tradewind/log/total-lag.ts';
+import type { Log } from '@tradewind/log/port.ts';
 import type { Command } from 'commander';
-import { withApi } from '../../api.ts';
+import { withApi, type OperatorApi } from '../../api.ts';
 import { withBrokers } from '../../brokers.ts';
 import { formatNumber } from '../../number-format.ts';
 import { addCommand } from '../../command-help.ts';
 import { colourStates } from '../../colour-states.ts';
 import { formatTable } from '../../table.ts';
 import { writeResult, type CommandContext } from '../../terminal.ts';
-import { PROJECTION_NAMES, fetchRebuild } from './rebuild-state.ts';
+import type { Projection, Projections } from './projection.ts';
+import { fetchRebuild, type Generation, type Rebuild } from './rebuild-state.ts';
 
-export function list(parent: Command, context: CommandContext): void {
+interface Listed {
+  name: string;
+  behind: number;
+  rebuild: Rebuild;
+  generations: Generation[];
+}
+
+export function list(parent: Command, context: CommandContext, projections: Projections): void {
   addCommand(parent, 'list', {
-    summary: 'list read models with how far each is behind the log, its generations and its last rebuild',
+    summary: 'list views with how far each is behind the log, its generations and its last rebuild',
     description:
-      'Lists read models with how far each is behind the log, its generations (the one that is read, a new one, the one that was read before) and its last rebuild.',
+      'Lists views and other read models with how far each is behind the log, its generations (the one that is read, a new one, the one that was read before) and its last rebuild.',
     examples: ['projections list', "projections list --json | jq '.[].behind'"],
     exits: { 0: 'listed' },
-  }).action(({ json }: { json?: true }, command: Command) =>
-    withBrokers(command, context, ({ log }) =>
+  }).action(({ json }: { json?: true }, command: Command) => {
+    const print = (log?: Log) =>
       withApi(command, context, async (api) => {
-        const listed = await Promise.all(
-          PROJECTION_NAMES.map(async (name) => {
-            const { generations, ...rebuild } = await fetchRebuild(api);
-            return { name, behind: await totalLag(log, name), rebuild, generations };
-          }),
-        );
-        writeResult(context, json, listed, () =>
-          [
-            colourStates(
-              context,
-              formatTable(
-                ['PROJECTION', 'BEHIND', 'REBUILD', 'RECORDS', 'ENDED'],
-                listed.map((each) => [
-                  each.name,
-                  formatNumber(each.behind),
-                  each.rebuild.state,
-                  formatNumber(each.rebuild.records),
-                  each.rebuild.endedAt ?? '',
-                ]),
-              ),
-            ),
-            formatTable(
-              ['GENERATION', 'ORDERS', 'RECORDS'],
-              listed.flatMap((each) =>
-                each.generations.map(({ name, orders, records }) => [
-                  `${each.name} ${name}`,
-                  formatNumber(orders),
-                  formatNumber(records),
-                ]),
-              ),
-            ),
-          ].join('\n\n'),
-        );
-      }),
-    ),
+        const all = await projections.fetchAll(api);
+        const listed = await Promise.all(all.map((each) => describe(api, each, log)));
+        writeResult(context, json, listed, () => colourStates(context, formatListed(listed, all)));
+      });
+    // A view tells how far it is behind. For a read model that is written by hand, the log must.
+    return projections.own.length === 0 ? print() : withBrokers(command, context, ({ log }) => print(log));
+  });
+}
+
+async function describe(api: OperatorApi, projection: Projection, log: Log | undefined): Promise<Listed> {
+  const { name, path, group } = projection;
+  if (!log || group === undefined) return { ...(await api.request<Listed>({ method: 'GET', path })), name };
+  const { generations, ...rebuild } = await fetchRebuild(api, projection);
+  return { name, behind: await totalLag(log, group), rebuild, generations };
+}
+
+function formatListed(listed: Listed[], all: Projection[]): string {
+  if (listed.length === 0) return 'This system has no view.';
+  const fields = all.map(({ row }) => `${row}s`);
+  const states = listed.map(({ name, behind, rebuild }) => [
+    name,
+    formatNumber(behind),
+    rebuild.state,
+    formatNumber(rebuild.records),
+    rebuild.endedAt ?? '',
+  ]);
+  const generations = listed.flatMap((each, index) =>
+    each.generations.map((generation) => [
+      `${each.name} ${generation.version === undefined ? '' : `v${generation.version} `}${generation.name}`,
+      formatNumber(Number(generation[fields[index] ?? ''])),
+      formatNumber(generation.records),
+    ]),
   );
+  const rowsHead = new Set(fields).size === 1 ? String(fields[0]).toUpperCase() : 'ROWS';
+  return [
+    formatTable(['PROJECTION', 'BEHIND', 'REBUILD', 'RECORDS', 'ENDED'], states),
+    formatTable(['GENERATION', rowsHead, 'RECORDS'], generations),
+  ].join('\n\n');
 }

@@ -1,28 +1,24 @@
-import { Argument } from 'commander';
+import { escapeControls } from '@tradewind/access/escape-controls.ts';
 import type { OperatorApi } from '../../api.ts';
-import { formatCount, formatNumber } from '../../number-format.ts';
+import { formatCount } from '../../number-format.ts';
+import type { Projection } from './projection.ts';
 
-/** Read models that are folded from the log; each is a consumer group of this name. */
-export const PROJECTION_NAMES = ['order-history'];
-
-export const projectionArgument = (): Argument => new Argument('<projection>', 'its name').choices(PROJECTION_NAMES);
-
-interface GenerationSummary {
-  counts: { orders: Record<string, number> };
-  entries: number;
-  digest: string;
-}
-export interface Comparison {
+interface Comparison {
   equal: boolean;
-  live: GenerationSummary;
-  candidate: GenerationSummary;
+  /** Only its projection knows what it tells of a generation. */
+  live: never;
+  candidate: never;
   differing: number;
   examples: string[];
 }
+
 export interface Generation {
   name: 'live' | 'candidate' | 'retired';
-  orders: number;
+  /** Of the view. */
+  version?: number;
   records: number;
+  /** The number of its rows, under the projection's word for them. */
+  [rows: string]: unknown;
 }
 
 /** As the platform says it. */
@@ -36,10 +32,11 @@ export interface Rebuild {
   comparison?: Comparison;
 }
 
-export const REBUILD_PATH = '/history/rebuild';
-
-export function fetchRebuild(api: OperatorApi): Promise<Rebuild & { generations: Generation[] }> {
-  return api.request({ method: 'GET', path: REBUILD_PATH });
+export function fetchRebuild(api: OperatorApi, { path }: Projection) {
+  return api.request<Rebuild & { version?: number; generations: Generation[] }>({
+    method: 'GET',
+    path: `${path}/rebuild`,
+  });
 }
 
 export function isInProgress({ state }: Rebuild): boolean {
@@ -47,26 +44,25 @@ export function isInProgress({ state }: Rebuild): boolean {
 }
 
 /** What became of it, in a line, and what the comparison says. */
-export function formatRebuild({ state, records, error, comparison }: Rebuild): string {
+export function formatRebuild({ state, records, error, comparison }: Rebuild, projection: Projection): string {
   const why = error ? `  ${error.detail} (${error.code})` : '';
   return [
     `${state}  ${formatCount(records, 'record')}${why}`,
-    ...(comparison ? formatComparison(comparison) : []),
-  ].join('\n');
+    ...(comparison ? formatComparison(comparison, projection) : []),
+  ]
+    .map(escapeControls)
+    .join('\n');
 }
 
-function formatComparison({ equal, live, candidate, differing, examples }: Comparison): string[] {
-  if (equal) return [`compared  equal: ${formatSummary(live)}`];
+function formatComparison(
+  { equal, live, candidate, differing, examples }: Comparison,
+  projection: Projection,
+): string[] {
+  if (equal) return [`compared  equal: ${projection.summarise(live)}`];
   const more = differing > examples.length ? ', …' : '';
   return [
-    `live      ${formatSummary(live)}`,
-    `new       ${formatSummary(candidate)}`,
-    `different ${formatCount(differing, 'order')}${examples.length > 0 ? `: ${examples.join(', ')}${more}` : ''}`,
+    `live      ${projection.summarise(live)}`,
+    `new       ${projection.summarise(candidate)}`,
+    `different ${formatCount(differing, projection.row)}${examples.length > 0 ? `: ${examples.join(', ')}${more}` : ''}`,
   ];
-}
-
-function formatSummary({ counts: { orders }, entries, digest }: GenerationSummary): string {
-  return `${Object.entries(orders)
-    .map(([status, count]) => `${formatNumber(count)} ${status}`)
-    .join(', ')}, ${formatCount(entries, 'audit entry').replace(/entrys$/, 'entries')}, digest ${digest}`;
 }

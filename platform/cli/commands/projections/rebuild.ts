@@ -6,14 +6,8 @@ import { formatNumber } from '../../number-format.ts';
 import { addCommand, type CommandHelp } from '../../command-help.ts';
 import { colourStates } from '../../colour-states.ts';
 import { INTERRUPTED, UserError, writeResult, type CommandContext } from '../../terminal.ts';
-import {
-  REBUILD_PATH,
-  projectionArgument,
-  fetchRebuild,
-  formatRebuild,
-  isInProgress,
-  type Rebuild,
-} from './rebuild-state.ts';
+import type { Projection, Projections } from './projection.ts';
+import { fetchRebuild, formatRebuild, isInProgress, type Rebuild } from './rebuild-state.ts';
 
 const POLL_INTERVAL_MS = 200;
 /** Rates are those of the last so many looks. */
@@ -32,59 +26,68 @@ const exits: CommandHelp['exits'] = {
   [INTERRUPTED]: 'interrupted; the rebuild goes on',
 };
 
-export function rebuild(parent: Command, context: CommandContext): void {
+export function rebuild(parent: Command, context: CommandContext, projections: Projections): void {
   const description = `Folds the log into a new generation, beside the one that is read meanwhile, compares the two, and switches over if they are equal.
 The one that was read is kept. An interrupted rebuild continues where it stopped.`;
-  addRebuildCommand(parent, 'rebuild', {
+  addRebuildCommand(parent, projections, 'rebuild', {
     summary: 'fold the log into a new generation, compare it with the one in use, and switch over',
     description,
-    examples: ['projections rebuild order-history', 'projections rebuild order-history --no-wait'],
+    examples: [`projections rebuild ${projections.example}`, `projections rebuild ${projections.example} --no-wait`],
     exits,
     changes: true,
   })
     .option('--from-scratch', 'start again, even after an interrupted rebuild')
-    .action((_name: string, options: Options, command: Command) =>
-      withApi(command, context, (api) =>
-        runRebuild(api, context, options, options.fromScratch ? 'scratch' : 'candidate'),
+    .action((name: string, options: Options, command: Command) =>
+      withApi(command, context, async (api) =>
+        runRebuild(api, context, await projections.find(api, name), {
+          ...options,
+          from: options.fromScratch ? 'scratch' : 'candidate',
+        }),
       ),
     );
 }
 
 /** Not without something to switch to: that would begin a rebuild. */
-export function switchTo(parent: Command, context: CommandContext): void {
-  addRebuildCommand(parent, 'switch', {
+export function switchTo(parent: Command, context: CommandContext, projections: Projections): void {
+  addRebuildCommand(parent, projections, 'switch', {
     summary: 'switch to a generation that waits, since it differs or its rebuild failed',
     description:
       'Takes the generation that waits to where the log is, compares it again, and switches to it: with --accept-differences also if it differs.',
-    examples: ['projections switch order-history --accept-differences'],
+    examples: [`projections switch ${projections.example} --accept-differences`],
     exits,
     changes: true,
-  }).action((_name: string, options: Options, command: Command) =>
+  }).action((name: string, options: Options, command: Command) =>
     withApi(command, context, async (api) => {
-      const { generations } = await fetchRebuild(api);
-      if (!generations.some(({ name }) => name === 'candidate'))
+      const projection = await projections.find(api, name);
+      const { generations, version } = await fetchRebuild(api, projection);
+      if (!generations.some((each) => each.name === 'candidate' && each.version === version))
         throw new UserError('there is no new generation to switch to');
-      await runRebuild(api, context, options, 'candidate');
+      await runRebuild(api, context, projection, { ...options, from: 'candidate' });
     }),
   );
 }
 
-export function rollback(parent: Command, context: CommandContext): void {
-  addRebuildCommand(parent, 'rollback', {
+export function rollback(parent: Command, context: CommandContext, projections: Projections): void {
+  addRebuildCommand(parent, projections, 'rollback', {
     summary: 'go back to the generation that was read before the last switch',
     description:
       'Takes the generation that was read before the last switch to where the log is, and switches back to it. The two differ, unless the last rebuild changed nothing: see what, then accept it.',
-    examples: ['projections rollback order-history', 'projections rollback order-history --accept-differences'],
+    examples: [
+      `projections rollback ${projections.example}`,
+      `projections rollback ${projections.example} --accept-differences`,
+    ],
     exits,
     changes: true,
-  }).action((_name: string, options: Options, command: Command) =>
-    withApi(command, context, (api) => runRebuild(api, context, options, 'retired')),
+  }).action((name: string, options: Options, command: Command) =>
+    withApi(command, context, async (api) =>
+      runRebuild(api, context, await projections.find(api, name), { ...options, from: 'retired' }),
+    ),
   );
 }
 
-function addRebuildCommand(parent: Command, name: string, manual: CommandHelp): Command {
+function addRebuildCommand(parent: Command, projections: Projections, name: string, manual: CommandHelp): Command {
   return addCommand(parent, name, manual)
-    .addArgument(projectionArgument())
+    .addArgument(projections.argument())
     .option('--accept-differences', 'switch over even if it differs from what is read')
     .option('--no-wait', 'do not wait until it is done');
 }
@@ -92,25 +95,29 @@ function addRebuildCommand(parent: Command, name: string, manual: CommandHelp): 
 async function runRebuild(
   api: OperatorApi,
   context: CommandContext,
-  { wait, json, acceptDifferences }: Options,
-  from: string,
+  projection: Projection,
+  { wait, json, acceptDifferences, from }: Options & { from: string },
 ): Promise<void> {
   const begun = await api.request<Rebuild>({
     method: 'POST',
-    path: `${REBUILD_PATH}?from=${from}&acceptDifferences=${acceptDifferences === true}`,
+    path: `${projection.path}/rebuild?from=${from}&acceptDifferences=${acceptDifferences === true}`,
   });
-  const ended = wait ? await untilEnded(api, context) : begun;
+  const ended = wait ? await untilEnded(api, context, projection) : begun;
   if (wait && isInProgress(ended)) context.exit(INTERRUPTED);
   if (ended.state === 'failed' || ended.state === 'differs' || (wait && ended.state === 'discarded')) context.exit(1);
-  writeResult(context, json, ended, () => colourStates(context, formatRebuild(ended)));
+  writeResult(context, json, ended, () => colourStates(context, formatRebuild(ended, projection)));
 }
 
-async function untilEnded(api: OperatorApi, { screen, interrupted }: CommandContext): Promise<Rebuild> {
+async function untilEnded(
+  api: OperatorApi,
+  { screen, interrupted }: CommandContext,
+  projection: Projection,
+): Promise<Rebuild> {
   const stop = interrupted();
   const shown = createProgress(screen);
   const looks: { at: number; records: number }[] = [];
   for (;;) {
-    const state = await fetchRebuild(api);
+    const state = await fetchRebuild(api, projection);
     looks.push({ at: performance.now(), records: state.records });
     if (looks.length > RATE_SAMPLES) looks.shift();
     shown.show(

@@ -1,0 +1,84 @@
+import { randomUUID } from 'node:crypto';
+import { escapeControls } from '@tradewind/access/escape-controls.ts';
+import { createRouter, splitTarget } from '@tradewind/chassis/http/router.ts';
+import type { ClientReply, ClientRequest } from '@tradewind/client/client.ts';
+import { InvalidArgumentError, type Command } from 'commander';
+import { refusalFrom, withApi, type OperatorApi } from '../api.ts';
+import { addCommand, idempotencyKeyOption } from '../command-help.ts';
+import { toRequest } from '../request-words.ts';
+import { fetchRoutes } from '../served-routes.ts';
+import type { SystemNames } from '../system-names.ts';
+import type { CommandContext } from '../terminal.ts';
+
+interface Options {
+  customer?: string;
+  key?: string;
+  json?: true;
+}
+
+/** `tradewind call`: one request to any route, with a token and an idempotency key. */
+export function call(program: Command, context: CommandContext): void {
+  addCommand(program, 'call', {
+    summary: 'call a route, with a token and an idempotency key',
+    description:
+      'Sends one request to the gateway, as an operator or as a customer, and prints the body of the answer; with --json, its status and headers too. ' +
+      '`tradewind routes` lists the routes. The fields of a GET or a DELETE go into its query, those of other methods into a JSON body.',
+    examples: [...examplesOf(context.system.names), 'call POST /PATH \'{"name":"Ada"}\' --customer ada --key my-first'],
+    changes: true,
+    exits: { 0: 'the status was below 400' },
+  })
+    .argument('<method>', 'GET, POST, PUT, PATCH or DELETE')
+    .argument('<path>', 'with its parameters filled in')
+    .argument('[data...]', 'NAME=TEXT or NAME:=JSON for each field; or the whole body as JSON, or as @FILE')
+    .option('--customer <id>', 'as this customer, and not as an operator')
+    .addOption(idempotencyKeyOption('each call has a new one').argParser(parseKey))
+    .action(async (method: string, path: string, data: string[], options: Options) => {
+      const { customer, key = randomUUID() } = options;
+      const request = toRequest(method, path, data);
+      const isRead = request.method === 'GET';
+      const isKeyed = !isRead && (await withApi(program, context, (api) => takesKey(api, request)));
+      const sent = isKeyed || options.key !== undefined ? { ...request, key } : request;
+      await withApi(program, context, async (api) => print(context, options, await api.send(sent)), {
+        ...(isKeyed && { key }),
+        ...(customer !== undefined && { caller: { customer } }),
+        // A change that the platform cannot recognise as a repetition is sent once.
+        ...(!isRead && !isKeyed && { retryWindowMs: 0 }),
+      });
+    });
+}
+
+function examplesOf({ routes }: SystemNames): string[] {
+  const example = (method: string, more: string) => {
+    const { path = '/PATH' } = routes.find((route) => route.method === method) ?? {};
+    return `call ${method} ${path.replaceAll(/\{(\w+)\+?\}/g, (_, name: string) => name.toUpperCase())}${more}`;
+  };
+  return [example('GET', ''), example('POST', ' NAME=TEXT NAME:=JSON')];
+}
+
+function parseKey(text: string): string {
+  if (/^[!-~]{1,128}$/.test(text)) return text;
+  throw new InvalidArgumentError('Write 1 to 128 visible ASCII characters.');
+}
+
+async function takesKey(api: OperatorApi, { method, path }: ClientRequest): Promise<boolean> {
+  const match = createRouter(await fetchRoutes(api))(method, splitTarget(path).path);
+  return match.type === 'found' && match.entry.idempotent;
+}
+
+/** @throws Refused for a problem, after `--json` has printed it. */
+function print({ out }: CommandContext, { json }: Options, reply: ClientReply): void {
+  const { status, headers, body } = reply;
+  if (json) out(toText({ status, headers, body }));
+  if (status >= 400) {
+    const refusal = refusalFrom(reply, (pointer) => pointer.replace(/^\/(body|query|path)\/(?=.)/, ''));
+    const hint = refusal.code === 'route-unknown' ? '; `tradewind routes` lists them' : '';
+    throw Object.assign(refusal, { message: `${status} ${refusal.message}${hint}` });
+  }
+  if (!json && body !== '') out(toText(body));
+}
+
+/** JSON stays JSON, and no character of an answer steers the terminal. */
+function toText(body: unknown): string {
+  const text = typeof body === 'string' ? body.replace(/\r?\n$/, '') : JSON.stringify(body, null, 2);
+  return text.replaceAll(/[^\t\r\n]+|\r(?!\n)/g, escapeControls);
+}

@@ -1,0 +1,36 @@
+import type { Command } from 'commander';
+import { withApi } from '../api.ts';
+import { addCommand } from '../command-help.ts';
+import { formatCount } from '../number-format.ts';
+import { fetchRoutes, type ServedRoute } from '../served-routes.ts';
+import { partsIn } from '../system-names.ts';
+import { formatTable } from '../table.ts';
+import { writeResult, type CommandContext } from '../terminal.ts';
+
+/** `tradewind routes` */
+export function routes(program: Command, context: CommandContext): void {
+  addCommand(program, 'routes', {
+    summary: 'list the routes of the running system, for `call`',
+    description:
+      'Lists the public routes with the fields of their body or query. Those in brackets may be left out. The whole API is at /docs of the gateway.',
+    examples: ['routes', 'routes --all', "routes --json | jq -r '.[].path'"],
+    exits: { 0: 'listed' },
+  })
+    .option('--all', 'also those that sagas, views and consumer groups have for operators')
+    .action(({ all, json }: { all?: true; json?: true }, command: Command) =>
+      withApi(command, context, async (api) => {
+        const served = await fetchRoutes(api);
+        const { isGenerated } = partsIn(served);
+        const listed = served.filter((route) => all || !isGenerated(route));
+        const hidden = served.length - listed.length;
+        writeResult(context, json, listed, () => {
+          const table = formatTable(['METHOD', 'PATH', 'FIELDS', 'SUMMARY'], listed.map(toRow));
+          return hidden === 0 ? table : `${table}\n\n--all adds ${formatCount(hidden, 'route')} for operators.`;
+        });
+      }),
+    );
+}
+
+function toRow({ method, path, fields, summary }: ServedRoute): string[] {
+  return [method, path, fields.map(({ name, required }) => (required ? name : `[${name}]`)).join(' '), summary];
+}

@@ -1,0 +1,56 @@
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import type { Command } from 'commander';
+import type { OperatorApi } from './api.ts';
+import type { CommandContext, Wording } from './terminal.ts';
+
+/** Adds a command, or a group of commands, to the program. */
+export type AddCommand = (program: Command, context: CommandContext) => void;
+
+/** What a system adds to the command line. */
+export interface ExtensionDefinition extends Wording {
+  commands?: readonly AddCommand[];
+  /** For `tradewind --help`: a command line without `tradewind`, and what it does. */
+  examples?: Record<string, string>;
+  /** Further options of `events tail`. */
+  eventFilters?: readonly EventFilter[];
+  /** Read models that are written by hand, for `projections`. */
+  projections?: readonly OwnProjection[];
+  /** The system's own answers to `sagas list`, `show` and `resume`, unless `--saga` or `--state` is given. */
+  sagas?: OwnSagas;
+}
+
+export interface Extension extends ExtensionDefinition {
+  readonly kind: 'extension';
+}
+
+export interface EventFilter {
+  /** An option that takes a value, such as `--room <id>`. */
+  flags: string;
+  description: string;
+  matches(event: Envelope, value: string): boolean;
+}
+
+/** A read model that serves `/rebuild` and `/retired` beneath its path, as a view does. */
+export interface OwnProjection {
+  name: string;
+  path: string;
+  /** Its consumer group. */
+  group: string;
+  /** What it calls a row, such as `order`. Each of its generations has their number under the plural, `orders`. */
+  row: string;
+  /** Says in a line what `live` or `candidate` of a comparison has. */
+  summarise(generation: never): string;
+}
+
+export interface OwnSagas {
+  /** The path of a `GET` that they need. On a platform that lacks it, the general commands answer. */
+  route: string;
+  list(api: OperatorApi, context: CommandContext, options: { json?: true }): Promise<void>;
+  show(api: OperatorApi, context: CommandContext, options: { id: string; json?: true }): Promise<void>;
+  resume(api: OperatorApi, context: CommandContext, options: { id: string; json?: true }): Promise<void>;
+}
+
+/** Declares what a system adds to the command line: the default export of the `commands.ts` beside its file. */
+export function extension(definition: ExtensionDefinition): Extension {
+  return { ...definition, kind: 'extension' };
+}

@@ -1,0 +1,47 @@
+import type { JsonSchema, OpenApiDocument, Operation } from '@tradewind/chassis/http/openapi/document.ts';
+import type { OperatorApi } from './api.ts';
+import { UserError } from './terminal.ts';
+
+/** A public route, as the running platform describes it. */
+export interface ServedRoute {
+  method: string;
+  path: string;
+  /** Empty while its service has not answered the gateway. */
+  summary: string;
+  /** Whether it takes an `Idempotency-Key`. */
+  idempotent: boolean;
+  /** The fields of its body and the parameters of its query. */
+  fields: { name: string; required: boolean }[];
+}
+
+/** All routes of the platform, those of a service that is down too. */
+export async function fetchRoutes(api: OperatorApi): Promise<ServedRoute[]> {
+  const document = await api.request<OpenApiDocument>({ method: 'GET', path: '/openapi.json' });
+  const described = Object.entries(document.paths).flatMap(([path, operations]) =>
+    Object.entries(operations).map(([method, operation]) => ({
+      method: method.toUpperCase(),
+      path,
+      summary: operation.summary,
+      idempotent: operation.parameters.some(({ name }) => name === 'Idempotency-Key'),
+      fields: fieldsOf(operation, document.components.schemas),
+    })),
+  );
+  const others = document['x-undescribed-routes'] ?? [];
+  return [...described, ...others.map((route) => ({ ...route, summary: '', fields: [] }))];
+}
+
+function fieldsOf({ requestBody, parameters }: Operation, schemas: Record<string, JsonSchema>): ServedRoute['fields'] {
+  const given = requestBody?.content['application/json']?.schema ?? {};
+  const body = typeof given['$ref'] === 'string' ? schemas[given['$ref'].split('/').at(-1) ?? ''] : given;
+  const { properties = {}, required = [] } = (body ?? {}) as { properties?: object; required?: string[] };
+  return [
+    ...Object.keys(properties).map((name) => ({ name, required: required.includes(name) })),
+    ...parameters.filter((each) => each.in === 'query').map(({ name, required }) => ({ name, required })),
+  ];
+}
+
+/** The refusal of a name that the platform does not have. @param what such as `saga` */
+export function unknownName(what: string, given: string, names: readonly string[]): UserError {
+  const known = names.length === 0 ? 'it has none' : `it has ${names.join(', ')}`;
+  return new UserError(`this platform has no ${what} ${JSON.stringify(given)}; ${known}`);
+}

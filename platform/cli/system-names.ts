@@ -1,0 +1,49 @@
+import type { Manifest } from '@tradewind/declaration/manifest.ts';
+
+/** A route, as a manifest and the OpenAPI document both name it. */
+interface RouteName {
+  method: string;
+  path: string;
+}
+
+/** The names in a system that commands take, for help and completion. */
+export interface SystemNames {
+  services: string[];
+  /** The services that have a topic. */
+  publishers: string[];
+  queues: string[];
+  /** The consumer groups that park records. */
+  groups: string[];
+  sagas: string[];
+  /** As `SERVICE.VIEW`. */
+  views: string[];
+  /** The public routes, without those that sagas, views and consumer groups come with. */
+  routes: RouteName[];
+}
+
+export function namesOf({ services, routes }: Pick<Manifest, 'services' | 'routes'>): SystemNames {
+  const { isGenerated, ...parts } = partsIn(routes);
+  return {
+    services: services.map(({ name }) => name),
+    publishers: services.filter(({ store }) => store).map(({ name }) => name),
+    queues: services.flatMap(({ queues }) => queues),
+    ...parts,
+    routes: routes.filter((route) => !isGenerated(route)),
+  };
+}
+
+/** Sagas, views and consumer groups, each known by the routes that it has for operators. */
+export function partsIn(routes: readonly RouteName[]) {
+  const find = (method: string, pattern: RegExp) =>
+    routes.flatMap((route) => (route.method === method && pattern.exec(route.path)?.[1]) || []);
+  const sagas = find('POST', /^\/sagas\/([^/{]+)\/\{id\}\/resume$/);
+  const views = find('DELETE', /^\/views\/([^/{]+)\/retired$/);
+  const groups = find('POST', /^\/parked\/([^/{]+)\/redrive$/);
+  const roots = [
+    ...sagas.map((name) => `/sagas/${name}/`),
+    ...views.map((name) => `/views/${name}/`),
+    ...groups.map((name) => `/parked/${name}/`),
+  ];
+  const isGenerated = ({ path }: RouteName): boolean => roots.some((root) => `${path}/`.startsWith(root));
+  return { sagas, views, groups, isGenerated };
+}

@@ -1,0 +1,31 @@
+import { InvalidArgumentError, Option, UserError } from '@tradewind/cli/index.ts';
+import { formatMoney } from '@tradewind/messages/format-money.ts';
+import { MAX_AMOUNT, type Money } from '@tradewind/messages/money.ts';
+import { parseMoney } from '@tradewind/messages/parse-money.ts';
+
+/** Of amounts on the command line. */
+export const DEFAULT_CURRENCY = 'EUR';
+
+export function currencyOption(): Option {
+  return new Option('--currency <code>', 'ISO 4217 code').argParser(parseCurrency).default(DEFAULT_CURRENCY);
+}
+
+export function parseCurrency(text: string): string {
+  if (!/^[A-Z]{3}$/.test(text)) throw new InvalidArgumentError('Write an ISO 4217 code, such as EUR.');
+  return text;
+}
+
+/** @throws UserError when the text is no amount of that currency. */
+export function parseAmount(text: string, currency: string): Money {
+  const money = parseMoney(text, currency);
+  if (money) return money;
+  const [example, largest] = [1_250, MAX_AMOUNT].map((amount) => formatMoney({ amount, currency }));
+  throw new UserError(
+    `${JSON.stringify(text)} is no amount in ${currency}; write it as ${example?.slice(4)}, up to ${largest}`,
+  );
+}
+
+/** `EUR 1,250.00`: not for what is read back. */
+export function formatGroupedMoney(value: Money): string {
+  return formatMoney(value).replace(/\d+/, (whole) => whole.replace(/\B(?=(\d{3})+$)/g, ','));
+}

@@ -1,0 +1,21 @@
+import type { EventFilter } from '@tradewind/cli/index.ts';
+
+/** The shop's options of `tradewind events tail`. */
+export const eventFilters: EventFilter[] = [
+  {
+    flags: '--order <id>',
+    description: 'of this order only (or of this customer or product, for what belongs to no order)',
+    matches: ({ correlationid }, id) => correlationid === id,
+  },
+  {
+    flags: '--product <id>',
+    description: 'of this product only, with the orders that have it',
+    matches: ({ data }, id) => concernsProduct(data, id),
+  },
+];
+
+/** Whether the data of an event names a product, itself or in a line. */
+function concernsProduct(data: unknown, productId: string): boolean {
+  const { productId: own, lines } = data as { productId?: unknown; lines?: unknown };
+  return own === productId || (Array.isArray(lines) && lines.some((line) => concernsProduct(line, productId)));
+}

@@ -1,0 +1,139 @@
+import { UserError } from '@tradewind/cli/index.ts';
+import { parse, type CsvError, type InfoRecord } from 'csv-parse/sync';
+
+/** A record of a CSV file: a line, or several where a quoted field has line ends in it. */
+export interface CsvRecord {
+  /** Its first line, counted from 1. */
+  line: number;
+  /** Of the file, up to the end of this record. */
+  bytes: number;
+  fields: string[];
+  /** Why it is no CSV; `fields` are then the parts between its separators. */
+  error?: string;
+}
+
+/** How a file separates its fields. */
+export interface Dialect {
+  separator: string;
+  /** Fields of a record that may go on over several lines; any number where it is not known. */
+  width?: number;
+}
+
+/** A quoted field that goes on for longer is taken for a quote that was left open. */
+const MOST_BYTES = 65_536;
+/** Nor does a line. */
+const LONGEST_LINE = 2 ** 20;
+const MARK = Buffer.from('\ufeff');
+const [LF, CR] = [0x0a, 0x0d];
+
+/** Reads records as text comes in. A quote that is left open spoils its own line only. */
+export async function* readRecords(text: AsyncIterable<Buffer>, dialect: Dialect): AsyncGenerator<CsvRecord> {
+  const reader = new RecordReader(dialect);
+  for await (const chunk of text) yield* reader.read(chunk);
+  yield* reader.read(Buffer.alloc(0), true);
+}
+
+/** The records of a text that is whole, or of its beginning. */
+export function readSample(text: Buffer, dialect: Dialect): CsvRecord[] {
+  return [...new RecordReader(dialect).read(text, true)];
+}
+
+class RecordReader {
+  readonly #dialect: Dialect;
+  #rest: Buffer = Buffer.alloc(0);
+  #bytes = 0;
+  #line = 1;
+
+  constructor(dialect: Dialect) {
+    this.#dialect = dialect;
+  }
+
+  /** Records that are certain to be whole, by what was read so far. */
+  *read(chunk: Buffer, isLast = false): Generator<CsvRecord> {
+    this.#append(chunk);
+    while (this.#rest.length > 0) {
+      const { records, stop } = parseBlock(this.#rest, this.#dialect, isLast);
+      for (const { line, bytes, fields } of records)
+        yield { line: this.#line + line, bytes: this.#bytes + bytes, fields };
+      const last = records.at(-1);
+      if (last) this.#take(last.bytes, last.next);
+      const mayClose = stop === 'open' && !isLast && this.#rest.length <= MOST_BYTES;
+      if (stop === undefined || mayClose) break;
+      yield this.#spoiltLine();
+    }
+  }
+
+  #append(chunk: Buffer): void {
+    if (this.#rest.length > LONGEST_LINE) throw new UserError(`line ${this.#line} does not end: this is no CSV file`);
+    this.#rest = this.#rest.length === 0 ? chunk : Buffer.concat([this.#rest, chunk]);
+    if (this.#bytes === 0 && this.#rest.subarray(0, MARK.length).equals(MARK)) this.#take(MARK.length);
+  }
+
+  #take(bytes: number, lines = 0): void {
+    this.#rest = this.#rest.subarray(bytes);
+    this.#bytes += bytes;
+    this.#line += lines;
+  }
+
+  #spoiltLine(): CsvRecord {
+    while (this.#rest[0] === LF || this.#rest[0] === CR) this.#take(1, this.#rest[0] === LF ? 1 : 0);
+    const found = this.#rest.indexOf(LF);
+    const end = found === -1 ? this.#rest.length : found + 1;
+    const fields = this.#rest.toString('utf8', 0, end).trim().split(this.#dialect.separator);
+    const line = this.#line;
+    this.#take(end, 1);
+    return {
+      line,
+      bytes: this.#bytes,
+      fields,
+      error: 'a quotation mark opens a field and does not close it; add the missing one, or delete this one',
+    };
+  }
+}
+
+interface Parsed {
+  /** Lines in front of it. */
+  line: number;
+  /** Lines up to its end. */
+  next: number;
+  bytes: number;
+  fields: string[];
+}
+
+/** Records up to the first that is none. @returns also what stopped it there: a quoted field without an end so far, or a quote out of place. */
+function parseBlock(
+  text: Buffer,
+  { separator, width }: Dialect,
+  isWhole: boolean,
+): { records: Parsed[]; stop?: 'open' | 'misplaced' } {
+  const records: Parsed[] = [];
+  /** The parser counts both characters of a line end of Windows where it is quoted. */
+  let surplus = 0;
+  let before = { lines: 0, empty_lines: 0 };
+  const add = (fields: string[], { bytes, lines, empty_lines }: InfoRecord): null => {
+    const quoted = lines - before.lines - (empty_lines - before.empty_lines) - 1;
+    const pairs = quoted > 0 ? fields.join().split('\r\n').length - 1 : 0;
+    surplus += pairs;
+    records.push({ line: lines - surplus - 1 - (quoted - pairs), next: lines - surplus, bytes, fields });
+    before = { lines, empty_lines };
+    return null;
+  };
+  try {
+    parse(text, {
+      delimiter: separator,
+      record_delimiter: ['\r\n', '\n', '\r'],
+      trim: true,
+      relax_quotes: true,
+      relax_column_count: true,
+      skip_empty_lines: true,
+      on_record: add,
+    });
+  } catch (error) {
+    return { records, stop: (error as CsvError).code === 'CSV_QUOTE_NOT_CLOSED' ? 'open' : 'misplaced' };
+  }
+  if (!isWhole) records.pop(); // it may go on
+  const runaway = records.findIndex(
+    ({ fields, line, next }) => next - line > 1 && fields.length !== (width ?? fields.length),
+  );
+  return runaway === -1 ? { records } : { records: records.slice(0, runaway), stop: 'misplaced' };
+}

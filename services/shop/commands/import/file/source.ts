@@ -1,0 +1,99 @@
+import { createWriteStream } from 'node:fs';
+import { mkdtemp, open, rm, type FileHandle } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { UserError } from '@tradewind/cli/index.ts';
+import { describeBinary, encodingOfHead, looksForeign, Utf8Check, type Encoding } from './encoding.ts';
+
+/** A text in UTF-8 that can be read from its beginning as often as needed. */
+export interface Source {
+  handle: FileHandle;
+  bytes: number;
+}
+
+const HEAD_BYTES = 65_536;
+
+/**
+ * Opens a file. What comes through a pipe or is not in UTF-8 is put into a temporary one, which nobody else sees and which is gone
+ * when it is closed.
+ * @param encoding where the user says it
+ * @throws UserError
+ */
+export async function openSource(file: string, encoding?: Encoding): Promise<Source> {
+  const handle = await open(file).catch((error: NodeJS.ErrnoException) => {
+    throw new UserError(error.code === 'ENOENT' ? `no such file: ${file}` : error.message);
+  });
+  try {
+    const stats = await handle.stat();
+    if (stats.isDirectory()) throw new UserError(`${file} is a directory`);
+    const source = stats.isFile() ? { handle, bytes: stats.size } : await copy(handle.createReadStream());
+    return await asUtf8(source, encoding);
+  } catch (error) {
+    await handle.close().catch(() => undefined);
+    throw error instanceof UserError ? error : new UserError(`${file}: ${(error as Error).message}`);
+  }
+}
+
+/** The bytes of a file, from its first. */
+export async function* readChunks({ handle }: Source): AsyncGenerator<Buffer> {
+  for (let at = 0; ;) {
+    const { bytesRead, buffer } = await handle.read(Buffer.allocUnsafe(HEAD_BYTES), 0, HEAD_BYTES, at);
+    if (bytesRead === 0) return;
+    at += bytesRead;
+    yield buffer.subarray(0, bytesRead);
+  }
+}
+
+/** The first bytes of a text. */
+export async function readHead(source: Source): Promise<Buffer> {
+  for await (const chunk of readChunks(source)) return chunk;
+  return Buffer.alloc(0);
+}
+
+async function asUtf8(source: Source, chosen?: Encoding): Promise<Source> {
+  const head = await readHead(source);
+  const binary = describeBinary(head);
+  if (binary !== undefined) throw new Error(`this is ${binary}; save it as CSV`);
+  const encoding = chosen ?? encodingOfHead(head) ?? (await encodingOfWhole(source));
+  if (encoding === 'utf-8') return source;
+  const text = decode(readChunks(source), encoding);
+  const decoded = await copy(chosen === undefined && encoding === 'windows-1252' ? refuseForeign(text) : text);
+  await source.handle.close();
+  return decoded;
+}
+
+async function encodingOfWhole(source: Source): Promise<Encoding> {
+  const check = new Utf8Check();
+  for await (const chunk of readChunks(source)) if (!check.accepts(chunk)) return 'windows-1252';
+  return check.accepts() ? 'utf-8' : 'windows-1252';
+}
+
+async function* decode(bytes: AsyncIterable<Buffer>, encoding: Encoding): AsyncGenerator<string> {
+  const decoder = new TextDecoder(encoding);
+  for await (const chunk of bytes) yield decoder.decode(chunk, { stream: true });
+  yield decoder.decode();
+}
+
+async function* refuseForeign(text: AsyncIterable<string>): AsyncGenerator<string> {
+  for await (const part of text) {
+    if (looksForeign(part))
+      throw new Error(
+        'its letters are in an encoding that cannot be told; save it as CSV UTF-8, or say --encoding NAME, such as shift_jis (Japanese), ' +
+          'gbk (Chinese), windows-1250 (Polish, Czech), windows-1251 (Russian) or macintosh',
+      );
+    yield part;
+  }
+}
+
+async function copy(content: AsyncIterable<Buffer | string>): Promise<Source> {
+  const folder = await mkdtemp(path.join(tmpdir(), 'tradewind-import-'));
+  try {
+    const copied = path.join(folder, 'history.csv');
+    await pipeline(content, createWriteStream(copied, { mode: 0o600 }));
+    const handle = await open(copied);
+    return { handle, bytes: (await handle.stat()).size };
+  } finally {
+    await rm(folder, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,52 @@
+import { UserError } from '@tradewind/cli/index.ts';
+import { readRecords, type CsvRecord } from './csv-records.ts';
+import type { Encoding } from './encoding.ts';
+import { findLayout, type Layout } from './layout.ts';
+import { openSource, readChunks, readHead } from './source.ts';
+
+/** A table in a file. */
+export interface Table extends Layout {
+  file: string;
+  bytes: number;
+  /** What stands below the names of its columns, from the first row each time; rows of empty fields are passed over. */
+  rows(): AsyncIterable<CsvRecord>;
+  close(): Promise<void>;
+}
+
+/** Opens a file and finds its heading. @param score how well a line names columns @throws UserError */
+export async function openTable(file: string, score: (names: string[]) => number, encoding?: Encoding): Promise<Table> {
+  const source = await openSource(file, encoding);
+  const close = () => source.handle.close();
+  try {
+    const layout = findLayout(await readHead(source), score);
+    if (!layout) throw new UserError(`${file} is empty`);
+    const { separator, names } = layout;
+    const records = () => readRecords(readChunks(source), { separator, width: names.length });
+    return { ...layout, file, bytes: source.bytes, rows: () => below(layout, records()), close };
+  } catch (error) {
+    await close();
+    throw error;
+  }
+}
+
+/** The rows below the heading. Files that were put together have it again. @throws UserError where the columns change places */
+async function* below(heading: Layout, records: AsyncIterable<CsvRecord>): AsyncGenerator<CsvRecord> {
+  const isHeading = headingTest(heading.names);
+  for await (const record of records) {
+    const { line, fields } = record;
+    if (line <= heading.line || fields.every((field) => field === '')) continue;
+    if (!isHeading(fields)) yield record;
+    else if (fields.some((field, place) => field.trim() !== heading.names[place]?.trim()))
+      throw new UserError(
+        `line ${line} names the columns in another order than line ${heading.line}; make two files of it`,
+      );
+  }
+}
+
+/** Tells a line that names these columns, in whatever order; trimming takes away a byte order mark too. */
+function headingTest(names: string[]): (fields: string[]) => boolean {
+  const known = new Set(names.map((name) => name.trim()).filter((name) => name !== ''));
+  return (fields) =>
+    fields.every((field) => field === '' || known.has(field.trim())) &&
+    fields.filter((field) => field !== '').length > known.size / 2;
+}

@@ -1,0 +1,94 @@
+import { UserError } from '@tradewind/cli/index.ts';
+import type { DateOrder } from '../columns/shops.ts';
+import { BloomFilter } from '../bloom-filter.ts';
+import { quote } from '../problem.ts';
+import { ColumnReading } from '../values/readings.ts';
+import { readTime } from '../values/times.ts';
+import { FileCurrency } from './file-currency.ts';
+import type { OrderRow } from './identify-rows.ts';
+import { readNumbers, type Forms } from './parse-row.ts';
+
+/** What only the whole file tells. */
+export interface Survey {
+  forms: Forms;
+  /** That all amounts are in which name one. */
+  currency: FileCurrency['only'];
+  /** Whether the rows of an order stand apart, or orders stand before earlier ones. */
+  isOutOfOrder: boolean;
+}
+
+interface SurveyOptions {
+  /** What the user says. */
+  forms: Forms;
+  /** What the shop does, where nothing in the file tells. */
+  usual: Forms;
+  /** Of amounts whose row names none. */
+  currency: string;
+  /** Whether it matters when orders were placed. */
+  usesTime: boolean;
+  stop: AbortSignal;
+}
+
+const DATE_ORDERS = ['dmy', 'mdy'] as const;
+
+/** Reads a file before anything of it is placed. @throws UserError where a date or an amount can be read in two ways, and nothing tells which */
+export async function surveyRows(rows: AsyncIterable<OrderRow>, options: SurveyOptions): Promise<Survey> {
+  const { forms, usual, currency, usesTime, stop } = options;
+  const numbers = new ColumnReading(['point', 'comma'] as const);
+  const times = new TimeSurvey();
+  const currencies = new FileCurrency();
+  const seen = new BloomFilter();
+  let last: string | undefined;
+  let isApart = false;
+  for await (const row of rows) {
+    if (stop.aborted) return { forms, currency: undefined, isOutOfOrder: false };
+    if (row.order !== last) {
+      isApart = seen.testAndAdd(row.order) || isApart;
+      if (usesTime) times.add(row);
+    }
+    last = row.order;
+    for (const number of readNumbers(row, currency)) {
+      numbers.add(number.readings, number.text, row.line);
+      currencies.add(number.currencies);
+    }
+  }
+  const decimal =
+    forms.decimal ?? decide(numbers, usual.decimal, 'thousands or decimals; say --decimal point or --decimal comma');
+  const dates =
+    forms.dates ??
+    decide(times.forms, usual.dates, 'a date with the day or the month first; say --dates dmy or --dates mdy');
+  return { forms: { dates, decimal }, currency: currencies.only, isOutOfOrder: isApart || times.runsBack(dates) };
+}
+
+function decide<Way extends string>(
+  reading: ColumnReading<Way>,
+  usual: Way | undefined,
+  canBe: string,
+): Way | undefined {
+  const decided = reading.decide();
+  if (typeof decided !== 'object') return decided;
+  if (usual !== undefined) return usual;
+  throw new UserError(`line ${decided.line}: ${quote(decided.text)} can be ${canBe}`);
+}
+
+/** Notices how dates are written, and a time before the last one, whichever way they are read. */
+class TimeSurvey {
+  readonly forms = new ColumnReading(DATE_ORDERS);
+  readonly #last = { dmy: -Infinity, mdy: -Infinity };
+  readonly #back = { dmy: false, mdy: false };
+
+  add({ fields: { placedAt }, line, error }: OrderRow): void {
+    if (error !== undefined) return;
+    const times = readTime(placedAt);
+    this.forms.add(times, placedAt, line);
+    for (const way of DATE_ORDERS) {
+      const at = times[way] ?? this.#last[way];
+      this.#back[way] ||= at < this.#last[way];
+      this.#last[way] = at;
+    }
+  }
+
+  runsBack(way: DateOrder = 'dmy'): boolean {
+    return this.#back[way];
+  }
+}

@@ -1,0 +1,50 @@
+import { errorMessage } from '@tradewind/chassis/error-message.ts';
+import { createProgress, UserError, type CommandContext, type OperatorApi } from '@tradewind/cli/index.ts';
+import type { Money } from '@tradewind/messages/money.ts';
+import { ErrorLog } from '../import/error-log.ts';
+import { Replay } from '../import/replay.ts';
+import { progressLine, readingLine, type ImportReport } from '../import/report.ts';
+import type { ImportOptions } from './import-options.ts';
+import { openOrders } from './open-orders.ts';
+
+const SHOW_EVERY_MS = 250;
+
+type Import = Omit<ImportOptions, 'creditLimit'> & {
+  creditLimit: (currency: string) => Money;
+  api: OperatorApi;
+  context: CommandContext;
+};
+
+/** Places what a file has. @throws UserError where it does not fit, or the platform has gone */
+export async function importFile(name: string, { api, context, ...options }: Import): Promise<ImportReport> {
+  const file = await openOrders(name, options);
+  const begun = Date.now();
+  const stop = context.interrupted();
+  stop.addEventListener('abort', () => api.stopRetrying());
+  const shown = createProgress(context.screen);
+  const log = new ErrorLog((text) => shown.say(text));
+  const replay = new Replay({ ...options, api, stop, failed: (error) => log.add(error) });
+  const line = progressLine(file.bytes, () => Date.now());
+  let complete = false;
+  let surveyed = 0;
+  const ticking = setInterval(
+    () => shown.show(replay.done.rows > 0 ? line(replay.done) : readingLine(surveyed, file.bytes)),
+    SHOW_EVERY_MS,
+  );
+  try {
+    const orders = await file.read(stop, (bytes) => (surveyed = bytes));
+    await replay.run(orders).catch((error: unknown) => {
+      // Interrupted while the platform was away: what it was asked last is asked again by the next import.
+      if (!stop.aborted) throw new UserError(`${errorMessage(error)}; run it again to go on`);
+    });
+    complete = !stop.aborted;
+  } finally {
+    await file.close();
+    clearInterval(ticking);
+    log.end();
+    if (complete || replay.done.rows > 0) shown.show(line({ ...replay.done, ...(complete && { bytes: file.bytes }) })); // line ends of Windows and empty lines are not counted on the way
+    shown.end();
+  }
+  const seconds = (Date.now() - begun) / 1_000;
+  return { file: name, ...replay.done, seconds, resent: api.resent, errors: log.errors, complete };
+}

@@ -1,0 +1,90 @@
+import {
+  addCommand,
+  INTERRUPTED,
+  withApi,
+  writeResult,
+  type Command,
+  type CommandContext,
+} from '@tradewind/cli/index.ts';
+import { ANY_SHOP, shops } from '../import/columns/shops.ts';
+import { formatImportReport, formatPreview } from '../import/report.ts';
+import { importFile } from './import-file.ts';
+import { addReadingOptions, addReplayOptions, limitIn, type ImportOptions } from './import-options.ts';
+import { previewFile } from './preview-file.ts';
+
+/** Long enough for a platform that restarts. */
+const PERSIST_MS = 120_000;
+
+/** A paragraph a line: commander wraps them. */
+const DESCRIPTION = [
+  'Replays an order history through the API. The file is CSV as shops and spreadsheets save it, one row for each line of an order. Exports of ' +
+    `${Object.keys(shops)
+      .filter((name) => name !== ANY_SHOP)
+      .join(', ')} are recognised by their columns; any other file has these, in any order, and others too:`,
+  '',
+  '  placedAt,orderId,customerId,productId,quantity,unitPrice',
+  '  2026-05-01T10:00:00Z,o-1,c-1,p-1,2,12.50',
+  '',
+  'Or say which are meant: --column orderId="Invoice". What the rows of an order leave blank is as on its first.',
+  '',
+  'Ids stay as they are. One that the platform cannot take, such as #1001, is encoded there, _..231001; the commands show it and find it as it is. ' +
+    'The platform places orders at its own time and at the prices of the file: dates decide the pace and the order only (UTC where no zone stands).',
+  '',
+  'Customers and products that the platform does not know are registered first: a product at the price of its first ' +
+    'line and with --stock units, a customer with --credit-limit. Those it knows stay as they are.',
+  '',
+  'A row in error is reported by its line and skipped, with the whole order it belongs to; where its order cannot be told, with the orders in front ' +
+    'of it and behind it. Nothing of such an order is placed: put the file right, and import it again. ' +
+    'Cancelled orders and returns are left out and reported too, unless --cancelled and --returns say what becomes of them.',
+  '',
+  'Each order is placed once, however often the file is imported: after Ctrl-C, a crash or an outage, run the same command again. ' +
+    'Where the platform has another order under an id of the file, that row is reported and the other order left alone.',
+].join('\n');
+
+/** `tradewind orders import` */
+export function importOrders(parent: Command, context: CommandContext): void {
+  const command = addCommand(parent, 'import <file>', {
+    summary: 'replay your own order history from a CSV file',
+    description: DESCRIPTION,
+    examples: [
+      'orders import history.csv                                  # as fast as the platform takes it',
+      'orders import orders_export.csv --dry-run                  # what would be placed, and what is wrong',
+      'orders import orders_export.csv --speed 60x                # an hour in a minute',
+      'orders import sales.csv --column orderId="Invoice" --column unitPrice="Net price"',
+      'orders import order_items.csv --orders orders.csv          # a table of lines, and one of orders',
+      'orders import history.csv --currency JPY --stock 5000 --credit-limit 1000000',
+      "orders import history.csv --json | jq '.errors[:10]'",
+    ],
+    exits: {
+      0: 'every row is placed, now or before, or left out as chosen',
+      1: 'some rows were skipped, or would be; stderr has `line N: reason`, for the first twenty of each cause',
+      2: 'the file or an option does not fit, and nothing changed; or the platform went away in the middle: run it again to go on',
+      [INTERRUPTED]: 'interrupted; run it again to go on',
+    },
+  });
+  addReplayOptions(addReadingOptions(command)).action(
+    async (file: string, options: ImportOptions, command: Command) => {
+      const creditLimit = limitIn(options);
+      if (options.dryRun) {
+        const preview = await previewFile(file, options, context);
+        writeResult(context, options.json, preview, () => formatPreview(preview));
+        return context.exit(exitCode(preview));
+      }
+      await withApi(
+        command,
+        context,
+        async (api) => {
+          const imported = await importFile(file, { ...options, creditLimit, api, context });
+          writeResult(context, options.json, imported, () => formatImportReport(imported));
+          context.exit(exitCode(imported));
+        },
+        { retryWindowMs: PERSIST_MS, resumable: true },
+      );
+    },
+  );
+}
+
+function exitCode({ complete, rowsSkipped }: { complete: boolean; rowsSkipped: number }): number {
+  if (!complete) return INTERRUPTED;
+  return rowsSkipped > 0 ? 1 : 0;
+}

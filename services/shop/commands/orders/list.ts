@@ -1,0 +1,70 @@
+import {
+  addCommand,
+  colourStates,
+  fetchItems,
+  formatTable,
+  Option,
+  wholeNumberParser,
+  withApi,
+  writeResult,
+  type Command,
+  type CommandContext,
+} from '@tradewind/cli/index.ts';
+import { readableId } from '@tradewind/messages/readable-id.ts';
+import { formatGroupedMoney } from '../amount.ts';
+import { platformId } from '../platform-id.ts';
+import { formatStatus, type Order } from './order.ts';
+
+interface Options {
+  customer?: string;
+  status?: string;
+  after?: string;
+  before?: string;
+  limit: number;
+  json?: true;
+}
+
+/** `tradewind orders list` */
+export function list(parent: Command, context: CommandContext): void {
+  addCommand(parent, 'list', {
+    summary: 'list orders, newest first',
+    examples: [
+      'orders list',
+      'orders list --customer c-0001 --status cancelled',
+      'orders list --after 2026-11-01T00:00:00Z --limit 500 --json',
+    ],
+    exits: { 0: 'listed, even where there is none' },
+  })
+    .option('--customer <id>', "this customer's only")
+    .addOption(new Option('--status <status>', 'in this status only').choices(['placed', 'confirmed', 'cancelled']))
+    .option('--after <time>', 'placed after this instant (RFC 3339)')
+    .option('--before <time>', 'placed before this instant')
+    .addOption(new Option('--limit <n>', 'how many at most').argParser(wholeNumberParser(1, 10_000)).default(20))
+    .action(({ customer, status, after, before, limit, json }: Options, command: Command) =>
+      withApi(command, context, async (api) => {
+        const query = {
+          customerId: customer && platformId(customer),
+          status,
+          placedAfter: after,
+          placedBefore: before,
+        };
+        const orders = await fetchItems<Order>(api, '/orders', query, limit);
+        writeResult(context, json, orders, () =>
+          colourStates(
+            context,
+            formatTable(
+              ['ORDER', 'CUSTOMER', 'STATUS', 'SAGA', 'TOTAL', 'PLACED'],
+              orders.map((each) => [
+                readableId(each.orderId),
+                readableId(each.customerId),
+                formatStatus(each.status, each.reason),
+                each.saga ?? '',
+                formatGroupedMoney(each.total),
+                each.placedAt,
+              ]),
+            ),
+          ),
+        );
+      }),
+    );
+}

@@ -1,0 +1,189 @@
+import { randomUUID } from 'node:crypto';
+import {
+  addCommand,
+  addCommandGroup,
+  apiPath,
+  fetchItems,
+  formatFields,
+  formatNumber,
+  formatTable,
+  idempotencyKeyOption,
+  Option,
+  wholeNumberParser,
+  withApi,
+  writeResult,
+  type Command,
+  type CommandContext,
+} from '@tradewind/cli/index.ts';
+import { MAX_STOCK_RECEIPT } from '@tradewind/contracts/ids.ts';
+import type { Money } from '@tradewind/messages/money.ts';
+import { readableId } from '@tradewind/messages/readable-id.ts';
+import { parseAmount, currencyOption, formatGroupedMoney } from './amount.ts';
+import { platformId } from './platform-id.ts';
+
+interface Product {
+  productId: string;
+  name: string;
+  price: Money;
+  available: number;
+  reserved: number;
+  sold: number;
+  received: number;
+}
+
+/** `tradewind products …` */
+export function products(program: Command, context: CommandContext): void {
+  const parent = addCommandGroup(program, 'products', {
+    summary: 'register products, read them, receive stock',
+    examples: [
+      'products register --name Lantern --price 12.50 --stock 100',
+      'products list',
+      'products receive p-0001 50',
+    ],
+  });
+  for (const add of [register, get, listAll, receive]) add(parent, context);
+}
+
+function register(parent: Command, context: CommandContext): void {
+  addCommand(parent, 'register', {
+    summary: 'register a product at its price',
+    examples: [
+      'products register --name Lantern --price 12.50',
+      'products register --id p-17 --name Chart --price 900 --currency JPY --stock 100',
+    ],
+    changes: true,
+    exits: { 0: 'registered' },
+  })
+    .requiredOption('--name <name>', 'what it is called')
+    .requiredOption('--price <amount>', 'of one unit, such as 12.50')
+    .addOption(currencyOption())
+    .option('--id <id>', 'id; left out, one is made')
+    .addOption(
+      new Option('--stock <units>', 'units that are there from the first').argParser(
+        wholeNumberParser(1, MAX_STOCK_RECEIPT),
+      ),
+    )
+    .addOption(idempotencyKeyOption('each call registers a product'))
+    .action(
+      (
+        options: {
+          name: string;
+          price: string;
+          currency: string;
+          id?: string;
+          stock?: number;
+          key?: string;
+          json?: true;
+        },
+        command: Command,
+      ) => {
+        const { name, id, stock, key = randomUUID(), json } = options;
+        const body = {
+          name,
+          price: parseAmount(options.price, options.currency),
+          ...(id !== undefined && { productId: id }),
+        };
+        return withApi(
+          command,
+          context,
+          async (api) => {
+            const made = await api.request<Product>({ method: 'POST', path: '/products', key, body });
+            const path = apiPath`/products/${made.productId}/stock`;
+            print(
+              context,
+              json,
+              stock === undefined
+                ? made
+                : await api.request<Product>({ method: 'POST', path, key: `${key}-stock`, body: { quantity: stock } }),
+            );
+          },
+          { key },
+        );
+      },
+    );
+}
+
+function get(parent: Command, context: CommandContext): void {
+  addCommand(parent, 'get <product>', {
+    summary: 'show a product and its stock',
+    examples: ['products get p-0001', 'products get p-0001 --json'],
+    exits: { 0: 'shown' },
+  }).action((id: string, { json }: { json?: true }, command: Command) =>
+    withApi(command, context, async (api) =>
+      print(context, json, await api.request<Product>({ method: 'GET', path: apiPath`/products/${platformId(id)}` })),
+    ),
+  );
+}
+
+function listAll(parent: Command, context: CommandContext): void {
+  addCommand(parent, 'list', {
+    summary: 'list products by id',
+    examples: ['products list', 'products list --limit 1000 --json'],
+    exits: { 0: 'listed, even where there is none' },
+  })
+    .addOption(new Option('--limit <n>', 'how many at most').argParser(wholeNumberParser(1, 10_000)).default(50))
+    .action(({ limit, json }: { limit: number; json?: true }, command: Command) =>
+      withApi(command, context, async (api) => {
+        const found = await fetchItems<Product>(api, '/products', {}, limit);
+        writeResult(context, json, found, () =>
+          formatTable(
+            ['PRODUCT', 'NAME', 'PRICE', 'AVAILABLE', 'RESERVED', 'SOLD'],
+            found.map((each) => [
+              readableId(each.productId),
+              each.name,
+              formatGroupedMoney(each.price),
+              ...[each.available, each.reserved, each.sold].map(formatNumber),
+            ]),
+          ),
+        );
+      }),
+    );
+}
+
+function receive(parent: Command, context: CommandContext): void {
+  addCommand(parent, 'receive <product>', {
+    summary: 'units arrived and can be ordered',
+    examples: [
+      'products receive p-0001 50',
+      'products receive p-0001 50 --key delivery-42     # again with the same key: the same delivery',
+    ],
+    changes: true,
+    exits: { 0: 'received' },
+  })
+    .argument('<units>', 'how many', wholeNumberParser(1, MAX_STOCK_RECEIPT))
+    .addOption(idempotencyKeyOption('each call is a delivery'))
+    .action(
+      (id: string, quantity: number, { key = randomUUID(), json }: { key?: string; json?: true }, command: Command) =>
+        withApi(
+          command,
+          context,
+          async (api) =>
+            print(
+              context,
+              json,
+              await api.request<Product>({
+                method: 'POST',
+                path: apiPath`/products/${platformId(id)}/stock`,
+                key,
+                body: { quantity },
+              }),
+            ),
+          { key },
+        ),
+    );
+}
+
+function print(context: CommandContext, json: true | undefined, product: Product): void {
+  const { productId, name, price, available, reserved, sold, received } = product;
+  writeResult(context, json, product, () =>
+    formatFields({
+      product: readableId(productId),
+      name,
+      price: formatGroupedMoney(price),
+      available: formatNumber(available),
+      reserved: formatNumber(reserved),
+      sold: formatNumber(sold),
+      received: formatNumber(received),
+    }),
+  );
+}
