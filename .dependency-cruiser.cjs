@@ -10,10 +10,6 @@ const KNOW_THE_SHOP = {
     files: 'docs-generator/(access|catalogues|links\\.test)\\.ts$',
     imports: '(contracts/|order-history/read-model/errors\\.ts$|payments/provider/port\\.ts$)',
   },
-  'simulation-of-the-shop': {
-    files: 'simulation/((checks|ports|runtime)/|added-service\\.test\\.ts$)',
-    imports: '(?!shop/)',
-  },
 };
 
 const forbid = (name, from, to) => ({ name, severity: 'error', from, to });

@@ -93,7 +93,7 @@ demo-crash: ## kill -9 the platform at random moments of the load and check the 
 
 simulate: ## all services on virtual time, crashed by seed: docs/simulation.md (SEEDS=n, SEED=n replays one, MUTANTS=1 for planted bugs, COVERAGE=1)
 	@./scripts/install $(if $(COVERAGE),complete,production)
-	@$(if $(COVERAGE),node_modules/.bin/c8) $(NODE) platform/simulation/main.ts
+	@$(if $(COVERAGE),node_modules/.bin/c8) $(NODE) services/shop/simulation/main.ts
 
 packages: ## pack what is of use elsewhere: messages, events, log, tasks, event-store, chassis, resilience (INTO=folder)
 	@./scripts/install complete

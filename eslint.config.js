@@ -79,7 +79,7 @@ export default tseslint.config(
     rules: { 'max-lines-per-function': ['error', { max: 120, skipComments: true, skipBlankLines: true }] },
   },
   {
-    files: ['packages/**/*.ts', 'services/**/*.ts', 'platform/simulation/**/*.ts'],
+    files: ['packages/**/*.ts', 'services/**/*.ts'],
     ignores: adapters,
     rules: {
       'no-restricted-globals': [

@@ -30,7 +30,8 @@ export default {
     'services/shop': {
       entry: [
         '{cli,start,up-compose,console-pod}.ts',
-        '{demo,demo/crash,tour}/main.ts',
+        '{demo,demo/crash,tour,simulation}/main.ts',
+        'simulation/driver.ts',
         'load/job/{main,found}.ts',
         'released/**/*.ts',
         '**/*.test.ts',
@@ -50,6 +51,7 @@ export default {
     operator: { entry: ['main.ts', 'explain/main.ts', '**/*.test.ts'] },
     'platform/library': { entry: ['index.ts', 'testing.ts', 'jest/*.js', '**/*.test.ts'], ignore: ['generated/**'] },
     'platform/starter': { entry: ['**/*.test.ts', 'template/*.ts'], ignoreDependencies: ['tradewind'] },
+    'platform/simulator': { entry: ['threads/worker.ts', '**/*.test.ts'] },
     'platform/node': { entry: ['hooks.js'], ignoreDependencies: ['node'] },
   },
   ignoreWorkspaces: ['bench'],

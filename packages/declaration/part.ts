@@ -124,6 +124,11 @@ export interface PortDefinition<Adapter> {
   open(context: OpenContext): Adapter | Promise<Adapter>;
   /** Makes an adapter that does no I/O, for tests and for the simulation. */
   simulate(context: SimulateContext): Adapter;
+  /**
+   * What the real adapter throws when a call was `refused` and had no effect, and when its answer was `lost`. The simulation
+   * throws the same. Default: errors with the codes `port-unavailable` and `port-timeout`.
+   */
+  readonly errors?: { refused(): Error; lost(): Error };
 }
 
 export interface OpenContext {

@@ -2,6 +2,7 @@ import { nameOf, type Contract } from '@tradewind/messages/contract.ts';
 import { checkName, findRepeated, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { accessOf } from './access.ts';
 import { hasOwnQueue, type DeclaredService } from './service.ts';
+import type { Workload } from './workload.ts';
 
 /** Something that must be true of a whole system. The ledger defines and checks them. */
 export interface SystemInvariant {
@@ -14,6 +15,8 @@ export interface SystemDefinition {
   /** Each a service, or the path of the file whose default export it is, relative to the system's file. */
   services: readonly (string | DeclaredService)[];
   invariants?: readonly SystemInvariant[];
+  /** What users do in the simulation, or the path of the file whose default export that is. Default: requests that are made from the routes' schemas. */
+  workload?: string | Workload;
   /** For the public API's document. Default: the system's name. */
   title?: string;
   /** Of the public API, for its document. */

@@ -28,6 +28,7 @@ export { port } from '@tradewind/declaration/parts/port.ts';
 export { settings } from '@tradewind/declaration/parts/settings.ts';
 export { Refusal } from '@tradewind/messages/decider.ts';
 export { invariant } from '@tradewind/ledger/invariant.ts';
+export { workload, type Visitor } from '@tradewind/declaration/workload.ts';
 
 // Parts that are written by hand.
 export { part } from '@tradewind/declaration/parts/custom.ts';

@@ -16,4 +16,5 @@ export default system('tradewind-shop', {
     '../orders/service.ts',
   ],
   invariants: shopInvariants,
+  workload: './simulation/driver.ts',
 });

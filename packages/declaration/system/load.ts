@@ -44,9 +44,11 @@ export function loadService(file: string): Promise<DeclaredService> {
   return loadDefault(file, 'service');
 }
 
-async function loadDefault<T extends { kind: string }>(file: string, kind: T['kind']): Promise<T> {
+/** The default export of a file, which must be of one of these kinds. @throws as `loadSystem` */
+export async function loadDefault<T extends { kind: string }>(file: string, ...kinds: T['kind'][]): Promise<T> {
+  const [kind] = kinds;
   if (!existsSync(file)) refuseDeclaration(`there is no file ${file}, which should declare a ${kind}`);
   const { default: declared } = (await import(pathToFileURL(file).href)) as { default?: T };
-  if (declared?.kind !== kind) refuseDeclaration(`${file} must end with: export default ${kind}(…)`);
+  if (!declared || !kinds.includes(declared.kind)) refuseDeclaration(`${file} must end with: export default ${kind}(…)`);
   return declared;
 }

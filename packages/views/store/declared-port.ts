@@ -1,4 +1,5 @@
 import { port } from '@tradewind/declaration/parts/port.ts';
+import { viewErrors } from '../errors.ts';
 import { DurableViews, memoryViewStore } from './memory/store.ts';
 import type { ViewStore } from './port.ts';
 import { migrateViews, openPostgresViewStore } from './postgres/store.ts';
@@ -9,4 +10,8 @@ export const viewStore = port<ViewStore>('views', {
   migrate: migrateViews,
   open: ({ url, watch }) => openPostgresViewStore({ url, watch }),
   simulate: ({ durable }) => memoryViewStore(durable(() => new DurableViews())),
+  errors: {
+    refused: () => viewErrors.error('view-unavailable'),
+    lost: () => viewErrors.error('view-unavailable', 'the answer got lost'),
+  },
 });

@@ -1,0 +1,79 @@
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import type { Duration } from '@tradewind/messages/duration.ts';
+import type { Port } from './part.ts';
+
+/** What the gateway answered. */
+export interface Answer {
+  status: number;
+  headers: Record<string, string>;
+  /** The JSON of the answer; an empty object if it has none. */
+  body: ReturnType<typeof JSON.parse>;
+}
+
+export interface RequestOptions {
+  /** Sends the request as the customer with this id. Default: as an operator. */
+  customer?: string;
+  /** The `Idempotency-Key`. Default: a new one for each request, which its retries keep. */
+  key?: string;
+}
+
+/** Choices that follow from the seed. */
+export interface Choices {
+  /** A whole number from `least` to `most`, both included. */
+  int(least: number, most: number): number;
+  pick<const Item>(items: readonly Item[]): Item;
+  /** True with this probability, from 0 to 1. */
+  chance(probability: number): boolean;
+  uuid(): string;
+}
+
+/** A client of the gateway. It repeats a request until the answer is none of 429, 503 and 504. */
+export interface Visitor {
+  /** Unique in a run, such as `guest-3`. Ids that are made from it make a story easy to read. */
+  readonly id: string;
+  readonly random: Choices;
+  get(path: string, options?: RequestOptions): Promise<Answer>;
+  post(path: string, body?: object, options?: RequestOptions): Promise<Answer>;
+  send(method: 'PUT' | 'PATCH' | 'DELETE', path: string, body?: object, options?: RequestOptions): Promise<Answer>;
+  /** Waits in virtual time. A number is milliseconds. */
+  sleep(duration: Duration | number): Promise<void>;
+}
+
+/** What a check can look at, once the system is at rest. */
+export interface Inspector extends Pick<Visitor, 'get'> {
+  /** The simulated adapter of a port, without faults. */
+  use<Adapter>(port: Port<Adapter>): Adapter;
+}
+
+export interface WorkloadDefinition {
+  /** Runs before the visits and the faults. An answer with a status of 400 or more ends the simulation. */
+  setUp?(visitor: Visitor): Promise<unknown>;
+  /** What users do. A seed plays each of them equally often, side by side, while faults happen. To throw is a breach. */
+  visits: Record<string, (visitor: Visitor) => Promise<unknown>>;
+  /** How many visits a seed plays, from 1 to 1,000. Default: 10 to 14. */
+  count?: number;
+  /** By the sentence that says what must be true. Each returns true, or else false or what is wrong. */
+  checks?: Record<string, (inspector: Inspector) => boolean | string | Promise<boolean | string>>;
+  /** Values of settings, as the environment would give them. All others have their defaults. */
+  settings?: Record<string, string>;
+  /** Names of invariants whose breaches are not reported. */
+  ignore?: readonly string[];
+}
+
+export interface Workload extends WorkloadDefinition {
+  readonly kind: 'workload';
+}
+
+const MAX_VISITS = 1_000;
+
+/** Declares what users do in the simulation. @throws CodedError `declaration-invalid` */
+export function workload(definition: WorkloadDefinition): Workload {
+  const { visits, checks = {}, count = 1 } = definition ?? {};
+  const isFunctions = (all: unknown) => Object.values(Object(all)).every((each) => typeof each === 'function');
+  if (Object.keys(Object(visits)).length === 0 || !isFunctions(visits))
+    refuseDeclaration('a workload needs "visits", each a function under its name');
+  if (!isFunctions(checks)) refuseDeclaration('the "checks" of a workload must be functions, each under its sentence');
+  if (!Number.isInteger(count) || count < 1 || count > MAX_VISITS)
+    refuseDeclaration(`the "count" of a workload must be a whole number from 1 to ${MAX_VISITS}`);
+  return { ...definition, kind: 'workload' };
+}

@@ -1,0 +1,73 @@
+import type { CheckResult } from '@tradewind/ledger/check-result.ts';
+import { check } from '@tradewind/ledger/check.ts';
+import { memorySources } from '@tradewind/ledger/memory/sources.ts';
+import { decodeTask } from '@tradewind/tasks/message.ts';
+import type { Simulation } from '../runtime/simulation.ts';
+import type { Breach } from './breach.ts';
+import { checkViewOrder } from './view-order.ts';
+
+/**
+ * Checks a simulation after its work. Causes come before what may follow from them: errors, then the ledger's invariants,
+ * then the driver's checks.
+ * @param restless why it did not come to rest. What is in flight then is no further breach, and the driver is not asked.
+ */
+export async function findBreaches(
+  simulation: Simulation,
+  restless: Breach | undefined,
+): Promise<{ breaches: Breach[]; ledger: CheckResult }> {
+  const { system, durable, clock, driven } = simulation;
+  const acknowledged = driven?.acknowledged;
+  const ledger = await check(system, memorySources(system, durable, clock), {
+    now: Infinity,
+    acknowledged: acknowledged && (() => acknowledged),
+  });
+  const atRest = restless ? [restless] : [...((await driven?.findBreaches()) ?? []), ...unjudged(ledger)];
+  const breaches = [
+    ...simulation.breaches,
+    ...checkDeadLetters(simulation),
+    ...ledgerBreaches(ledger),
+    ...checkViewOrder(simulation),
+    ...atRest,
+  ];
+  return { breaches: breaches.filter(({ invariant }) => !system.driver.ignore?.includes(invariant)), ledger };
+}
+
+function ledgerBreaches({ invariants }: CheckResult): Breach[] {
+  return invariants.flatMap(({ name, says, breaches }) => breaches.first.map((each) => ({ invariant: name, says, ...each })));
+}
+
+function unjudged({ invariants }: CheckResult): Breach[] {
+  return invariants
+    .filter(({ inFlight }) => inFlight > 0)
+    .map(({ name, says, inFlight, of }) => ({
+      invariant: name,
+      says,
+      subject: '',
+      detail: `${inFlight} ${of} never settle, though nothing is in flight any more`,
+    }));
+}
+
+/** Every poison message is a dead letter, and nothing else is. */
+function* checkDeadLetters({ durable, activeFaults: { poisonTaskIds } }: Simulation): Iterable<Breach> {
+  const aside = new Set<string>();
+  for (const { name, dead } of durable.tasks.queues.values())
+    for (const {
+      task: { line },
+      reason,
+      attempts,
+    } of dead) {
+      const {
+        envelope: { id, correlationid },
+      } = decodeTask(line);
+      aside.add(id);
+      if (!poisonTaskIds.has(id))
+        yield {
+          invariant: 'no-dead-letters',
+          subject: correlationid,
+          detail: `its command in ${name} is a dead letter after ${attempts} attempts: ${reason}`,
+        };
+    }
+  for (const id of poisonTaskIds)
+    if (!aside.has(id))
+      yield { invariant: 'poison-is-put-aside', subject: id, detail: 'is not among the dead letters' };
+}

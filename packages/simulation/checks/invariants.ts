@@ -1,0 +1,18 @@
+import type { Breach } from './breach.ts';
+
+/** What the simulation's own invariants say, by name. */
+const INVARIANTS: Record<string, string> = {
+  'the-set-up-works': 'the services start, and the set-up succeeds',
+  'visits-succeed': 'no visit throws',
+  'no-internal-error': 'no request is answered with a status of 500',
+  'no-uncaught-error': 'no error goes unhandled',
+  'no-dead-letters': 'each command is handled in the end',
+  'only-poison-is-parked': 'each event can be handled by those who read it',
+  'views-ignore-the-order-of-keys': 'a view gives the same row in each order of events that have different keys',
+  'comes-to-rest': 'once the faults are over, all work ends',
+};
+
+/** What the broken invariant says must be true. */
+export function sentenceOf({ invariant, says }: Breach): string {
+  return says ?? (Object.hasOwn(INVARIANTS, invariant) ? String(INVARIANTS[invariant]) : invariant.replaceAll('-', ' '));
+}

@@ -1,0 +1,55 @@
+import { isView } from '@tradewind/views/declared-view.ts';
+import { hasWork, type Generations } from '@tradewind/views/rebuild/generations.ts';
+import { viewStore } from '@tradewind/views/store/declared-port.ts';
+import type { DurableViews } from '@tradewind/views/store/memory/store.ts';
+import type { Simulation } from '../runtime/simulation.ts';
+
+/** What is in flight in outboxes, queues, the log and views. Timers and parked records are not counted. */
+export function* pendingWork(simulation: Simulation): Generator<string> {
+  for (const replica of simulation.replicas) if (!replica.running?.handler) yield `${replica.name} is not up`;
+  yield* pendingInOutboxes(simulation);
+  yield* pendingInQueues(simulation);
+  yield* pendingInGroups(simulation);
+  yield* pendingRebuilds(simulation);
+  yield* simulation.driven?.pendingWork?.() ?? [];
+}
+
+function* pendingInOutboxes({ system, durable }: Simulation): Generator<string> {
+  for (const name of system.targets.stores)
+    for (const [lane, { size }] of Object.entries(durable.of(name).store.outbox))
+      if (size > 0) yield `${name} has ${size} rows in its outbox for ${lane}`;
+}
+
+function* pendingInQueues({ durable, clock }: Simulation): Generator<string> {
+  for (const queue of durable.tasks.queues.values()) {
+    const { ready, unsettled: inHand, retrying } = queue.depth(clock.now());
+    if (ready + inHand + retrying > 0)
+      yield `${queue.name} has ${ready} ready, ${inHand} in flight, ${retrying} retrying`;
+  }
+}
+
+function* pendingInGroups({ durable }: Simulation): Generator<string> {
+  for (const [name, group] of durable.log.groups)
+    for (const { topic, partition, position } of group.leases.values()) {
+      const { next } = durable.log.partition({ topic, partition });
+      if (position < next) yield `${name} is at ${position} of ${next} in ${topic}/${partition}`;
+    }
+}
+
+function* pendingRebuilds({ system, durable }: Simulation): Generator<string> {
+  for (const { name, parts } of system.services)
+    for (const view of parts.filter(isView)) {
+      const kept = durable.of(name).ports.get(viewStore) as DurableViews | undefined;
+      const stored = kept?.catalogues.get(view.name)?.get(view.version);
+      const generations = stored === undefined ? undefined : (JSON.parse(stored) as { notes: Generations }).notes;
+      if (generations?.live === undefined || hasWork(generations)) yield `the view ${name}.${view.name} is being built`;
+    }
+}
+
+/** Consumer groups that have parked records, with the keys of these: they wait for an operator. */
+export function parkedKeysByGroup({ system, durable }: Simulation): { group: string; keys: string[] }[] {
+  return system.targets.groups
+    .filter(({ parks }) => parks)
+    .map(({ name: group, service }) => ({ group, keys: [...durable.of(service).lot.group(group).keys.keys()] }))
+    .filter(({ keys }) => keys.length > 0);
+}

@@ -1,0 +1,43 @@
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import type { Timer } from '@tradewind/event-store/port.ts';
+import type { StepDefinition } from '@tradewind/sagas/definition.ts';
+import { toFailedSaga, type TimerData } from '@tradewind/sagas/runtime/timer.ts';
+import { isSaga } from '@tradewind/sagas/saga.ts';
+import type { Simulation } from '../runtime/simulation.ts';
+
+/** What a stored timer waits for. */
+export type AwaitedTimer = { what: string } & (
+  /** The answer to a command, which must come soon. */
+  | { for: 'answer' }
+  /** A time of the system's own choice, to which the simulation may jump. */
+  | { for: 'time'; dueAt: number }
+  /** An event from outside, without a timeout. */
+  | { for: 'ever' }
+  | { for: 'operator'; saga: string; id: string }
+);
+
+export function listTimers({ system, durable }: Simulation): AwaitedTimer[] {
+  return system.services.flatMap((service) =>
+    [...durable.of(service.name).store.timers.values()].map((timer) => classify(service, timer)),
+  );
+}
+
+function classify({ name: service, parts }: DeclaredService, timer: Timer): AwaitedTimer {
+  const { dueAt } = timer;
+  const sagas = parts.filter(isSaga);
+  if (sagas.length === 0) return { for: 'time', dueAt, what: `${service} waits for its timer ${timer.id}` };
+  const { saga: name, id = timer.id, awaited = [] } = timer.data as TimerData;
+  const saga = sagas.find((each) => each.name === name);
+  const failed = toFailedSaga(timer);
+  if (failed)
+    return { for: 'operator', saga: name ?? '', id: failed.id, what: `${failed.step} of ${name} ${id} has failed: ${failed.detail}` };
+  const what = `${name} ${id} waits at ${awaited.map(({ step }) => step).join(' and ')}`;
+  const kinds = awaited.map(({ step }) => waitOf(saga?.definition.steps.get(step)));
+  if (kinds.length === 0 || kinds.includes('answer')) return { for: 'answer', what };
+  return kinds.includes('time') ? { for: 'time', dueAt, what } : { for: 'ever', what };
+}
+
+function waitOf(step: StepDefinition | undefined): 'answer' | 'time' | 'ever' {
+  if (step?.timeoutMs !== undefined) return 'time';
+  return step?.kind === 'event' ? 'ever' : 'answer';
+}

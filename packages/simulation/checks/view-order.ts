@@ -1,0 +1,58 @@
+import { foldStep, FAILED, type Row } from '@tradewind/ledger/general/views/interleavings.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { isView, type View } from '@tradewind/views/declared-view.ts';
+import type { Simulation } from '../runtime/simulation.ts';
+import { shorten } from '../story/format.ts';
+import type { Breach } from './breach.ts';
+
+/**
+ * The log keeps the order only of events that have one topic and key. A view whose row depends on more is right in most
+ * runs, so this does not wait for the race: it folds each row with each of its keys first, and with each last.
+ */
+export function* checkViewOrder({ system, durable }: Simulation): Iterable<Breach> {
+  for (const { name: service, parts } of system.services)
+    for (const view of parts.filter(isView)) {
+      const sources = new Set(view.fold.events.map((event) => event.service));
+      const events = [...sources].flatMap((source) => durable.of(source).store.events.map(({ event }) => event));
+      for (const [key, ofRow] of Map.groupBy(events, (event) => keyOf(view, event))) {
+        const detail = key === undefined ? undefined : findDependence(view, ofRow);
+        if (detail) yield { invariant: 'views-ignore-the-order-of-keys', subject: `${service}.${view.name} ${key}`, detail };
+      }
+    }
+}
+
+/** An event whose key cannot be read is parked, which is a breach of its own. */
+function keyOf({ fold }: View, event: Envelope): string | undefined {
+  try {
+    return fold.stepOf(event)?.key;
+  } catch {
+    return undefined;
+  }
+}
+
+function findDependence(view: View, events: Envelope[]): string | undefined {
+  const lanes = [...Map.groupBy(events, ({ source, partitionkey }) => `${source} ${partitionkey}`).values()];
+  if (lanes.length < 2) return undefined;
+  const fold = (order: Envelope[]) => order.reduce<Row>((row, event) => foldStep(view.fold, event, row), null);
+  const orders = lanes.flatMap((lane) => {
+    const others = lanes.filter((each) => each !== lane).flat();
+    return [
+      [...lane, ...others],
+      [...others, ...lane],
+    ];
+  });
+  const [usual = []] = orders;
+  const row = fold(usual);
+  const other = orders.find((order) => fold(order) !== row);
+  const describe = (order: Envelope[]) => `${nameEvents(view, order)} give ${describeRow(fold(order))}`;
+  return other && `${describe(usual)}, but ${describe(other)}`;
+}
+
+function nameEvents({ fold }: View, order: Envelope[]): string {
+  const nameOf = ({ type }: Envelope) => fold.events.find(({ definition }) => type.startsWith(`${definition.type}.v`))?.type;
+  return shorten(order.map(nameOf).join(', '), 100);
+}
+
+function describeRow(row: Row): string {
+  return row === null ? 'no row' : row === FAILED ? 'an error' : shorten(row, 160);
+}

@@ -1,0 +1,74 @@
+import type { Breach } from '../checks/breach.ts';
+import type { Simulation } from '../runtime/simulation.ts';
+import { clientSource } from '../runtime/trace.ts';
+import { GatewayClient, type GatewayReply } from './gateway-client.ts';
+
+export const OPERATOR = 'operator:admin';
+
+/** The users and operators of one run. The run is not at rest while one of them has work. */
+export class Clients {
+  readonly gateway: GatewayClient;
+  /** The names of all requests that shrinking may leave out. */
+  readonly optional: string[] = [];
+  readonly #simulation: Simulation;
+  readonly #sleepers = new Set<{ until: number }>();
+  #inFlight = 0;
+
+  constructor(simulation: Simulation) {
+    this.#simulation = simulation;
+    this.gateway = new GatewayClient(simulation);
+  }
+
+  /** Whether somebody waits for an answer. */
+  get busy(): boolean {
+    return this.#inFlight > this.#sleepers.size || this.gateway.waiting > 0;
+  }
+
+  /** When those who sleep wake up, in epoch milliseconds. */
+  get wakeUps(): number[] {
+    return [...this.#sleepers].map(({ until }) => until);
+  }
+
+  /** @param onError by default, an error is a fault of the client's own code */
+  start(work: () => Promise<unknown>, onError?: (error: unknown) => void): void {
+    this.#inFlight += 1;
+    const report = (error: unknown): void =>
+      this.report({
+        invariant: 'client',
+        subject: 'the client itself',
+        detail: error instanceof Error ? (error.stack ?? error.message) : String(error),
+      });
+    this.#simulation.scheduler.after(0, () => {
+      void (async () => work())()
+        .catch(onError ?? report)
+        .finally(() => (this.#inFlight -= 1));
+    });
+  }
+
+  /** Once nothing else is in flight, time jumps to the end of a long sleep. */
+  async sleep(ms: number): Promise<void> {
+    const { clock } = this.#simulation;
+    const sleeper = { until: clock.now() + ms };
+    this.#sleepers.add(sleeper);
+    await clock.sleep(ms);
+    this.#sleepers.delete(sleeper);
+  }
+
+  /** Whether shrinking has left out the request with this name, which must be the same in each run of a seed. */
+  omits(name: string): boolean {
+    if (this.#simulation.plan.omitted?.includes(name)) return true;
+    this.optional.push(name);
+    return false;
+  }
+
+  expectStatus({ status, text }: GatewayReply, wanted: number[], what: string): void {
+    if (!wanted.includes(status))
+      this.report({ invariant: 'expected-answers', subject: what, detail: `${status}: ${text.slice(0, 300)}` });
+  }
+
+  report(breach: Breach): void {
+    const { invariant, subject, detail } = breach;
+    this.#simulation.breaches.push(breach);
+    this.#simulation.trace.note(clientSource, `breaks ${invariant}`, () => `${subject}: ${detail}`);
+  }
+}

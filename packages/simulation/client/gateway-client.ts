@@ -1,0 +1,118 @@
+import { CodedError } from '@tradewind/messages/errors.ts';
+import type { HttpResponse } from '@tradewind/chassis/http/client.ts';
+import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
+import { sendToAny } from '../ports/http.ts';
+import { chance } from '../plan/draw.ts';
+import { clientSource } from '../runtime/trace.ts';
+import type { Simulation } from '../runtime/simulation.ts';
+import type { RequestMoment } from '../story/moment.ts';
+import { findRoute } from './find-route.ts';
+
+export interface GatewayRequest {
+  method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
+  path: string;
+  /** The caller, as `customer:ID` or `operator:NAME`. */
+  as: string;
+  /** Who sends it, for the story. Without a name the story leaves the request out. */
+  who?: string;
+  key?: string;
+  body?: object;
+  accept?: string;
+}
+export interface GatewayReply {
+  status: number;
+  headers: Record<string, string>;
+  body: Record<string, unknown>;
+  text: string;
+}
+
+const REQUEST_TIMEOUT_MS = 10_000;
+/** Answers after which the same request may succeed later. */
+const RETRYABLE_STATUSES = new Set([429, 503, 504]);
+
+/** A client outside of the platform, who sends requests to the gateway until they are answered. */
+export class GatewayClient {
+  readonly #simulation: Simulation;
+  readonly #random;
+  /** How many requests have no final answer yet. */
+  waiting = 0;
+  /** How often those who have a name got each final answer, as `POST /rooms/{roomId} 200`. */
+  readonly answers = new Map<string, number>();
+
+  constructor(simulation: Simulation) {
+    this.#simulation = simulation;
+    this.#random = seededRandom(`${simulation.seed}:client`);
+  }
+
+  /** Sends a request until it gets a final answer, however long that takes. */
+  async send(asked: GatewayRequest): Promise<GatewayReply> {
+    const { who, method, path, body } = asked;
+    const { trace, system } = this.#simulation;
+    const route = who === undefined ? undefined : findRoute(system.manifest, method, path);
+    const answer: RequestMoment['answer'] = {};
+    const to = route?.service ?? 'gateway';
+    if (who !== undefined) trace.tell(() => ({ kind: 'request', who, service: to, method, path, body, answer }));
+    this.waiting += 1;
+    const reply = await this.#retry(asked).finally(() => (this.waiting -= 1));
+    Object.assign(answer, { status: reply.status, code: reply.status >= 400 ? reply.body['code'] : undefined });
+    const name = `${method} ${route?.path ?? '(no route)'} ${reply.status}`;
+    if (who !== undefined) this.answers.set(name, (this.answers.get(name) ?? 0) + 1);
+    return reply;
+  }
+
+  async #retry(asked: GatewayRequest): Promise<GatewayReply> {
+    for (let attempt = 0; ; attempt += 1) {
+      const reply = await this.sendOnce(asked);
+      if (reply && !RETRYABLE_STATUSES.has(reply.status)) return reply;
+      await this.#simulation.clock.sleep(50 + this.#random.next() * Math.min(2_000, 100 * 2 ** attempt));
+    }
+  }
+
+  /** @returns undefined when there was no answer. */
+  async sendOnce({ method, path, as, key, body, accept }: GatewayRequest): Promise<GatewayReply | undefined> {
+    const headers = {
+      authorization: `Bearer ${as}`,
+      ...(key !== undefined && { 'idempotency-key': key }),
+      ...(body && { 'content-type': 'application/json' }),
+      ...(accept !== undefined && { accept }),
+    };
+    const deadline = this.#simulation.clock.now() + REQUEST_TIMEOUT_MS;
+    const what = key === undefined ? path : `${path} key ${key}`;
+    this.#note(`asks ${method} ${what}`);
+    try {
+      const request = {
+        service: 'gateway',
+        method,
+        path,
+        headers,
+        deadline,
+        ...(body && { body: JSON.stringify(body) }),
+      };
+      return this.#toReply(
+        what,
+        await sendToAny(this.#simulation, request, { timeoutMs: REQUEST_TIMEOUT_MS, random: this.#random }),
+      );
+    } catch (error) {
+      if (!(error instanceof CodedError)) throw error;
+      this.#note(`gets nothing from ${method} ${what}: ${error.code}`);
+      return undefined;
+    }
+  }
+
+  happens(probability: number): boolean {
+    return chance(this.#random, probability);
+  }
+
+  #toReply(path: string, { status, headers, body }: HttpResponse): GatewayReply {
+    const text = body.toString();
+    this.#note(`gets ${status} from ${path}`, text);
+    if (status >= 500 && !RETRYABLE_STATUSES.has(status))
+      this.#simulation.breaches.push({ invariant: 'no-internal-error', subject: path, detail: `${status}: ${text.slice(0, 300)}` });
+    const json = (headers['content-type'] ?? '').includes('json') && text !== '';
+    return { status, headers, text, body: json ? (JSON.parse(text) as Record<string, unknown>) : {} };
+  }
+
+  #note(what: string, text = ''): void {
+    this.#simulation.trace.note(clientSource, what, () => text.slice(0, 160));
+  }
+}

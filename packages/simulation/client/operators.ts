@@ -1,0 +1,47 @@
+import type { RebuildAction } from '../plan/faults.ts';
+import { OPERATOR, type Clients } from './clients.ts';
+import type { GatewayRequest } from './gateway-client.ts';
+
+const REBUILD_REQUESTS: Record<RebuildAction | 'start', Pick<GatewayRequest, 'method' | 'path'>> = {
+  start: { method: 'POST', path: '/rebuild' },
+  'from-scratch': { method: 'POST', path: '/rebuild?from=scratch' },
+  back: { method: 'POST', path: '/rebuild?from=retired' },
+  discard: { method: 'DELETE', path: '/rebuild' },
+  'drop-old': { method: 'DELETE', path: '/retired' },
+};
+
+/** What operators do in any system. */
+export class Operators {
+  readonly #clients: Clients;
+
+  constructor(clients: Clients) {
+    this.#clients = clients;
+  }
+
+  /** Asks for a rebuild of a view, or changes it, and does not retry. */
+  rebuild(view: string, how: RebuildAction | 'start' = 'start'): void {
+    const { method, path: tail } = REBUILD_REQUESTS[how];
+    const path = view + tail;
+    this.#clients.start(async () => {
+      const body = method === 'POST' && { body: {} };
+      const reply = await this.#clients.gateway.sendOnce({ method, path, as: OPERATOR, key: 'none', ...body });
+      if (reply) this.#clients.expectStatus(reply, [202, 204, 409, 503, 504], `${method} ${path}`);
+    });
+  }
+
+  redrive(group: string): void {
+    this.#post(`/parked/${group}/redrive`, [202]);
+  }
+
+  /** Has the failed compensation of a saga tried again. */
+  resume(saga: string, id: string): void {
+    this.#post(`/sagas/${saga}/${encodeURIComponent(id)}/resume`, [202, 409]);
+  }
+
+  #post(path: string, statuses: number[]): void {
+    this.#clients.start(async () => {
+      const reply = await this.#clients.gateway.send({ method: 'POST', path, as: OPERATOR, body: {} });
+      this.#clients.expectStatus(reply, statuses, `POST ${path}`);
+    });
+  }
+}

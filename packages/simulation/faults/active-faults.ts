@@ -1,0 +1,128 @@
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import type { OutboxLane } from '@tradewind/event-store/outbox.ts';
+import type { FaultKind } from '../plan/faults.ts';
+import type { Dependency } from '../plan/targets.ts';
+import type { PortOperation } from '../runtime/port-operation.ts';
+import { PoisonRecords } from './poison-records.ts';
+
+/** A fault that waits for its port call. */
+export interface ArmedFault {
+  calls: number;
+  /** Name of the only operation whose calls count, such as `log.commit`. By default, all calls count. */
+  operation?: string | undefined;
+  effect: 'crash-before' | 'crash-after' | 'stalls';
+  inject(operation: PortOperation): void;
+}
+
+/** What happens to a call: `lost` has its effect, but its caller gets an error. */
+export type CallOutcome = 'usual' | 'refused' | 'lost' | ArmedFault;
+
+/** One in `every` calls loses its answer. With `operation`, only its calls count, and only one answer is lost. */
+interface AnswerLoss {
+  every: number;
+  operation?: string | undefined;
+  onLost(operation: PortOperation): void;
+}
+
+type PublishFault = 'duplicates' | 'reordering' | 'partial-publish';
+
+/** The faults in force. Injecting a fault adds it here, healing removes it, and each port call asks for its outcome. */
+export class ActiveFaults {
+  /** How often each kind of fault took effect. */
+  readonly injected = new Map<FaultKind, number>();
+  /** Ids of tasks that no service can handle. */
+  readonly poisonTaskIds = new Set<string>();
+  readonly poisonRecords: PoisonRecords;
+  readonly #down = new Map<Dependency, number>();
+  readonly #losing = new Map<Dependency, AnswerLoss & { calls: number }>();
+  readonly #armed = new Map<string, ArmedFault[]>();
+  readonly #publishFaults = new Map<string, number>();
+
+  constructor(services: readonly DeclaredService[] = []) {
+    this.poisonRecords = new PoisonRecords(services);
+  }
+
+  countInjected(kind: FaultKind): void {
+    this.injected.set(kind, (this.injected.get(kind) ?? 0) + 1);
+  }
+
+  /** @param machine name of the machine whose calls count */
+  arm(machine: string, armed: ArmedFault): void {
+    this.#armed.set(machine, [...(this.#armed.get(machine) ?? []), armed]);
+  }
+
+  takeDown(target: Dependency): void {
+    this.#down.set(target, (this.#down.get(target) ?? 0) + 1);
+  }
+
+  heal(target: Dependency): void {
+    const left = (this.#down.get(target) ?? 0) - 1;
+    if (left > 0) this.#down.set(target, left);
+    else this.#down.delete(target);
+  }
+
+  isDown(target: Dependency): boolean {
+    return this.#down.has(target);
+  }
+
+  /** @returns a function that ends it, unless another fault of this kind has replaced it. */
+  loseAnswers(target: Dependency, loss: AnswerLoss): () => void {
+    const losing = { ...loss, calls: 0 };
+    this.#losing.set(target, losing);
+    return () => {
+      if (this.#losing.get(target) === losing) this.#losing.delete(target);
+    };
+  }
+
+  armPublishFault(kind: PublishFault, lane: OutboxLane, times: number): void {
+    this.#publishFaults.set(`${kind} ${lane}`, times);
+  }
+
+  /** @returns whether this publish gets the fault. */
+  takePublishFault(kind: PublishFault, lane: OutboxLane): boolean {
+    const left = this.#publishFaults.get(`${kind} ${lane}`) ?? 0;
+    if (left === 0) return false;
+    this.#publishFaults.set(`${kind} ${lane}`, left - 1);
+    this.countInjected(kind);
+    return true;
+  }
+
+  /** Ends every fault, also those that wait for a call. */
+  clear(): void {
+    for (const each of [this.#down, this.#losing, this.#armed, this.#publishFaults]) each.clear();
+    this.poisonRecords.clear();
+  }
+
+  /** @param machine name of the machine that the caller runs on */
+  outcomeOf(machine: string, operation: PortOperation): CallOutcome {
+    if (this.#armed.size > 0) {
+      const due = this.#takeDueFault(machine, operation);
+      if (due) return due;
+    }
+    if (this.#down.size > 0 && this.#down.has(operation.target)) return 'refused';
+    return this.#losing.size > 0 && operation.changes && this.#losesAnswer(operation) ? 'lost' : 'usual';
+  }
+
+  /** A call counts for every armed fault of the machine that waits for such calls; one that is due hits this call. */
+  #takeDueFault(machine: string, { name }: PortOperation): ArmedFault | undefined {
+    const ahead = this.#armed.get(machine) ?? [];
+    for (const each of ahead) if ((each.operation ?? name) === name) each.calls -= 1;
+    const due = ahead.find(({ calls }) => calls <= 0);
+    if (due)
+      this.#armed.set(
+        machine,
+        ahead.filter((each) => each !== due),
+      );
+    return due;
+  }
+
+  #losesAnswer(operation: PortOperation): boolean {
+    const losing = this.#losing.get(operation.target);
+    if (!losing || (losing.operation ?? operation.name) !== operation.name) return false;
+    if ((losing.calls += 1) % losing.every !== 0) return false;
+    if (losing.operation !== undefined) this.#losing.delete(operation.target);
+    this.countInjected('lost-answers');
+    losing.onLost(operation);
+    return true;
+  }
+}

@@ -1,0 +1,104 @@
+import type { Fault, RebuildAction, ReplicaId } from '../plan/faults.ts';
+import { formatSpan } from '../story/format.ts';
+
+const DEPENDENCIES: Record<string, string> = {
+  log: 'the log',
+  tasks: 'the work queue',
+  http: 'the network between the services',
+  tokens: 'the issuer of tokens',
+};
+
+const OPERATIONS: [RegExp, string][] = [
+  [/^port:(.+)$/, '$1'],
+  [/^store:(.+)\.append$/, 'a commit of $1'],
+  [/^tasks\.handle$/, 'the handling of a command'],
+  [/^log\.handle$/, 'the handling of events'],
+  [/^tasks\.publish$/, 'the sending of commands'],
+  [/^log\.publish$/, 'the publishing of events'],
+  [/^(?:store|model):(.+?)\.(.+)$/, 'a call of the database of $1 ($2)'],
+];
+
+const REBUILD_ACTIONS: Record<RebuildAction, string> = {
+  'from-scratch': 'starts the rebuild of % again',
+  back: 'goes back to the previous generation of %',
+  discard: 'discards the rebuild of %',
+  'drop-old': 'drops the previous generation of %',
+};
+
+const PUBLISH_FAULTS = {
+  duplicates: 'arrive twice',
+  reordering: 'arrive in another order, across keys',
+  'partial-publish': 'arrive only in part, and fail',
+};
+
+/** The name of a port operation, such as `store:rooms.append`, in words. */
+export function describeOperation(name: string): string {
+  const [pattern, words] = OPERATIONS.find(([each]) => each.test(name)) ?? [/^/, 'the call '];
+  return name.replace(pattern, words);
+}
+
+/**
+ * A fault as a sentence of a story, with the service that it hits if there is one.
+ * @param operation the call that it hit, in words.
+ */
+export function describeFault(fault: Fault, operation = 'a call'): { service?: string; text: string } {
+  if ('replica' in fault)
+    return { service: fault.replica.service, text: `${nameOf(fault.replica)} ${ofProcess(fault, operation)}` };
+  return { text: 'ms' in fault ? ofLasting(fault, operation) : ofInstant(fault) };
+}
+
+function nameOf({ service, index }: ReplicaId): string {
+  return index === 0 ? service : `the second replica of ${service}`;
+}
+
+function ofProcess(fault: Extract<Fault, { replica: ReplicaId }>, operation: string): string {
+  switch (fault.kind) {
+    case 'crash':
+      return `crashes ${fault.after ? 'after' : 'before'} ${operation}, and is back after ${formatSpan(fault.downMs)}`;
+    case 'restart':
+      return `is stopped, and is back after ${formatSpan(fault.downMs)}`;
+    case 'pause':
+      return `stands still for ${formatSpan(fault.ms)}`;
+    case 'presumed-dead':
+      return `stands still at ${operation} for ${formatSpan(fault.ms)}, and others take over its work`;
+    case 'slow':
+      return `is ${fault.factor} times slower for ${formatSpan(fault.ms)}`;
+    case 'clock-jump':
+      return `has its clock ${formatSpan(Math.abs(fault.byMs))} ${fault.byMs < 0 ? 'behind' : 'ahead'} for ${formatSpan(fault.ms)}`;
+    case 'network-cut':
+      return `is cut off from HTTP for ${formatSpan(fault.ms)}`;
+    case 'redelivery':
+      return 'loses its connection to the work queue, which delivers its commands again';
+  }
+}
+
+type OfDependency = Exclude<Fault, { replica: ReplicaId }>;
+
+function ofLasting(fault: Extract<OfDependency, { ms: number }>, operation: string): string {
+  const span = formatSpan(fault.ms);
+  switch (fault.kind) {
+    case 'outage':
+      return `${DEPENDENCIES[fault.target] ?? fault.target.replace(/^(store|model):/, 'the database of ').replace('port:', '')} is down for ${span}`;
+    case 'postgres-down':
+      return `all databases are down for ${span}`;
+    case 'lost-answers':
+      return `${operation} takes effect, but its answer is lost: the caller gets an error`;
+    case 'poison-record':
+      return `${fault.group} cannot handle ${fault.as === 'bug' ? 'the events' : fault.as} of ${fault.of} for up to ${span}`;
+  }
+}
+
+function ofInstant(fault: Exclude<OfDependency, { ms: number }>): string {
+  switch (fault.kind) {
+    case 'relay-moved':
+      return `another relay takes over the outbox of ${fault.store}`;
+    case 'leases-lost':
+      return `the consumers of ${fault.group} lose their partitions`;
+    case 'rebuild':
+      return `an operator ${(fault.how ? REBUILD_ACTIONS[fault.how] : 'rebuilds %').replace('%', fault.path)}`;
+    case 'poison':
+      return `a message of an unknown type is in the queue ${fault.queue}`;
+    default:
+      return `the next ${fault.times} batches of ${fault.lane === 'log' ? 'events' : 'commands'} ${PUBLISH_FAULTS[fault.kind]}`;
+  }
+}

@@ -1,0 +1,255 @@
+import { queueChannel } from '@tradewind/tasks/topology.ts';
+import { encodeTask } from '@tradewind/tasks/message.ts';
+import type { Fault, ReplicaId, PoisonRecordFault } from '../plan/faults.ts';
+import type { Operators } from '../client/operators.ts';
+import type { Dependency } from '../plan/targets.ts';
+import { faultSource } from '../runtime/trace.ts';
+import { describeFault, describeOperation } from './describe-fault.ts';
+import { expireGroupLeases, presumeDead } from './presumed-dead.ts';
+import type { Replica } from '../runtime/replica.ts';
+import type { Supervisor } from '../runtime/supervisor.ts';
+import type { Simulation } from '../runtime/simulation.ts';
+
+/** What faults act on. */
+export interface FaultContext {
+  simulation: Simulation;
+  supervisor: Supervisor;
+  operators: Operators;
+}
+
+/** Injects a fault now; one that lasts heals by itself. */
+export function injectFault(fault: Fault, means: FaultContext): void {
+  const { simulation } = means;
+  simulation.trace.note(
+    faultSource,
+    JSON.stringify(fault, (name, value: unknown) => (name === 'at' ? undefined : value)),
+  );
+  if (!('calls' in fault) && fault.kind !== 'lost-answers' && fault.kind !== 'poison-record') tell(simulation, fault);
+  if ('calls' in fault) armAtPortCall(fault, findReplica(simulation, fault.replica), means);
+  else if ('replica' in fault) injectProcessFault(fault, findReplica(simulation, fault.replica), means);
+  else injectDependencyFault(fault, means);
+}
+
+/** @param operation the port call that the fault hit, if it waited for one. */
+function tell({ trace, hits }: Simulation, fault: Fault, operation?: string): void {
+  if (operation !== undefined) hits.set(fault, (hits.get(fault) ?? new Set<string>()).add(operation));
+  trace.tell(() => ({ kind: 'fault', ...describeFault(fault, operation && describeOperation(operation)) }));
+}
+
+function findReplica({ replicas }: Simulation, { service, index }: ReplicaId): Replica {
+  const found = replicas.find(({ id }) => id.service === service && id.index === index);
+  if (!found) throw new Error(`there is no ${service}-${index}`);
+  return found;
+}
+
+type PortCallFault = Extract<Fault, { calls: number }>;
+
+function armAtPortCall(fault: PortCallFault, replica: Replica, { simulation, supervisor }: FaultContext): void {
+  const { activeFaults } = simulation;
+  const { calls, kind } = fault;
+  const effect = kind === 'presumed-dead' ? 'stalls' : fault.after ? 'crash-after' : 'crash-before';
+  activeFaults.arm(replica.name, {
+    calls,
+    operation: fault.operation,
+    effect,
+    inject: ({ name }) => {
+      activeFaults.countInjected(kind);
+      tell(simulation, fault, name);
+      if (kind === 'crash') return supervisor.crash(replica, fault);
+      const stalled = replica.running?.process;
+      stalled?.pause();
+      presumeDead(replica, simulation);
+      healAfter(simulation, fault.ms, `${kind} at ${replica.name}`, () => stalled?.resume());
+    },
+  });
+}
+
+type ProcessFault = Exclude<Extract<Fault, { replica: ReplicaId }>, PortCallFault>;
+
+function injectProcessFault(fault: ProcessFault, replica: Replica, { simulation, supervisor }: FaultContext): void {
+  const { activeFaults } = simulation;
+  const lasts = (ms: number, undo: () => void): void => {
+    activeFaults.countInjected(fault.kind);
+    healAfter(simulation, ms, `${fault.kind} at ${replica.name}`, undo);
+  };
+  const { running } = replica;
+  switch (fault.kind) {
+    case 'restart':
+      if (running) activeFaults.countInjected(fault.kind);
+      return supervisor.restart(replica, fault.downMs);
+    case 'pause':
+      if (!running) return;
+      running.process.pause();
+      return lasts(fault.ms, () => running.process.resume());
+    case 'slow':
+      replica.slowness += fault.factor;
+      return lasts(fault.ms, () => {
+        replica.slowness -= fault.factor;
+      });
+    case 'clock-jump':
+      replica.skewMs += fault.byMs;
+      return lasts(fault.ms, () => {
+        replica.skewMs -= fault.byMs;
+      });
+    case 'network-cut':
+      replica.networkCuts += 1;
+      return lasts(fault.ms, () => {
+        replica.networkCuts -= 1;
+      });
+    case 'redelivery':
+      redeliverInFlight(replica, simulation, MAX_POLLS);
+  }
+}
+
+const POLL_INTERVAL_US = 1_000;
+const MAX_POLLS = 2_000;
+
+/** Waits until the replica handles a task: at the planned instant it rarely does, and nothing would be redelivered. */
+function redeliverInFlight(replica: Replica, simulation: Simulation, polls: number): void {
+  const tasks = replica.running?.tasks;
+  if (tasks?.busy()) {
+    simulation.activeFaults.countInjected('redelivery');
+    simulation.trace.note(faultSource, `redelivery of the tasks of ${replica.name}`);
+    tasks.expireSession();
+  } else if (polls > 0)
+    simulation.scheduler.after(POLL_INTERVAL_US, () => redeliverInFlight(replica, simulation, polls - 1));
+}
+
+type DependencyFault = Exclude<Fault, ProcessFault | PortCallFault>;
+
+function injectDependencyFault(fault: DependencyFault, means: FaultContext): void {
+  const { activeFaults, scheduler } = means.simulation;
+  switch (fault.kind) {
+    case 'outage':
+      return injectOutage([fault.target], fault.ms, means.simulation, fault.kind);
+    case 'postgres-down':
+      return injectOutage(
+        means.simulation.system.targets.databases,
+        fault.ms,
+        means.simulation,
+        fault.kind,
+      );
+    case 'lost-answers':
+      return void scheduler.after(fault.ms * 1_000, activeFaults.loseAnswers(fault.target, { ...fault, onLost: ({ name }) => tell(means.simulation, fault, name) }));
+    case 'duplicates':
+    case 'reordering':
+    case 'partial-publish':
+      return activeFaults.armPublishFault(fault.kind, fault.lane, fault.times);
+    case 'poison-record':
+      return injectPoisonRecord(fault, means);
+    default:
+      injectInstantFault(fault, means);
+  }
+}
+
+/** About the time from reading the first poison record to parking it. */
+const PARKING_DELAY_US = 15_000;
+
+/** An operator redrives too early, and again after the upgrade. */
+function injectPoisonRecord(
+  fault: Extract<Fault, PoisonRecordFault>,
+  { simulation, supervisor, operators }: FaultContext,
+): void {
+  const { kind, group, ms, crash } = fault;
+  const { activeFaults, scheduler, system } = simulation;
+  const { groups, rebuildable } = system.targets;
+  const service = groups.find(({ name }) => name === group)?.service ?? group;
+  const end = activeFaults.poisonRecords.begin(service, fault, (machine, hit) => {
+    activeFaults.countInjected(kind);
+    tell(simulation, { ...fault, ...hit });
+    const replica = simulation.replicas.find(({ name }) => name === machine);
+    if (crash === undefined || !replica) {
+      scheduler.after(PARKING_DELAY_US, () => expireGroupLeases(group, simulation));
+      const view = rebuildable.find((each) => each.service === service) ?? rebuildable[0];
+      return void (view && scheduler.after(2 * PARKING_DELAY_US, () => operators.rebuild(view.path)));
+    }
+    activeFaults.arm(machine, {
+      ...crash,
+      effect: 'crash-after',
+      inject: () => supervisor.crash(replica, { silent: false, downMs: 300 }),
+    });
+  });
+  scheduler.after(ms * 500, () => operators.redrive(group));
+  healAfter(simulation, ms, `${kind} ${fault.of} of ${group}`, () => {
+    end();
+    operators.redrive(group);
+  });
+}
+
+/** Faults that have no duration. */
+function injectInstantFault(
+  fault: Extract<DependencyFault, { kind: 'relay-moved' | 'leases-lost' | 'rebuild' | 'poison' }>,
+  { simulation, operators }: FaultContext,
+): void {
+  if (fault.kind === 'relay-moved') return moveRelayLease(fault, simulation);
+  simulation.activeFaults.countInjected(fault.kind);
+  switch (fault.kind) {
+    case 'leases-lost':
+      return expireGroupLeases(fault.group, simulation);
+    case 'rebuild':
+      return operators.rebuild(fault.path, fault.how);
+    case 'poison':
+      enqueuePoisonTask(fault.queue, simulation);
+  }
+}
+
+function moveRelayLease(
+  { kind, store, lane }: Extract<Fault, { kind: 'relay-moved' }>,
+  { durable, clock, activeFaults }: Simulation,
+): void {
+  const { leases } = durable.of(store).store;
+  const lease = leases.get(lane);
+  if (!lease) return;
+  activeFaults.countInjected(kind);
+  leases.set(lane, { holder: 'another', epoch: lease.epoch + 1, expiresAt: clock.now() });
+}
+
+function enqueuePoisonTask(queue: string, { activeFaults, durable, wakeups, clock }: Simulation): void {
+  const id = `poison-${activeFaults.poisonTaskIds.size + 1}`;
+  activeFaults.poisonTaskIds.add(id);
+  durable.tasks.enqueue(
+    queue,
+    encodeTask({
+      exchange: '',
+      routingKey: queue,
+      envelope: {
+        specversion: '1.0',
+        id,
+        source: '/elsewhere',
+        type: 'elsewhere.nobody.knows.v1',
+        subject: id,
+        time: new Date(clock.now()).toISOString(),
+        datacontenttype: 'application/json',
+        partitionkey: id,
+        correlationid: id,
+        causationid: id,
+        data: {},
+      },
+    }),
+  );
+  wakeups.wake(queueChannel(queue));
+}
+
+function injectOutage(
+  targets: Dependency[],
+  ms: number,
+  simulation: Simulation,
+  kind: 'outage' | 'postgres-down',
+): void {
+  const { activeFaults, durable } = simulation;
+  activeFaults.countInjected(kind);
+  for (const target of targets) activeFaults.takeDown(target);
+  if (targets.includes('tasks'))
+    for (const session of [...durable.tasks.sessions.keys()]) durable.tasks.endSession(session);
+  healAfter(simulation, ms, `${kind} of ${targets.join(' ')}`, () => {
+    for (const target of targets) activeFaults.heal(target);
+  });
+}
+
+/** Heals a fault after `ms`, and writes that to the trace. */
+function healAfter({ scheduler, trace }: Simulation, ms: number, what: string, undo: () => void): void {
+  scheduler.after(ms * 1_000, () => {
+    trace.note(faultSource, `over: ${what}`);
+    undo();
+  });
+}

@@ -1,0 +1,209 @@
+import type { Random } from '@tradewind/chassis/random.ts';
+import { between, BURSTS_AT_MS, chance, drawInstant, oneOf, weighted } from './draw.ts';
+import type { Fault, FaultKind, PoisonRecordFault, RebuildAction, ReplicaId, UntimedFault } from './faults.ts';
+import { GATEWAY, type Dependency, type FaultTargets } from './targets.ts';
+
+/** How many replicas each service has. */
+type Replicas = Record<string, number>;
+type WeightedKind = Exclude<FaultKind, 'poison-record'>;
+
+/** Poison records have a function of their own. */
+const FAULT_WEIGHTS: Record<WeightedKind, number> = {
+  crash: 36,
+  restart: 5,
+  pause: 7,
+  'presumed-dead': 7,
+  slow: 4,
+  'clock-jump': 4,
+  'network-cut': 3,
+  outage: 7,
+  'postgres-down': 2,
+  'lost-answers': 10,
+  duplicates: 5,
+  reordering: 3,
+  'partial-publish': 3,
+  redelivery: 6,
+  'relay-moved': 4,
+  'leases-lost': 5,
+  rebuild: 4,
+  poison: 2,
+};
+
+const LAST_FAULT_AT_MS = 6_500;
+const LANES = ['log', 'tasks'] as const;
+
+export function drawFaults(random: Random, replicas: Replicas, targets: FaultTargets): Fault[] {
+  return Array.from({ length: between(random, 10, 17) }, () => drawFault(random, replicas, targets)).sort(
+    (a, b) => a.at - b.at,
+  );
+}
+
+/** Leaves out the kinds of fault for which the system has no target. */
+function weightsFor({ stores, databases, groups, queues, rebuildable }: FaultTargets): Record<WeightedKind, number> {
+  const needs = { 'relay-moved': stores, 'postgres-down': databases, 'leases-lost': groups, rebuild: rebuildable };
+  const lacking = Object.entries({ ...needs, poison: queues, redelivery: queues }).filter(([, all]) => all.length === 0);
+  return { ...FAULT_WEIGHTS, ...Object.fromEntries(lacking.map(([kind]) => [kind, 0])) };
+}
+
+function drawFault(random: Random, replicas: Replicas, targets: FaultTargets): Fault {
+  const weights = targets.services.map(({ name, weight }) => [name, weight] as const);
+  const replica = drawReplica(random, weighted(random, Object.fromEntries(weights)), replicas);
+  const kind = weighted(random, weightsFor(targets));
+  const at = chance(random, 0.5)
+    ? between(random, 0, LAST_FAULT_AT_MS)
+    : oneOf(random, BURSTS_AT_MS) + between(random, 0, 150);
+  return {
+    at,
+    ...(kind === 'presumed-dead'
+      ? drawPresumedDead(random, replica, replicas)
+      : (drawProcessFault(random, kind, replica) ?? drawDependencyFault(random, kind, targets))),
+  };
+}
+
+function drawReplica(random: Random, service: string, replicas: Replicas): ReplicaId {
+  return { service, index: between(random, 0, (replicas[service] ?? 1) - 1) };
+}
+
+/** A rebuild of a view, crashes of the processes that do it, and an operator who changes their mind. */
+export function drawRebuilds(random: Random, replicas: Replicas, { rebuildable }: FaultTargets): Fault[] {
+  if (rebuildable.length === 0 || chance(random, 0.5)) return [];
+  const { service, path } = oneOf(random, rebuildable);
+  const at = between(random, 0, LAST_FAULT_AT_MS - 1_500);
+  const rebuild = (after: number, how?: RebuildAction): Fault => ({
+    at: at + after,
+    kind: 'rebuild',
+    path,
+    ...(how && { how }),
+  });
+  const crash = (after: number): Fault => ({
+    at: at + after,
+    kind: 'crash',
+    replica: drawReplica(random, service, replicas),
+    calls: between(random, 1, 120),
+    after: chance(random, 0.5),
+    silent: false,
+    downMs: between(random, 20, 700),
+  });
+  const crashes = Array.from({ length: between(random, 0, 2) }, () => crash(between(random, 0, 400)));
+  const thoughts = (['from-scratch', 'back', 'discard', 'drop-old'] as const).filter(() => chance(random, 0.3));
+  return [
+    rebuild(0),
+    ...crashes,
+    ...thoughts.map((how) => rebuild(between(random, how === 'discard' ? 10 : 300, 1_500), how)),
+  ];
+}
+
+/** A fault of one process. */
+function drawProcessFault(
+  random: Random,
+  kind: WeightedKind,
+  replica: ReplicaId,
+): UntimedFault | undefined {
+  const downMs = chance(random, 0.6) ? between(random, 20, 500) : between(random, 500, 4_000);
+  switch (kind) {
+    case 'crash':
+      return {
+        kind,
+        replica,
+        calls: between(random, 1, 40),
+        after: chance(random, 0.5),
+        silent: chance(random, 0.3),
+        downMs,
+      };
+    case 'restart':
+      return { kind, replica, downMs };
+    case 'pause':
+      return { kind, replica, ms: chance(random, 0.5) ? between(random, 50, 2_500) : between(random, 2_500, 9_000) };
+    case 'slow':
+      return { kind, replica, ms: between(random, 500, 5_000), factor: between(random, 5, 60) };
+    case 'clock-jump':
+      return { kind, replica, ms: between(random, 500, 6_000), byMs: between(random, -20_000, 20_000) };
+    case 'network-cut':
+      return { kind, replica, ms: between(random, 100, 3_000) };
+    case 'redelivery':
+      return { kind, replica };
+    default:
+      return undefined;
+  }
+}
+
+function drawPresumedDead(random: Random, replica: ReplicaId, replicas: Replicas): UntimedFault {
+  return {
+    kind: 'presumed-dead',
+    replica: pickReplicated(random, replica, replicas),
+    calls: between(random, 1, 40),
+    ms: between(random, 100, 4_000),
+  };
+}
+
+/** A replica of a service that has another one to take over; `replica` if no service has two. */
+function pickReplicated(random: Random, replica: ReplicaId, replicas: Replicas): ReplicaId {
+  const services = Object.keys(replicas).filter((name) => name !== GATEWAY && replicas[name] !== 1);
+  return services.length === 0 ? replica : { service: oneOf(random, services), index: between(random, 0, 1) };
+}
+
+/** A fault of a dependency of the processes. */
+function drawDependencyFault(random: Random, kind: WeightedKind, targets: FaultTargets): UntimedFault {
+  const lane = oneOf(random, LANES);
+  switch (kind) {
+    case 'postgres-down':
+      return { kind, ms: between(random, 100, 2_500) };
+    case 'lost-answers':
+      return { kind, target: drawTarget(random, targets), ms: between(random, 300, 4_000), every: between(random, 2, 9) };
+    case 'duplicates':
+    case 'reordering':
+    case 'partial-publish':
+      return { kind, lane, times: between(random, 1, 6) };
+    case 'relay-moved':
+      return { kind, store: oneOf(random, targets.stores), lane };
+    case 'leases-lost':
+      return { kind, group: oneOf(random, targets.groups).name };
+    case 'rebuild':
+      return { kind, path: oneOf(random, targets.rebuildable).path };
+    case 'poison':
+      return { kind, queue: oneOf(random, targets.queues) };
+    default:
+      return { kind: 'outage', target: drawTarget(random, targets), ms: between(random, 100, 4_000) };
+  }
+}
+
+function drawTarget(random: Random, { databases, ports }: FaultTargets): Dependency {
+  const stores = databases.filter((name) => name.startsWith('store:'));
+  const models = databases.filter((name) => name.startsWith('model:'));
+  const choices = [stores, stores, LANES, LANES, models, ports, [...ports, 'http', 'tokens'] as const];
+  return oneOf<Dependency>(
+    random,
+    oneOf<readonly Dependency[]>(
+      random,
+      choices.filter(({ length }) => length > 0),
+    ),
+  );
+}
+
+/** Every other seed has none. */
+export function drawPoisonRecords(random: Random, { groups }: FaultTargets): Fault[] {
+  const parking = groups.filter(({ parks }) => parks);
+  const count = parking.length === 0 || chance(random, 0.5) ? 0 : between(random, 1, 3);
+  return Array.from({ length: count }, () => {
+    const { name: group, ofSaga } = oneOf(random, parking);
+    const as = ofSaga && chance(random, 0.4) ? 'bug' : 'its-type';
+    return drawPoisonRecord(random, { at: drawInstant(random), group, of: between(random, 1, 6), as });
+  });
+}
+
+/** Adds how long a poison record lasts, and whether a crash follows it. */
+export function drawPoisonRecord(
+  random: Random,
+  aim: { at: number } & Pick<PoisonRecordFault, 'group' | 'of' | 'as'>,
+): Fault {
+  const crash = chance(random, 0.6) ? { crash: drawCrashAfterPoison(random) } : {};
+  return { kind: 'poison-record', ...aim, ms: between(random, 500, 4_000), ...crash };
+}
+
+/** Half of these crashes follow a commit: a record that was not parked by then would be lost. */
+function drawCrashAfterPoison(random: Random): NonNullable<PoisonRecordFault['crash']> {
+  return chance(random, 0.5)
+    ? { calls: between(random, 1, 6) }
+    : { calls: between(random, 1, 2), operation: 'log.commit' };
+}
+

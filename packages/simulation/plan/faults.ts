@@ -1,0 +1,77 @@
+import type { OutboxLane } from '@tradewind/event-store/outbox.ts';
+import type { Dependency } from './targets.ts';
+
+/** One replica of a service, such as `rooms-0`. */
+export interface ReplicaId {
+  service: string;
+  index: number;
+}
+
+/**
+ * A fault that lasts heals by itself. `calls` counts port calls from the fault's instant on, so that it can hit between
+ * any two of them. Shrinking may give a fault an `operation`: then only its calls count.
+ */
+export type UntimedFault =
+  /** The process ends at its nth port call, before or after the effect. Its connections break, or fall silent. */
+  | { kind: 'crash'; replica: ReplicaId; calls: number; operation?: string; after: boolean; silent: boolean; downMs: number }
+  /** The process is told to stop, finishes its work, and another one starts. */
+  | { kind: 'restart'; replica: ReplicaId; downMs: number }
+  /** The process stands still for a while, then goes on. */
+  | { kind: 'pause'; replica: ReplicaId; ms: number }
+  /** A pause that begins with the nth port call. Other replicas take over all its leases meanwhile. */
+  | { kind: 'presumed-dead'; replica: ReplicaId; calls: number; operation?: string; ms: number }
+  | { kind: 'slow'; replica: ReplicaId; ms: number; factor: number }
+  | { kind: 'clock-jump'; replica: ReplicaId; ms: number; byMs: number }
+  /** No HTTP request reaches it, and no answer comes back. */
+  | { kind: 'network-cut'; replica: ReplicaId; ms: number }
+  /** The dependency refuses all calls; those in flight may have had their effect. */
+  | { kind: 'outage'; target: Dependency; ms: number }
+  /** PostgreSQL is down: every store and read model. */
+  | { kind: 'postgres-down'; ms: number }
+  /** One in `every` calls that change something has its effect, but its caller gets an error. With `operation`, only once. */
+  | { kind: 'lost-answers'; target: Dependency; ms: number; every: number; operation?: string }
+  /** Publishes arrive twice. */
+  | { kind: 'duplicates'; lane: OutboxLane; times: number }
+  /** Messages of different keys overtake each other within a publish. */
+  | { kind: 'reordering'; lane: OutboxLane; times: number }
+  /** A publish fails after part of it has arrived. */
+  | { kind: 'partial-publish'; lane: OutboxLane; times: number }
+  /** The broker presumes a consumer dead, and redelivers its unacknowledged tasks to any consumer. */
+  | { kind: 'redelivery'; replica: ReplicaId }
+  /** Another relay takes the lease, while this one believes that it still leads. */
+  | { kind: 'relay-moved'; store: string; lane: OutboxLane }
+  /** A group's leases end while its members believe that they hold them. */
+  | { kind: 'leases-lost'; group: string }
+  /** An operator rebuilds the view at `path`, or starts over, goes back, or discards the rebuild. */
+  | { kind: 'rebuild'; path: string; how?: RebuildAction }
+  /** A message of an unknown type is in a queue. */
+  | { kind: 'poison'; queue: string }
+  | PoisonRecordFault;
+
+/** `at` is in ms after the set-up. */
+export type Fault = { at: number } & UntimedFault;
+
+/**
+ * For `ms`, the service of a group cannot handle the events of one saga or aggregate: those of one type have a version that
+ * it does not know yet, or a bug hits all of them. With `crash`, the process that reads the first such record crashes that
+ * many port calls later, or that many commits of its position. Without, the group's leases end soon after, and a view is
+ * rebuilt meanwhile.
+ */
+export interface PoisonRecordFault {
+  kind: 'poison-record';
+  group: string;
+  /** Their correlation id; or a count, to take that of the nth record that the service reads from now on. */
+  of: string | number;
+  /** A wire type without its version, `its-type` for the type of that nth record, or `bug`. */
+  as: string;
+  ms: number;
+  crash?: { calls: number; operation?: 'log.commit' };
+}
+
+export type FaultKind = Fault['kind'];
+export type RebuildAction = 'from-scratch' | 'back' | 'discard' | 'drop-old';
+
+/** In ms after the set-up. A fault that still waits for its port call by then is dropped. */
+export function lastFaultEndsAt(faults: readonly Fault[]): number {
+  return faults.reduce((last, fault) => Math.max(last, fault.at + ('ms' in fault ? fault.ms : 0)), 0);
+}

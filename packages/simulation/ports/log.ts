@@ -1,0 +1,122 @@
+import { partitionName, type GroupStore } from '@tradewind/log/group/store.ts';
+import { memoryLog } from '@tradewind/log/memory/log.ts';
+import { logErrors, type Log, type LogRecord, type Message, type Position } from '@tradewind/log/port.ts';
+import { deliver, createPortCaller, type PortCaller } from '../runtime/port-call.ts';
+import { portOperations } from '../runtime/port-operation.ts';
+import type { SimulatedProcess } from '../runtime/process.ts';
+import type { Simulation } from '../runtime/simulation.ts';
+import { faultyMethods } from './faulty-methods.ts';
+import { reorderAcrossKeys } from './reorder.ts';
+import { describeMessages } from './describe.ts';
+
+const operations = portOperations('log', {
+  reading: ['read', 'ends', 'lag', 'groups'],
+  changing: ['ensureTopics', 'publish', 'subscribe', 'seek'],
+});
+const groupOperations = portOperations('log', {
+  reading: ['fetch'],
+  changing: ['join', 'heartbeat', 'acquire', 'commit', 'release', 'leave'],
+});
+/** It counts as changing: a batch that was handled may be delivered again, as after a lost answer. */
+const { handle: handleOperation } = portOperations('log', { reading: [], changing: ['handle'] });
+
+/** A process's log, and the log's deliveries to its consumers. */
+export function faultyLog(simulation: Simulation, process: SimulatedProcess, service: string): Log {
+  const callPort = createPortCaller(process);
+  const log = memoryLog({
+    clock: process.trueClock,
+    logger: simulation.logger,
+    durable: simulation.durable.log,
+    wakeup: simulation.wakeups.forProcess(process),
+    wrapStore: (store) => faultyGroupStore(withCommitCheck(simulation, store), callPort),
+  });
+  const asRead = (record: LogRecord) => simulation.activeFaults.poisonRecords.read(service, process.machine.name, record);
+  return {
+    features: log.features,
+    ...faultyMethods(callPort, log, operations),
+    publish: (topic, messages) =>
+      callPort(
+        operations.publish,
+        () => publishWithFaults(simulation, process, log, { topic, messages }),
+        () => `${topic} ${describeMessages(messages)}`,
+      ),
+    subscribe: (subscription, consume) =>
+      callPort(
+        operations.subscribe,
+        () =>
+          log.subscribe(subscription, (batch) =>
+            deliver(process, {
+              operation: handleOperation,
+              work: () => consume(batch.map(asRead)),
+              about: () => describeBatch(subscription.group, batch),
+              onLostAnswer: () => Promise.reject(logErrors.error('log-unavailable', 'the position was not committed')),
+            }),
+          ),
+        () => subscription.group,
+      ),
+    read: (topic, partition, from, limit) =>
+      callPort(operations.read, async () => (await log.read(topic, partition, from, limit)).map(asRead)),
+    close: () => log.close(),
+  };
+}
+
+/**
+ * Only the member that holds a partition may commit its position. A commit by a former holder moves the position back,
+ * but the next commit hides that, so each one is checked here.
+ */
+function withCommitCheck({ durable, breaches }: Simulation, store: GroupStore): GroupStore {
+  return {
+    ...store,
+    async commit(lease, next) {
+      const { group, member, epoch } = lease;
+      const is = durable.log.group(group).leases.get(partitionName(lease));
+      const holds = is?.holder === member && is.epoch === epoch;
+      const committed = await store.commit(lease, next);
+      if (committed && !holds)
+        breaches.push({
+          invariant: 'the-holder-commits',
+          subject: `${group} ${partitionName(lease)}`,
+          detail: `${member} of epoch ${epoch} committed ${next} in epoch ${is?.epoch}`,
+        });
+      return committed;
+    },
+  };
+}
+
+function faultyGroupStore(store: GroupStore, callPort: PortCaller): GroupStore {
+  return faultyMethods(callPort, store, groupOperations, {
+    heartbeat: ({ group }) => group,
+    acquire: ({ group }) => group,
+    commit: ({ group, topic, partition }, next) => `${group} ${topic}/${partition} to ${next}`,
+  });
+}
+
+/** Publishes as an at-least-once log may: twice, out of order across keys, or in part. */
+async function publishWithFaults(
+  { activeFaults }: Simulation,
+  { delayRandom }: SimulatedProcess,
+  log: Log,
+  { topic, messages }: { topic: string; messages: Message[] },
+): Promise<Position[]> {
+  if (messages.length > 1 && activeFaults.takePublishFault('partial-publish', 'log')) {
+    await log.publish(topic, messages.slice(0, 1 + Math.floor(delayRandom.next() * (messages.length - 1))));
+    throw logErrors.error('log-unavailable', 'the connection broke in the middle of a publish');
+  }
+  const order =
+    messages.length > 1 && activeFaults.takePublishFault('reordering', 'log')
+      ? reorderAcrossKeys(
+          messages.map(({ key }) => key),
+          delayRandom,
+        )
+      : messages.map((_, at) => at);
+  const arriving = order.flatMap((at) => messages[at] ?? []);
+  const positions = await log.publish(topic, arriving);
+  if (activeFaults.takePublishFault('duplicates', 'log')) await log.publish(topic, arriving);
+  const placed = new Map(order.map((at, n) => [at, positions[n]]));
+  return messages.flatMap((_, at) => placed.get(at) ?? []);
+}
+
+function describeBatch(group: string, batch: LogRecord[]): string {
+  const [first] = batch;
+  return `${group} ${first?.topic ?? ''}/${first?.partition ?? ''}@${first?.offset ?? ''} ${describeMessages(batch)}`;
+}

@@ -1,0 +1,83 @@
+import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
+import type { Port } from '@tradewind/declaration/part.ts';
+import { closeAdapter, simulateOwnPorts } from '@tradewind/declaration/runtime/own-ports.ts';
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import { viewStore } from '@tradewind/views/store/declared-port.ts';
+import { databaseOf, leadsOutside } from '../plan/targets.ts';
+import { createPortCaller } from '../runtime/port-call.ts';
+import { portOperation } from '../runtime/port-operation.ts';
+import type { SimulatedProcess } from '../runtime/process.ts';
+import type { Simulation } from '../runtime/simulation.ts';
+import { intercept, type MethodCall } from './intercept.ts';
+
+/** The simulated adapters of a service's own ports, without faults. Services that have one port outside share its state. */
+export function plainAdapters(
+  simulation: Simulation,
+  declared: DeclaredService,
+  runtime: ServiceRuntime,
+): Map<Port, unknown> {
+  const { durable: memory, system } = simulation;
+  const durable = memory.of(declared.name).ports;
+  for (const port of declared.ports.filter(({ database }) => database === undefined)) {
+    const other = system.services.map(({ name }) => memory.of(name).ports).find((kept) => kept.has(port));
+    if (other) durable.set(port, other.get(port));
+  }
+  return simulateOwnPorts(declared, { runtime, settings: simulation.settingsOf(declared.name), durable });
+}
+
+/** A process's adapters of its service's own ports. They end with it, and their calls are delayed and fail. */
+export function ownAdapters(
+  simulation: Simulation,
+  process: SimulatedProcess,
+  declared: DeclaredService,
+  runtime: ServiceRuntime,
+): Map<Port, unknown> {
+  const adapters = plainAdapters(simulation, declared, runtime);
+  for (const [port, adapter] of adapters) {
+    process.atEnd(() => void closeAdapter(adapter));
+    const own = simulation.driven?.adapt?.(port, adapter, process);
+    adapters.set(port, own ?? intercept(adapter, createInterceptor(simulation, process, declared, port)));
+  }
+  return adapters;
+}
+
+/** Makes a port call of each call of a method that returns a promise. Other methods are left alone. */
+function createInterceptor(
+  { trace, promising }: Simulation,
+  process: SimulatedProcess,
+  { name: service, needs }: DeclaredService,
+  port: Port,
+): (call: MethodCall) => unknown {
+  const callPort = createPortCaller(process);
+  const target = leadsOutside(port) ? (`port:${port.name}` as const) : databaseOf(service, needs.store);
+  const isTold = trace.moments !== undefined && port !== viewStore;
+  return ({ method, args, isAsync, invoke }) => {
+    if (method === 'close') return invoke();
+    const operation = portOperation(target, method, port.errors);
+    const tell = (result: Promise<unknown>): Promise<unknown> => {
+      const moment = { kind: 'call', service, port: port.name, method, args } as const;
+      if (isTold)
+        result.then(
+          (value) => trace.tell(() => ({ ...moment, result: { value } })),
+          (error: unknown) => trace.tell(() => ({ ...moment, result: { error } })),
+        );
+      return result;
+    };
+    const name = `${port.name}.${method}`;
+    if (isAsync || promising.has(name)) return callPort(operation, () => tell(toPromise(invoke)));
+    const result = invoke();
+    if (!(result instanceof Promise)) return result;
+    // Only this first call shows that the method is one to delay. It has had its effect, so it cannot be refused.
+    promising.add(name);
+    tell(result).catch(() => undefined);
+    return callPort({ ...operation, refusedError: operation.unknownOutcomeError }, () => result);
+  };
+}
+
+function toPromise(invoke: () => unknown): Promise<unknown> {
+  try {
+    return Promise.resolve(invoke());
+  } catch (error) {
+    return Promise.reject(error);
+  }
+}

@@ -1,0 +1,135 @@
+import type { OutboxLane, Outbox } from '@tradewind/event-store/outbox.ts';
+import type { AppendEffects, EventStore, StreamWrite } from '@tradewind/event-store/port.ts';
+import { PLANTED_BUG } from '../faults/poison-records.ts';
+import { createPortCaller } from '../runtime/port-call.ts';
+import { portOperations } from '../runtime/port-operation.ts';
+import type { SimulatedProcess } from '../runtime/process.ts';
+import type { Simulation } from '../runtime/simulation.ts';
+import { describeAppend } from './describe.ts';
+import { faultyMethods } from './faulty-methods.ts';
+
+const operationsOn = (name: string) =>
+  portOperations(`store:${name}`, {
+    reading: [
+      'load',
+      'findLevels',
+      'listLevels',
+      'findResponse',
+      'dueTimers',
+      'countTimers',
+      'readAll',
+      'listStreams',
+      'ping',
+      'scan',
+      'highWaterMark',
+      'backlog',
+    ],
+    changing: [
+      'append',
+      'rescheduleTimersAfter',
+      'saveSnapshot',
+      'prune',
+      'acquireLease',
+      'releaseLease',
+      'removePublished',
+      'pinPartitions',
+    ],
+  });
+
+/** A process's event store. */
+export function faultyStore(
+  simulation: Simulation,
+  process: SimulatedProcess,
+  store: EventStore & Outbox,
+  name: string,
+): EventStore & Outbox {
+  const operations = operationsOn(name);
+  const callPort = createPortCaller(process);
+  const removals = new Map<OutboxLane, Promise<unknown>>();
+  const faulty = faultyMethods(callPort, withCommitsTold(simulation, store, name), operations, {
+    append: describeAppend,
+    load: (wanted) => wanted.map(({ stream }) => stream).join(' '),
+    findLevels: (names) => names.join(' '),
+    saveSnapshot: (stream) => stream,
+    findResponse: (_scope, key) => key,
+    acquireLease: (lane) => lane,
+    releaseLease: (lane) => lane,
+  });
+  return {
+    ...faulty,
+    append: (writes, effects) =>
+      isHitByBug(simulation, writes, effects)
+        ? Promise.reject(new TypeError(PLANTED_BUG))
+        : faulty.append(writes, effects),
+    // A scan sees the effect of the removal before it: on a real connection, one follows the other.
+    scan(lane, floor, limit) {
+      const removal = removals.get(lane);
+      removals.delete(lane);
+      return callPort(
+        operations.scan,
+        async () => {
+          await removal;
+          return store.scan(lane, floor, limit);
+        },
+        () => lane,
+      );
+    },
+    removePublished(lane, epoch, ids) {
+      const removal = callPort(
+        operations.removePublished,
+        () => removeWithCheck(simulation, store, name, { lane, epoch, ids }),
+        () => `${lane} ${ids.length} rows`,
+      );
+      removals.set(
+        lane,
+        removal.catch(() => undefined),
+      );
+      return removal;
+    },
+    close: () => store.close(),
+  };
+}
+
+/** Gives the story each commit that has events or commands, at the instant of its effect. */
+function withCommitsTold({ trace }: Simulation, store: EventStore & Outbox, service: string): EventStore & Outbox {
+  if (!trace.moments) return store;
+  const append: EventStore['append'] = (writes, effects) => {
+    const appended = store.append(writes, effects);
+    const events = writes.flatMap((write) => write.events);
+    const commands = (effects?.tasks ?? []).map(({ envelope }) => envelope);
+    // The caller gets the adapter's own promise: a further one would change the order of things in a traced run.
+    if (events.length + commands.length > 0)
+      appended.then(
+        () => trace.tell(() => ({ kind: 'commit', service, events, commands })),
+        () => undefined,
+      );
+    return appended;
+  };
+  return { ...store, append };
+}
+
+/** Only the consumer of a saga is hit: its retries and timers must go on. */
+function isHitByBug({ activeFaults }: Simulation, writes: StreamWrite[], { inbox }: AppendEffects = {}): boolean {
+  return inbox !== undefined && writes.some(({ stream }) => activeFaults.poisonRecords.hasBug(inbox.consumer, stream));
+}
+
+/**
+ * Only the relay that leads may delete rows. A former leader publishes again what was published, which no event shows,
+ * so each removal is checked here.
+ */
+async function removeWithCheck(
+  { durable, breaches }: Simulation,
+  store: Outbox,
+  name: string,
+  { lane, epoch, ids }: { lane: OutboxLane; epoch: number; ids: number[] },
+): Promise<boolean> {
+  const leads = durable.of(name).store.leases.get(lane)?.epoch;
+  const removed = await store.removePublished(lane, epoch, ids);
+  if (removed && leads !== epoch)
+    breaches.push({
+      invariant: 'the-leading-relay-deletes',
+      subject: `${name} ${lane}`,
+      detail: `a relay of epoch ${epoch} deleted rows in epoch ${leads}`,
+    });
+  return removed;
+}

@@ -1,0 +1,146 @@
+import { Decoder } from '@tradewind/messages/codec.ts';
+import { nameOf } from '@tradewind/messages/contract.ts';
+import type { Breach } from './checks/breach.ts';
+import { findBreaches } from './checks/find-breaches.ts';
+import { pendingWork } from './checks/pending-work.ts';
+import { Clients } from './client/clients.ts';
+import { Operators } from './client/operators.ts';
+import type { DriverRun } from './driver.ts';
+import { injectFault } from './faults/inject-fault.ts';
+import { lastFaultEndsAt } from './plan/faults.ts';
+import { createPlan, type Plan } from './plan/plan.ts';
+import { Drain, LIVENESS_TIMEOUT_MS, runUntil, timeLimit } from './runtime/drain.ts';
+import { Simulation } from './runtime/simulation.ts';
+import { Supervisor } from './runtime/supervisor.ts';
+import { faultSource } from './runtime/trace.ts';
+import type { Scenario, SeedOutcome } from './scenario.ts';
+import { shrinkFurther } from './shrink/shrink-further.ts';
+import type { SimulatedSystem } from './simulated-system.ts';
+
+/** A fault that waits for a port call stays armed so long after the last step. */
+const AFTER_LAST_STEP_MS = 500;
+
+/** A whole system with its users. */
+export function platformScenario(system: SimulatedSystem): Scenario<Plan> {
+  return {
+    createPlan: (seed) => createPlan(seed, system),
+    run: (plan, options) => runSimulation(plan, system, options),
+    shrinkRest: shrinkFurther,
+    describe: ({ replicas }) => `replicas ${JSON.stringify(replicas)}`,
+  };
+}
+
+/** Plays a plan to its end. An error of the simulation itself is reported as a breach too. */
+export async function runSimulation(
+  plan: Plan,
+  system: SimulatedSystem,
+  { traced = false }: { traced?: boolean } = {},
+): Promise<SeedOutcome> {
+  const simulation = new Simulation(plan, system, traced);
+  try {
+    return await runPlan(simulation);
+  } catch (error) {
+    const detail = error instanceof Error ? (error.stack ?? error.message) : String(error);
+    simulation.trace.tell(() => ({ kind: 'error', who: 'simulation', error }));
+    return {
+      ...resultSoFar(simulation),
+      breaches: [{ invariant: 'the-simulation-itself', subject: `seed ${plan.seed}`, detail }],
+    };
+  }
+}
+
+/** Plays workload and faults, waits until nothing is in flight, then checks everything. */
+async function runPlan(simulation: Simulation): Promise<SeedOutcome> {
+  const { clock, system } = simulation;
+  const supervisor = new Supervisor(simulation);
+  const clients = new Clients(simulation);
+  const operators = new Operators(clients);
+  const driven = (simulation.driven = system.driver.begin(simulation, clients));
+  for (const replica of simulation.replicas) supervisor.start(replica);
+  const failed = await setUp(simulation, driven, clients);
+  if (failed) return { ...resultSoFar(simulation), breaches: [failed] };
+  await playFaults(simulation, driven, { supervisor, operators });
+  const calmAt = clock.now();
+  const drain = new Drain(simulation, clients, operators);
+  const left = await drain.run();
+  const drainedMs = clock.now() - calmAt - drain.jumpedMs;
+  const restless = left.length > 0 ? notAtRest('comes-to-rest', left) : undefined;
+  const { breaches, ledger } = await whileTimePasses(simulation, findBreaches(simulation, restless));
+  const result = resultSoFar(simulation);
+  return {
+    ...result,
+    breaches,
+    counts: { ...driven.counts?.(), ...result.counts, 'duplicates in the log': ledger.duplicatesDelivered },
+    simulatedMs: result.simulatedMs - drain.jumpedMs,
+    drainedMs,
+    seen: { ...Object.fromEntries(clients.gateway.answers), ...countEvents(simulation) },
+    optional: clients.optional,
+  };
+}
+
+/** The set-up has no faults. @returns why it failed */
+async function setUp(simulation: Simulation, driven: DriverRun, clients: Clients): Promise<Breach | undefined> {
+  const isOver = timeLimit(simulation, LIVENESS_TIMEOUT_MS);
+  const areUp = () => simulation.replicas.every((replica) => replica.running?.handler);
+  if (!(await runUntil(simulation, areUp, isOver))) return notAtRest('the-set-up-works', [...pendingWork(simulation)]);
+  driven.setUp();
+  const isDone = await runUntil(simulation, () => !clients.busy && clients.wakeUps.length === 0, isOver);
+  const thrown = simulation.breaches.find(({ invariant }) => invariant === 'the-set-up-works');
+  return thrown ?? (isDone ? undefined : notAtRest('the-set-up-works', ['the set-up does not end within a minute']));
+}
+
+/** Plays steps and faults, and then ends all faults. Processes that are down restart when their time comes. */
+async function playFaults(
+  simulation: Simulation,
+  driven: DriverRun,
+  means: { supervisor: Supervisor; operators: Operators },
+): Promise<void> {
+  const { plan, scheduler } = simulation;
+  for (const step of plan.steps) scheduler.after(step.at * 1_000, () => driven.perform(step));
+  for (const fault of plan.faults) scheduler.after(fault.at * 1_000, () => injectFault(fault, { simulation, ...means }));
+  const lastStepAt = plan.steps.reduce((last, { at }) => Math.max(last, at), 0);
+  await runUntil(simulation, timeLimit(simulation, Math.max(lastFaultEndsAt(plan.faults), lastStepAt + AFTER_LAST_STEP_MS)));
+  simulation.trace.note(faultSource, 'none any more');
+  simulation.activeFaults.clear();
+}
+
+/** Checks may send requests, and adapters may sleep. @throws Error if the work does not end */
+async function whileTimePasses<T>(simulation: Simulation, work: Promise<T>): Promise<T> {
+  let isDone = false;
+  const end = () => (isDone = true);
+  work.then(end, end);
+  const isOver = timeLimit(simulation, LIVENESS_TIMEOUT_MS);
+  await simulation.scheduler.run(() => isDone || isOver());
+  if (!isDone) throw new Error('an invariant or a check does not end within a minute of virtual time');
+  return work;
+}
+
+function resultSoFar({ plan, trace, activeFaults, scheduler, hits }: Simulation): SeedOutcome {
+  return {
+    seed: plan.seed,
+    breaches: [],
+    hash: trace.hash,
+    counts: { 'port calls': trace.calls },
+    faults: Object.fromEntries(activeFaults.injected),
+    simulatedMs: scheduler.now / 1_000,
+    hits: plan.faults.map((fault) => [...(hits.get(fault) ?? [])]),
+    ...(trace.lines && trace.moments && { lines: trace.lines, moments: trace.moments }),
+  };
+}
+
+/** How often each event of each contract was stored, also those that never were. */
+function countEvents({ system, durable }: Simulation): Record<string, number> {
+  const counts: Record<string, number> = {};
+  for (const { name, contract } of system.services) {
+    const types = Object.values(contract.events);
+    const decoder = new Decoder(types);
+    for (const type of types) counts[nameOf(type)] = 0;
+    for (const type of durable.of(name).store.events.flatMap(({ event }) => decoder.find(event) ?? []))
+      counts[nameOf(type)] = (counts[nameOf(type)] ?? 0) + 1;
+  }
+  return counts;
+}
+
+function notAtRest(invariant: string, what: string[]): Breach {
+  return { invariant, subject: '', detail: what.slice(0, 12).join('; ') };
+}

@@ -1,0 +1,77 @@
+import { signCallers, verifyCallers } from '@tradewind/chassis/http/caller-proof.ts';
+import { createServiceHandler } from '@tradewind/chassis/http/handler.ts';
+import type { Handler } from '@tradewind/chassis/http/raw.ts';
+import type { Service, ServiceRuntime } from '@tradewind/chassis/service.ts';
+import { accessOf, hasParkingLot } from '@tradewind/declaration/access.ts';
+import { createService, type ServicePorts } from '@tradewind/declaration/runtime/create-service.ts';
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import { memoryEventStore } from '@tradewind/event-store/memory/store.ts';
+import { gateway } from '@tradewind/gateway/service.ts';
+import { memoryParkingLot } from '@tradewind/log/parking/memory/lot.ts';
+import { topicOf } from '@tradewind/messages/names.ts';
+import type { MemoryTasks } from '@tradewind/tasks/memory/tasks.ts';
+import { Registry } from 'prom-client';
+import { databaseOf } from '../plan/targets.ts';
+import { servicesHttp } from '../ports/http.ts';
+import { faultyLog } from '../ports/log.ts';
+import { ownAdapters } from '../ports/own-ports.ts';
+import { faultyParkingLot } from '../ports/parking-lot.ts';
+import { faultyStore } from '../ports/store.ts';
+import { faultyTasks } from '../ports/tasks.ts';
+import { plainTextTokens } from '../ports/tokens.ts';
+import type { SimulatedProcess } from './process.ts';
+import type { Simulation } from './simulation.ts';
+import { createTraceLogger } from './trace-logger.ts';
+
+const SECRET = 'known to the services';
+
+/** What a process runs, not yet started. */
+interface ComposedProcess {
+  service: Service;
+  handler: Handler;
+  /** Its connection to the work queue, which breaks when the process dies. */
+  connection: MemoryTasks;
+}
+
+/** Compiles a declared service, or the gateway, on ports whose calls can be delayed and fail. */
+export function composeProcess(simulation: Simulation, process: SimulatedProcess, name: string): ComposedProcess {
+  const { clock, random } = process;
+  const logger = createTraceLogger(simulation.trace, name);
+  const runtime: ServiceRuntime = { clock, random, logger, metrics: new Registry() };
+  const { tasks, connection } = faultyTasks(simulation, process);
+  const http = signCallers(servicesHttp(simulation, process), SECRET);
+  const declared = simulation.declarationOf(name);
+  if (!declared) {
+    const service = gateway(simulation.system.manifest, { http, tokens: plainTextTokens(process) }, runtime);
+    return { service, handler: service.handler, connection };
+  }
+  const access = accessOf(declared);
+  const ports: ServicePorts = {
+    ...databasePorts(simulation, process, declared),
+    log: access.log && faultyLog(simulation, process, name),
+    tasks: access.tasks && tasks,
+    http: access.calls.length > 0 ? http : undefined,
+    adapters: ownAdapters(simulation, process, declared, runtime),
+  };
+  const service = createService(declared, ports, runtime, simulation.settingsOf(name));
+  const handler = verifyCallers(createServiceHandler(service, runtime), { secret: SECRET }, runtime);
+  return { service, handler, connection };
+}
+
+function databasePorts(
+  simulation: Simulation,
+  process: SimulatedProcess,
+  declared: DeclaredService,
+): Pick<ServicePorts, 'store' | 'lot' | 'wakeup'> {
+  const { name, needs } = declared;
+  const clock = process.trueClock;
+  const wakeup = simulation.wakeups.forProcess(process);
+  const kept = simulation.durable.of(name);
+  const store = needs.store && memoryEventStore({ topic: topicOf(name), name, clock, wakeup, durable: kept.store });
+  const lot = hasParkingLot(declared) && memoryParkingLot({ clock, durable: kept.lot });
+  return {
+    wakeup,
+    ...(store && { store: faultyStore(simulation, process, store, name) }),
+    ...(lot && { lot: faultyParkingLot(simulation, process, lot, { service: name, database: databaseOf(name, needs.store) }) }),
+  };
+}

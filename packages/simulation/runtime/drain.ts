@@ -1,0 +1,113 @@
+import { parkedKeysByGroup, pendingWork } from '../checks/pending-work.ts';
+import { listTimers, type AwaitedTimer } from '../checks/timers.ts';
+import type { Clients } from '../client/clients.ts';
+import type { Operators } from '../client/operators.ts';
+import type { Simulation } from './simulation.ts';
+
+/** All work must end within this virtual time after the last fault, or after the last jump in time. */
+export const LIVENESS_TIMEOUT_MS = 60_000;
+const POLL_INTERVAL_US = 250_000;
+/** A shorter wait is waited out. */
+const LEAST_JUMP_MS = 5_000;
+/** A timer that sets itself again would keep a run going for ever. */
+const MOST_JUMPS = 100;
+/** A compensation that fails so often will not succeed. */
+const MOST_RESUMPTIONS = 2;
+
+/** Lets virtual time pass until `condition` holds. @returns whether it did before `isOver` */
+export async function runUntil(
+  { scheduler }: Simulation,
+  condition: () => boolean,
+  isOver: () => boolean = () => false,
+): Promise<boolean> {
+  let met = false;
+  let over = false;
+  const look = (): void => {
+    met = condition();
+    over = isOver();
+    if (!met && !over) scheduler.after(POLL_INTERVAL_US, look);
+  };
+  look();
+  await scheduler.run(() => met || over);
+  return met;
+}
+
+/** @returns a function that says whether `ms` of virtual time have passed since now. */
+export function timeLimit({ clock }: Simulation, ms: number): () => boolean {
+  const end = clock.now() + ms;
+  return () => clock.now() >= end;
+}
+
+/**
+ * Brings a run to rest after its faults. Operators redrive what is parked and resume what has failed. When everything only
+ * waits for a time, the clocks jump there.
+ */
+export class Drain {
+  /** Virtual time that was jumped over. */
+  jumpedMs = 0;
+  readonly #simulation: Simulation;
+  readonly #clients: Clients;
+  readonly #operators: Operators;
+  readonly #resumptions = new Map<string, number>();
+  #isOver: () => boolean;
+  #jumps = 0;
+
+  constructor(simulation: Simulation, clients: Clients, operators: Operators) {
+    this.#simulation = simulation;
+    this.#clients = clients;
+    this.#operators = operators;
+    this.#isOver = timeLimit(simulation, LIVENESS_TIMEOUT_MS);
+  }
+
+  /** @returns what is still in flight at the timeout. */
+  async run(): Promise<string[]> {
+    const simulation = this.#simulation;
+    const isAtRest = await runUntil(
+      simulation,
+      () => this.#look(),
+      () => this.#isOver(),
+    );
+    if (isAtRest) return [];
+    return [
+      ...listTimers(simulation).flatMap((timer) => (timer.for === 'ever' ? [] : timer.what)),
+      ...parkedKeysByGroup(simulation).map(({ group, keys }) => `${group} has parked ${keys.join(' ')}`),
+      ...pendingWork(simulation),
+      ...(this.#clients.busy || this.#clients.wakeUps.length > 0 ? ['a user still waits'] : []),
+    ];
+  }
+
+  /** @returns whether the run is at rest. */
+  #look(): boolean {
+    const simulation = this.#simulation;
+    const parked = parkedKeysByGroup(simulation);
+    // An answer may depend on a parked record.
+    for (const { group } of parked) this.#operators.redrive(group);
+    if (this.#clients.busy || !pendingWork(simulation).next().done) return false;
+    const timers = listTimers(simulation).filter((timer) => timer.for !== 'ever');
+    const failed = timers.filter((timer) => timer.for === 'operator');
+    for (const timer of failed) this.#resume(timer);
+    if (failed.length > 0 || timers.some((timer) => timer.for === 'answer')) return false;
+    const dues = [...timers.flatMap((timer) => (timer.for === 'time' ? timer.dueAt : [])), ...this.#clients.wakeUps];
+    if (dues.length > 0) this.#jumpTo(Math.min(...dues));
+    return dues.length === 0;
+  }
+
+  #resume({ saga, id }: Extract<AwaitedTimer, { for: 'operator' }>): void {
+    const { driven } = this.#simulation;
+    if (driven?.resume) return driven.resume(id);
+    const times = this.#resumptions.get(`${saga} ${id}`) ?? 0;
+    this.#resumptions.set(`${saga} ${id}`, times + 1);
+    if (times < MOST_RESUMPTIONS) this.#operators.resume(saga, id);
+  }
+
+  #jumpTo(due: number): void {
+    const { clock, scheduler, trace } = this.#simulation;
+    const ms = due - clock.now();
+    if (ms < LEAST_JUMP_MS || this.#jumps >= MOST_JUMPS) return;
+    trace.tell(() => ({ kind: 'skip', ms }));
+    scheduler.skip(ms * 1_000);
+    this.#jumps += 1;
+    this.jumpedMs += ms;
+    this.#isOver = timeLimit(this.#simulation, LIVENESS_TIMEOUT_MS);
+  }
+}

@@ -1,0 +1,116 @@
+import type { Clock } from '@tradewind/chassis/clock.ts';
+import type { Random } from '@tradewind/chassis/random.ts';
+import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
+import { createClock } from '../time/process-clock.ts';
+import type { Scheduler } from '../time/scheduler.ts';
+import type { ActiveFaults } from '../faults/active-faults.ts';
+import type { Trace } from './trace.ts';
+
+/** Every simulation begins at 2026-01-01T00:00:00Z. */
+export const SIMULATION_EPOCH_MS = Date.UTC(2026, 0, 1);
+
+/** Where a process runs. */
+export interface Machine {
+  readonly name: string;
+  readonly index: number;
+  /** How far its clock is off. */
+  skewMs: number;
+  /** Factor by which calls from here take longer. */
+  slowness: number;
+}
+
+/** What all processes share. */
+export interface ProcessEnvironment {
+  /** Names the random streams of the processes. */
+  readonly seed: number | string;
+  readonly scheduler: Scheduler;
+  readonly trace: Trace;
+  readonly activeFaults: ActiveFaults;
+  /** Called with what a task threw: it would have ended a real process. */
+  reportUncaught(process: SimulatedProcess, error: unknown): void;
+}
+
+/** One run of a service, from its start to its end. Its pending timers and calls never happen after that. */
+export class SimulatedProcess {
+  readonly name: string;
+  /** Identifies the process in the trace's hash. */
+  readonly index: number;
+  readonly machine: Machine;
+  readonly environment: ProcessEnvironment;
+  /** The machine's clock, which faults can set wrong. */
+  readonly clock: Clock;
+  /** The true time, as the servers see it; its timers fire only while this process runs. */
+  readonly trueClock: Clock;
+  readonly random: Random;
+  /** Delays have their own random stream, so that the process's own draws do not depend on them. */
+  readonly delayRandom: Random;
+  readonly #atEnd = new Set<() => void>();
+  #state: 'up' | 'paused' | 'dead' = 'up';
+  #pauses = 0;
+  #missed: (() => void)[] = [];
+
+  constructor(machine: Machine, run: number, options: ProcessEnvironment) {
+    const { seed, scheduler } = options;
+    this.machine = machine;
+    this.environment = options;
+    this.name = `${machine.name}.${run}`;
+    this.index = machine.index * 100 + run;
+    this.random = seededRandom(`${seed}:${this.name}`);
+    this.delayRandom = seededRandom(`${seed}:${this.name}:chance`);
+    const later = (us: number, task: () => void) => this.later(us, task);
+    const elapsed = () => SIMULATION_EPOCH_MS + Math.floor(scheduler.now / 1_000);
+    this.clock = createClock({ now: () => elapsed() + machine.skewMs, elapsed, later });
+    this.trueClock = createClock({ now: elapsed, later });
+  }
+
+  get dead(): boolean {
+    return this.#state === 'dead';
+  }
+
+  get paused(): boolean {
+    return this.#state === 'paused';
+  }
+
+  /** Runs `task` as the process's code in `us` microseconds: later if it is paused, never if it is dead. */
+  later(us: number, task: () => void): () => void {
+    return this.environment.scheduler.after(us, () => this.#run(task));
+  }
+
+  /** Runs `task` when this process ends; the returned function cancels that. */
+  atEnd(task: () => void): () => void {
+    this.#atEnd.add(task);
+    return () => void this.#atEnd.delete(task);
+  }
+
+  /** Lasts until `resume` has been called as often as `pause`. */
+  pause(): void {
+    this.#pauses += 1;
+    if (this.#state === 'up') this.#state = 'paused';
+  }
+
+  /** Runs the missed tasks now, each with all its consequences before the next. */
+  resume(): void {
+    this.#pauses -= 1;
+    if (this.#state !== 'paused' || this.#pauses > 0) return;
+    this.#state = 'up';
+    for (const task of this.#missed.splice(0)) this.later(0, task);
+  }
+
+  end(): void {
+    if (this.dead) return;
+    this.#state = 'dead';
+    this.#missed = [];
+    for (const task of [...this.#atEnd]) task();
+    this.#atEnd.clear();
+  }
+
+  #run(task: () => void): void {
+    if (this.#state === 'paused') this.#missed.push(task);
+    if (this.#state !== 'up') return;
+    try {
+      task();
+    } catch (error) {
+      this.environment.reportUncaught(this, error);
+    }
+  }
+}

@@ -1,0 +1,83 @@
+import type { Logger } from '@tradewind/chassis/logger.ts';
+import type { SettingValues } from '@tradewind/declaration/runtime/create-service.ts';
+import { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import type { Breach } from '../checks/breach.ts';
+import type { DriverRun } from '../driver.ts';
+import { ActiveFaults } from '../faults/active-faults.ts';
+import type { Fault } from '../plan/faults.ts';
+import type { Plan } from '../plan/plan.ts';
+import type { SimulatedSystem } from '../simulated-system.ts';
+import { createClock } from '../time/process-clock.ts';
+import { Scheduler } from '../time/scheduler.ts';
+import { SIMULATION_EPOCH_MS, type SimulatedProcess } from './process.ts';
+import { Replica } from './replica.ts';
+import { createTraceLogger } from './trace-logger.ts';
+import { Trace } from './trace.ts';
+import { SimulatedWakeups } from './wakeups.ts';
+
+/** One run's whole state, except for the memory of its processes. */
+export class Simulation {
+  readonly plan: Plan;
+  /** Names the random streams of latencies and ids. */
+  readonly seed: number | string;
+  readonly scheduler = new Scheduler();
+  readonly system: SimulatedSystem;
+  /** What outlives the processes. */
+  readonly durable = new SystemMemory();
+  readonly activeFaults: ActiveFaults;
+  /** The operations that each fault hit, of the faults that wait for port calls. */
+  readonly hits = new Map<Fault, Set<string>>();
+  readonly wakeups = new SimulatedWakeups(this.scheduler);
+  readonly trace: Trace;
+  /** Breaches that were seen while it ran, also those without consequences. */
+  readonly breaches: Breach[] = [];
+  readonly logger: Logger;
+  readonly replicas: Replica[];
+  /** The methods of the system's own ports that are not `async`, and were seen to return a promise. */
+  readonly promising = new Set<string>();
+  /** Set before the first process starts. */
+  driven: DriverRun | undefined;
+  /** The true time. */
+  readonly clock = createClock({
+    now: () => SIMULATION_EPOCH_MS + Math.floor(this.scheduler.now / 1_000),
+    later: (us, task) => this.scheduler.after(us, task),
+  });
+
+  constructor(plan: Plan, system: SimulatedSystem, traced: boolean) {
+    this.plan = plan;
+    this.seed = plan.timing === undefined ? plan.seed : `${plan.seed}.${plan.timing}`;
+    this.system = system;
+    this.activeFaults = new ActiveFaults(system.services);
+    this.trace = new Trace(() => this.scheduler.now, traced);
+    this.logger = createTraceLogger(this.trace);
+    this.replicas = Object.entries(plan.replicas)
+      .flatMap(([service, length]) => Array.from({ length }, (_, index) => ({ service, index })))
+      .map((id, index) => new Replica(id, index));
+  }
+
+  reportUncaught({ name, machine }: SimulatedProcess, error: unknown): void {
+    this.trace.tell(() => ({ kind: 'error', who: machine.name.replace(/-\d+$/, ''), error }));
+    this.breaches.push({
+      invariant: 'no-uncaught-error',
+      subject: name,
+      detail: error instanceof Error ? (error.stack ?? error.message) : String(error),
+    });
+  }
+
+  /** The plan's timeout of steps counts unless the driver sets one. */
+  settingsOf(service: string): SettingValues {
+    const { settings, driver } = this.system;
+    const drawn = driver.settings?.['STEP_TIMEOUT_MS'] === undefined && { STEP_TIMEOUT_MS: this.plan.stepTimeoutMs };
+    return { ...settings.get(service), ...drawn };
+  }
+
+  /** @returns undefined for the gateway */
+  declarationOf(service: string): DeclaredService | undefined {
+    return this.system.services.find(({ name }) => name === service);
+  }
+
+  replicasOf(service: string): Replica[] {
+    return this.replicas.filter(({ id }) => id.service === service);
+  }
+}

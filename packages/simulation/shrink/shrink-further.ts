@@ -1,0 +1,77 @@
+import type { Breach } from '../checks/breach.ts';
+import type { Fault } from '../plan/faults.ts';
+import type { Plan } from '../plan/plan.ts';
+import type { Trial } from '../scenario.ts';
+import { minimise } from './minimise.ts';
+
+/** A fault is tried at each of the first calls of an operation that it hit. */
+const FIRST_CALLS = 6;
+const OPERATIONS_TRIED = 3;
+const TIMINGS_TRIED = 4;
+/** Longer than all steps and faults take. */
+const WHOLE_RUN_MS = 8_000;
+
+/**
+ * Shrinks a plan from which nothing can simply be left out. Steps often stay only because they bring a fault to the right
+ * port call, or win a race. So each smaller plan is also tried with its faults aimed at the operations that they hit, and
+ * with other latencies.
+ */
+export async function shrinkFurther(broken: Plan, trial: Trial<Plan>, { invariant }: Breach): Promise<Plan> {
+  let plan = await fewerReplicas(broken, trial);
+  let outcome = await trial(plan);
+  const adopt = async (candidates: Iterable<Plan>): Promise<boolean> => {
+    for (const candidate of candidates) {
+      const found = await trial(candidate);
+      if (!found) continue;
+      [plan, outcome] = [candidate, found];
+      return true;
+    }
+    return false;
+  };
+  if (plan.steps.length > 1) await minimise(plan.steps, (steps) => adopt(variantsOf({ ...plan, steps }, outcome?.hits)));
+  for (let index = plan.faults.length - 1; index >= 0; index -= 1)
+    await adopt(variantsOf({ ...plan, faults: plan.faults.toSpliced(index, 1) }, outcome?.hits?.toSpliced(index, 1)));
+  // A visit that lacks its set-up would throw for that reason.
+  if (invariant === 'visits-succeed') return plan;
+  const optional = outcome?.optional ?? [];
+  await minimise(optional, (kept) =>
+    adopt(withOtherTimings({ ...plan, omitted: optional.filter((name) => !kept.includes(name)) })),
+  );
+  await adopt([{ ...plan, stepTimeoutMs: 10_000 }]);
+  return plan;
+}
+
+function* variantsOf(plan: Plan, hits: string[][] = []): Iterable<Plan> {
+  yield plan;
+  if (plan.steps.length === 0) return;
+  for (let calls = 1; calls <= FIRST_CALLS; calls += 1)
+    for (const [index, fault] of plan.faults.entries())
+      for (const operation of hits[index]?.slice(0, OPERATIONS_TRIED) ?? [])
+        yield { ...plan, faults: plan.faults.with(index, aim(fault, operation, calls, plan.steps[0]?.at ?? 0)) };
+  yield* [...withOtherTimings(plan)].slice(1);
+}
+
+function* withOtherTimings(plan: Plan): Iterable<Plan> {
+  yield plan;
+  for (let n = 1; n <= TIMINGS_TRIED; n += 1) yield { ...plan, timing: (plan.timing ?? 0) + n };
+}
+
+/** The same fault, at the nth call of one operation from the instant `at` on. */
+function aim(fault: Fault, operation: string, calls: number, at: number): Fault {
+  if (fault.kind === 'lost-answers') return { ...fault, at, operation, every: calls, ms: WHOLE_RUN_MS - at };
+  return 'calls' in fault ? { ...fault, at, operation, calls } : fault;
+}
+
+/** Leaves out second replicas that no fault needs. */
+async function fewerReplicas(plan: Plan, trial: Trial<Plan>): Promise<Plan> {
+  let least = plan;
+  for (const service of Object.keys(plan.replicas)) {
+    const needed = plan.faults.some(
+      (fault) => 'replica' in fault && fault.replica.service === service && fault.replica.index > 0,
+    );
+    if (needed || least.replicas[service] === 1) continue;
+    const fewer = { ...least, replicas: { ...least.replicas, [service]: 1 } };
+    if (await trial(fewer)) least = fewer;
+  }
+  return least;
+}

@@ -1,0 +1,41 @@
+import { manifestOf, type Manifest } from '@tradewind/declaration/manifest.ts';
+import { defaultsOf, type SettingValues } from '@tradewind/declaration/runtime/create-service.ts';
+import type { System } from '@tradewind/declaration/system.ts';
+import type { Workload } from '@tradewind/declaration/workload.ts';
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { z } from 'zod';
+import type { Driver } from './driver.ts';
+import { faultTargetsOf, type FaultTargets } from './plan/targets.ts';
+import { workloadFromRoutes } from './workload/from-routes.ts';
+import { driverOf } from './workload/visits.ts';
+
+/** A system with all that the simulation derives from it once. */
+export interface SimulatedSystem extends System {
+  manifest: Manifest;
+  targets: FaultTargets;
+  driver: Driver;
+  /** By service: the defaults, and what the driver sets. */
+  settings: ReadonlyMap<string, SettingValues>;
+}
+
+/** @param given undefined to make requests from the schemas of the routes. @throws CodedError `declaration-invalid` */
+export function toSimulated(system: System, given: Workload | Driver | undefined): SimulatedSystem {
+  const manifest = manifestOf(system);
+  const driver = given?.kind === 'driver' ? given : driverOf(given ?? workloadFromRoutes(system));
+  const settings = readSettings(system, driver.settings ?? {});
+  return { ...system, manifest, targets: faultTargetsOf(system, manifest), driver, settings };
+}
+
+function readSettings({ services }: System, given: Record<string, string>): Map<string, SettingValues> {
+  const values = new Map(services.map((each) => [each.name, defaultsOf(each)]));
+  for (const [name, text] of Object.entries(given)) {
+    const schemas = services.flatMap((each) => (each.settings[name] ? [[each.name, each.settings[name]] as const] : []));
+    if (schemas.length === 0) refuseDeclaration(`the workload sets ${name}, which is a setting of no service`);
+    for (const [service, schema] of schemas) {
+      const { data, error } = z.safeParse(schema, text);
+      if (error) refuseDeclaration(`the workload's ${name} does not fit: ${error.issues[0]?.message}`);
+      values.set(service, { ...values.get(service), [name]: data });
+    }
+  }
+  return values;
+}

@@ -1,0 +1,104 @@
+import type { System } from '@tradewind/declaration/system.ts';
+import { PLANTED_BUG } from '../faults/poison-records.ts';
+import { CommitTeller } from './commits.ts';
+import { firstLineOf, formatSpan, formatValue, shorten } from './format.ts';
+import type { CallMoment, CommitMoment, Moment, RequestMoment } from './moment.ts';
+
+/** The column of all visitors in a diagram. */
+export const USERS = 'users';
+
+/** One line of a story, with what a sequence diagram draws for it. */
+export interface StoryLine {
+  /** Virtual time since the run began. */
+  atMs: number;
+  kind: Moment['kind'];
+  who: string;
+  text: string;
+  /** How often it happened, if more than once. */
+  times?: number;
+  drawn: ({ from: string; to: string; label: string } | { over: string | undefined; note: string })[];
+}
+
+export interface StoryOptions {
+  /** Reads change nothing, so they are told only where a visit judged their answers. */
+  withReads: boolean;
+  /** The place in the user's code that an error came from, as `file:line`. */
+  locate(error: unknown): string | undefined;
+}
+
+type Told = Omit<StoryLine, 'atMs' | 'kind'>;
+
+/** Tells the moments of a run in the system's own names. What happens again and again is told once, with a count. */
+export function tellStory(
+  system: System,
+  moments: readonly ({ atMs: number } & Moment)[],
+  options: StoryOptions,
+): StoryLine[] {
+  const commits = new CommitTeller(system);
+  const lines: StoryLine[] = [];
+  for (const moment of moments) {
+    const told = tellMoment(moment, commits, options);
+    if (!told) continue;
+    // A second call of a port is often the very point of a story.
+    const recent = lines.slice(told.who === lines.at(-1)?.who || moment.kind === 'error' ? -4 : -2);
+    const same = recent.find(({ who, text }) => who === told.who && text === told.text);
+    const isRepeat = same && (moment.kind !== 'call' || recent.filter(({ text }) => text === told.text).length > 1);
+    if (isRepeat) same.times = (same.times ?? 1) + 1;
+    else lines.push({ atMs: moment.atMs, kind: moment.kind, ...told });
+  }
+  return lines;
+}
+
+function tellMoment(moment: Moment, commits: CommitTeller, { withReads, locate }: StoryOptions): Told | undefined {
+  switch (moment.kind) {
+    case 'request':
+      commits.takeNews(moment.body);
+      return withReads || moment.method !== 'GET' ? tellRequest(moment) : undefined;
+    case 'commit':
+      return tellCommit(moment, commits);
+    case 'call':
+      return tellCall(moment);
+    case 'fault':
+      return toNote('fault', moment.service, moment.text);
+    case 'skip':
+      return toNote('time', undefined, `${formatSpan(moment.ms)} pass`);
+    case 'error': {
+      const [message, place] = [shorten(firstLineOf(moment.error), 160), locate(moment.error)];
+      const text = `throws${place === undefined ? '' : ` at ${place}`}: ${message}`;
+      return message.includes(PLANTED_BUG) ? undefined : toNote(moment.who, moment.who, text);
+    }
+  }
+}
+
+function toNote(who: string, over: string | undefined, text: string): Told {
+  return { who, text, drawn: [{ over, note: text }] };
+}
+
+function tellRequest({ who, service, method, path, body, answer: { status, code } }: RequestMoment): Told {
+  const sent = Object.keys(body ?? {}).length > 0 ? ` ${formatValue(body, 140)}` : '';
+  const text = `${method} ${path}${sent} → ${status ?? 'no answer'}${typeof code === 'string' ? ` ${code}` : ''}`;
+  return { who, text, drawn: [{ from: USERS, to: service, label: `${who}: ${text}` }] };
+}
+
+function tellCommit(moment: CommitMoment, commits: CommitTeller): Told | undefined {
+  const { service } = moment;
+  const { about, answers, happened, sends } = commits.tell(moment);
+  if (happened.length + sends.length === 0) return undefined;
+  const events = happened.join(', ');
+  const outcome = answers ? `${answers.name} → ${events}` : events;
+  const sent = sends.length > 0 ? `sends ${sends.map(({ name }) => name).join(', ')}` : '';
+  const label = `${about}: ${events}`;
+  const shown = answers ? { from: service, to: answers.from, label } : { over: service, note: label };
+  return {
+    who: service,
+    text: `${about}: ${[outcome, sent].filter(Boolean).join('; ')}`,
+    drawn: [...(events ? [shown] : []), ...sends.map(({ name, to }) => ({ from: service, to, label: `${about}: ${name}` }))],
+  };
+}
+
+function tellCall({ service, port, method, args, result }: CallMoment): Told {
+  const call = `${method}(${shorten(args.map((each) => formatValue(each)).join(', '), 120)})`;
+  const returned = 'value' in result && result.value !== undefined ? ` → ${formatValue(result.value, 60)}` : '';
+  const label = call + ('error' in result ? ` throws: ${shorten(firstLineOf(result.error), 80)}` : returned);
+  return { who: service, text: `${port}.${label}`, drawn: [{ from: service, to: `${port} (port)`, label }] };
+}

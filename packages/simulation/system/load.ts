@@ -1,0 +1,19 @@
+import path from 'node:path';
+import type { Workload } from '@tradewind/declaration/workload.ts';
+import { loadDefault, type LoadedSystem } from '@tradewind/declaration/system/load.ts';
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import type { Driver } from '../driver.ts';
+import { toSimulated, type SimulatedSystem } from '../simulated-system.ts';
+
+/** Loads the workload that a system names. @throws CodedError `declaration-invalid`, or what its file throws */
+export async function withWorkload(system: LoadedSystem): Promise<SimulatedSystem> {
+  const { name, file, workload } = system;
+  if (typeof workload === 'string')
+    return toSimulated(
+      system,
+      await loadDefault<Workload | Driver>(path.resolve(path.dirname(file), workload), 'workload', 'driver'),
+    );
+  if (workload !== undefined && workload?.kind !== 'workload')
+    refuseDeclaration(`the workload of ${name} must be made by workload(…), or be the path of a file that exports one`);
+  return toSimulated(system, workload);
+}

@@ -1,0 +1,48 @@
+import TinyQueue from 'tinyqueue';
+import { drainMicrotasks } from '../system/drain-microtasks.ts';
+
+/** `task` is undefined after it was cancelled. */
+interface ScheduledTask {
+  at: number;
+  order: number;
+  task: (() => void) | undefined;
+}
+
+/** The simulation's only source of time: runs one task after another, in the order of their instants. */
+export class Scheduler {
+  readonly #timers = new TinyQueue<ScheduledTask>([], (a, b) => a.at - b.at || a.order - b.order);
+  #order = 0;
+  #now = 0;
+
+  /** Microseconds since the simulation began. */
+  get now(): number {
+    return this.#now;
+  }
+
+  /** Runs `task` in `us` microseconds; the returned function cancels that. */
+  after(us: number, task: () => void): () => void {
+    const timer: ScheduledTask = { at: this.#now + Math.max(0, Math.round(us)), order: (this.#order += 1), task };
+    this.#timers.push(timer);
+    return () => {
+      timer.task = undefined;
+    };
+  }
+
+  /** Lets time jump, as for machines that were suspended: the tasks that are overdue then run at once, in their order. */
+  skip(us: number): void {
+    this.#now += Math.round(us);
+  }
+
+  /** Runs tasks until `done`, or until none is left. Each task has all its consequences before the next one runs. */
+  async run(done: () => boolean): Promise<void> {
+    await drainMicrotasks();
+    while (!done()) {
+      const next = this.#timers.pop();
+      if (!next) return;
+      if (!next.task) continue;
+      this.#now = Math.max(this.#now, next.at);
+      next.task();
+      await drainMicrotasks();
+    }
+  }
+}

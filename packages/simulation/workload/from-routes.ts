@@ -1,0 +1,92 @@
+import type { Route } from '@tradewind/chassis/http/route.ts';
+import { inspect } from '@tradewind/declaration/manifest.ts';
+import type { System } from '@tradewind/declaration/system.ts';
+import type { Answer, Visitor } from '@tradewind/declaration/workload.ts';
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { z } from 'zod';
+import { examplesOf, isId } from './example.ts';
+import type { PlayedWorkload } from './visits.ts';
+
+/** The routes that the runtime adds. Operators use them among the faults. */
+const OF_THE_RUNTIME = /^\/(sagas|views|parked|events|log)(\/|$)|\/(rebuild|retired)$/;
+/** So many different values each text field has. */
+const FEW = 3;
+
+/**
+ * A workload for a system that has none. The set-up sends each write that is answered at once with each of the few values.
+ * A visit sends one write, and then some of the requests that lie beneath its path.
+ * @throws CodedError `declaration-invalid` if the system has no write
+ */
+export function workloadFromRoutes({ name, services }: System): PlayedWorkload {
+  const requests = services
+    .flatMap((each) => inspect(each).routes)
+    .filter(({ audience, raw, path }) => audience === 'public' && !raw && !OF_THE_RUNTIME.test(path))
+    .map((route) => new GuessedRequest(route));
+  const writes = requests.filter(({ route }) => route.method !== 'GET');
+  if (writes.length === 0) refuseDeclaration(`${name} has no route that changes anything: give it a workload`);
+  const firsts = writes.filter(({ route }) => !route.path.includes('{'));
+  const openers = firsts.length > 0 ? firsts : writes;
+  const starts = openers.filter(({ startsSaga }) => startsSaga);
+  return {
+    kind: 'workload',
+    isGuessed: true,
+    async setUp(visitor) {
+      for (const request of firsts.filter(({ startsSaga }) => !startsSaga))
+        for (let number = 1; number <= FEW; number += 1) await request.send(visitor, () => number);
+    },
+    visits: {
+      async user(visitor) {
+        const { random } = visitor;
+        const first = random.pick(random.chance(0.5) && starts.length > 0 ? starts : random.chance(0.7) ? openers : writes);
+        const own = FEW + Number(/\d+$/.exec(visitor.id));
+        const { body } = await first.send(visitor, (field) => (first.isNewId(field) ? own : random.int(1, FEW)));
+        for (const next of requests.filter((each) => each !== first && each.root === first.root)) {
+          if (!random.chance(0.3)) continue;
+          await visitor.sleep(random.int(0, random.pick([30, 1_000])));
+          await next.send(visitor, () => random.int(1, FEW), body.id);
+        }
+      },
+    },
+  };
+}
+
+/** Makes the requests of one route from its schemas. */
+class GuessedRequest {
+  readonly route: Route;
+  /** The first segment of the path. */
+  readonly root: string | undefined;
+  readonly startsSaga: boolean;
+  readonly #params: ReturnType<typeof examplesOf> | undefined;
+  readonly #body: ReturnType<typeof examplesOf> | undefined;
+
+  constructor(route: Route) {
+    const { path, params, body, responses } = route;
+    this.route = route;
+    this.root = path.split('/')[1];
+    this.startsSaga = 202 in responses && !path.includes('{');
+    this.#params = params && examplesOf(params);
+    this.#body = body && examplesOf(body);
+  }
+
+  /** The id of a saga must be new. It is an id that the request may leave out. */
+  isNewId(field: string): boolean {
+    const body = this.route.body instanceof z.ZodOptional ? this.route.body.unwrap() : this.route.body;
+    const schema: unknown = body instanceof z.ZodObject ? body.shape[field] : undefined;
+    return this.startsSaga && isId(field) && schema instanceof z.ZodOptional;
+  }
+
+  /** @param id of what an earlier request made, for the first parameter of the path. */
+  send(visitor: Visitor, numberOf: (field: string) => number, id?: unknown): Promise<Answer> {
+    const { method, path: template, roles } = this.route;
+    const options = { random: visitor.random, numberOf };
+    const params: Record<string, unknown> = Object(this.#params?.(options));
+    const known = typeof id === 'string' ? [id] : [];
+    const path = template.replaceAll(/\{(\w+)\}/g, (_, name: string) =>
+      encodeURIComponent(known.shift() ?? String(params[name] ?? numberOf(name))),
+    );
+    const body = this.#body?.(options) as object | undefined;
+    const caller = roles.length === 0 || roles.includes('operator') ? {} : { customer: `customer-${numberOf('customerId')}` };
+    if (method === 'GET') return visitor.get(path, caller);
+    return method === 'POST' ? visitor.post(path, body, caller) : visitor.send(method, path, body, caller);
+  }
+}

@@ -1,0 +1,154 @@
+import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
+import type { Port } from '@tradewind/declaration/part.ts';
+import type { Answer, Inspector, RequestOptions, Visitor, Workload } from '@tradewind/declaration/workload.ts';
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { toMilliseconds } from '@tradewind/messages/duration.ts';
+import { Registry } from 'prom-client';
+import type { Breach } from '../checks/breach.ts';
+import { OPERATOR, type Clients } from '../client/clients.ts';
+import type { GatewayRequest } from '../client/gateway-client.ts';
+import type { Driver, DriverRun, Step } from '../driver.ts';
+import { between, drawInstant, oneOf } from '../plan/draw.ts';
+import { plainAdapters } from '../ports/own-ports.ts';
+import type { Simulation } from '../runtime/simulation.ts';
+import { firstLineOf } from '../story/format.ts';
+import { choicesOf } from './choices.ts';
+
+interface Visit extends Step {
+  name: string;
+  id: string;
+}
+
+/** The set-up of a workload that `isGuessed` from schemas may be refused. */
+export type PlayedWorkload = Workload & { isGuessed?: true };
+
+const SET_UP = 'set-up';
+/** Ends a visit at a request that shrinking has left out. */
+const OMITTED = Symbol('omitted');
+
+/** Compiles a workload. Each visit has a random stream of its own, so that leaving one out does not change the others. */
+export function driverOf(workload: PlayedWorkload): Driver<Visit> {
+  const { visits, count, settings, ignore } = workload;
+  return {
+    kind: 'driver',
+    settings,
+    ignore,
+    plan(seed) {
+      const random = seededRandom(`${seed}:steps`);
+      const instants = Array.from({ length: count ?? between(random, 10, 14) }, () => drawInstant(random));
+      const steps = instants
+        .sort((a, b) => a - b)
+        .map((at, index) => {
+          const name = oneOf(random, Object.keys(visits));
+          return { at, name, id: `${name}-${index + 1}` };
+        });
+      return { steps };
+    },
+    begin: (simulation, clients) => new WorkloadRun(workload, simulation, clients),
+  };
+}
+
+class WorkloadRun implements DriverRun<Visit> {
+  readonly #workload: PlayedWorkload;
+  readonly #simulation: Simulation;
+  readonly #clients: Clients;
+
+  constructor(workload: PlayedWorkload, simulation: Simulation, clients: Clients) {
+    this.#workload = workload;
+    this.#simulation = simulation;
+    this.#clients = clients;
+  }
+
+  setUp(): void {
+    this.#play(SET_UP, 'the-set-up-works', async (visitor) => this.#workload.setUp?.(visitor));
+  }
+
+  perform({ name, id }: Visit): void {
+    this.#play(id, 'visits-succeed', async (visitor) => this.#workload.visits[name]?.(visitor));
+  }
+
+  counts(): Record<string, number> {
+    return { visits: this.#simulation.plan.steps.length };
+  }
+
+  async findBreaches(): Promise<Breach[]> {
+    const inspector: Inspector = {
+      get: (path, options) => this.#clients.gateway.send({ method: 'GET', path, as: callerOf(options) }),
+      use: (port) => this.#adapterOf(port),
+    };
+    const breaches: Breach[] = [];
+    for (const [says, check] of Object.entries(this.#workload.checks ?? {})) {
+      const verdict = await (async () => check(inspector))().catch((error: unknown) => {
+        this.#simulation.trace.tell(() => ({ kind: 'error', who: 'check', error }));
+        return `the check throws: ${firstLineOf(error)}`;
+      });
+      const detail = verdict && typeof verdict === 'string' ? verdict : `the check returns ${String(verdict)}`;
+      if (verdict !== true) breaches.push({ invariant: says, says, subject: '', detail });
+    }
+    return breaches;
+  }
+
+  #play(id: string, invariant: string, visit: (visitor: Visitor) => Promise<unknown>): void {
+    this.#clients.start(
+      () => visit(this.#visitorOf(id)),
+      (error) => {
+        if (error === OMITTED) return;
+        this.#simulation.trace.tell(() => ({ kind: 'error', who: id, error }));
+        this.#clients.report({ invariant, subject: id, detail: firstLineOf(error) });
+      },
+    );
+  }
+
+  #visitorOf(id: string): Visitor {
+    let sent = 0;
+    const send = async (method: GatewayRequest['method'], path: string, body?: object, options?: RequestOptions) => {
+      if (!String(path).startsWith('/')) throw new TypeError(`a path starts with a slash, and this is ${String(path)}`);
+      const name = `${id}.${(sent += 1)}`;
+      if (this.#clients.omits(name)) return id === SET_UP ? NOT_SENT : Promise.reject(OMITTED);
+      const key = method !== 'GET' && { key: options?.key ?? toKey(name) };
+      const request = { method, path: encodePath(path), who: id, as: callerOf(options), ...key, ...(body && { body }) };
+      const { status, headers, body: answered, text } = await this.#clients.gateway.send(request);
+      if (id === SET_UP && status >= 400 && !this.#workload.isGuessed)
+        throw new Error(`${method} ${path} is answered with ${status}: ${describeProblem(answered, text)}`);
+      return { status, headers, body: answered };
+    };
+    return {
+      id,
+      random: choicesOf(seededRandom(`${this.#simulation.plan.seed}:${id}`)),
+      get: (path, options) => send('GET', path, undefined, options),
+      post: (path, body, options) => send('POST', path, body, options),
+      send,
+      sleep: (time) => this.#clients.sleep(typeof time === 'number' ? time : toMilliseconds(time, 'a sleep')),
+    };
+  }
+
+  #adapterOf<Adapter>(port: Port<Adapter>): Adapter {
+    const { system, clock, logger, seed } = this.#simulation;
+    const owner =
+      system.services.find(({ ports }) => ports.includes(port)) ??
+      refuseDeclaration(`no service of ${system.name} uses the port ${port?.name}`);
+    const runtime = { clock, logger, random: seededRandom(`${seed}:checks`), metrics: new Registry() };
+    return plainAdapters(this.#simulation, owner, runtime).get(port) as Adapter;
+  }
+}
+
+/** What the set-up gets for a request that shrinking has left out. */
+const NOT_SENT: Answer = { status: 200, headers: {}, body: {} };
+
+function callerOf({ customer }: RequestOptions = {}): string {
+  return customer === undefined ? OPERATOR : `customer:${customer}`;
+}
+
+function toKey(name: string): string {
+  return encodeURIComponent(name.toWellFormed());
+}
+
+/** Encodes what a client would: spaces and all that is not ASCII. */
+function encodePath(path: string): string {
+  return path.toWellFormed().replaceAll(/[^!-~]+/g, encodeURIComponent);
+}
+
+function describeProblem({ detail, errors }: Record<string, unknown>, text: string): string {
+  const [first] = Array.isArray(errors) ? (errors as { pointer?: string; detail?: string }[]) : [];
+  return first ? `${first.pointer}: ${first.detail}` : String(detail ?? text);
+}

@@ -1,0 +1,44 @@
+import { sentenceOf } from '@tradewind/simulation/checks/invariants.ts';
+import { firstLineOf, formatSpan, shorten } from '@tradewind/simulation/story/format.ts';
+import type { StoryLine } from '@tradewind/simulation/story/story.ts';
+import type { Shrunk } from '../threads/messages.ts';
+import { untilBreach } from './trace-of.ts';
+
+/** A breach as people are told of it, in the terminal and on a page. */
+export interface BreachStory {
+  title: string;
+  lines: StoryLine[];
+  /** What is wrong in the end. */
+  finding: string;
+  replay: string;
+}
+
+const MAX_LINES = 80;
+
+export function toBreachStory(seed: number, { breach, story }: Shrunk, replay: string): BreachStory {
+  const finding = [breach.subject, shorten(firstLineOf(breach.detail), 600)].filter(Boolean).join(': ');
+  return { title: `Seed ${seed} breaks "${sentenceOf(breach)}"`, lines: story, finding, replay };
+}
+
+/** @param page where the story is drawn. A scenario without a story shows its plan and the end of its trace. */
+export function formatBreach({ title, lines, finding, replay }: BreachStory, shrunk: Shrunk, page?: string): string[] {
+  const width = Math.max(0, ...lines.map(({ who }) => who.length));
+  const told = lines.map((line) => `${formatInstant(line.atMs).padStart(8)}  ${line.who.padEnd(width)}  ${withTimes(line.text, line)}`);
+  const body = told.length > 0 ? told : [...shrunk.plan, ...untilBreach(shrunk.breach, shrunk.trace).slice(-40)];
+  const cut = `  … ${body.length - MAX_LINES} more lines, which the page has …`;
+  return [
+    `${title}:`,
+    ...(body.length > MAX_LINES ? body.toSpliced(MAX_LINES / 2, body.length - MAX_LINES, cut) : body),
+    `Wrong:  ${finding}`,
+    `Replay: ${replay}`,
+    ...(page === undefined ? [] : [`Drawn:  ${page}`]),
+  ];
+}
+
+export function formatInstant(ms: number): string {
+  return ms < 100_000 ? `${(ms / 1_000).toFixed(2)} s` : formatSpan(ms);
+}
+
+export function withTimes(text: string, { times }: Pick<StoryLine, 'times'>): string {
+  return times === undefined ? text : `${text} (${times} times)`;
+}

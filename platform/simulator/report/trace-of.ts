@@ -1,0 +1,23 @@
+import type { Breach } from '@tradewind/simulation/checks/breach.ts';
+
+/** Faults belong to the trace of everything. */
+const FAULT_LINE = /^\s*[\d.]+ {2}fault|crash-(before|after)|stalls/;
+/** Starts and ends of processes belong to it from its first line on. */
+const LIFECYCLE_LINE = /^\s*[\d.]+ {2}\S+ +(starts|has started|has ended|is told to stop|cannot start)/;
+
+/** The lines about one saga or aggregate, with all faults; empty when the id is unknown. */
+export function traceOf(id: string, lines: readonly string[]): string[] {
+  const about = new RegExp(`(?<![\\p{L}\\p{N}])${id.replaceAll(/[\\^$.*+?()[\]{}|/]/g, '\\$&')}(?![\\p{L}\\p{N}])`, 'u');
+  const first = lines.findIndex((line) => about.test(line));
+  return first < 0
+    ? []
+    : lines.filter(
+        (line, at) => about.test(line) || FAULT_LINE.test(line) || (at > first && LIFECYCLE_LINE.test(line)),
+      );
+}
+
+/** The lines up to the first that tells of a breach; all if none does. */
+export function untilBreach({ invariant }: Breach, lines: readonly string[]): readonly string[] {
+  const at = lines.findIndex((line) => line.includes(`breaks ${invariant}`));
+  return at < 0 ? lines : lines.slice(0, at + 1);
+}

@@ -1,0 +1,91 @@
+import { mkdtempSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { escapeControls } from '@tradewind/access/escape-controls.ts';
+import { formatBreach, toBreachStory } from './report/breach-story.ts';
+import { drawPage } from './report/page.ts';
+import { traceOf } from './report/trace-of.ts';
+import { formatEscapes, formatUnrepeatable } from './report/unrepeatable.ts';
+import { simulateSeed, simulateSeeds, type SimulateOptions, type Verdict } from './simulate.ts';
+import type { Examined } from './threads/messages.ts';
+
+export interface CommandOptions extends SimulateOptions {
+  seeds: { from: number; count: number } | { seed: number; about?: string | undefined; trace?: string | undefined };
+  /** The file that a breach is drawn in. Default: a temporary one. */
+  page?: string | undefined;
+  statistics?: boolean | undefined;
+  replayCommand(seed: number): string;
+}
+
+/** What `--json` prints. */
+export interface SimulationReport {
+  holds: boolean;
+  /** How many were played. */
+  seeds: number;
+  /** How often each answer was given and each event was stored, as `POST /rooms 200` and `rooms.Added`. */
+  seen: Record<string, number>;
+  /** Unless it holds: what is wrong, as the terminal shows it. */
+  story?: string;
+  breach?: { seed: number; invariant: string; subject: string; detail: string; replay: string; page?: string };
+}
+
+/** Plays what a command asks for, and writes its files. @throws Error in one line if it cannot be played */
+export async function runCommand(options: CommandOptions): Promise<{ report: SimulationReport; lines: string[] }> {
+  const { seeds } = options;
+  const { verdict, summary, examined = [] } = await ('seed' in seeds ? simulateSeed(seeds.seed, options) : simulateSeeds(seeds, options));
+  const { story, breach } = tell(verdict, options);
+  const count = summary?.seeds ?? 1;
+  const holds = verdict.type === 'holds';
+  const lines = [
+    ...('seed' in seeds ? describeSeed(examined, seeds) : []),
+    ...(summary && options.statistics ? summary.statistics() : []),
+    ...(summary && holds && !options.statistics ? summary.overview() : []),
+    ...story,
+    ...(holds ? [summary ? `${count} ${count === 1 ? 'seed' : 'seeds'}, no breach` : 'no breach'] : []),
+  ].map(escapeControls);
+  const seen = summary ? Object.fromEntries(summary.seen) : (examined[0]?.outcome.seen ?? {});
+  const told = !holds && { story: story.map(escapeControls).join('\n') };
+  return { report: { holds, seeds: count, seen, ...told, ...(breach && { breach }) }, lines };
+}
+
+function tell(verdict: Verdict, options: CommandOptions): { story: string[] } & Pick<SimulationReport, 'breach'> {
+  if (verdict.type === 'escapes') return { story: formatEscapes(verdict.escapes) };
+  if (verdict.type === 'unrepeatable') return { story: formatUnrepeatable(verdict) };
+  const shrunk = verdict.type === 'breach' && verdict.examined.shrunk;
+  if (!shrunk) return { story: [] };
+  const { seed } = verdict;
+  const { invariant, subject, detail } = shrunk.breach;
+  const story = toBreachStory(seed, shrunk, options.replayCommand(seed));
+  const page = story.lines.length > 0 ? writePage(drawPage(story), seed, options.page) : undefined;
+  return {
+    story: formatBreach(story, shrunk, page && pathToFileURL(page).href),
+    breach: { seed, invariant, subject, detail, replay: story.replay, ...(page && { page }) },
+  };
+}
+
+/** A story is worth more than its page: without a temporary folder, it goes without one. */
+function writePage(html: string, seed: number, given: string | undefined): string | undefined {
+  try {
+    const file = given ?? path.join(mkdtempSync(path.join(tmpdir(), 'tradewind-')), `seed-${seed}.html`);
+    writeFileSync(file, html);
+    return path.resolve(file);
+  } catch (error) {
+    if (given === undefined) return undefined;
+    throw error;
+  }
+}
+
+function describeSeed(examined: Examined[], { about, trace }: { about?: string | undefined; trace?: string | undefined }) {
+  const list = (all: Record<string, number>) => Object.entries(all).map(([what, times]) => `${what} ${times}`);
+  const lines = examined.flatMap(({ outcome }) => outcome.lines ?? []);
+  if (trace !== undefined) writeFileSync(trace, `${lines.join('\n')}\n`);
+  const ofOne = about === undefined ? [] : traceOf(about, lines);
+  return [
+    ...examined.flatMap(({ scenario, outcome: { seed, counts, faults, simulatedMs, hash } }) => [
+      `${scenario} of seed ${seed}: ${list(counts).join(', ')}, ${(simulatedMs / 1_000).toFixed(1)} s simulated, trace ${hash}`,
+      `faults: ${list(faults).join(', ')}`,
+    ]),
+    ...(about === undefined ? [] : [ofOne.length === 0 ? `the trace has nothing of ${about}` : `the trace of ${about}:`, ...ofOne]),
+  ];
+}

@@ -1,0 +1,45 @@
+import { execFile } from 'node:child_process';
+import path from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+export interface SimulateInTestOptions {
+  /** How many seeds to play. Default 100. */
+  seeds?: number;
+  /** The first of them. Default 1. */
+  from?: number;
+  /** Plays this seed only, such as one that once had a breach. */
+  seed?: number;
+}
+
+export interface SimulatedInTest {
+  /** How many were played. */
+  seeds: number;
+  /** How often each answer was given and each event was stored, as `POST /rooms 200` and `rooms.Added`. */
+  seen: Record<string, number>;
+}
+
+const COMMAND = fileURLToPath(new URL('../cli/tradewind', import.meta.url));
+
+/**
+ * Plays seeds as `tradewind simulate` does. It starts a process of its own, so a test runner's modules, mocks and timers play
+ * no part.
+ * @param file of the system; a path is taken from the current folder.
+ * @throws Error whose message is the story of the first breach, or the line that says why no seed could be played
+ */
+export function simulate(file: string | URL, options: SimulateInTestOptions = {}): Promise<SimulatedInTest> {
+  const system = String(file).startsWith('file:') ? fileURLToPath(String(file)) : String(file);
+  const flags = (['seeds', 'from', 'seed'] as const).flatMap((name) =>
+    options[name] === undefined ? [] : [`--${name}=${options[name]}`],
+  );
+  const args = ['simulate', '--json', ...flags, '--', path.relative('.', system) || '.'];
+  // A test runner's flags, such as those for coverage or its own loaders, are not for that process.
+  const { NODE_OPTIONS: _, NODE_TEST_CONTEXT: __, ...env } = process.env;
+  return new Promise((resolve, reject) => {
+    execFile(COMMAND, args, { env, maxBuffer: Infinity }, (error, stdout, stderr) => {
+      if (error && error.code !== 1) return reject(new Error(stderr.trim().split('\n').at(-1) || error.message));
+      const { seeds, seen, story } = JSON.parse(stdout || '{}') as SimulatedInTest & { story?: string };
+      if (error) reject(new Error(story ?? stderr.trim()));
+      else resolve({ seeds, seen });
+    });
+  });
+}

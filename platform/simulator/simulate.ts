@@ -1,0 +1,96 @@
+import { setFlagsFromString } from 'node:v8';
+import { progressBar, type Progress } from '@tradewind/client/progress.ts';
+import type { Breach } from '@tradewind/simulation/checks/breach.ts';
+import { SeedSummary } from './report/summary.ts';
+import type { Examined, ThreadSetup } from './threads/messages.ts';
+import type { Escape } from './threads/real-world.ts';
+import { SeedThread } from './threads/seed-thread.ts';
+
+export interface SimulateOptions extends ThreadSetup {
+  threads: number;
+  progress: Progress;
+}
+
+/** What came of some seeds. */
+export type Verdict =
+  | { type: 'holds' }
+  /** The lowest seed with a breach. */
+  | { type: 'breach'; seed: number; examined: Examined }
+  | { type: 'escapes'; escapes: Escape[] }
+  /** A seed went two ways. `breach` is one that it had only once. */
+  | { type: 'unrepeatable'; seed: number; differs?: [string, string]; breach?: Breach | undefined };
+
+export interface Simulated {
+  verdict: Verdict;
+  /** Of many seeds. */
+  summary?: SeedSummary;
+  /** Of one seed. */
+  examined?: Examined[];
+}
+
+/** Each thread loads the whole system, which pays only from so many seeds on. */
+const LEAST_SEEDS_A_THREAD = 10;
+
+/** Plays seeds until one has a breach, and shrinks that. @throws Error in one line if they cannot be played */
+export async function simulateSeeds(seeds: { from: number; count: number }, options: SimulateOptions): Promise<Simulated> {
+  const { progress } = options;
+  const threads = Math.min(options.threads, Math.ceil(seeds.count / LEAST_SEEDS_A_THREAD));
+  const summary = new SeedSummary(threads);
+  const broken: { seed: number; breach: Breach }[] = [];
+  let next = seeds.from;
+  let stopped: Verdict | undefined;
+  const work = async (thread: SeedThread, index: number): Promise<void> => {
+    if (index === 0) stopped = findUnrepeatable(seeds.from, thread, await thread.examine(seeds.from, false)) ?? stopped;
+    while (next < seeds.from + seeds.count && broken.length === 0 && !stopped) {
+      const seed = next++;
+      const results = await thread.play(seed);
+      const [breach] = results.flatMap(({ outcome }) => outcome.breaches);
+      summary.add(results);
+      if (breach) broken.push({ seed, breach });
+      if (thread.escapes.length > 0) stopped ??= { type: 'escapes', escapes: thread.escapes };
+      progress.show(`seeds ${progressBar(summary.seeds, seeds.count)}, ${broken.length === 0 ? 'no breach' : 'a breach'}`);
+    }
+  };
+  await withThreads(threads, options, (all) => Promise.all(all.map(work)));
+  summary.end();
+  const [first] = broken.sort((a, b) => a.seed - b.seed);
+  if (stopped || !first) return { verdict: stopped ?? { type: 'holds' }, summary };
+  // A new thread plays it, as the command that replays it will.
+  const { verdict } = await simulateSeed(first.seed, options);
+  return { verdict: verdict.type === 'holds' ? { type: 'unrepeatable', ...first } : verdict, summary };
+}
+
+/** Plays one seed with its trace, and shrinks its breach. @throws as `simulateSeeds` */
+export function simulateSeed(seed: number, options: SimulateOptions): Promise<Simulated> {
+  return withThreads(1, options, async ([thread]) => {
+    if (!thread) throw new RangeError('a seed needs a thread');
+    thread.onShrinking = (tried) => options.progress.show(`shrinking seed ${seed}: run ${tried}`);
+    const examined = await thread.examine(seed, true);
+    const broken = examined.find(({ shrunk }) => shrunk);
+    const found: Verdict = broken ? { type: 'breach', seed, examined: broken } : { type: 'holds' };
+    return { verdict: findUnrepeatable(seed, thread, examined) ?? found, examined };
+  });
+}
+
+function findUnrepeatable(seed: number, { escapes }: SeedThread, examined: Examined[]): Verdict | undefined {
+  if (escapes.length > 0) return { type: 'escapes', escapes };
+  const differs = examined.find((each) => each.differs)?.differs;
+  return differs && { type: 'unrepeatable', seed, differs };
+}
+
+async function withThreads<T>(
+  count: number,
+  { file, scenarios, patches = [], progress }: SimulateOptions,
+  work: (threads: SeedThread[]) => Promise<T>,
+): Promise<T> {
+  // The command line runs with little room for young objects, and nearly all that a run makes dies young.
+  setFlagsFromString('--max-semi-space-size=64');
+  setFlagsFromString('--min-semi-space-size=32');
+  const threads = Array.from({ length: count }, () => new SeedThread({ file, scenarios, patches }));
+  try {
+    return await work(threads);
+  } finally {
+    progress.end();
+    await Promise.all(threads.map((thread) => thread.end()));
+  }
+}

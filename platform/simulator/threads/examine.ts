@@ -1,0 +1,76 @@
+import path from 'node:path';
+import { findInStack } from '@tradewind/access/describe-fault.ts';
+import type { Breach } from '@tradewind/simulation/checks/breach.ts';
+import type { SeedOutcome, SeedPlan } from '@tradewind/simulation/scenario.ts';
+import { shrink } from '@tradewind/simulation/shrink/shrink.ts';
+import { tellStory, type StoryLine } from '@tradewind/simulation/story/story.ts';
+import type { LoadedScenario } from './load-scenario.ts';
+import type { Examined, Shrunk } from './messages.ts';
+
+const MAX_SHRINK_RUNS = 600;
+
+export interface Examination {
+  seed: number;
+  /** Plays a plan of the scenario. */
+  run(plan: SeedPlan, options?: { traced?: boolean }): Promise<SeedOutcome>;
+  /** Whether a breach is to be shrunk. It is asked after the seed was played. */
+  shrinks(): boolean;
+  onShrinking(tried: number): void;
+}
+
+/** Plays a seed twice, which must give the same, and shrinks its first breach. */
+export async function examine(loaded: LoadedScenario, examination: Examination): Promise<Examined> {
+  const plan = loaded.scenario.createPlan(examination.seed);
+  const first = await examination.run(plan, { traced: true });
+  const second = await examination.run(plan, { traced: true });
+  const { moments: _, ...outcome } = first;
+  const examined = { scenario: loaded.name, outcome };
+  const differs = findDifference(...([first, second].map((each) => linesOf(loaded, each)) as [string[], string[]]));
+  if (differs) return { ...examined, differs };
+  const [breach] = outcome.breaches;
+  if (!breach || !examination.shrinks()) return examined;
+  return { ...examined, shrunk: await shrinkBreach(loaded, plan, breach, examination) };
+}
+
+async function shrinkBreach(
+  loaded: LoadedScenario,
+  broken: SeedPlan,
+  breach: Breach,
+  { run, onShrinking }: Examination,
+): Promise<Shrunk> {
+  const { scenario } = loaded;
+  const most = breach.invariant === 'the-set-up-works' ? 0 : MAX_SHRINK_RUNS;
+  const { plan, tried } = await shrink({ ...scenario, run }, broken, breach, { most, onRun: onShrinking });
+  const again = await run(plan, { traced: true });
+  const withReads = ['visits-succeed', 'no-internal-error', 'the-set-up-works'].includes(breach.invariant);
+  return {
+    breach: again.breaches.find(({ invariant }) => invariant === breach.invariant) ?? breach,
+    tried,
+    plan: [
+      scenario.describe(plan),
+      ...plan.faults.map((fault) => `fault ${JSON.stringify(fault)}`),
+      ...plan.steps.map((step) => `step  ${JSON.stringify(step)}`),
+    ],
+    story: storyOf(loaded, again, withReads),
+    trace: again.lines ?? [],
+  };
+}
+
+function storyOf({ system }: LoadedScenario, { moments = [] }: SeedOutcome, withReads: boolean): StoryLine[] {
+  return system ? tellStory(system, moments, { withReads, locate }) : [];
+}
+
+function locate(error: unknown): string | undefined {
+  const place = findInStack(error);
+  return place && path.relative('.', place);
+}
+
+/** The story has the data that the trace's hash lacks. */
+function linesOf(loaded: LoadedScenario, outcome: SeedOutcome): string[] {
+  return [...storyOf(loaded, outcome, true).map(({ who, text }) => `${who} ${text}`), `trace ${outcome.hash}`];
+}
+
+function findDifference(first: string[], second: string[]): [string, string] | undefined {
+  const at = first.findIndex((line, index) => line !== second[index]);
+  return at < 0 ? undefined : [first[at] ?? '', second[at] ?? ''];
+}

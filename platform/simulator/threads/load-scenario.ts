@@ -1,0 +1,27 @@
+import { describeFault } from '@tradewind/access/describe-fault.ts';
+import type { Scenario, ScenarioName } from '@tradewind/simulation/scenario.ts';
+import type { SimulatedSystem } from '@tradewind/simulation/simulated-system.ts';
+
+export interface LoadedScenario {
+  name: ScenarioName;
+  scenario: Scenario;
+  system?: SimulatedSystem;
+}
+
+/**
+ * Loads the scenario with what it needs: a thread that has patched sources must not have loaded them before.
+ * @throws Error in one line, with file and line where they are known.
+ */
+export async function loadScenario(name: ScenarioName, file: string): Promise<LoadedScenario> {
+  try {
+    if (name === 'calls')
+      return { name, scenario: (await import('@tradewind/simulation/calls/run-calls.ts')).callsScenario };
+    const { loadSystemFile } = await import('@tradewind/access/load-system.ts');
+    const { withWorkload } = await import('@tradewind/simulation/system/load.ts');
+    const { platformScenario } = await import('@tradewind/simulation/run-simulation.ts');
+    const system = await withWorkload(await loadSystemFile(file));
+    return { name, system, scenario: platformScenario(system) };
+  } catch (cause) {
+    throw new Error(describeFault(cause), { cause });
+  }
+}

@@ -1,0 +1,74 @@
+import { Worker } from 'node:worker_threads';
+import type { Jobs, ThreadMessage, ThreadSetup } from './messages.ts';
+import type { Escape } from './real-world.ts';
+
+/** Maximum time of one run: far more than any takes. */
+export const SEED_TIMEOUT_MS = 120_000;
+
+/** A thread that plays one seed after another. Each thread loads the sources itself, so it can have patched ones. */
+export class SeedThread {
+  /** The uses of the real world that it has seen so far. */
+  escapes: Escape[] = [];
+  onShrinking: (tried: number) => void = () => undefined;
+  readonly #worker: Worker;
+  readonly #timeoutMs: number;
+  #dead: ((seed: number) => string) | undefined;
+  #waiting: { seed: number; patience: NodeJS.Timeout; result: PromiseWithResolvers<unknown> } | undefined;
+
+  constructor(setup: ThreadSetup, timeoutMs = SEED_TIMEOUT_MS) {
+    this.#timeoutMs = timeoutMs;
+    // What the user's code prints must not mix with a result in JSON.
+    this.#worker = new Worker(new URL('worker.ts', import.meta.url), { workerData: setup, stdout: true });
+    this.#worker.stdout.on('data', (chunk: Buffer) => process.stderr.write(chunk));
+    this.#worker.on('message', (message: ThreadMessage) => this.#receive(message));
+    this.#worker.on('error', (error) => this.#die((seed) => `seed ${seed}: ${String(error)}`));
+    this.#worker.on('exit', (code) => this.#die((seed) => `seed ${seed}: its thread ended with code ${code}`));
+  }
+
+  /** @throws Error in one line, when the system cannot be loaded, a run takes too long or the thread dies. */
+  play(seed: number): ReturnType<Jobs['play']> {
+    return this.#ask(seed, 'play', seed) as ReturnType<Jobs['play']>;
+  }
+
+  /** @throws as `play` */
+  examine(seed: number, shrinks: boolean): ReturnType<Jobs['examine']> {
+    return this.#ask(seed, 'examine', { seed, shrinks }) as ReturnType<Jobs['examine']>;
+  }
+
+  async end(): Promise<void> {
+    await this.#worker.terminate();
+  }
+
+  async #ask(seed: number, job: keyof Jobs, input: unknown): Promise<unknown> {
+    const result = Promise.withResolvers<unknown>();
+    const tooLong = () => `seed ${seed}: not over after ${this.#timeoutMs / 1_000} s; does some code loop for ever?`;
+    const patience = setTimeout(() => this.#die(tooLong), this.#timeoutMs);
+    this.#waiting = { seed, patience, result };
+    if (this.#dead) this.#die(this.#dead);
+    this.#worker.postMessage({ job, input });
+    try {
+      return await result.promise;
+    } finally {
+      clearTimeout(patience);
+      this.#waiting = undefined;
+    }
+  }
+
+  #receive(message: ThreadMessage): void {
+    switch (message.type) {
+      case 'done':
+        this.escapes = message.escapes;
+        return this.#waiting?.result.resolve(message.output);
+      case 'shrinking':
+        this.#waiting?.patience.refresh();
+        return this.onShrinking(message.tried);
+      case 'refused':
+        return this.#die(() => message.message);
+    }
+  }
+
+  #die(why: (seed: number) => string): void {
+    this.#dead ??= why;
+    this.#waiting?.result.reject(new Error(this.#dead(this.#waiting.seed)));
+  }
+}

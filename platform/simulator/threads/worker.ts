@@ -1,0 +1,73 @@
+import { setImmediate } from 'node:timers/promises';
+import { parentPort, workerData } from 'node:worker_threads';
+import { describeFault } from '@tradewind/access/describe-fault.ts';
+import { acceptUserModules } from '@tradewind/access/user-modules.ts';
+import type { SeedOutcome, SeedPlan } from '@tradewind/simulation/scenario.ts';
+import type { LoadedScenario } from './load-scenario.ts';
+import type { JobRequest, Jobs, ThreadMessage, ThreadSetup } from './messages.ts';
+import { patchSources } from './patch-sources.ts';
+import { RealWorld } from './real-world.ts';
+
+const STACK_FRAMES = 20;
+const { file, scenarios, patches = [] } = workerData as ThreadSetup;
+const post = (message: ThreadMessage): void => parentPort?.postMessage(message);
+const unhandled: unknown[] = [];
+
+acceptUserModules();
+const checkPatches = patchSources(patches);
+const world = new RealWorld();
+const { loadScenario } = await import('./load-scenario.ts');
+const loaded: LoadedScenario[] = [];
+
+const jobs: Jobs = {
+  async play(seed) {
+    const results = [];
+    for (const each of loaded) {
+      const before = process.threadCpuUsage();
+      const outcome = await run(each, each.scenario.createPlan(seed));
+      const { user, system } = process.threadCpuUsage(before);
+      results.push({ scenario: each.name, outcome, cpuMs: (user + system) / 1_000 });
+    }
+    return results;
+  },
+  async examine({ seed, shrinks }) {
+    const { examine } = await import('./examine.ts');
+    const results = [];
+    for (const each of loaded)
+      results.push(
+        await examine(each, {
+          seed,
+          run: (plan, options) => run(each, plan, options),
+          shrinks: () => shrinks && world.escapes.length === 0,
+          onShrinking: (tried) => post({ type: 'shrinking', tried }),
+        }),
+      );
+    return results;
+  },
+};
+
+try {
+  for (const name of scenarios) loaded.push(await loadScenario(name, file));
+  checkPatches();
+  world.isLoading = false;
+  process.on('unhandledRejection', (error) => unhandled.push(error));
+  parentPort?.on('message', ({ job, input }: JobRequest) => {
+    jobs[job](input as never).then(
+      (output) => post({ type: 'done', output, escapes: world.escapes }),
+      (error: unknown) => post({ type: 'refused', message: describeFault(error) }),
+    );
+  });
+} catch (error) {
+  post({ type: 'refused', message: (error as Error).message });
+}
+
+async function run({ scenario }: LoadedScenario, plan: SeedPlan, { traced = false } = {}): Promise<SeedOutcome> {
+  // A run makes thousands of errors, and only a story reads their stacks.
+  Error.stackTraceLimit = traced ? STACK_FRAMES : 0;
+  const outcome = await (traced ? world.closely(() => scenario.run(plan, { traced })) : scenario.run(plan));
+  // Node.js tells of unhandled rejections only when the event loop turns.
+  await setImmediate();
+  for (const error of unhandled.splice(0))
+    outcome.breaches.unshift({ invariant: 'no-uncaught-error', subject: '', detail: describeFault(error) });
+  return outcome;
+}

@@ -1,0 +1,25 @@
+import { callBugs } from './calls.ts';
+import { logBugs } from './log.ts';
+import { messageBugs } from './messages.ts';
+import { parkingBugs } from './parking.ts';
+import { outboxBugs } from './outbox.ts';
+import { participantBugs } from './participants.ts';
+import { readingBugs } from './reading.ts';
+import { rebuildBugs } from './rebuild.ts';
+import { requestBugs } from './requests.ts';
+import { sagaBugs } from './saga.ts';
+import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
+
+/** Every planted bug. */
+export const mutants: Mutant[] = [
+  ...messageBugs,
+  ...outboxBugs,
+  ...logBugs,
+  ...sagaBugs,
+  ...participantBugs,
+  ...requestBugs,
+  ...readingBugs,
+  ...parkingBugs,
+  ...rebuildBugs,
+  ...callBugs,
+];

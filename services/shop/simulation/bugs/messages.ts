@@ -1,0 +1,73 @@
+import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
+
+/** Handling a message: once in effect, and acknowledged when that is safe. */
+export const messageBugs: Mutant[] = [
+  {
+    name: 'inbox-skipped',
+    description: 'customers writes no inbox row with the events of a command',
+    patches: [
+      {
+        file: 'services/customers/service.ts',
+        find: 'effects: () => ({ inbox })',
+        replace: 'effects: () => ({})',
+      },
+    ],
+  },
+  {
+    name: 'task-acknowledged-before-commit',
+    description: 'notifications acknowledges a task before it has stored the result',
+    patches: [
+      {
+        file: 'services/notifications/messaging/handlers.ts',
+        find: `const first = await model.keep({ orderId, customerId, kind, ...renderNotification(data), at: clock.now() });
+    told.inc({ kind, news: first ? 'yes' : 'no' });`,
+        replace: `model.keep({ orderId, customerId, kind, ...renderNotification(data), at: clock.now() })
+      .then((first) => told.inc({ kind, news: first ? 'yes' : 'no' }), () => undefined);`,
+      },
+    ],
+  },
+  {
+    name: 'position-committed-before-handling',
+    description: "the saga's consumer reports a batch as handled as soon as it has begun",
+    patches: [
+      {
+        file: 'packages/sagas/runtime/consumer.ts',
+        find: '(batch) => parking.handleBatch(batch, { width, cares }, handle));',
+        replace: 'async (batch) => void parking.handleBatch(batch, { width, cares }, handle).catch(() => undefined));',
+      },
+    ],
+  },
+  {
+    name: 'failed-record-skipped',
+    description: 'a record whose handling failed is skipped, and the position moves on',
+    patches: [
+      {
+        file: 'packages/log/handle-by-key.ts',
+        find: '  if (failure) throw failure.error;\n',
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'retry-without-limit',
+    description: 'a message of an unknown type is retried without limit',
+    patches: [
+      {
+        file: 'packages/tasks/command-handler.ts',
+        find: "return { type: 'dead', reason };",
+        replace: "return { type: 'retry', reason, uncounted: true };",
+      },
+    ],
+  },
+  {
+    name: 'lost-delivery-forgotten',
+    description: 'unacknowledged tasks of a dead consumer are not redelivered',
+    patches: [
+      {
+        file: 'packages/tasks/memory/queue.ts',
+        find: '        this.#putBack({ ...task, redelivered: true });\n',
+        replace: '        void task;\n',
+      },
+    ],
+  },
+];

@@ -1,0 +1,71 @@
+import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
+
+const relay = 'packages/event-store/relay/worker.ts';
+
+/** From the store to the brokers: at least once each, and in order. */
+export const outboxBugs: Mutant[] = [
+  {
+    name: 'outbox-outside-of-the-transaction',
+    description: 'the saga writes its outbox rows in a second append, after its events',
+    patches: [
+      {
+        file: 'packages/sagas/runtime/sagas.ts',
+        find: 'timers, tasks: [...commands, ...(concluded?.tasks ?? [])] });',
+        replace: 'timers }); await context.store.append([], { tasks: [...commands, ...(concluded?.tasks ?? [])] });',
+      },
+    ],
+  },
+  {
+    name: 'outbox-deleted-before-published',
+    description: 'the relay deletes its rows, then publishes them',
+    patches: [
+      {
+        file: relay,
+        find: `const ids = await this.#publishPage(rows, blocked);
+    if (blocked.size === 0) this.#cursor.markSeen(lastIdOf(rows, 0));
+    const { epoch } = this.#lease;
+    if (epoch === undefined || ids.length === 0) return;`,
+        replace: `const { epoch } = this.#lease;
+    if (epoch !== undefined) this.#published = { epoch, ids: rows.map((row) => row.id) };
+    await this.#deletePublished();
+    const ids = await this.#publishPage(rows, blocked);
+    if (epoch === undefined || ids.length > 0) return;`,
+      },
+    ],
+  },
+  {
+    name: 'failed-publish-taken-for-done',
+    description: 'the relay deletes rows whose publish failed',
+    patches: [
+      {
+        file: relay,
+        find: `if (!isRefused(error)) throw error;
+      return this.#publishOneByOne(free, blocked);`,
+        replace: `if (!isRefused(error)) return free.map((row) => row.id);
+      return this.#publishOneByOne(free, blocked);`,
+      },
+    ],
+  },
+  {
+    name: 'relay-epoch-unchecked',
+    description: 'the store deletes outbox rows for a relay that no longer leads',
+    patches: [
+      {
+        file: 'packages/event-store/memory/outbox.ts',
+        find: '      if (durable.leases.get(lane)?.epoch !== epoch) return false;\n',
+        replace: '      void epoch;\n',
+      },
+    ],
+  },
+  {
+    name: 'hint-trusted',
+    description: 'the relay never polls: it looks for rows only after a wakeup',
+    patches: [
+      {
+        file: relay,
+        find: 'await clock.sleep(settings.pollMs, this.#nudge.signal)',
+        replace: 'await clock.sleep(settings.pollMs * 1e6, this.#nudge.signal)',
+      },
+    ],
+  },
+];

@@ -1,0 +1,147 @@
+import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
+
+const stock = 'services/inventory/stock.ts';
+const aggregates = 'packages/event-store/aggregates.ts';
+
+/** Credit, stock and payment. */
+export const participantBugs: Mutant[] = [
+  {
+    name: 'compensation-before-its-command',
+    description: 'credit that is released before it was reserved leaves no mark, so the late reservation succeeds',
+    patches: [
+      {
+        file: 'services/customers/domain/customer.ts',
+        find: ': { ...state, barred: [...state.barred, event.data.orderId] };',
+        replace: ': state;',
+      },
+    ],
+  },
+  {
+    name: 'stock-tombstone-forgotten',
+    description: 'stock that is released before it was reserved can still be reserved',
+    patches: [
+      {
+        file: 'services/inventory/domain/reservation.ts',
+        find: "return { status: state.status === 'absent' ? 'barred' : 'released' };",
+        replace: "return state.status === 'absent' ? state : { status: 'released' };",
+      },
+    ],
+  },
+  {
+    name: 'credit-unchecked',
+    description: 'customers appends to a customer without checking the version that it read',
+    patches: [
+      {
+        file: aggregates,
+        find: 'stream, expected: before.version, events: encode(events)',
+        replace: "stream, expected: stream.startsWith('customer-') ? 'any' : before.version, events: encode(events)",
+      },
+    ],
+  },
+  {
+    name: 'stock-reserved-in-part',
+    description: "when one product is short, the order's other products are reserved all the same",
+    patches: [
+      {
+        file: 'services/inventory/domain/reservation.ts',
+        find: "    if (short.length > 0) return reject(orderId, 'stock-insufficient', short);\n",
+        replace: `    const missing = new Set(short.map(([productId]) => productId));
+    lines = lines.filter(({ productId }) => !missing.has(productId));
+    if (lines.length === 0) return reject(orderId, 'stock-insufficient', short);\n`,
+      },
+    ],
+  },
+  {
+    name: 'stock-reserved-in-two-acts',
+    description: 'an order is reserved, and its units are taken from the products in a second append',
+    patches: [
+      {
+        file: stock,
+        find: 'await this.#store.append([write], { inbox, levels });',
+        replace: `await this.#store.append([write], { inbox });
+      await this.#store.append([], { levels });`,
+      },
+    ],
+  },
+  {
+    name: 'stock-unchecked',
+    description: 'a product may have fewer units than none',
+    patches: [
+      {
+        file: 'packages/event-store/memory/levels.ts',
+        find: 'AMOUNTS.some((amount) => level[amount] < 0)',
+        replace: 'false',
+      },
+    ],
+  },
+  {
+    name: 'delivery-counted-again',
+    description: 'the response to a delivery is stored in a second append, after the stock was received',
+    patches: [
+      {
+        file: stock,
+        find: 'await this.#store.append([write], { ...effects(after), levels });',
+        replace: `await this.#store.append([write], { levels });
+      await this.#store.append([], effects(after));`,
+      },
+    ],
+  },
+  {
+    name: 'payment-charged-again-after-a-crash',
+    description: 'a charge with an unknown outcome is sent again under a new key',
+    patches: [
+      {
+        file: 'services/payments/provider/charge-once.ts',
+        find: 'const key = paymentKey(charge.orderId);',
+        replace: 'const key = again ? `${paymentKey(charge.orderId)}-again` : paymentKey(charge.orderId);',
+      },
+    ],
+  },
+  {
+    name: 'provider-timeout-taken-for-a-no',
+    description: 'a timeout of the payment provider counts as a declined payment',
+    patches: [
+      {
+        file: 'services/payments/provider/charge-once.ts',
+        find: "const outcome = found.status === 'none' ? await provider.charge({ ...charge, key }) : found;",
+        replace: `const outcome = found.status !== 'none' ? found : await provider.charge({ ...charge, key }).catch((error: unknown) => {
+    if (providerErrors.is(error, 'provider-timeout')) return { status: 'declined' as const };
+    throw error;
+  });`,
+      },
+    ],
+  },
+  {
+    name: 'refund-of-an-unknown-charge-forgotten',
+    description: 'a refund is sent only if the charge was recorded',
+    patches: [
+      {
+        file: 'services/payments/domain/payment.ts',
+        find: "return status === 'absent' || (type === 'RefundPayment' && status === 'taken');",
+        replace: "return type === 'RefundPayment' ? status === 'taken' : status === 'absent';",
+      },
+    ],
+  },
+  {
+    name: 'credit-refused-though-there',
+    description: 'customers rejects an order that takes more than half of the available credit',
+    patches: [
+      {
+        file: 'services/customers/domain/customer.ts',
+        find: 'credit.amount.amount > availableCredit(state)',
+        replace: 'credit.amount.amount * 2 > availableCredit(state)',
+      },
+    ],
+  },
+  {
+    name: 'stock-refused-though-there',
+    description: 'inventory rejects an order that takes more than half of the available stock',
+    patches: [
+      {
+        file: 'services/inventory/domain/reservation.ts',
+        find: 'units > availableUnits(productOf(productId))',
+        replace: 'units * 2 > availableUnits(productOf(productId))',
+      },
+    ],
+  },
+];

@@ -1,0 +1,84 @@
+import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
+
+const answerOnce = 'packages/event-store/idempotent-responses.ts';
+
+/** Requests: one answer a key, and what is whose. */
+export const requestBugs: Mutant[] = [
+  {
+    name: 'answer-not-stored',
+    description: 'the response to an order is not stored under its idempotency key',
+    patches: [
+      {
+        file: 'services/orders/orders.ts',
+        find: 'events: messages.events(events) }], { response });',
+        replace: 'events: messages.events(events) }], {});',
+      },
+    ],
+  },
+  {
+    name: 'key-without-fingerprint',
+    description: 'a different request under a used key gets the response of the first',
+    patches: [
+      {
+        file: answerOnce,
+        find: 'if (answer.fingerprint !== fingerprint)',
+        replace: 'if (answer.fingerprint === undefined)',
+      },
+    ],
+  },
+  {
+    name: 'key-race-lost',
+    description: 'of two equal requests at the same time, at two replicas, the second fails',
+    patches: [
+      {
+        file: answerOnce,
+        find: 'if (first) return first;',
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'quantity-not-charged',
+    description: 'an order costs one unit of each line, whatever its quantity',
+    patches: [
+      {
+        file: 'services/orders/domain/order.ts',
+        find: 'line.quantity * line.unitPrice.amount',
+        replace: 'line.unitPrice.amount',
+      },
+    ],
+  },
+  {
+    name: 'key-without-caller',
+    description: 'an idempotency key is shared by all callers',
+    patches: [
+      {
+        file: 'packages/chassis/http/idempotency.ts',
+        find: "scope: `${encodeCaller(caller) ?? 'anonymous'} ${route.operationId}`",
+        replace: 'scope: `${encodeCaller(caller) ? route.operationId : route.operationId}`',
+      },
+    ],
+  },
+  {
+    name: 'anybody-cancels',
+    description: 'any customer can cancel an order',
+    patches: [
+      {
+        file: 'services/orders/orders.ts',
+        find: 'owner !== undefined && state.customerId !== owner',
+        replace: 'owner !== undefined && state.customerId === undefined',
+      },
+    ],
+  },
+  {
+    name: 'anybody-reads',
+    description: 'any customer can read an order',
+    patches: [
+      {
+        file: 'services/order-history/http/read-order.ts',
+        find: "caller.role === 'customer' && order?.customerId !== caller.customerId",
+        replace: "caller.role === 'customer' && order?.customerId === ''",
+      },
+    ],
+  },
+];

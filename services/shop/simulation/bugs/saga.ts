@@ -1,0 +1,65 @@
+import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
+
+const domain = 'packages/sagas/domain/transition.ts';
+const runtime = 'packages/sagas/runtime/sagas.ts';
+
+/** The saga engine, and the order that its saga confirms or cancels. */
+export const sagaBugs: Mutant[] = [
+  {
+    name: 'compensation-lost',
+    description: 'a saga that gives up never releases the credit',
+    patches: [
+      { file: domain, find: 'const steps = saga.plan.steps', replace: 'const steps = saga.plan.steps.slice(1)' },
+    ],
+  },
+  {
+    name: 'timeout-taken-for-failure',
+    description: 'a step that timed out counts as rejected, and is not compensated',
+    patches: [
+      {
+        file: domain,
+        find: "{ reason: 'step-timed-out', detail }, rules)",
+        replace: "{ reason: 'step-timed-out', detail }, rules, expired[0]?.step)",
+      },
+    ],
+  },
+  {
+    name: 'step-in-flight-forgotten',
+    description: 'a cancellation compensates the finished steps, but not the one in flight',
+    patches: [
+      {
+        file: domain,
+        find: '[compensate(saga, input, rules)]',
+        replace: '[compensate(saga, input, rules, saga.pending[0]?.step)]',
+      },
+    ],
+  },
+  {
+    name: 'resend-with-a-new-id',
+    description: 'a command that is sent again gets a new id',
+    patches: [
+      {
+        file: 'packages/sagas/runtime/commands.ts',
+        find: 'writer.message(send, data, formatted?.id ?? this.#ownId(id, pending))',
+        replace: 'writer.message(send, data)',
+      },
+    ],
+  },
+  {
+    name: 'cancellation-overtaken',
+    description: 'a payment confirms the order, even if the customer has cancelled it meanwhile',
+    patches: [{ file: domain, find: "conclusion?.outcome === 'confirmed' &&", replace: 'false &&' }],
+  },
+  {
+    name: 'order-unchecked',
+    description: 'the saga appends to an order without checking the version that it read',
+    patches: [
+      { file: 'services/orders/saga/subject.ts', find: 'expected: loaded.version', replace: "expected: 'any'" },
+    ],
+  },
+  {
+    name: 'timer-lost',
+    description: 'the timeout of a step is not stored with its command',
+    patches: [{ file: runtime, find: 'response, timers,', replace: 'response, timers: timers?.clear && timers,' }],
+  },
+];

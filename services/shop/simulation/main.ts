@@ -1,0 +1,59 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import { createProgress } from '@tradewind/client/progress.ts';
+import { readWholeNumber } from '@tradewind/host/read-whole-number.ts';
+import { scenarioNames } from '@tradewind/simulation/scenario.ts';
+import { toJson, type KeptResults } from '@tradewind/simulator/mutants/results.ts';
+import { allFound, runMutants } from '@tradewind/simulator/mutants/run-mutants.ts';
+import { runCommand } from '@tradewind/simulator/run-command.ts';
+import { shopFile as file } from '../file.ts';
+import { mutants } from './bugs/list.ts';
+
+/** `make simulate`: exit 0 no breach, 1 a breach or a planted bug that no seed found, 2 it could not run. */
+const { SEED, MUTANTS, ORDER, TRACE, ONLY, KEEP, SCENARIO } = process.env;
+const say = (line: string) => void process.stdout.write(`${line}\n`);
+/** The reader (`head`) has closed the pipe before the result. */
+process.stdout.on('error', () => process.exit(2));
+
+try {
+  const number = (name: string, fallback: number, low: number) =>
+    readWholeNumber(process.env, name, { fallback, low, high: 2 ** 31 });
+  const threads = number('THREADS', availableParallelism(), 1);
+  const scenarios = scenarioNames.filter((name) => !SCENARIO || name === SCENARIO);
+  if (scenarios.length === 0)
+    throw new Error(`SCENARIO must be ${scenarioNames.join(' or ')}, not ${JSON.stringify(SCENARIO)}`);
+  if (MUTANTS && MUTANTS !== '1') throw new Error(`MUTANTS must be 1, not ${JSON.stringify(MUTANTS)}`);
+  if (!SEED && (ORDER || TRACE)) throw new Error('ORDER and TRACE go with SEED=n');
+  if (SEED && (process.env.SEEDS || MUTANTS)) throw new Error('SEED=n plays one seed: leave SEEDS and MUTANTS out');
+  if (KEEP && !MUTANTS) throw new Error('KEEP=1 goes with MUTANTS=1');
+  process.exitCode = (await run()) ? 0 : 1;
+
+  async function testMutants(seeds: number): Promise<boolean> {
+    const report = await runMutants({ file, among: mutants, seeds, threads, scenarios, say, ...(ONLY && { only: ONLY }) });
+    if (KEEP) {
+      const kept = new URL('bugs/results.json', import.meta.url);
+      writeFileSync(kept, toJson(mutants, report.mutants, JSON.parse(readFileSync(kept, 'utf8')) as KeptResults));
+    }
+    return allFound(report);
+  }
+
+  async function run(): Promise<boolean> {
+    if (MUTANTS) return testMutants(number('SEEDS', 400, 1));
+    const { report, lines } = await runCommand({
+      file,
+      scenarios,
+      threads,
+      seeds: SEED
+        ? { seed: number('SEED', 1, 0), about: ORDER || undefined, trace: TRACE || undefined }
+        : { from: number('FROM', 1, 0), count: number('SEEDS', 500, 1) },
+      statistics: true,
+      progress: createProgress(process.stderr),
+      replayCommand: (seed) => `make simulate SEED=${seed}`,
+    });
+    lines.forEach(say);
+    return report.holds;
+  }
+} catch (error) {
+  process.stderr.write(`simulate: ${error instanceof Error ? error.message : String(error)}\n`);
+  process.exitCode = 2;
+}

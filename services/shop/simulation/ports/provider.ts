@@ -1,0 +1,34 @@
+import { providerErrors, type PaymentProvider } from '@tradewind/payments/provider/port.ts';
+import { createPortCaller, deliver } from '@tradewind/simulation/runtime/port-call.ts';
+import { portOperations } from '@tradewind/simulation/runtime/port-operation.ts';
+import type { SimulatedProcess } from '@tradewind/simulation/runtime/process.ts';
+import { faultyMethods } from '@tradewind/simulation/ports/faulty-methods.ts';
+
+const { callback: callbackOperation, ...operations } = portOperations(
+  'port:provider',
+  { reading: ['lookup'], changing: ['charge', 'refund', 'callback'] },
+  { refused: () => providerErrors.error('provider-unavailable'), lost: () => providerErrors.error('provider-timeout') },
+);
+
+/** A process's payment provider, and the provider's callbacks to it. */
+export function faultyProvider(provider: PaymentProvider, process: SimulatedProcess): PaymentProvider {
+  return {
+    ...faultyMethods(createPortCaller(process), provider, operations, {
+      charge: ({ orderId, paymentMethod }) => `${orderId} ${paymentMethod}`,
+      lookup: (key) => key,
+      refund: (key) => key,
+    }),
+    onCallback(listener) {
+      const stop = provider.onCallback((callback) =>
+        deliver(process, {
+          operation: callbackOperation,
+          work: () => listener(callback),
+          about: () => `${callback.orderId} ${callback.outcome.status}`,
+          onLostAnswer: () => Promise.reject(callbackOperation.unknownOutcomeError()),
+        }),
+      );
+      process.atEnd(stop);
+      return stop;
+    },
+  };
+}
