@@ -1,4 +1,5 @@
 import { get, post, saga, service, view, worker, z } from 'tradewind';
+import { bank } from './bank.ts';
 import { bookings, rooms, stay } from './contracts.ts';
 
 const booking = saga(bookings, 'booking', {
@@ -13,11 +14,21 @@ const booking = saga(bookings, 'booking', {
   .step(bookings.Charge, { done: bookings.Charged, rejected: bookings.Declined, timeout: '5s' })
   .undo(bookings.Refund, { done: bookings.Refunded });
 
-// No money moves here. A real worker calls its bank through a port, with `context.key` as the idempotency key.
 const charge = worker(bookings.Charge, {
-  run: (stay) => (stay.card === 'expired' ? bookings.Declined(stay) : bookings.Charged(stay)),
+  uses: [bank],
+  async run({ bookingId, roomId, card }, { use, key }) {
+    const accepted = await use(bank).charge({ key, bookingId, card });
+    return (accepted ? bookings.Charged : bookings.Declined)({ bookingId, roomId });
+  },
 });
-const refund = worker(bookings.Refund, { run: (hold) => bookings.Refunded(hold) });
+
+const refund = worker(bookings.Refund, {
+  uses: [bank],
+  async run(hold, { use, undoes }) {
+    if (undoes) await use(bank).refund(undoes);
+    return bookings.Refunded(hold);
+  },
+});
 
 const status = view('status', {
   from: [bookings],
@@ -36,6 +47,7 @@ export default service(bookings, [
   refund,
   booking,
   post('/bookings', booking),
+  post('/bookings/{bookingId}/cancel', booking.cancel),
   get('/bookings', status),
   get('/bookings/{bookingId}', status),
 ]);

@@ -13,4 +13,17 @@ const roomsAreHeld = invariant('a booking holds its room if, and only if, it is 
   holds: ({ held, confirmed }) => held === confirmed,
 });
 
-export default system('hotel', { services: ['./rooms.ts', './bookings.ts'], invariants: [roomsAreHeld] });
+const oneGuestARoom = invariant('a room is held by one booking at a time', {
+  from: [rooms],
+  key: 'roomId',
+  initial: 0,
+  on: { Held: (holds) => holds + 1, Released: (holds) => holds - 1 },
+  holds: (holds) => holds <= 1 || `${holds} bookings hold it`,
+  always: true,
+});
+
+export default system('hotel', {
+  services: ['./rooms.ts', './bookings.ts'],
+  invariants: [roomsAreHeld, oneGuestARoom],
+  workload: './workload.ts',
+});

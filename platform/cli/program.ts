@@ -13,6 +13,7 @@ import { parked } from './commands/parked.ts';
 import { projections } from './commands/projections/projections.ts';
 import { routes } from './commands/routes.ts';
 import { sagas } from './commands/sagas/sagas.ts';
+import { simulate } from './commands/simulate.ts';
 import { start } from './commands/start.ts';
 import { status } from './commands/status.ts';
 import { runTests } from './commands/test.ts';
@@ -28,6 +29,7 @@ const commands: ((program: Command, context: CommandContext, extension: Extensio
   newProject,
   start,
   runTests,
+  simulate,
   status,
   routes,
   call,

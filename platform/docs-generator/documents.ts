@@ -6,8 +6,8 @@ import { configurationPage } from './configuration.ts';
 import { errorsPage } from './errors.ts';
 import { featuresPage } from './features.ts';
 import { configurations } from './configurations.ts';
-import type { KeptResults } from '@tradewind/simulation/mutants/results.ts';
-import { mutants } from '@tradewind/simulation/mutants/list.ts';
+import type { KeptResults } from '@tradewind/simulator/mutants/results.ts';
+import { mutants } from '@tradewind/shop/simulation/bugs/list.ts';
 import { json } from './json.ts';
 import { plantedBugsPage } from './planted-bugs.ts';
 import { shop } from './shop.ts';
@@ -28,7 +28,7 @@ export function documents(): Map<string, string> {
 
 function keptResults(): KeptResults {
   return JSON.parse(
-    readFileSync(new URL('../simulation/mutants/results.json', import.meta.url), 'utf8'),
+    readFileSync(new URL('../../services/shop/simulation/bugs/results.json', import.meta.url), 'utf8'),
   ) as KeptResults;
 }
 

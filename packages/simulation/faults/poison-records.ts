@@ -1,4 +1,5 @@
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import type { ParkRequest } from '@tradewind/log/parking/port.ts';
 import { parseWireType } from '@tradewind/messages/codec.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { PoisonRecordFault } from '../plan/faults.ts';
@@ -42,7 +43,7 @@ export class PoisonRecords {
   }
 
   /** A group may park only what was poison at some time, and what has the same key as that. */
-  mayPark(service: string, group: string, { key, envelope }: { key: string; envelope: Envelope }): boolean {
+  mayPark(service: string, group: string, { key, record: { envelope } }: ParkRequest): boolean {
     if (this.#ever.has(`${service} ${envelope.correlationid}`)) this.#parked.add(`${group} ${key}`);
     return this.#parked.has(`${group} ${key}`);
   }

@@ -8,7 +8,7 @@ import { examplesOf, isId } from './example.ts';
 import type { PlayedWorkload } from './visits.ts';
 
 /** The routes that the runtime adds. Operators use them among the faults. */
-const OF_THE_RUNTIME = /^\/(sagas|views|parked|events|log)(\/|$)|\/(rebuild|retired)$/;
+const OF_THE_RUNTIME = /^\/(sagas|views|parked|log)(\/|$)|\/(rebuild|retired)$/;
 /** So many different values each text field has. */
 const FEW = 3;
 

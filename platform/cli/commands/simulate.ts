@@ -1,0 +1,86 @@
+import { accessSync, constants, statSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import path from 'node:path';
+import { createProgress } from '@tradewind/client/progress.ts';
+import { Option, type Command } from 'commander';
+import { addCommand } from '../command-help.ts';
+import { shellQuote } from '../completion/shell-quote.ts';
+import { findSystemFile } from '../system-file.ts';
+import { UserError, writeResult, type CommandContext } from '../terminal.ts';
+import { wholeNumberParser } from '../whole-number.ts';
+import { resolveSystemFile } from './start.ts';
+
+interface Options {
+  seeds: number;
+  from: number;
+  seed?: number;
+  about?: string;
+  trace?: string;
+  page?: string;
+  threads?: number;
+  statistics?: true;
+  json?: true;
+}
+
+const MAX_SEED = 2 ** 31;
+/** Each thread holds the whole system in memory. */
+const USUAL_MAX_THREADS = 8;
+
+/** `tradewind simulate` */
+export function simulate(program: Command, context: CommandContext): void {
+  const number = (flags: string, description: string, low: number, high = MAX_SEED) =>
+    new Option(flags, description).argParser(wholeNumberParser(low, high));
+  addCommand(program, 'simulate [file]', {
+    summary: 'crash a system by seed, and tell the story of what breaks',
+    description:
+      'Runs every service of a system in one thread, on virtual time, under the workload and the faults that a seed decides. ' +
+      'The first breach of an invariant is shrunk, and told as a story. It needs no database and no broker. ' +
+      'The system is the one that the file declares, or else ./system.ts (.mts, .js, .mjs), or else the shop.',
+    examples: ['simulate', 'simulate --seeds 2000', 'simulate --seed 17 --page story.html'],
+    exits: { 0: 'no seed has a breach', 1: 'a seed has one, or some code cannot be replayed' },
+  })
+    .addOption(number('--seeds <n>', 'how many seeds to play', 1).default(100))
+    .addOption(number('--from <n>', 'the first of them', 0).default(1))
+    .addOption(number('--seed <n>', 'replay this seed', 0).conflicts(['seeds', 'from']))
+    .option('--about <id>', 'with --seed: show each port call that concerns this saga or aggregate')
+    .option('--trace <file>', 'with --seed: write all port calls there')
+    .option('--page <file>', 'draw a breach there (default: in a temporary file)')
+    .addOption(number('--threads <n>', `(default: one for each core, ${USUAL_MAX_THREADS} at most)`, 1, 256))
+    .option('--statistics', 'count faults by kind, and port calls')
+    .action(async (given: string | undefined, options: Options) => {
+      const { seeds: count, from, seed, about, trace, page, statistics, json } = options;
+      if (seed === undefined && (about ?? trace) !== undefined) throw new UserError('--about and --trace go with --seed');
+      for (const file of [trace, page]) if (file !== undefined) checkWritable(file);
+      const { runCommand } = await import('@tradewind/simulator/run-command.ts'); // it takes a while: not for a line of help
+      const { report, lines } = await runCommand({
+        file: given === undefined ? (findSystemFile('.') ?? context.edition.system.file) : resolveSystemFile(given),
+        scenarios: ['platform'],
+        seeds: seed === undefined ? { from, count } : { seed, about, trace },
+        threads: options.threads ?? Math.min(USUAL_MAX_THREADS, availableParallelism()),
+        page,
+        statistics,
+        progress: createProgress(context.screen),
+        replayCommand: (broken) => `npx tradewind simulate${toArgument(given)} --seed ${broken}`,
+      });
+      writeResult(context, json, report, () => lines.join('\n'));
+      context.exit(report.holds ? 0 : 1);
+    });
+}
+
+/** Before the seeds are played, which may take long. @throws UserError */
+function checkWritable(file: string): void {
+  const found = statSync(file, { throwIfNoEntry: false });
+  if (found?.isDirectory()) throw new UserError(`${file} is a folder: name a file`);
+  try {
+    accessSync(found ? file : path.dirname(file), constants.W_OK);
+  } catch {
+    throw new UserError(`${file} cannot be written: its folder is missing, or is not yours`);
+  }
+}
+
+/** The file as a word of a shell command, after a space; empty if the command finds it by itself. */
+function toArgument(file: string | undefined): string {
+  if (file === undefined || path.resolve(file) === findSystemFile('.')) return '';
+  const word = file.startsWith('-') ? `./${file}` : file;
+  return /^[\w./-]+$/.test(word) ? ` ${word}` : ` ${shellQuote(word)}`;
+}
