@@ -97,9 +97,13 @@ async function playFaults(
 ): Promise<void> {
   const { plan, scheduler } = simulation;
   for (const step of plan.steps) scheduler.after(step.at * 1_000, () => driven.perform(step));
-  for (const fault of plan.faults) scheduler.after(fault.at * 1_000, () => injectFault(fault, { simulation, ...means }));
+  for (const fault of plan.faults)
+    scheduler.after(fault.at * 1_000, () => injectFault(fault, { simulation, ...means }));
   const lastStepAt = plan.steps.reduce((last, { at }) => Math.max(last, at), 0);
-  await runUntil(simulation, timeLimit(simulation, Math.max(lastFaultEndsAt(plan.faults), lastStepAt + AFTER_LAST_STEP_MS)));
+  await runUntil(
+    simulation,
+    timeLimit(simulation, Math.max(lastFaultEndsAt(plan.faults), lastStepAt + AFTER_LAST_STEP_MS)),
+  );
   simulation.trace.note(faultSource, 'none any more');
   simulation.activeFaults.clear();
 }

@@ -29,7 +29,9 @@ export function toSimulated(system: System, given: Workload | Driver | undefined
 function readSettings({ services }: System, given: Record<string, string>): Map<string, SettingValues> {
   const values = new Map(services.map((each) => [each.name, defaultsOf(each)]));
   for (const [name, text] of Object.entries(given)) {
-    const schemas = services.flatMap((each) => (each.settings[name] ? [[each.name, each.settings[name]] as const] : []));
+    const schemas = services.flatMap((each) =>
+      each.settings[name] ? [[each.name, each.settings[name]] as const] : [],
+    );
     if (schemas.length === 0) refuseDeclaration(`the workload sets ${name}, which is a setting of no service`);
     for (const [service, schema] of schemas) {
       const { data, error } = z.safeParse(schema, text);

@@ -33,7 +33,11 @@ export interface SimulationReport {
 /** Plays what a command asks for, and writes its files. @throws Error in one line if it cannot be played */
 export async function runCommand(options: CommandOptions): Promise<{ report: SimulationReport; lines: string[] }> {
   const { seeds } = options;
-  const { verdict, summary, examined = [] } = await ('seed' in seeds ? simulateSeed(seeds.seed, options) : simulateSeeds(seeds, options));
+  const {
+    verdict,
+    summary,
+    examined = [],
+  } = await ('seed' in seeds ? simulateSeed(seeds.seed, options) : simulateSeeds(seeds, options));
   const { story, breach } = tell(verdict, options);
   const count = summary?.seeds ?? 1;
   const holds = verdict.type === 'holds';
@@ -76,7 +80,10 @@ function writePage(html: string, seed: number, given: string | undefined): strin
   }
 }
 
-function describeSeed(examined: Examined[], { about, trace }: { about?: string | undefined; trace?: string | undefined }) {
+function describeSeed(
+  examined: Examined[],
+  { about, trace }: { about?: string | undefined; trace?: string | undefined },
+) {
   const list = (all: Record<string, number>) => Object.entries(all).map(([what, times]) => `${what} ${times}`);
   const lines = examined.flatMap(({ outcome }) => outcome.lines ?? []);
   if (trace !== undefined) writeFileSync(trace, `${lines.join('\n')}\n`);
@@ -86,6 +93,8 @@ function describeSeed(examined: Examined[], { about, trace }: { about?: string |
       `${scenario} of seed ${seed}: ${list(counts).join(', ')}, ${(simulatedMs / 1_000).toFixed(1)} s simulated, trace ${hash}`,
       `faults: ${list(faults).join(', ')}`,
     ]),
-    ...(about === undefined ? [] : [ofOne.length === 0 ? `the trace has nothing of ${about}` : `the trace of ${about}:`, ...ofOne]),
+    ...(about === undefined
+      ? []
+      : [ofOne.length === 0 ? `the trace has nothing of ${about}` : `the trace of ${about}:`, ...ofOne]),
   ];
 }

@@ -32,7 +32,10 @@ export interface Simulated {
 const LEAST_SEEDS_A_THREAD = 10;
 
 /** Plays seeds until one has a breach, and shrinks that. @throws Error in one line if they cannot be played */
-export async function simulateSeeds(seeds: { from: number; count: number }, options: SimulateOptions): Promise<Simulated> {
+export async function simulateSeeds(
+  seeds: { from: number; count: number },
+  options: SimulateOptions,
+): Promise<Simulated> {
   const { progress } = options;
   const threads = Math.min(options.threads, Math.ceil(seeds.count / LEAST_SEEDS_A_THREAD));
   const summary = new SeedSummary(threads);
@@ -48,7 +51,9 @@ export async function simulateSeeds(seeds: { from: number; count: number }, opti
       summary.add(results);
       if (breach) broken.push({ seed, breach });
       if (thread.escapes.length > 0) stopped ??= { type: 'escapes', escapes: thread.escapes };
-      progress.show(`seeds ${progressBar(summary.seeds, seeds.count)}, ${broken.length === 0 ? 'no breach' : 'a breach'}`);
+      progress.show(
+        `seeds ${progressBar(summary.seeds, seeds.count)}, ${broken.length === 0 ? 'no breach' : 'a breach'}`,
+      );
     }
   };
   await withThreads(threads, options, (all) => Promise.all(all.map(work)));

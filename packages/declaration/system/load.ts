@@ -49,6 +49,7 @@ export async function loadDefault<T extends { kind: string }>(file: string, ...k
   const [kind] = kinds;
   if (!existsSync(file)) refuseDeclaration(`there is no file ${file}, which should declare a ${kind}`);
   const { default: declared } = (await import(pathToFileURL(file).href)) as { default?: T };
-  if (!declared || !kinds.includes(declared.kind)) refuseDeclaration(`${file} must end with: export default ${kind}(…)`);
+  if (!declared || !kinds.includes(declared.kind))
+    refuseDeclaration(`${file} must end with: export default ${kind}(…)`);
   return declared;
 }

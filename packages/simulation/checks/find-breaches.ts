@@ -33,7 +33,9 @@ export async function findBreaches(
 }
 
 function ledgerBreaches({ invariants }: CheckResult): Breach[] {
-  return invariants.flatMap(({ name, says, breaches }) => breaches.first.map((each) => ({ invariant: name, says, ...each })));
+  return invariants.flatMap(({ name, says, breaches }) =>
+    breaches.first.map((each) => ({ invariant: name, says, ...each })),
+  );
 }
 
 function unjudged({ invariants }: CheckResult): Breach[] {

@@ -14,5 +14,7 @@ const INVARIANTS: Record<string, string> = {
 
 /** What the broken invariant says must be true. */
 export function sentenceOf({ invariant, says }: Breach): string {
-  return says ?? (Object.hasOwn(INVARIANTS, invariant) ? String(INVARIANTS[invariant]) : invariant.replaceAll('-', ' '));
+  return (
+    says ?? (Object.hasOwn(INVARIANTS, invariant) ? String(INVARIANTS[invariant]) : invariant.replaceAll('-', ' '))
+  );
 }

@@ -6,15 +6,16 @@ import { isSaga } from '@tradewind/sagas/saga.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 
 /** What a stored timer waits for. */
-export type AwaitedTimer = { what: string } & (
+export type AwaitedTimer = { what: string } &
   /** The answer to a command, which must come soon. */
-  | { for: 'answer' }
-  /** A time of the system's own choice, to which the simulation may jump. */
-  | { for: 'time'; dueAt: number }
-  /** An event from outside, without a timeout. */
-  | { for: 'ever' }
-  | { for: 'operator'; saga: string; id: string }
-);
+  (
+    | { for: 'answer' }
+    /** A time of the system's own choice, to which the simulation may jump. */
+    | { for: 'time'; dueAt: number }
+    /** An event from outside, without a timeout. */
+    | { for: 'ever' }
+    | { for: 'operator'; saga: string; id: string }
+  );
 
 export function listTimers({ system, durable }: Simulation): AwaitedTimer[] {
   return system.services.flatMap((service) =>
@@ -30,7 +31,12 @@ function classify({ name: service, parts }: DeclaredService, timer: Timer): Awai
   const saga = sagas.find((each) => each.name === name);
   const failed = toFailedSaga(timer);
   if (failed)
-    return { for: 'operator', saga: name ?? '', id: failed.id, what: `${failed.step} of ${name} ${id} has failed: ${failed.detail}` };
+    return {
+      for: 'operator',
+      saga: name ?? '',
+      id: failed.id,
+      what: `${failed.step} of ${name} ${id} has failed: ${failed.detail}`,
+    };
   const what = `${name} ${id} waits at ${awaited.map(({ step }) => step).join(' and ')}`;
   const kinds = awaited.map(({ step }) => waitOf(saga?.definition.steps.get(step)));
   if (kinds.length === 0 || kinds.includes('answer')) return { for: 'answer', what };

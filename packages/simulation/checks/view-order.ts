@@ -16,7 +16,8 @@ export function* checkViewOrder({ system, durable }: Simulation): Iterable<Breac
       const events = [...sources].flatMap((source) => durable.of(source).store.events.map(({ event }) => event));
       for (const [key, ofRow] of Map.groupBy(events, (event) => keyOf(view, event))) {
         const detail = key === undefined ? undefined : findDependence(view, ofRow);
-        if (detail) yield { invariant: 'views-ignore-the-order-of-keys', subject: `${service}.${view.name} ${key}`, detail };
+        if (detail)
+          yield { invariant: 'views-ignore-the-order-of-keys', subject: `${service}.${view.name} ${key}`, detail };
       }
     }
 }
@@ -49,7 +50,8 @@ function findDependence(view: View, events: Envelope[]): string | undefined {
 }
 
 function nameEvents({ fold }: View, order: Envelope[]): string {
-  const nameOf = ({ type }: Envelope) => fold.events.find(({ definition }) => type.startsWith(`${definition.type}.v`))?.type;
+  const nameOf = ({ type }: Envelope) =>
+    fold.events.find(({ definition }) => type.startsWith(`${definition.type}.v`))?.type;
   return shorten(order.map(nameOf).join(', '), 100);
 }
 

@@ -107,7 +107,11 @@ export class GatewayClient {
     const text = body.toString();
     this.#note(`gets ${status} from ${path}`, text);
     if (status >= 500 && !RETRYABLE_STATUSES.has(status))
-      this.#simulation.breaches.push({ invariant: 'no-internal-error', subject: path, detail: `${status}: ${text.slice(0, 300)}` });
+      this.#simulation.breaches.push({
+        invariant: 'no-internal-error',
+        subject: path,
+        detail: `${status}: ${text.slice(0, 300)}`,
+      });
     const json = (headers['content-type'] ?? '').includes('json') && text !== '';
     return { status, headers, text, body: json ? (JSON.parse(text) as Record<string, unknown>) : {} };
   }

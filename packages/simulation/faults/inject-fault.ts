@@ -123,14 +123,12 @@ function injectDependencyFault(fault: DependencyFault, means: FaultContext): voi
     case 'outage':
       return injectOutage([fault.target], fault.ms, means.simulation, fault.kind);
     case 'postgres-down':
-      return injectOutage(
-        means.simulation.system.targets.databases,
-        fault.ms,
-        means.simulation,
-        fault.kind,
-      );
+      return injectOutage(means.simulation.system.targets.databases, fault.ms, means.simulation, fault.kind);
     case 'lost-answers':
-      return void scheduler.after(fault.ms * 1_000, activeFaults.loseAnswers(fault.target, { ...fault, onLost: ({ name }) => tell(means.simulation, fault, name) }));
+      return void scheduler.after(
+        fault.ms * 1_000,
+        activeFaults.loseAnswers(fault.target, { ...fault, onLost: ({ name }) => tell(means.simulation, fault, name) }),
+      );
     case 'duplicates':
     case 'reordering':
     case 'partial-publish':

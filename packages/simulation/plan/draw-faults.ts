@@ -41,7 +41,9 @@ export function drawFaults(random: Random, replicas: Replicas, targets: FaultTar
 /** Leaves out the kinds of fault for which the system has no target. */
 function weightsFor({ stores, databases, groups, queues, rebuildable }: FaultTargets): Record<WeightedKind, number> {
   const needs = { 'relay-moved': stores, 'postgres-down': databases, 'leases-lost': groups, rebuild: rebuildable };
-  const lacking = Object.entries({ ...needs, poison: queues, redelivery: queues }).filter(([, all]) => all.length === 0);
+  const lacking = Object.entries({ ...needs, poison: queues, redelivery: queues }).filter(
+    ([, all]) => all.length === 0,
+  );
   return { ...FAULT_WEIGHTS, ...Object.fromEntries(lacking.map(([kind]) => [kind, 0])) };
 }
 
@@ -94,11 +96,7 @@ export function drawRebuilds(random: Random, replicas: Replicas, { rebuildable }
 }
 
 /** A fault of one process. */
-function drawProcessFault(
-  random: Random,
-  kind: WeightedKind,
-  replica: ReplicaId,
-): UntimedFault | undefined {
+function drawProcessFault(random: Random, kind: WeightedKind, replica: ReplicaId): UntimedFault | undefined {
   const downMs = chance(random, 0.6) ? between(random, 20, 500) : between(random, 500, 4_000);
   switch (kind) {
     case 'crash':
@@ -149,7 +147,12 @@ function drawDependencyFault(random: Random, kind: WeightedKind, targets: FaultT
     case 'postgres-down':
       return { kind, ms: between(random, 100, 2_500) };
     case 'lost-answers':
-      return { kind, target: drawTarget(random, targets), ms: between(random, 300, 4_000), every: between(random, 2, 9) };
+      return {
+        kind,
+        target: drawTarget(random, targets),
+        ms: between(random, 300, 4_000),
+        every: between(random, 2, 9),
+      };
     case 'duplicates':
     case 'reordering':
     case 'partial-publish':
@@ -206,4 +209,3 @@ function drawCrashAfterPoison(random: Random): NonNullable<PoisonRecordFault['cr
     ? { calls: between(random, 1, 6) }
     : { calls: between(random, 1, 2), operation: 'log.commit' };
 }
-

@@ -13,7 +13,15 @@ export interface ReplicaId {
  */
 export type UntimedFault =
   /** The process ends at its nth port call, before or after the effect. Its connections break, or fall silent. */
-  | { kind: 'crash'; replica: ReplicaId; calls: number; operation?: string; after: boolean; silent: boolean; downMs: number }
+  | {
+      kind: 'crash';
+      replica: ReplicaId;
+      calls: number;
+      operation?: string;
+      after: boolean;
+      silent: boolean;
+      downMs: number;
+    }
   /** The process is told to stop, finishes its work, and another one starts. */
   | { kind: 'restart'; replica: ReplicaId; downMs: number }
   /** The process stands still for a while, then goes on. */

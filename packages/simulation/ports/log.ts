@@ -30,7 +30,8 @@ export function faultyLog(simulation: Simulation, process: SimulatedProcess, ser
     wakeup: simulation.wakeups.forProcess(process),
     wrapStore: (store) => faultyGroupStore(withCommitCheck(simulation, store), callPort),
   });
-  const asRead = (record: LogRecord) => simulation.activeFaults.poisonRecords.read(service, process.machine.name, record);
+  const asRead = (record: LogRecord) =>
+    simulation.activeFaults.poisonRecords.read(service, process.machine.name, record);
   return {
     features: log.features,
     ...faultyMethods(callPort, log, operations),

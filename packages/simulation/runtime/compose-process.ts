@@ -72,6 +72,8 @@ function databasePorts(
   return {
     wakeup,
     ...(store && { store: faultyStore(simulation, process, store, name) }),
-    ...(lot && { lot: faultyParkingLot(simulation, process, lot, { service: name, database: databaseOf(name, needs.store) }) }),
+    ...(lot && {
+      lot: faultyParkingLot(simulation, process, lot, { service: name, database: databaseOf(name, needs.store) }),
+    }),
   };
 }

@@ -21,7 +21,10 @@ export interface PortOperation {
 
 export const simulationErrors = errorCatalogue('simulation', {
   'port-unavailable': { title: 'The simulation refused a call of a port; it had no effect', canRetry: true },
-  'port-timeout': { title: 'The simulation lost the answer to a call of a port; it may have had its effect', canRetry: true },
+  'port-timeout': {
+    title: 'The simulation lost the answer to a call of a port; it may have had its effect',
+    canRetry: true,
+  },
 });
 
 /** What the caller of a dependency gets when a call is refused, and when its answer is lost. */

@@ -14,7 +14,8 @@ export function createTraceLogger(trace: Trace, service?: string): Logger {
   if (!lines) return silentLogger;
   const err = (error: unknown): string => {
     const isCoded = error instanceof CodedError;
-    if (service !== undefined && !(isCoded && error.canRetry)) trace.tell(() => ({ kind: 'error', who: service, error }));
+    if (service !== undefined && !(isCoded && error.canRetry))
+      trace.tell(() => ({ kind: 'error', who: service, error }));
     return isCoded ? `${error.code}: ${error.message}` : String(error);
   };
   return pino(

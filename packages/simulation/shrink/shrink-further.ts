@@ -28,7 +28,8 @@ export async function shrinkFurther(broken: Plan, trial: Trial<Plan>, { invarian
     }
     return false;
   };
-  if (plan.steps.length > 1) await minimise(plan.steps, (steps) => adopt(variantsOf({ ...plan, steps }, outcome?.hits)));
+  if (plan.steps.length > 1)
+    await minimise(plan.steps, (steps) => adopt(variantsOf({ ...plan, steps }, outcome?.hits)));
   for (let index = plan.faults.length - 1; index >= 0; index -= 1)
     await adopt(variantsOf({ ...plan, faults: plan.faults.toSpliced(index, 1) }, outcome?.hits?.toSpliced(index, 1)));
   // A visit that lacks its set-up would throw for that reason.

@@ -35,7 +35,12 @@ const options = { most: 1_000, onRun: () => undefined };
 test('a plan shrinks to what breaks it: its fault, its step, its request, and the replicas that it needs', async () => {
   const breaks = (plan: Plan) => plan.faults.includes(pause) && has(plan, 3) && !plan.omitted?.includes('b');
   const { plan } = await shrink(scenarioWhere(breaks), whole, breach, options);
-  expect(plan).toMatchObject({ faults: [pause], steps: [{ at: 3 }], omitted: ['a', 'c'], replicas: { rooms: 2, bookings: 1 } });
+  expect(plan).toMatchObject({
+    faults: [pause],
+    steps: [{ at: 3 }],
+    omitted: ['a', 'c'],
+    replicas: { rooms: 2, bookings: 1 },
+  });
 });
 
 test('steps that only bring a crash to the right call go, once the crash is aimed at that call', async () => {

@@ -92,7 +92,10 @@ function tellCommit(moment: CommitMoment, commits: CommitTeller): Told | undefin
   return {
     who: service,
     text: `${about}: ${[outcome, sent].filter(Boolean).join('; ')}`,
-    drawn: [...(events ? [shown] : []), ...sends.map(({ name, to }) => ({ from: service, to, label: `${about}: ${name}` }))],
+    drawn: [
+      ...(events ? [shown] : []),
+      ...sends.map(({ name, to }) => ({ from: service, to, label: `${about}: ${name}` })),
+    ],
   };
 }
 

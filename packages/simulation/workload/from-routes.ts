@@ -37,7 +37,9 @@ export function workloadFromRoutes({ name, services }: System): PlayedWorkload {
     visits: {
       async user(visitor) {
         const { random } = visitor;
-        const first = random.pick(random.chance(0.5) && starts.length > 0 ? starts : random.chance(0.7) ? openers : writes);
+        const first = random.pick(
+          random.chance(0.5) && starts.length > 0 ? starts : random.chance(0.7) ? openers : writes,
+        );
         const own = FEW + Number(/\d+$/.exec(visitor.id));
         const { body } = await first.send(visitor, (field) => (first.isNewId(field) ? own : random.int(1, FEW)));
         for (const next of requests.filter((each) => each !== first && each.root === first.root)) {
@@ -85,7 +87,8 @@ class GuessedRequest {
       encodeURIComponent(known.shift() ?? String(params[name] ?? numberOf(name))),
     );
     const body = this.#body?.(options) as object | undefined;
-    const caller = roles.length === 0 || roles.includes('operator') ? {} : { customer: `customer-${numberOf('customerId')}` };
+    const caller =
+      roles.length === 0 || roles.includes('operator') ? {} : { customer: `customer-${numberOf('customerId')}` };
     if (method === 'GET') return visitor.get(path, caller);
     return method === 'POST' ? visitor.post(path, body, caller) : visitor.send(method, path, body, caller);
   }

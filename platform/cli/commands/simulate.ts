@@ -49,7 +49,8 @@ export function simulate(program: Command, context: CommandContext): void {
     .option('--statistics', 'count faults by kind, and port calls')
     .action(async (given: string | undefined, options: Options) => {
       const { seeds: count, from, seed, about, trace, page, statistics, json } = options;
-      if (seed === undefined && (about ?? trace) !== undefined) throw new UserError('--about and --trace go with --seed');
+      if (seed === undefined && (about ?? trace) !== undefined)
+        throw new UserError('--about and --trace go with --seed');
       for (const file of [trace, page]) if (file !== undefined) checkWritable(file);
       const { runCommand } = await import('@tradewind/simulator/run-command.ts'); // it takes a while: not for a line of help
       const { report, lines } = await runCommand({

@@ -43,7 +43,12 @@ export class RealWorld {
     watch('randomness', 'Math', Math, ['random']);
     watch('randomness', 'crypto', crypto, ['randomUUID', 'randomBytes', 'randomInt', 'randomFill', 'randomFillSync']);
     watch('randomness', 'crypto', webCrypto, ['randomUUID', 'getRandomValues']);
-    watch('io', 'crypto.subtle', Object.getPrototypeOf(crypto.subtle) as object, ['digest', 'sign', 'verify', 'importKey']);
+    watch('io', 'crypto.subtle', Object.getPrototypeOf(crypto.subtle) as object, [
+      'digest',
+      'sign',
+      'verify',
+      'importKey',
+    ]);
     watch('timer', '', globalThis, ['setTimeout', 'setInterval']);
     watch('network', '', globalThis, ['fetch']);
     watch('network', 'socket', net.Socket.prototype, ['connect']);

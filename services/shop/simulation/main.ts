@@ -29,7 +29,15 @@ try {
   process.exitCode = (await run()) ? 0 : 1;
 
   async function testMutants(seeds: number): Promise<boolean> {
-    const report = await runMutants({ file, among: mutants, seeds, threads, scenarios, say, ...(ONLY && { only: ONLY }) });
+    const report = await runMutants({
+      file,
+      among: mutants,
+      seeds,
+      threads,
+      scenarios,
+      say,
+      ...(ONLY && { only: ONLY }),
+    });
     if (KEEP) {
       const kept = new URL('bugs/results.json', import.meta.url);
       writeFileSync(kept, toJson(mutants, report.mutants, JSON.parse(readFileSync(kept, 'utf8')) as KeptResults));

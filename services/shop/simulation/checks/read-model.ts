@@ -52,4 +52,3 @@ async function readModelContent(model: ReadModel): Promise<Map<string, string>> 
   }
   return all;
 }
-

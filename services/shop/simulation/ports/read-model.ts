@@ -27,7 +27,12 @@ const candidateOperations = portOperations(ORDER_HISTORY, {
 });
 
 /** A process's read model of order-history. */
-export function faultyReadModel(simulation: Simulation, process: SimulatedProcess, model: ReadModel, durable: DurableReadModel): ReadModel {
+export function faultyReadModel(
+  simulation: Simulation,
+  process: SimulatedProcess,
+  model: ReadModel,
+  durable: DurableReadModel,
+): ReadModel {
   const callPort = createPortCaller(process);
   const about = (orderId: string) => orderId;
   return {
