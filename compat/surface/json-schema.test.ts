@@ -1,10 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { inlineReferences, withoutProse } from './json-schema.ts';
-
-test('prose is left out, but neither a property nor a default that has the name of prose', () => {
-  const schema = { title: 'Problem', properties: { title: { description: 'Short.', default: { summary: 1 } } } };
-  expect(withoutProse(schema)).toEqual({ properties: { title: { default: { summary: 1 } } } });
-});
+import { inlineReferences } from './json-schema.ts';
 
 test('references are put in place, and one that leads back ends', () => {
   const node = { properties: { next: { $ref: '#/$defs/node' } } };

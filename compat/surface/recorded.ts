@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { formatJson } from './format-json.ts';
+import { formatJson } from '@tradewind/evolution/json.ts';
 import { kinds, type Part, type Surface } from './surface.ts';
 
 const RECORDED = path.join(import.meta.dirname, '../recorded');

@@ -1,7 +1,4 @@
-export type Json = string | number | boolean | null | Json[] | JsonObject;
-export interface JsonObject {
-  [name: string]: Json | undefined;
-}
+import { isObject, type Json, type JsonObject } from '@tradewind/evolution/json.ts';
 
 /** The kinds of things that a release promises. Each has a file in `compat/recorded/VERSION`. */
 export const kinds = [
@@ -71,10 +68,6 @@ export interface Difference {
 export interface Break extends Difference {
   release: string;
   kind: Kind;
-}
-
-export function isObject(value: Json | undefined): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 /** The members of an object that are objects themselves; none for any other value. */

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { checkName, findRepeated, refuseDeclaration } from './declaration-error.ts';
+import { checkName, declarationErrors, findRepeated, refuseDeclaration } from './declaration-error.ts';
 import { defineMessage, type MessageDefinition } from './define-message.ts';
 import { commandExchange, kebabCase, type Exchange } from './names.ts';
 import type { Versioned } from './versions.ts';
@@ -129,10 +129,28 @@ function toMessage(service: string, name: string, spec: MessageSpec): MessageTyp
   if (!isSchema(schema)) refuseDeclaration(`${service}.${name} needs a schema, such as z.object({ … })`);
   checkIsJson(`${service}.${name}`, schema);
   const bare = earlier.findIndex(({ upcast }) => typeof upcast !== 'function');
-  if (bare >= 0) refuseDeclaration(`version ${bare + 2} of ${service}.${name} needs an upcaster from the one before`);
+  if (bare >= 0) refuseMissingUpcaster({ service, name, version: bare + 2 });
   const versions = [...earlier.map((each) => each.schema), schema];
   const definition = defineMessage({ type, schema, summary, versions, upcasters: earlier.map((each) => each.upcast) });
   return Object.assign((data: unknown) => ({ type: name, data }), { type: name, service, definition });
+}
+
+/** A version of a message that has no upcaster from the version before it. */
+export interface MissingUpcaster {
+  service: string;
+  name: string;
+  version: number;
+}
+
+function refuseMissingUpcaster(missingUpcaster: MissingUpcaster): never {
+  const { service, name, version } = missingUpcaster;
+  const fault = `version ${version} of ${service}.${name} needs an upcaster from the one before`;
+  throw declarationErrors.error('declaration-invalid', fault, { details: { missingUpcaster } });
+}
+
+/** The version that `contract` has refused with this error, if it was for want of an upcaster. */
+export function missingUpcasterOf(error: unknown): MissingUpcaster | undefined {
+  return (error as { details?: { missingUpcaster?: MissingUpcaster } } | undefined)?.details?.missingUpcaster;
 }
 
 /** A date or a map would come back from a store as something else than its type says. */

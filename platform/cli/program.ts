@@ -4,6 +4,7 @@ import { Command, CommanderError, Help, Option } from 'commander';
 import { asyncApi } from './commands/asyncapi.ts';
 import { call } from './commands/call.ts';
 import { completion } from './commands/completion.ts';
+import { contracts } from './commands/contracts/contracts.ts';
 import { deadLetters } from './commands/dead-letters.ts';
 import { events } from './commands/events.ts';
 import { ledger } from './commands/ledger.ts';
@@ -39,6 +40,7 @@ const commands: ((program: Command, context: CommandContext, extension: Extensio
   parked,
   events,
   ledger,
+  contracts,
   logLevel,
   token,
   asyncApi,

@@ -1,8 +1,8 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import type { LoadedSystem } from '@tradewind/declaration/system/load.ts';
 import type { PlatformTarget } from './target.ts';
-import type { CommandContext } from './terminal.ts';
+import { UserError, type CommandContext } from './terminal.ts';
 
 const ENDINGS = ['ts', 'mts', 'js', 'mjs'];
 const IMPORTS_SYSTEM = /['"](tradewind|@?tradewind\/declaration\/system\.ts)['"]/;
@@ -23,6 +23,15 @@ function findFile(folder: string, name: string, imports: RegExp): string | undef
   return ENDINGS.map((ending) => path.resolve(folder, `${name}.${ending}`)).find(
     (file) => existsSync(file) && imports.test(readFileSync(file, 'utf8')),
   );
+}
+
+/** @param given a file, or the folder that has it. @throws UserError */
+export function resolveSystemFile(given: string): string {
+  if (!statSync(given, { throwIfNoEntry: false })?.isDirectory()) return path.resolve(given);
+  const found = findSystemFile(given);
+  if (!found)
+    throw new UserError(`the folder ${given} has no system.ts that imports tradewind: name the file of the system`);
+  return found;
 }
 
 /** The file of the system that a platform runs. Where the platform does not tell it, that of the current folder counts. */

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { arbitraryOf } from '@tradewind/messages/arbitrary.ts';
+import { arbitraryOf } from '@tradewind/evolution/schema/arbitrary.ts';
 import { decodeCommand, decodeEvent, encodeCommand, encodeEvent, decodeEventName, validateEvent } from './codec.ts';
 import { wireType } from '@tradewind/messages/codec.ts';
 import {

@@ -1,37 +1,9 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { arbitraryOf } from '@tradewind/messages/arbitrary.ts';
+import { arbitraryOf } from '@tradewind/evolution/schema/arbitrary.ts';
 import { decodeEvent } from './codec.ts';
-import { commandDefinitions, eventDefinitions, type EventName } from './catalogue.ts';
+import { eventDefinitions, type EventName } from './catalogue.ts';
 import { defineMessage } from '@tradewind/messages/define-message.ts';
-
-const steps = Object.entries({ ...eventDefinitions, ...commandDefinitions }).flatMap(([name, kind]) =>
-  kind.upcasters.map((upcast, index) => ({
-    name,
-    from: index + 1,
-    upcast: upcast as (data: unknown) => unknown,
-    before: kind.versions[index],
-    after: kind.versions[index + 1],
-  })),
-);
-
-test('there is at least one real second version', () => {
-  expect(steps).not.toEqual([]);
-});
-
-test.each(steps)(
-  'whatever $name of version $from allows, its upcaster turns into the next version',
-  ({ upcast, before, after }) => {
-    fc.assert(
-      fc.property(arbitraryOf(before!), (data) => {
-        const copy = structuredClone(data);
-        expect(after!.safeParse(upcast(data)).error).toBeUndefined();
-        expect(data).toEqual(copy);
-      }),
-      { numRuns: 100 },
-    );
-  },
-);
 
 const old = (Object.keys(eventDefinitions) as EventName[]).flatMap((name) =>
   eventDefinitions[name].versions.map((schema, index) => ({ name, version: index + 1, schema })),

@@ -1,6 +1,6 @@
-import { sortKeys } from '../format-json.ts';
-import { inlineReferences, mapMembers } from '../json-schema.ts';
-import { isObject, objectsIn, type DirectedSchema, type Json, type JsonObject } from '../surface.ts';
+import { sortKeys, mapMembers, isObject, type Json, type JsonObject } from '@tradewind/evolution/json.ts';
+import { inlineReferences } from '../json-schema.ts';
+import { objectsIn, type DirectedSchema } from '../surface.ts';
 
 type Direction = 'sent' | 'received';
 

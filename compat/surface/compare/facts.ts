@@ -1,5 +1,5 @@
-import { sortKeys } from '../format-json.ts';
-import type { Difference, Fact, Facts, Json } from '../surface.ts';
+import { sortKeys, type Json } from '@tradewind/evolution/json.ts';
+import type { Difference, Fact, Facts } from '../surface.ts';
 
 /** Lists that may grow, with the word for one of their members. */
 const GROWING: Record<string, string> = {

@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
-import type { JsonObject } from '../surface.ts';
+import type { JsonObject } from '@tradewind/evolution/json.ts';
 import type { Finding } from './differ-findings.ts';
 
 const OASDIFF = path.join(import.meta.dirname, '../../node_modules/.bin/oasdiff');

@@ -1,4 +1,5 @@
-import { kinds, type Break, type Difference, type JsonObject, type Part, type Surface } from '../surface.ts';
+import type { JsonObject } from '@tradewind/evolution/json.ts';
+import { kinds, type Break, type Difference, type Part, type Surface } from '../surface.ts';
 import { describeInSchema, isBreaking, type Finding } from './differ-findings.ts';
 import { prepareDocument, wrapSchemas } from './differ-input.ts';
 import { compareFacts } from './facts.ts';

@@ -1,6 +1,7 @@
+import type { JsonObject } from '@tradewind/evolution/json.ts';
 import { runOasdiff } from '../compare/oasdiff.ts';
 import { findBreaks } from '../compare/surfaces.ts';
-import type { JsonObject, Surface } from '../surface.ts';
+import type { Surface } from '../surface.ts';
 
 const text = { type: 'string' };
 const open = (properties: JsonObject, ...required: string[]) => ({ type: 'object', properties, required });

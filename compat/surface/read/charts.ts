@@ -1,8 +1,9 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { parse } from 'yaml';
-import { withoutProse } from '../json-schema.ts';
-import { isObject, type DirectedSchema, type Facts, type Json, type JsonObject, type Part } from '../surface.ts';
+import { isObject, type Json, type JsonObject } from '@tradewind/evolution/json.ts';
+import { withoutProse } from '@tradewind/evolution/schema/prose.ts';
+import type { DirectedSchema, Facts, Part } from '../surface.ts';
 import type { Tree } from '../tree/tree.ts';
 
 /** What each chart accepts by its schema, and each value of its values.yaml with its default. */

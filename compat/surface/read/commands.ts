@@ -1,8 +1,9 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
+import type { Json } from '@tradewind/evolution/json.ts';
 import type { ProbedCommand, ProbedOption } from '../probes/commander.ts';
 import { withProbe } from '../probes/probe.ts';
-import type { Fact, Facts, Json } from '../surface.ts';
+import type { Fact, Facts } from '../surface.ts';
 import type { Tree } from '../tree/tree.ts';
 
 /** The program that npm installs as `tradewind`. */

@@ -1,6 +1,7 @@
 import { parse } from 'yaml';
-import { withoutProse } from '../json-schema.ts';
-import { isObject, objectsIn, type DirectedSchema, type Facts, type JsonObject, type Part } from '../surface.ts';
+import { isObject, type JsonObject } from '@tradewind/evolution/json.ts';
+import { withoutProse } from '@tradewind/evolution/schema/prose.ts';
+import { objectsIn, type DirectedSchema, type Facts, type Part } from '../surface.ts';
 import type { Tree } from '../tree/tree.ts';
 
 interface Version {

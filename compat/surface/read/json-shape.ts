@@ -1,4 +1,5 @@
-import { isObject, type Facts, type Json } from '../surface.ts';
+import { isObject, type Json } from '@tradewind/evolution/json.ts';
+import type { Facts } from '../surface.ts';
 
 /**
  * The shape of what a command printed: one JSON value, or one on each line. Each place, such as `.lines[].quantity`,

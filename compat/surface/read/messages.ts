@@ -1,6 +1,7 @@
 import path from 'node:path';
-import { withoutProse } from '../json-schema.ts';
-import { isObject, objectsIn, type Facts, type Json, type JsonObject, type Part } from '../surface.ts';
+import { isObject, type Json, type JsonObject } from '@tradewind/evolution/json.ts';
+import { withoutProse } from '@tradewind/evolution/schema/prose.ts';
+import { objectsIn, type Facts, type Part } from '../surface.ts';
 import type { Tree } from '../tree/tree.ts';
 
 /** Messages go both ways: programs read today's, and today's services read what was written or sent before. */

@@ -1,7 +1,8 @@
-import { withoutProse } from '../json-schema.ts';
+import type { JsonObject } from '@tradewind/evolution/json.ts';
+import { withoutProse } from '@tradewind/evolution/schema/prose.ts';
 import type { RunningPlatform } from '../running/platform.ts';
 import type { RunningProcess } from '../running/processes.ts';
-import { objectsIn, type Fact, type JsonObject, type Part } from '../surface.ts';
+import { objectsIn, type Fact, type Part } from '../surface.ts';
 import { poll } from '../tree/poll.ts';
 
 /** The public document as the gateway serves it, and of each service the operations that are not in that one. */

@@ -1,6 +1,7 @@
+import type { Json } from '@tradewind/evolution/json.ts';
 import { findCommandLine } from '../read/commands.ts';
 import { describeShape } from '../read/json-shape.ts';
-import type { Facts, Json } from '../surface.ts';
+import type { Facts } from '../surface.ts';
 import type { Ended, Tree } from '../tree/tree.ts';
 import type { RunningPlatform } from './platform.ts';
 

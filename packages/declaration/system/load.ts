@@ -16,6 +16,21 @@ export interface LoadedSystem extends System {
 export async function loadSystem(given: string): Promise<LoadedSystem> {
   const file = path.resolve(given);
   const declaration = await loadDefault<SystemDeclaration>(file, 'system');
+  const { services, serviceFiles } = await loadListed(file, declaration);
+  return { ...assembleSystem(declaration, services), ...locateConsolePages(file, declaration), file, serviceFiles };
+}
+
+/**
+ * Loads the services of a system, or the one that a file declares. They need not fit together, and their partners may be absent.
+ * @throws as `loadSystem`
+ */
+export async function loadServices(file: string): Promise<{ kind: 'system' | 'service'; services: DeclaredService[] }> {
+  const declared = await loadDefault<SystemDeclaration | DeclaredService>(file, 'system', 'service');
+  const { services } = declared.kind === 'system' ? await loadListed(file, declared) : { services: [declared] };
+  return { kind: declared.kind, services };
+}
+
+async function loadListed(file: string, declaration: SystemDeclaration) {
   const services: DeclaredService[] = [];
   const serviceFiles = new Map<string, string>();
   for (const each of declaration.services) {
@@ -29,7 +44,7 @@ export async function loadSystem(given: string): Promise<LoadedSystem> {
     services.push(declared);
     serviceFiles.set(declared.name, its);
   }
-  return { ...assembleSystem(declaration, services), ...locateConsolePages(file, declaration), file, serviceFiles };
+  return { services, serviceFiles };
 }
 
 /** Makes the path of the system's own pages absolute. */

@@ -1,8 +1,7 @@
 import type { Command } from 'commander';
 import { addCommand } from '../command-help.ts';
-import { findSystemFile } from '../system-file.ts';
+import { findSystemFile, resolveSystemFile } from '../system-file.ts';
 import type { CommandContext } from '../terminal.ts';
-import { resolveSystemFile } from './start.ts';
 
 /** `tradewind asyncapi`: prints the AsyncAPI document of a system, which need not run. */
 export function asyncApi(program: Command, context: CommandContext): void {

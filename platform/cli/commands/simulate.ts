@@ -5,10 +5,9 @@ import { createProgress } from '@tradewind/client/progress.ts';
 import { Option, type Command } from 'commander';
 import { addCommand } from '../command-help.ts';
 import { shellQuote } from '../completion/shell-quote.ts';
-import { findSystemFile } from '../system-file.ts';
+import { findSystemFile, resolveSystemFile } from '../system-file.ts';
 import { UserError, writeResult, type CommandContext } from '../terminal.ts';
 import { wholeNumberParser } from '../whole-number.ts';
-import { resolveSystemFile } from './start.ts';
 
 interface Options {
   seeds: number;

@@ -1,9 +1,7 @@
 import { once } from 'node:events';
-import { statSync } from 'node:fs';
-import path from 'node:path';
 import { Option, type Command } from 'commander';
 import { addCommand } from '../command-help.ts';
-import { findSystemFile } from '../system-file.ts';
+import { findSystemFile, resolveSystemFile } from '../system-file.ts';
 import { UserError, writeResult, type CommandContext } from '../terminal.ts';
 import { wholeNumberParser } from '../whole-number.ts';
 
@@ -49,15 +47,6 @@ export function start(program: Command, context: CommandContext): void {
         },
       });
     });
-}
-
-/** @param given a file, or the folder that has it. @throws UserError */
-export function resolveSystemFile(given: string): string {
-  if (!statSync(given, { throwIfNoEntry: false })?.isDirectory()) return path.resolve(given);
-  const found = findSystemFile(given);
-  if (!found)
-    throw new UserError(`the folder ${given} has no system.ts that imports tradewind: name the file of the system`);
-  return found;
 }
 
 export function portOption(): Option {

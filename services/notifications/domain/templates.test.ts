@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { arbitraryOf } from '@tradewind/messages/arbitrary.ts';
+import { arbitraryOf } from '@tradewind/evolution/schema/arbitrary.ts';
 import { commandDefinitions } from '@tradewind/contracts/catalogue.ts';
 import { cancelReason } from '@tradewind/contracts/saga-events.ts';
 import fc from 'fast-check';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { arbitraryOf } from '@tradewind/messages/arbitrary.ts';
+import { arbitraryOf } from '@tradewind/evolution/schema/arbitrary.ts';
 import { eventDefinitions, type DomainEvent, type EventName } from '@tradewind/contracts/catalogue.ts';
 import fc from 'fast-check';
 import { streamKindByEvent } from './order-stream.ts';

@@ -1,4 +1,18 @@
-import { isObject, type Json } from './surface.ts';
+export type Json = string | number | boolean | null | Json[] | JsonObject;
+export interface JsonObject {
+  [name: string]: Json | undefined;
+}
+
+export function isObject(value: Json | undefined): value is JsonObject {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+export function mapMembers(
+  object: JsonObject,
+  map: (member: Json | undefined, name: string) => Json | undefined,
+): JsonObject {
+  return Object.fromEntries(Object.entries(object).map(([name, member]) => [name, map(member, name)]));
+}
 
 const WIDTH = 200;
 

@@ -1,0 +1,95 @@
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import type { MissingUpcaster } from '@tradewind/messages/contract.ts';
+import { judgeChanges } from './changes.ts';
+import type { Finding } from './finding.ts';
+import { planDeployment, precedencesOf, type Precedence } from './order.ts';
+import { labelOf, partiesOf, servicesThat, type Parties } from './parties.ts';
+import { keyOf, keyOfMessage, messagesKnownTo, recordOf, type ServiceRecord } from './record.ts';
+import { tryUpcasters } from './upcasters.ts';
+
+export interface Report {
+  verdict: 'compatible' | 'breaking' | 'unknown';
+  /** The gravest first. */
+  findings: Finding[];
+  /** Services in the order of their deployment; those of one stage in any order. Empty if the order does not matter. */
+  stages: string[][];
+  precedences: Precedence[];
+}
+
+const LEVELS: Finding['level'][] = ['break', 'unknown', 'safe', 'note'];
+
+/**
+ * Judges services as they are declared now against the records of what is deployed. A recorded service that is not given
+ * is taken to stay as it is, unless it is named in `removed`.
+ */
+export function checkContracts(
+  services: readonly DeclaredService[],
+  recorded: ServiceRecord[],
+  removed: string[] = [],
+): Report {
+  const gone = removed.map((service): ServiceRecord => ({ format: 1, service, messages: [] }));
+  const everything = partiesOf({ current: [...services.map(recordOf), ...gone], recorded });
+  const precedences = precedencesOf(everything);
+  const { stages, breaks } = planDeployment(precedences);
+  const findings = merge([
+    ...everything.flatMap((parties) => judgeChanges(parties, everything)),
+    ...judgeUpcasters(services, everything),
+    ...breaks,
+    ...everything.flatMap(noteCode),
+  ]);
+  const has = (level: Finding['level']) => findings.some((each) => each.level === level);
+  return {
+    verdict: has('break') ? 'breaking' : has('unknown') ? 'unknown' : 'compatible',
+    findings,
+    stages,
+    precedences,
+  };
+}
+
+/** The report on contracts that cannot even be loaded, because a version lacks its upcaster. */
+export function reportMissingUpcaster({ service, name, version }: MissingUpcaster, recorded: ServiceRecord[]): Report {
+  const message = labelOf({ owner: service, name });
+  const parties = partiesOf({ current: [], recorded }).find((each) => labelOf(each.message) === message);
+  const finding: Finding = {
+    level: 'break',
+    code: 'upcaster-missing',
+    message,
+    version,
+    detail: `The version has no upcaster from version ${version - 1}.`,
+    services: parties ? servicesThat('reads', parties).sort() : [service],
+    cure: 'Give .next(schema, upcaster) its second argument.',
+  };
+  return { verdict: 'breaking', findings: [finding], stages: [], precedences: [] };
+}
+
+function judgeUpcasters(services: readonly DeclaredService[], everything: Parties[]): Finding[] {
+  const byKey = new Map(everything.map((parties) => [keyOf(parties.message), parties]));
+  return [...new Set(services.flatMap(messagesKnownTo))].flatMap((message) => {
+    const parties = byKey.get(keyOfMessage(message));
+    if (!parties) return [];
+    const common = { message: labelOf(parties.message), services: servicesThat('reads', parties) };
+    return tryUpcasters(message.definition).map((outcome) => ({ ...outcome, ...common }));
+  });
+}
+
+function noteCode({ message, owner }: Parties): Finding[] {
+  if (!owner.checked) return [];
+  const detail = 'It has code, such as a refinement. The check does not see a change in what that code uses.';
+  return (owner.after?.versions ?? []).flatMap((schema, index): Finding[] =>
+    JSON.stringify(schema).includes('"x-code"')
+      ? [{ level: 'note', code: 'code-unjudged', message: labelOf(message), version: index + 1, detail, services: [] }]
+      : [],
+  );
+}
+
+/** One edit shows in both directions and beside each copy of its contract, but is reported once. */
+function merge(findings: Finding[]): Finding[] {
+  const merged = new Map<string, Finding>();
+  for (const finding of findings) {
+    const key = JSON.stringify([finding.message, finding.version, finding.detail]);
+    const first = merged.get(key) ?? finding;
+    merged.set(key, { ...first, services: [...new Set([...first.services, ...finding.services])].sort() });
+  }
+  const rank = ({ level, message }: Finding) => `${LEVELS.indexOf(level)} ${message}`;
+  return [...merged.values()].sort((a, b) => rank(a).localeCompare(rank(b), 'en'));
+}

@@ -1,0 +1,44 @@
+/** One thing that the check has to say about a message. */
+export interface Finding {
+  /** `unknown`: something has changed, and the check cannot judge it. A `note` names a limit of the check, and fails nothing. */
+  level: 'break' | 'unknown' | 'safe' | 'note';
+  code: FindingCode;
+  /** Such as `rooms.Held`. */
+  message: string;
+  version?: number;
+  /** A path such as `lines[].price`. Absent for the message as a whole. */
+  field?: string;
+  /** What happened, as a sentence. */
+  detail: string;
+  /** The services that it breaks, or may break. */
+  services: string[];
+  cure?: string;
+}
+
+export type FindingCode =
+  | 'field-gone'
+  | 'field-required'
+  | 'field-optional'
+  | 'field-refused'
+  | 'type-narrowed'
+  | 'type-widened'
+  | 'schema-unjudged'
+  | 'message-gone'
+  | 'message-renamed'
+  | 'message-unknown'
+  | 'route-changed'
+  | 'version-dropped'
+  | 'version-unknown'
+  | 'upcaster-missing'
+  | 'upcaster-fails'
+  | 'upcaster-untried'
+  | 'no-order'
+  | 'message-added'
+  | 'version-added'
+  | 'version-edited'
+  | 'code-unjudged';
+
+/** `a`, `a and b`, `a, b and c`. */
+export function listOf(names: string[]): string {
+  return names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
+}

@@ -1,0 +1,94 @@
+import { listOf, type Finding } from './finding.ts';
+import { labelOf, type Parties, type Party } from './parties.ts';
+
+/** One service must be deployed before another. */
+export interface Precedence {
+  first: string;
+  then: string;
+  message: string;
+  why: string;
+}
+
+/** Whoever takes a message comes before whoever makes it: the readers of an event, but the owner of a command. */
+export function precedencesOf(everything: Parties[]): Precedence[] {
+  return everything.flatMap((parties) => {
+    const { message, all } = parties;
+    return all.flatMap((writer) => {
+      const version = writer.after?.writes ? writer.after.versions.length : 0;
+      if (version <= (writer.before?.writes ? writer.before.versions.length : 0)) return [];
+      const what = version > 1 ? `version ${version} of ${labelOf(message)}` : labelOf(message);
+      const [takes, makes] = message.kind === 'event' ? ['read', 'publishes'] : ['handle', 'sends'];
+      return all
+        .filter((reader) => reader !== writer && mustPrepare(reader, { writer, version, parties, everything }))
+        .map(({ service }) => ({
+          first: service,
+          then: writer.service,
+          message: labelOf(message),
+          why: `${service} must ${takes} ${what} before ${writer.service} ${makes} it.`,
+        }));
+    });
+  });
+}
+
+interface NewWriting {
+  writer: Party;
+  version: number;
+  parties: Parties;
+  everything: Parties[];
+}
+
+function mustPrepare(reader: Party, writing: NewWriting): boolean {
+  const { before, after } = reader;
+  const { message, owner } = writing.parties;
+  if (before?.reads) return before.versions.length < writing.version;
+  // An owner whose record lacks a command has yet to get it.
+  if (message.kind === 'command') return after ? after.reads : reader === owner;
+  // A reader that runs already would skip a new event for good. A new service reads the log from its beginning.
+  return after !== undefined && reader.deployed && !writing.writer.before && !isOnlyAskedLater(reader, writing);
+}
+
+/** An answer to commands that the reader does not send yet cannot come before the reader is deployed. */
+function isOnlyAskedLater({ service, after }: Party, { everything }: NewWriting): boolean {
+  const isSent = (type: string) =>
+    everything.some(({ all }) =>
+      all.some((each) => each.service === service && each.before?.writes && each.before.type === type),
+    );
+  return after?.answers !== undefined && !after.answers.some(isSent);
+}
+
+/**
+ * Sorts the services that have a precedence into stages. The services of one stage can be deployed in any order.
+ * @returns with `breaks` for the precedences that go in a circle; there are no stages then.
+ */
+export function planDeployment(precedences: Precedence[]): { stages: string[][]; breaks: Finding[] } {
+  const stages: string[][] = [];
+  let waiting = [...new Set(precedences.flatMap(({ first, then }) => [first, then]))].sort();
+  while (waiting.length > 0) {
+    const blocked = new Set(precedences.filter(({ first }) => waiting.includes(first)).map(({ then }) => then));
+    const ready = waiting.filter((service) => !blocked.has(service));
+    if (ready.length === 0) return { stages: [], breaks: findCircles(precedences) };
+    stages.push(ready);
+    waiting = waiting.filter((service) => blocked.has(service));
+  }
+  return { stages, breaks: [] };
+}
+
+function findCircles(precedences: Precedence[]): Finding[] {
+  const leadsBack = ({ first, then }: Precedence): boolean => {
+    const reached = new Set([then]);
+    for (const service of reached) for (const each of precedences) if (each.first === service) reached.add(each.then);
+    return reached.has(first);
+  };
+  const circular = precedences.filter(leadsBack);
+  return circular.map(({ first, then, message, why }) => {
+    const opposed = new Set(circular.filter((each) => each.then === first).map((each) => each.message));
+    return {
+      level: 'break',
+      code: 'no-order',
+      message,
+      detail: `No order of deployment is safe. ${why} But ${first} must wait because of ${listOf([...opposed])}.`,
+      services: [first, then],
+      cure: 'Make two releases, each with the changes of one direction, such as the commands first and then the events.',
+    };
+  });
+}

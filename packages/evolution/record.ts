@@ -1,0 +1,79 @@
+import { hasOwnQueue, type DeclaredService } from '@tradewind/declaration/service.ts';
+import type { CommandType, EventType } from '@tradewind/messages/contract.ts';
+import { z } from 'zod';
+import { isObject, type Json } from './json.ts';
+import { describeSchema, type Schema } from './schema/describe.ts';
+
+/** The runtime's own events. Their compatibility is Tradewind's concern. */
+const ENGINE = 'engine';
+
+const messageRecord = z.object({
+  /** The service in whose contract the message is. */
+  owner: z.string(),
+  name: z.string(),
+  kind: z.enum(['event', 'command']),
+  /** The wire type without its version. */
+  type: z.string(),
+  /** For a command: its queue, or its exchange if it has one of its own. */
+  route: z.string().optional(),
+  /** Whether the service publishes the event, or sends the command. */
+  writes: z.boolean(),
+  /** Whether the service reads the event, or handles the command. */
+  reads: z.boolean(),
+  /** For an event that a saga awaits: the wire types of the commands that it answers. */
+  answers: z.array(z.string()).optional(),
+  versions: z.array(z.custom<Schema>((value) => isObject(value as Json), 'must be a JSON Schema')).min(1),
+});
+
+/** What one release of a service knows of messages: its own, and its copies of those that it uses. */
+export const serviceRecord = z.object({ format: z.literal(1), service: z.string(), messages: z.array(messageRecord) });
+
+export type MessageRecord = z.infer<typeof messageRecord>;
+export type ServiceRecord = z.infer<typeof serviceRecord>;
+type Message = EventType | CommandType;
+
+export function recordOf(declared: DeclaredService): ServiceRecord {
+  const { name: service, needs } = declared;
+  const messages = messagesKnownTo(declared).map((message): MessageRecord => {
+    const { service: owner, type: name, kind, definition } = message;
+    const isAmong = (list: readonly Message[]) => list.some((each) => keyOfMessage(each) === keyOfMessage(message));
+    // The owner of an event reads it from its own store.
+    const ownsEvent = kind === 'event' && owner === service;
+    const answers = needs.awaits
+      .filter(({ answer }) => isAmong([answer]))
+      .map(({ command }) => command.definition.type);
+    return {
+      owner,
+      name,
+      kind,
+      type: definition.type,
+      ...(message.kind === 'command' && { route: routeOf(message) }),
+      writes: ownsEvent || isAmong(needs.sends),
+      reads: ownsEvent || isAmong([...needs.reads, ...needs.handles]),
+      ...(answers.length > 0 && { answers: [...new Set(answers)].sort() }),
+      versions: definition.versions.map(describeSchema),
+    };
+  });
+  return { format: 1, service, messages: messages.sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1)) };
+}
+
+/** The messages of a service's contract, and those of other contracts that it reads, sends or handles. */
+export function messagesKnownTo({ contract, needs }: DeclaredService): Message[] {
+  const own = [...Object.values(contract.commands), ...Object.values(contract.events)];
+  const all = [...needs.reads, ...needs.sends, ...needs.handles, ...own].filter(({ service }) => service !== ENGINE);
+  return [...new Map(all.map((each) => [keyOfMessage(each), each])).values()];
+}
+
+/** What identifies a message on the wire. Its name in the code does not. */
+export function keyOf({ owner, kind, type }: Pick<MessageRecord, 'owner' | 'kind' | 'type'>): string {
+  return `${owner} ${kind} ${type}`;
+}
+
+export function keyOfMessage({ service, kind, definition }: Message): string {
+  return keyOf({ owner: service, kind, type: definition.type });
+}
+
+function routeOf(command: CommandType): string {
+  const { queue, exchange } = command;
+  return hasOwnQueue(command) ? `the queue ${queue}` : `the ${exchange.kind} exchange ${exchange.name}`;
+}

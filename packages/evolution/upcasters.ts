@@ -1,0 +1,62 @@
+import type { MessageDefinition } from '@tradewind/messages/define-message.ts';
+import fc from 'fast-check';
+import type { z } from 'zod';
+import type { Finding } from './finding.ts';
+import { candidatesOf } from './schema/arbitrary.ts';
+
+const SAMPLES = 500;
+/** The seed is fixed, so that the same contracts always get the same verdict. */
+const SEED = 1;
+const MAX_SHOWN = 300;
+
+type Outcome = Omit<Finding, 'message' | 'services'>;
+
+/** Runs each upcaster of a message on samples of the version before it, and parses the results by the version after it. */
+export function tryUpcasters({ versions, upcasters }: MessageDefinition): Outcome[] {
+  return upcasters.flatMap((upcast, index): Outcome[] => {
+    const [from, to, version] = [versions[index], versions[index + 1], index + 2];
+    if (!from || !to) return [];
+    const samples = samplesOf(from);
+    if (samples.length === 0) {
+      const detail = `The upcaster was not tried: the check cannot make data that version ${version - 1} accepts.`;
+      return [{ level: 'note', code: 'upcaster-untried', version, detail }];
+    }
+    for (const sample of samples) {
+      const fault = findFault(() => upcast(JSON.parse(sample) as never), to);
+      if (!fault) continue;
+      const detail = `The upcaster ${fault.problem}, given ${sample.length > MAX_SHOWN ? `${sample.slice(0, MAX_SHOWN)}…` : sample}.`;
+      const cure = `It must turn everything that version ${version - 1} allows into version ${version}.`;
+      return [
+        { level: 'break', code: 'upcaster-fails', version, ...(fault.field && { field: fault.field }), detail, cure },
+      ];
+    }
+    return [];
+  });
+}
+
+/** Messages as a writer would store them, the shortest first. */
+function samplesOf(schema: z.ZodType): string[] {
+  try {
+    return fc
+      .sample(candidatesOf(schema), { seed: SEED, numRuns: SAMPLES })
+      .map((candidate) => schema.safeParse(candidate))
+      .flatMap(({ success, data }) => (success ? [JSON.stringify(data)] : []))
+      .sort((a, b) => a.length - b.length);
+  } catch {
+    return [];
+  }
+}
+
+function findFault(upcast: () => unknown, schema: z.ZodType): { problem: string; field?: string } | undefined {
+  try {
+    const [issue] = schema.safeParse(upcast()).error?.issues ?? [];
+    if (!issue) return undefined;
+    const field = issue.path
+      .map((step) => (typeof step === 'number' ? '[]' : `.${String(step)}`))
+      .join('')
+      .replace(/^\./, '');
+    return { problem: `returns ${field ? `a field ${field}` : 'data'} that does not fit (${issue.message})`, field };
+  } catch (error) {
+    return { problem: `throws ${JSON.stringify(String(error))}` };
+  }
+}

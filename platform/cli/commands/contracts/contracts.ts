@@ -1,0 +1,67 @@
+import type { Report } from '@tradewind/evolution/check.ts';
+import { Option, type Command } from 'commander';
+import { addCommand, addCommandGroup } from '../../command-help.ts';
+import { writeResult, type CommandContext } from '../../terminal.ts';
+import { formatReport } from './format-report.ts';
+
+interface Options {
+  records?: string;
+  force?: true;
+  json?: true;
+}
+
+const EXIT_CODES: Record<Report['verdict'], number> = { compatible: 0, breaking: 1, unknown: 3 };
+const THE_FILE = 'The file declares a system or one service; the default is ./system.ts. No platform has to run.';
+
+/** `tradewind contracts` */
+export function contracts(program: Command, context: CommandContext): void {
+  const group = addCommandGroup(program, 'contracts', {
+    summary: 'find changes of commands and events that would break a deployed service',
+    examples: ['contracts record', 'contracts check'],
+  });
+  // That module takes a while: not for a line of help.
+  const load = () => import('./judge.ts');
+
+  addCommand(group, 'check [file]', {
+    summary: 'compare the contracts with their records, and say which service to deploy first',
+    description: `Compares the commands and events with the records of what is deployed. It names each change that would break a reader or a sender, and says which service to deploy first. ${THE_FILE}`,
+    examples: ['contracts check', 'contracts check rooms.ts --json'],
+    exits: {
+      0: 'the contracts are compatible, in the order of deployment that is shown',
+      1: 'a change would break a service',
+      3: 'no break was found, but a change could not be judged',
+    },
+  })
+    .addOption(recordsOption())
+    .action(async (file: string | undefined, { records, json }: Options) => {
+      const report = await (await load()).checkFile(file, records);
+      context.exit(EXIT_CODES[report.verdict]);
+      writeResult(context, json, report, () => formatReport(report));
+    });
+
+  addCommand(group, 'record [file]', {
+    summary: 'record the contracts as they are deployed',
+    description: `Writes a record of each service's messages, for \`contracts check\` to compare with. Run it when you deploy, and commit the records. ${THE_FILE}`,
+    examples: ['contracts record', 'contracts record rooms.ts', 'contracts record --force'],
+    exits: {
+      0: 'the records are up to date',
+      1: 'nothing was recorded, since a change would break a service',
+      3: 'nothing was recorded, since a change could not be judged',
+    },
+  })
+    .addOption(recordsOption())
+    .option('--force', 'also record changes that break a service, or could not be judged')
+    .action(async (file: string | undefined, { records, force, json }: Options) => {
+      const { report, changed } = await (await load()).recordFile(file, records, force);
+      if (!changed) context.exit(EXIT_CODES[report.verdict]);
+      writeResult(context, json, { ...report, recorded: changed !== undefined, changed: changed ?? [] }, () =>
+        changed
+          ? changed.map((each) => `Updated ${each}`).join('\n') || 'The records are up to date.'
+          : `${formatReport(report)}\nNothing was recorded. If you know that this does no harm, add --force.`,
+      );
+    });
+}
+
+function recordsOption(): Option {
+  return new Option('--records <folder>', 'folder of the records (default: recorded-contracts, beside the file)');
+}

@@ -1,0 +1,70 @@
+import path from 'node:path';
+import { describeFault } from '@tradewind/access/describe-fault.ts';
+import { noteImport } from '@tradewind/access/user-modules.ts';
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import { loadServices } from '@tradewind/declaration/system/load.ts';
+import { checkContracts, reportMissingUpcaster, type Report } from '@tradewind/evolution/check.ts';
+import { recordOf } from '@tradewind/evolution/record.ts';
+import { missingUpcasterOf } from '@tradewind/messages/contract.ts';
+import { resolveSystemFile } from '../../system-file.ts';
+import { UserError } from '../../terminal.ts';
+import { RecordFolder } from './record-folder.ts';
+
+interface Judged {
+  report: Report;
+  folder: RecordFolder;
+  services: DeclaredService[];
+  /** Services that have a record, but are no longer in the system. */
+  removed: string[];
+}
+
+/** @throws UserError */
+export async function checkFile(given: string | undefined, records: string | undefined): Promise<Report> {
+  const { report, folder, services } = await judge(given, records);
+  // A wrong path must not pass as a system in which everything is new.
+  if (services.length > 0 && folder.own.length + folder.others.length === 0)
+    throw new UserError(
+      `${folder.path} has no records: run \`tradewind contracts record\` on the code that is deployed`,
+    );
+  return report;
+}
+
+/** @returns the files that were written or removed; none at all if the report forbids it. @throws UserError */
+export async function recordFile(
+  given: string | undefined,
+  records: string | undefined,
+  force = false,
+): Promise<{ report: Report; changed?: string[] }> {
+  const { report, folder, services, removed } = await judge(given, records);
+  if (services.length === 0 && force)
+    throw new UserError(`${report.findings[0]?.message} needs an upcaster, also with --force`);
+  // What is recorded first is deployed already, so an order of deployment has no bearing on it.
+  const isFirst =
+    folder.own.length === 0 && report.findings.every(({ level, code }) => level !== 'break' || code === 'no-order');
+  if (report.verdict !== 'compatible' && !force && !isFirst) return { report };
+  return {
+    report,
+    changed: [
+      ...services.flatMap((each) => folder.write(recordOf(each))),
+      ...removed.map((each) => folder.remove(each)),
+    ],
+  };
+}
+
+async function judge(given: string | undefined, records: string | undefined): Promise<Judged> {
+  const file = resolveSystemFile(given ?? '.');
+  const folder = new RecordFolder(records ?? path.relative('.', path.join(path.dirname(file), 'recorded-contracts')));
+  const recorded = [...folder.own, ...folder.others];
+  noteImport(file);
+  try {
+    const { kind, services } = await loadServices(file);
+    const isDeclared = (name: string) => services.some((each) => each.name === name);
+    const removed =
+      kind === 'system' ? folder.own.map(({ service }) => service).filter((name) => !isDeclared(name)) : [];
+    return { report: checkContracts(services, recorded, removed), folder, services, removed };
+  } catch (cause) {
+    const missing = missingUpcasterOf(cause);
+    if (!missing) throw new UserError(describeFault(cause), { cause });
+    return { report: reportMissingUpcaster(missing, recorded), folder, services: [], removed: [] };
+  }
+}
