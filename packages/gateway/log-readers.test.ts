@@ -67,7 +67,7 @@ beforeEach(async () => {
 });
 afterEach(() => bed.stop());
 
-async function request(line: string, caller: string, more: { body?: object; signal?: AbortSignal } = {}) {
+async function request(line: string, caller: string, more: { body?: object; signal?: AbortSignal; headers?: object } = {}) {
   const [method = '', path = ''] = line.split(' ');
   const begun = bed.clock.now();
   const { status, headers, body } = await door.handler({
@@ -77,11 +77,12 @@ async function request(line: string, caller: string, more: { body?: object; sign
       authorization: `Bearer ${caller}`,
       'content-type': 'application/json',
       'idempotency-key': bed.random.id(),
+      ...more.headers,
     },
     body: Buffer.from(JSON.stringify(more.body) ?? ''),
     ...(more.signal && { signal: more.signal }),
   });
-  const page = JSON.parse(body.toString()) as { events: { data: object }[]; nextCursor: string; code?: string };
+  const page = JSON.parse(body.toString() || '{}') as { events: { data: object }[]; nextCursor: string; code?: string };
   return { ...page, status, headers, ms: bed.clock.now() - begun };
 }
 
@@ -106,6 +107,12 @@ test('a long poll without news ends with an empty page, whose cursor leads to th
   expect([status, events, Math.round(ms / 1_000), headers['x-log-cursor']]).toEqual([200, [], 3, undefined]);
   await write('/books', 'b-1');
   expect((await poll(`cursor=${nextCursor}&wait=3`)).events).toHaveLength(1);
+});
+
+test('a long poll waits also for a browser, which sends the tag of the empty page that it has', async () => {
+  const headers = { 'if-none-match': (await poll('')).headers['etag'] };
+  bed.clock.after(2_000, () => void write('/books', 'b-1'));
+  expect((await request('GET /log/shelves?wait=30', 'listener:lena', { headers })).events).toHaveLength(1);
 });
 
 test('500 waiting readers take no place from a write, and cost the service five reads a second', async () => {

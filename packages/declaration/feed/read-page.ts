@@ -4,13 +4,16 @@ import { resume, type Offsets } from './cursor.ts';
 import { MAX_PAGE_BYTES } from './protocol.ts';
 import type { Select } from './selection.ts';
 
+/** A page ends after this many records, even if none was wanted. */
+const MAX_SCANNED = 10_000;
+
 export interface PageRequest {
   topic: string;
   from: Offsets | 'beginning' | 'end';
   select: Select;
   /** The most events to return. */
   limit: number;
-  /** The most records to look at. */
+  /** How many records to read from the log at a time. */
   scan: number;
 }
 
@@ -31,34 +34,51 @@ export async function readPage(log: Pick<Log, 'ends' | 'read'>, request: PageReq
   const { topic, from, scan } = request;
   const readEnds = async () => (await log.ends(topic)).toSorted((one, other) => one.partition - other.partition);
   const ends = await readEnds();
-  const start = Array.isArray(from)
-    ? resume(from, ends)
-    : ends.map((each) => (from === 'end' ? each.next : each.first));
-  const at = (partition: number) => start[partition] ?? 0;
-  const behind = ends.filter(({ partition, next }) => at(partition) < next);
-  const share = Math.ceil(scan / behind.length);
-  const batches = await Promise.all(behind.map(({ partition }) => log.read(topic, partition, at(partition), share)));
-  // Retention may have deleted records between the two calls.
-  if (batches.some(([first]) => first && first.offset > at(first.partition))) resume(start, await readEnds());
-  const { events, next } = fillPage(oldestFirst(batches), start, request);
-  const more = batches.some((batch) => batch.length > 0) && ends.some((end) => (next[end.partition] ?? 0) < end.next);
-  return { events, next, more };
+  const start = Array.isArray(from) ? resume(from, ends) : ends.map((each) => (from === 'end' ? each.next : each.first));
+  const page = new PageBuilder(start, request);
+  const at = (partition: number) => page.next[partition] ?? 0;
+  const findBehind = () => ends.filter(({ partition, next }) => at(partition) < next);
+  for (let behind = findBehind(); behind.length > 0 && !page.isFull; behind = findBehind()) {
+    const share = Math.ceil(scan / behind.length);
+    const batches = await Promise.all(behind.map(({ partition }) => log.read(topic, partition, at(partition), share)));
+    // Retention may have deleted records since the ends were read.
+    if (batches.some(([first]) => first && first.offset > at(first.partition))) resume(page.next, await readEnds());
+    // On Kafka the last offsets of a partition may belong to markers of transactions.
+    if (batches.every((batch) => batch.length === 0)) return { events: page.events, next: page.next, more: false };
+    for (const record of oldestFirst(batches)) page.add(record);
+  }
+  return { events: page.events, next: page.next, more: findBehind().length > 0 };
 }
 
-function fillPage(records: Iterable<LogRecord>, start: Offsets, { select, limit }: PageRequest): Omit<Page, 'more'> {
-  const page = { events: [] as string[], next: [...start] };
-  let bytes = 0;
-  for (const record of records) {
-    const event = isUnreadable(record) ? undefined : select(record.envelope);
+class PageBuilder {
+  readonly events: string[] = [];
+  readonly next: Offsets;
+  readonly #request: PageRequest;
+  #bytes = 0;
+  #scanned = 0;
+
+  constructor(start: Offsets, request: PageRequest) {
+    this.next = [...start];
+    this.#request = request;
+  }
+
+  get isFull(): boolean {
+    return this.events.length >= this.#request.limit || this.#bytes > MAX_PAGE_BYTES || this.#scanned >= MAX_SCANNED;
+  }
+
+  /** A record that does not fit is left for the next page, and so are all after it. */
+  add(record: LogRecord): void {
+    if (this.isFull) return;
+    const event = isUnreadable(record) ? undefined : this.#request.select(record.envelope);
     if (event) {
       const json = JSON.stringify(event);
-      bytes += Buffer.byteLength(json) + 1;
-      if (page.events.length === limit || (page.events.length > 0 && bytes > MAX_PAGE_BYTES)) break;
-      page.events.push(json);
+      this.#bytes += Buffer.byteLength(json) + 1;
+      if (this.events.length > 0 && this.#bytes > MAX_PAGE_BYTES) return;
+      this.events.push(json);
     }
-    page.next[record.partition] = record.offset + 1;
+    this.#scanned += 1;
+    this.next[record.partition] = record.offset + 1;
   }
-  return page;
 }
 
 /** Merges the batches by the time of appending. Each keeps its own order, even where a clock was set back. */

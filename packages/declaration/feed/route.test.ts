@@ -96,7 +96,7 @@ test('an event of an unknown type or version, or one that its upcaster fails on,
 });
 
 test('a reader of a rare type gets past what it does not want, page by page', async () => {
-  const others = Array.from({ length: 1_500 }, (_, n) => message(`${n}`, { key: 'b' }));
+  const others = Array.from({ length: 10_500 }, (_, n) => message(`${n}`, { key: 'b' }));
   const get = serve(await inMemory([...others, message('rare', { key: 'b', type: `${LENT}.v1` })]));
   const first = await get(`type=${LENT}`);
   expect(first).toMatchObject({ events: [], more: true });

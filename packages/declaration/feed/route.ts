@@ -20,7 +20,7 @@ export const feedProblems: ProblemKinds = {
   },
 };
 
-/** A reader that filters by type has more records looked at than its page can hold. */
+/** A reader that filters by type has more records read at a time than its page can hold. */
 const filteredScan = (limit: number) => Math.min(1_000, 200 + 8 * limit);
 
 const query = z.strictObject({

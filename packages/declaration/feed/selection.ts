@@ -44,8 +44,8 @@ function findTarget(wanted: string, definitions: MessageDefinition[]): Target {
   const definition = definitions.find((each) => each.type === type);
   if (definition && Number.isInteger(version) && version >= 1 && version <= definition.version)
     return { definition, version };
-  const known = definitions.map((each) => `${each.type}.v${each.version}`).join(', ');
-  throw requestInvalid([{ pointer: '/query/type', detail: `This topic has no such type. Its newest are ${known}.` }]);
+  const detail = `This topic has no such type. It has ${definitions[0]?.type}, and \`tradewind asyncapi\` lists all.`;
+  throw requestInvalid([{ pointer: '/query/type', detail }]);
 }
 
 /** An event whose upcaster throws comes as it was written, since a reader could never get past it otherwise. */
