@@ -25,7 +25,7 @@ export function platformScenario(system: SimulatedSystem): Scenario<Plan> {
   return {
     createPlan: (seed) => createPlan(seed, system),
     run: (plan, options) => runSimulation(plan, system, options),
-    shrinkRest: shrinkFurther,
+    shrinkRest: (plan, trial, breach) => shrinkFurther(plan, trial, breach, system.targets.ports),
     describe: ({ replicas }) => `replicas ${JSON.stringify(replicas)}`,
   };
 }

@@ -8,7 +8,7 @@ import { PoisonRecords } from './poison-records.ts';
 /** A fault that waits for its port call. */
 export interface ArmedFault {
   calls: number;
-  /** Name of the only operation whose calls count, such as `log.commit`. By default, all calls count. */
+  /** The only operation or dependency whose calls count, such as `log.commit` or `port:bank`. By default, all calls count. */
   operation?: string | undefined;
   effect: 'crash-before' | 'crash-after' | 'stalls';
   inject(operation: PortOperation): void;
@@ -104,9 +104,9 @@ export class ActiveFaults {
   }
 
   /** A call counts for every armed fault of the machine that waits for such calls; one that is due hits this call. */
-  #takeDueFault(machine: string, { name }: PortOperation): ArmedFault | undefined {
+  #takeDueFault(machine: string, operation: PortOperation): ArmedFault | undefined {
     const ahead = this.#armed.get(machine) ?? [];
-    for (const each of ahead) if ((each.operation ?? name) === name) each.calls -= 1;
+    for (const each of ahead) if (counts(each.operation, operation)) each.calls -= 1;
     const due = ahead.find(({ calls }) => calls <= 0);
     if (due)
       this.#armed.set(
@@ -118,11 +118,15 @@ export class ActiveFaults {
 
   #losesAnswer(operation: PortOperation): boolean {
     const losing = this.#losing.get(operation.target);
-    if (!losing || (losing.operation ?? operation.name) !== operation.name) return false;
+    if (!losing || !counts(losing.operation, operation)) return false;
     if ((losing.calls += 1) % losing.every !== 0) return false;
     if (losing.operation !== undefined) this.#losing.delete(operation.target);
     this.countInjected('lost-answers');
     losing.onLost(operation);
     return true;
   }
+}
+
+function counts(wanted: string | undefined, { name, target }: PortOperation): boolean {
+  return wanted === undefined || wanted === name || wanted === target;
 }

@@ -1,6 +1,9 @@
 import type { Fault, RebuildAction, ReplicaId } from '../plan/faults.ts';
 import { formatSpan } from '../story/format.ts';
 
+/** A lost answer is told by the call that loses it. */
+export type ToldFault = Exclude<Fault, { kind: 'lost-answers' }>;
+
 const DEPENDENCIES: Record<string, string> = {
   log: 'the log',
   tasks: 'the work queue',
@@ -41,10 +44,10 @@ export function describeOperation(name: string): string {
  * A fault as a sentence of a story, with the service that it hits if there is one.
  * @param operation the call that it hit, in words.
  */
-export function describeFault(fault: Fault, operation = 'a call'): { service?: string; text: string } {
+export function describeFault(fault: ToldFault, operation = 'a call'): { service?: string; text: string } {
   if ('replica' in fault)
     return { service: fault.replica.service, text: `${nameOf(fault.replica)} ${ofProcess(fault, operation)}` };
-  return { text: 'ms' in fault ? ofLasting(fault, operation) : ofInstant(fault) };
+  return { text: 'ms' in fault ? ofLasting(fault) : ofInstant(fault) };
 }
 
 function nameOf({ service, index }: ReplicaId): string {
@@ -72,17 +75,15 @@ function ofProcess(fault: Extract<Fault, { replica: ReplicaId }>, operation: str
   }
 }
 
-type OfDependency = Exclude<Fault, { replica: ReplicaId }>;
+type OfDependency = Exclude<ToldFault, { replica: ReplicaId }>;
 
-function ofLasting(fault: Extract<OfDependency, { ms: number }>, operation: string): string {
+function ofLasting(fault: Extract<OfDependency, { ms: number }>): string {
   const span = formatSpan(fault.ms);
   switch (fault.kind) {
     case 'outage':
       return `${DEPENDENCIES[fault.target] ?? fault.target.replace(/^(store|model):/, 'the database of ').replace('port:', '')} is down for ${span}`;
     case 'postgres-down':
       return `all databases are down for ${span}`;
-    case 'lost-answers':
-      return `${operation} takes effect, but its answer is lost: the caller gets an error`;
     case 'poison-record':
       return `${fault.group} cannot handle ${fault.as === 'bug' ? 'the events' : fault.as} of ${fault.of} for up to ${span}`;
   }

@@ -4,7 +4,7 @@ import type { Fault, ReplicaId, PoisonRecordFault } from '../plan/faults.ts';
 import type { Operators } from '../client/operators.ts';
 import type { Dependency } from '../plan/targets.ts';
 import { faultSource } from '../runtime/trace.ts';
-import { describeFault, describeOperation } from './describe-fault.ts';
+import { describeFault, describeOperation, type ToldFault } from './describe-fault.ts';
 import { expireGroupLeases, presumeDead } from './presumed-dead.ts';
 import type { Replica } from '../runtime/replica.ts';
 import type { Supervisor } from '../runtime/supervisor.ts';
@@ -31,9 +31,13 @@ export function injectFault(fault: Fault, means: FaultContext): void {
 }
 
 /** @param operation the port call that the fault hit, if it waited for one. */
-function tell({ trace, hits }: Simulation, fault: Fault, operation?: string): void {
-  if (operation !== undefined) hits.set(fault, (hits.get(fault) ?? new Set<string>()).add(operation));
-  trace.tell(() => ({ kind: 'fault', ...describeFault(fault, operation && describeOperation(operation)) }));
+function tell(simulation: Simulation, fault: ToldFault, operation?: string): void {
+  if (operation !== undefined) noteHit(simulation, fault, operation);
+  simulation.trace.tell(() => ({ kind: 'fault', ...describeFault(fault, operation && describeOperation(operation)) }));
+}
+
+function noteHit({ hits }: Simulation, fault: Fault, operation: string): void {
+  hits.set(fault, (hits.get(fault) ?? new Set<string>()).add(operation));
 }
 
 function findReplica({ replicas }: Simulation, { service, index }: ReplicaId): Replica {
@@ -127,7 +131,10 @@ function injectDependencyFault(fault: DependencyFault, means: FaultContext): voi
     case 'lost-answers':
       return void scheduler.after(
         fault.ms * 1_000,
-        activeFaults.loseAnswers(fault.target, { ...fault, onLost: ({ name }) => tell(means.simulation, fault, name) }),
+        activeFaults.loseAnswers(fault.target, {
+          ...fault,
+          onLost: ({ name }) => noteHit(means.simulation, fault, name),
+        }),
       );
     case 'duplicates':
     case 'reordering':

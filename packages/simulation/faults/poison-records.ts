@@ -64,9 +64,10 @@ export class PoisonRecords {
     return { ...holder, envelope: { ...envelope, type: isNewer ? `${type}${FUTURE_VERSION}` : type } };
   }
 
-  /** @param stream of a saga, whose name ends with its id. */
+  /** @param group of a saga: its service, a dot and its name. */
   hasBug(group: string, stream: string): boolean {
-    return [...this.#now].some((each) => each.as === 'bug' && each.group === group && stream.endsWith(`-${each.of}`));
+    const isOf = ({ of }: Aim) => typeof of === 'string' && stream === `${group.slice(group.indexOf('.') + 1)}-${of}`;
+    return [...this.#now].some((each) => each.as === 'bug' && each.group === group && isOf(each));
   }
 
   /** A poison that waits for its nth record takes its aim here. Only records that the service cares for count. */

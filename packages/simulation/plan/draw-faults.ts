@@ -170,7 +170,8 @@ function drawDependencyFault(random: Random, kind: WeightedKind, targets: FaultT
   }
 }
 
-function drawTarget(random: Random, { databases, ports }: FaultTargets): Dependency {
+function drawTarget(random: Random, { databases, ports: used }: FaultTargets): Dependency {
+  const ports = used.map(({ target }) => target);
   const stores = databases.filter((name) => name.startsWith('store:'));
   const models = databases.filter((name) => name.startsWith('model:'));
   const choices = [stores, stores, LANES, LANES, models, ports, [...ports, 'http', 'tokens'] as const];
@@ -181,6 +182,22 @@ function drawTarget(random: Random, { databases, ports }: FaultTargets): Depende
       choices.filter(({ length }) => length > 0),
     ),
   );
+}
+
+/**
+ * Most mistakes of a system's own code are where it acts outside, and a fault at a random call rarely meets those few calls.
+ * So every other seed aims one at each such port: an answer is lost, or the caller crashes right after the effect.
+ */
+export function drawPortFaults(random: Random, replicas: Replicas, { ports }: FaultTargets): Fault[] {
+  return ports
+    .filter(() => chance(random, 0.5))
+    .map(({ target, service }): Fault => {
+      const [at, calls] = [oneOf(random, [0, ...BURSTS_AT_MS]), between(random, 1, 3)];
+      if (chance(random, 0.5)) return { kind: 'lost-answers', at, target, operation: target, every: calls, ms: 2_500 };
+      const replica = drawReplica(random, service, replicas);
+      const crash = { calls, operation: target, after: true, silent: false, downMs: between(random, 20, 700) };
+      return { kind: 'crash', at, replica, ...crash };
+    });
 }
 
 /** Every other seed has none. */

@@ -9,7 +9,7 @@ export interface ReplicaId {
 
 /**
  * A fault that lasts heals by itself. `calls` counts port calls from the fault's instant on, so that it can hit between
- * any two of them. Shrinking may give a fault an `operation`: then only its calls count.
+ * any two of them. With `operation`, only the calls of that operation or dependency count.
  */
 export type UntimedFault =
   /** The process ends at its nth port call, before or after the effect. Its connections break, or fall silent. */

@@ -1,7 +1,7 @@
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import type { Step } from '../driver.ts';
 import type { SimulatedSystem } from '../simulated-system.ts';
-import { drawFaults, drawPoisonRecords, drawRebuilds } from './draw-faults.ts';
+import { drawFaults, drawPoisonRecords, drawPortFaults, drawRebuilds } from './draw-faults.ts';
 import { oneOf } from './draw.ts';
 import type { Fault } from './faults.ts';
 
@@ -40,6 +40,7 @@ export function createPlan(seed: number, { targets, driver }: SimulatedSystem): 
   const faults = [
     ...drawFaults(seededRandom(`${seed}:faults`), replicas, targets),
     ...(poisonRecords ?? drawPoisonRecords(seededRandom(`${seed}:poison-records`), targets)),
+    ...drawPortFaults(seededRandom(`${seed}:ports`), replicas, targets),
     ...drawRebuilds(seededRandom(`${seed}:rebuilds`), replicas, targets),
   ];
   return {

@@ -21,7 +21,7 @@ export interface FaultTargets {
   stores: string[];
   databases: Database[];
   /** The system's own ports that lead outside of their service's database. */
-  ports: Dependency[];
+  ports: { target: Dependency; service: string }[];
   queues: string[];
   groups: { name: string; service: string; parks: boolean; ofSaga: boolean }[];
   /** Views and read models, by the path under which operators rebuild them. */
@@ -29,7 +29,6 @@ export interface FaultTargets {
 }
 
 export function faultTargetsOf({ services }: System, manifest: Manifest): FaultTargets {
-  const outside = services.flatMap(({ ports }) => ports.filter(leadsOutside));
   return {
     services: [
       ...services.map((each) => ({ name: each.name, weight: weightOf(each), hasSagas: each.parts.some(isSaga) })),
@@ -39,7 +38,9 @@ export function faultTargetsOf({ services }: System, manifest: Manifest): FaultT
     databases: manifest.services
       .filter(({ databases }) => 'DATABASE_URL' in databases)
       .map(({ name, store }) => databaseOf(name, store)),
-    ports: [...new Set(outside.map(({ name }): Dependency => `port:${name}`))],
+    ports: services.flatMap(({ name: service, ports }) =>
+      ports.filter(leadsOutside).map(({ name }) => ({ target: `port:${name}` as const, service })),
+    ),
     queues: manifest.services.flatMap(({ queues }) => queues),
     groups: services.flatMap(({ name: service, needs, parts }) =>
       needs.groups.map(({ name, parks = false }) => ({

@@ -1,4 +1,5 @@
 import type { ArmedFault, CallOutcome } from '../faults/active-faults.ts';
+import { describeOperation } from '../faults/describe-fault.ts';
 import type { PortOperation } from './port-operation.ts';
 import type { SimulatedProcess } from './process.ts';
 
@@ -29,6 +30,7 @@ function callPort<T>(
       work().then(
         (value) =>
           answer(() => {
+            if (outcome === 'lost') tellLoss(process, operation);
             if (outcome === 'lost' || (operation.changes && activeFaults.isDown(operation.target)))
               reject(operation.unknownOutcomeError());
             else resolve(value);
@@ -83,6 +85,7 @@ export function deliver<T>(
       work().then(
         (value) => {
           if (injectAfterEffect(outcome, operation, process)) return;
+          if (outcome === 'lost') tellLoss(process, operation);
           if (outcome === 'lost' || activeFaults.isDown(operation.target)) onLostAnswer().then(resolve, reject);
           else returnAnswer(process, () => resolve(value));
         },
@@ -93,6 +96,13 @@ export function deliver<T>(
     };
     process.later(drawDelayUs(process), begin);
   });
+}
+
+function tellLoss({ environment }: SimulatedProcess, { name }: PortOperation): void {
+  environment.trace.tell(() => ({
+    kind: 'fault',
+    text: `${describeOperation(name)} takes effect, but its answer is lost: the caller gets an error`,
+  }));
 }
 
 /** A new promise each time: a shared one would keep all who ever awaited it in memory. */

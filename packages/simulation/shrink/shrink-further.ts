@@ -1,11 +1,12 @@
 import type { Breach } from '../checks/breach.ts';
 import type { Fault } from '../plan/faults.ts';
 import type { Plan } from '../plan/plan.ts';
+import type { FaultTargets } from '../plan/targets.ts';
 import type { Trial } from '../scenario.ts';
 import { minimise } from './minimise.ts';
 
 /** A fault is tried at each of the first calls of an operation that it hit. */
-const FIRST_CALLS = 6;
+const FIRST_CALLS = 4;
 const OPERATIONS_TRIED = 3;
 const TIMINGS_TRIED = 4;
 /** Longer than all steps and faults take. */
@@ -16,7 +17,12 @@ const WHOLE_RUN_MS = 8_000;
  * port call, or win a race. So each smaller plan is also tried with its faults aimed at the operations that they hit, and
  * with other latencies.
  */
-export async function shrinkFurther(broken: Plan, trial: Trial<Plan>, { invariant }: Breach): Promise<Plan> {
+export async function shrinkFurther(
+  broken: Plan,
+  trial: Trial<Plan>,
+  { invariant }: Breach,
+  ports: FaultTargets['ports'] = [],
+): Promise<Plan> {
   let plan = await fewerReplicas(broken, trial);
   let outcome = await trial(plan);
   const adopt = async (candidates: Iterable<Plan>): Promise<boolean> => {
@@ -28,10 +34,10 @@ export async function shrinkFurther(broken: Plan, trial: Trial<Plan>, { invarian
     }
     return false;
   };
-  if (plan.steps.length > 1)
-    await minimise(plan.steps, (steps) => adopt(variantsOf({ ...plan, steps }, outcome?.hits)));
+  const aims = () => plan.faults.map((fault, index) => aimsOf(fault, outcome?.hits?.[index] ?? [], ports));
   for (let index = plan.faults.length - 1; index >= 0; index -= 1)
-    await adopt(variantsOf({ ...plan, faults: plan.faults.toSpliced(index, 1) }, outcome?.hits?.toSpliced(index, 1)));
+    await adopt(variantsOf({ ...plan, faults: plan.faults.toSpliced(index, 1) }, aims().toSpliced(index, 1)));
+  await minimise(plan.steps, (steps) => adopt(variantsOf({ ...plan, steps }, aims())));
   // A visit that lacks its set-up would throw for that reason.
   if (invariant === 'visits-succeed') return plan;
   const optional = outcome?.optional ?? [];
@@ -42,13 +48,23 @@ export async function shrinkFurther(broken: Plan, trial: Trial<Plan>, { invarian
   return plan;
 }
 
-function* variantsOf(plan: Plan, hits: string[][] = []): Iterable<Plan> {
+/** A crash often hits one call while another one is under way, so it is also aimed at those that have effects. */
+function aimsOf(fault: Fault, hits: string[], ports: FaultTargets['ports']): string[] {
+  if (!('calls' in fault)) return hits.slice(0, OPERATIONS_TRIED);
+  const { service } = fault.replica;
+  const own = ports.filter((port) => port.service === service).map(({ target }) => target);
+  return [...new Set([...own, ...hits, `store:${service}.append`])];
+}
+
+/** @param aims for each fault, the operations that it is tried at. */
+function* variantsOf(plan: Plan, aims: string[][]): Iterable<Plan> {
   yield plan;
-  if (plan.steps.length === 0) return;
+  const [first] = plan.steps;
+  if (!first) return;
   for (let calls = 1; calls <= FIRST_CALLS; calls += 1)
     for (const [index, fault] of plan.faults.entries())
-      for (const operation of hits[index]?.slice(0, OPERATIONS_TRIED) ?? [])
-        yield { ...plan, faults: plan.faults.with(index, aim(fault, operation, calls, plan.steps[0]?.at ?? 0)) };
+      for (const operation of aims[index] ?? [])
+        yield { ...plan, faults: plan.faults.with(index, aim(fault, operation, calls, first.at)) };
   yield* [...withOtherTimings(plan)].slice(1);
 }
 
@@ -60,6 +76,7 @@ function* withOtherTimings(plan: Plan): Iterable<Plan> {
 /** The same fault, at the nth call of one operation from the instant `at` on. */
 function aim(fault: Fault, operation: string, calls: number, at: number): Fault {
   if (fault.kind === 'lost-answers') return { ...fault, at, operation, every: calls, ms: WHOLE_RUN_MS - at };
+  if (fault.kind === 'crash' && operation.startsWith('port:')) return { ...fault, at, operation, calls, after: true };
   return 'calls' in fault ? { ...fault, at, operation, calls } : fault;
 }
 

@@ -71,7 +71,7 @@ function describeProgress(event: SagaEvent): string | undefined {
     case 'SagaStepResent':
       return `no answer to ${event.data.step} in time`;
     case 'SagaCompensating':
-      return `the saga is cancelled (${event.data.reason})`;
+      return `the saga is cancelled (${event.data.reason})${event.data.steps.length === 0 ? ' and undoes nothing' : ''}`;
     case 'SagaCompensationFailed':
       return `the saga needs an operator: ${event.data.step} failed (${event.data.detail})`;
     case 'SagaResumed':

@@ -14,6 +14,8 @@ export interface StoryLine {
   kind: Moment['kind'];
   who: string;
   text: string;
+  /** It only sends commands, which a later line names with their answers. */
+  isMinor?: boolean;
   /** How often it happened, if more than once. */
   times?: number;
   drawn: ({ from: string; to: string; label: string } | { over: string | undefined; note: string })[];
@@ -91,6 +93,7 @@ function tellCommit(moment: CommitMoment, commits: CommitTeller): Told | undefin
   const shown = answers ? { from: service, to: answers.from, label } : { over: service, note: label };
   return {
     who: service,
+    isMinor: happened.length === 0,
     text: `${about}: ${[outcome, sent].filter(Boolean).join('; ')}`,
     drawn: [
       ...(events ? [shown] : []),

@@ -23,9 +23,9 @@ export function toBreachStory(seed: number, { breach, story }: Shrunk, replay: s
 /** @param page where the story is drawn. A scenario without a story shows its plan and the end of its trace. */
 export function formatBreach({ title, lines, finding, replay }: BreachStory, shrunk: Shrunk, page?: string): string[] {
   const width = Math.max(0, ...lines.map(({ who }) => who.length));
-  const told = lines.map(
-    (line) => `${formatInstant(line.atMs).padStart(8)}  ${line.who.padEnd(width)}  ${withTimes(line.text, line)}`,
-  );
+  const told = lines
+    .filter(({ isMinor }) => !isMinor)
+    .map((line) => `${formatInstant(line.atMs).padStart(8)}  ${line.who.padEnd(width)}  ${withTimes(line.text, line)}`);
   const body = told.length > 0 ? told : [...shrunk.plan, ...untilBreach(shrunk.breach, shrunk.trace).slice(-40)];
   const cut = `  … ${body.length - MAX_LINES} more lines, which the page has …`;
   return [

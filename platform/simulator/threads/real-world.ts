@@ -82,8 +82,10 @@ export class RealWorld {
       const watched = new Proxy(Reflect.get(owner, name) as (...args: unknown[]) => unknown, {
         apply: (real, self, args) => {
           this.#note(kind, what);
-          if (kind === 'network') throw new Error(`the simulation has no network, and ${what} was called`);
-          return Reflect.apply(real, self, args);
+          if (kind !== 'network') return Reflect.apply(real, self, args);
+          const refusal = new Error(`the simulation has no network, and ${what} was called`);
+          if (name === 'fetch') return Promise.reject(refusal);
+          throw refusal;
         },
       });
       Reflect.set(owner, name, watched);

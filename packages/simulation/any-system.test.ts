@@ -1,0 +1,182 @@
+import { expect, test } from '@jest/globals';
+import { aggregate } from '@tradewind/declaration/parts/aggregate.ts';
+import { port } from '@tradewind/declaration/parts/port.ts';
+import { settings } from '@tradewind/declaration/parts/settings.ts';
+import { worker } from '@tradewind/declaration/parts/worker.ts';
+import { post } from '@tradewind/declaration/routes/post.ts';
+import { get } from '@tradewind/declaration/routes/route.ts';
+import { service } from '@tradewind/declaration/service.ts';
+import { assembleSystem, system } from '@tradewind/declaration/system.ts';
+import { workload, type WorkloadDefinition } from '@tradewind/declaration/workload.ts';
+import { contract } from '@tradewind/messages/contract.ts';
+import { saga } from '@tradewind/sagas/saga.ts';
+import { z } from 'zod';
+import type { Fault } from './plan/faults.ts';
+import { createPlan } from './plan/plan.ts';
+import { runSimulation } from './run-simulation.ts';
+import { toSimulated } from './simulated-system.ts';
+import { tellStory } from './story/story.ts';
+
+const loan = z.object({ loanId: z.string() });
+const desk = contract('desk', { commands: { Return: loan }, events: { Returned: loan } });
+const loans = contract('loans', {
+  commands: { Remind: loan, Retract: loan },
+  events: { Reminded: loan, Retracted: loan, RetractionRefused: loan, Lost: loan },
+});
+
+class MailDown extends Error {}
+const mailSettings = settings({ GREETING: z.string().default('Hello') });
+const mail = port('mail', {
+  uses: [mailSettings],
+  open: (): { letters: { send(to: string): Promise<number> }; sent: string[] } => {
+    throw new Error('the simulation opens no real adapter');
+  },
+  simulate({ durable, use }) {
+    const sent = durable((): string[] => []);
+    // Neither is the method `async`, nor is it the adapter's own.
+    const letters = { send: (to: string) => Promise.resolve(sent.push(`${use(mailSettings).GREETING} ${to}`)) };
+    return { letters, sent };
+  },
+  errors: { refused: () => new MailDown('refused'), lost: () => new MailDown('lost') },
+});
+
+/** A loan is reminded after 14 days, and lost if it is not returned within 30 more. */
+function library({ retracts = true } = {}) {
+  const remind = worker(loans.Remind, {
+    uses: [mail],
+    async run(data, { use }) {
+      await use(mail).letters.send(data.loanId);
+      return loans.Reminded(data);
+    },
+  });
+  const retract = worker(loans.Retract, {
+    run: (data) => (retracts ? loans.Retracted : loans.RetractionRefused)(data),
+  });
+  const lending = saga(loans, 'loan', { input: loan, id: 'loanId', cancelled: loans.Lost })
+    .wait('14d')
+    .step(loans.Remind, { done: loans.Reminded })
+    .undo(loans.Retract, { done: loans.Retracted, rejected: loans.RetractionRefused })
+    .waitFor(desk.Returned, { key: 'loanId', timeout: '30d' });
+  const book = aggregate(desk, 'book', { id: 'loanId', initial: {}, decide: { Return: desk.Returned }, evolve: {} });
+  const services = [
+    service(desk, [book, post('/returns', desk.Return)]),
+    service(loans, [remind, retract, lending, post('/loans', lending), get('/loans/{id}', lending)]),
+  ];
+  return assembleSystem(system('library', { services }), services);
+}
+
+const borrow: WorkloadDefinition['visits'] = { reader: ({ id, post }) => post('/loans', { loanId: id }) };
+
+async function play(definition: WorkloadDefinition, faults: Fault[] = [], declared = library()) {
+  const simulated = toSimulated(declared, workload({ count: 1, ...definition }));
+  const plan = { ...createPlan(1, simulated), replicas: { desk: 1, loans: 1, gateway: 1 }, faults };
+  const outcome = await runSimulation(plan, simulated, { traced: true });
+  const story = tellStory(simulated, outcome.moments ?? [], { withReads: true, locate: () => undefined });
+  return { ...outcome, story: story.map(({ text }) => text) };
+}
+
+test('time jumps over the waits and timeouts of a saga, and the story says so', async () => {
+  const { breaches, seen, story } = await play({ visits: borrow });
+  expect(breaches).toEqual([]);
+  expect(seen).toMatchObject({ 'POST /loans 202': 1, 'loans.Reminded': 1, 'loans.Lost': 1, 'desk.Returned': 0 });
+  expect(story.filter((line) => line.endsWith(' pass'))).toEqual(['14 d pass', '30 d pass']);
+});
+
+test('time jumps to the end of the sleep of a visit, and no further', async () => {
+  const { breaches, seen } = await play({
+    visits: {
+      async reader({ id, post, sleep }) {
+        await post('/loans', { loanId: id });
+        await sleep('20d');
+        await post('/returns', { loanId: id });
+      },
+    },
+  });
+  expect(breaches).toEqual([]);
+  expect(seen).toMatchObject({ 'loans.Reminded': 1, 'desk.Returned': 1, 'loans.Lost': 0 });
+});
+
+test('a compensation that keeps failing leaves the system restless, and is named', async () => {
+  const { breaches } = await play({ visits: borrow }, [], library({ retracts: false }));
+  expect(breaches).toMatchObject([
+    { invariant: 'comes-to-rest', detail: expect.stringMatching(/^retract of loan reader-1 has failed/) },
+  ]);
+});
+
+test('a check sees the state of a port, with the settings of the workload, and its sentence is the finding', async () => {
+  const checks: WorkloadDefinition['checks'] = { 'no mail is sent': ({ use }) => use(mail).sent.join() || true };
+  const { breaches } = await play({ visits: borrow, checks, settings: { GREETING: 'Dear' } });
+  expect(breaches).toMatchObject([{ says: 'no mail is sent', detail: 'Dear reader-1' }]);
+  expect((await play({ visits: borrow, checks, ignore: ['no mail is sent'] })).breaches).toEqual([]);
+});
+
+test('a visit that throws is a breach, and so is a set-up that is refused', async () => {
+  const visits = { reader: () => Promise.reject(new Error('not as promised')) };
+  expect((await play({ visits })).breaches).toEqual([
+    { invariant: 'visits-succeed', subject: 'reader-1', detail: 'not as promised' },
+  ]);
+  expect((await play({ visits: borrow, setUp: ({ post }) => post('/returns', { loanId: 7 }) })).breaches).toMatchObject(
+    [
+      {
+        invariant: 'the-set-up-works',
+        detail: expect.stringMatching(/^POST \/returns is answered with 422: \/body\/loanId/),
+      },
+    ],
+  );
+});
+
+test("a port of the system's own is refused and loses answers, with the errors that it declares", async () => {
+  const sending = worker(desk.Return, {
+    uses: [mail],
+    async run(data, { use }) {
+      const send = () =>
+        use(mail)
+          .letters.send(data.loanId)
+          .then(
+            () => 'sent',
+            (error: Error) => error instanceof MailDown && error.message,
+          );
+      outcomes.push(await send(), await send());
+      return desk.Returned(data);
+    },
+  });
+  const outcomes: unknown[] = [];
+  const lean = contract('loans', {});
+  const returning = saga(lean, 'loan', { input: loan, id: 'loanId' }).step(desk.Return, { done: desk.Returned });
+  const services = [service(desk, [sending]), service(lean, [returning, post('/loans', returning)])];
+  const declared = assembleSystem(system('library', { services }), services);
+  const checks: WorkloadDefinition['checks'] = { sent: ({ use }) => `${use(mail).sent.length} sent` };
+  const run = async (fault: Fault) => [
+    (await play({ visits: borrow, checks }, [fault], declared)).breaches[0]?.detail,
+    ...outcomes.splice(0),
+  ];
+  expect(await run({ at: 0, kind: 'lost-answers', target: 'port:mail', every: 2, ms: 8_000 })).toEqual([
+    '2 sent',
+    'sent',
+    'lost',
+  ]);
+  // Only the first call shows that the method returns a promise: it has had its effect by then.
+  expect(await run({ at: 0, kind: 'outage', target: 'port:mail', ms: 8_000 })).toEqual(['1 sent', 'lost', 'refused']);
+});
+
+test.each([1, 2, 3, 4])(
+  'seed %i of a workload that is made from the routes breaks nothing, and replays',
+  async (seed) => {
+    const simulated = toSimulated(library(), undefined);
+    const plan = createPlan(seed, simulated);
+    const { breaches, seen = {}, hash } = await runSimulation(plan, simulated);
+    expect(breaches).toEqual([]);
+    expect(seen['POST /loans 202']).toBeGreaterThan(2);
+    expect(Object.keys(seen).filter((name) => / 4(00|22)$/.test(name))).toEqual([]);
+    expect((await runSimulation(plan, simulated, { traced: true })).hash).toBe(hash);
+  },
+);
+
+test.each([
+  [{ visits: {} }, 'a workload needs "visits"'],
+  [{ visits: borrow, count: 0 }, 'a whole number from 1 to 1000'],
+  [{ visits: borrow, settings: { GREETNIG: 'Dear' } }, 'sets GREETNIG, which is a setting of no service'],
+  [{ visits: borrow, settings: { STEP_TIMEOUT_MS: 'soon' } }, "the workload's STEP_TIMEOUT_MS does not fit"],
+])('a workload that cannot work is refused: %j', (definition, message) => {
+  expect(() => toSimulated(library(), workload(definition))).toThrow(message);
+});

@@ -1,0 +1,152 @@
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { describe, expect, test } from '@jest/globals';
+import { createProgress } from '@tradewind/client/progress.ts';
+import type { Patch } from './mutants/mutant.ts';
+import { runCommand } from './run-command.ts';
+
+const ROOT = path.resolve(import.meta.dirname, '../..');
+const inFile = (name: string) => (find: string, replace: string) => ({ file: `examples/hotel/${name}`, find, replace });
+const [inBookings, inRooms, inBank] = [inFile('bookings.ts'), inFile('rooms.ts'), inFile('bank.ts')];
+const [inSystem, inWorkload] = [inFile('system.ts'), inFile('workload.ts')];
+
+const CHARGE = 'const accepted = await use(bank).charge({ key, bookingId, card });';
+const PAYS_ONCE = 'a guest pays once for a confirmed booking, and for no other';
+
+async function simulateHotel(patches: Patch[], count: number) {
+  const { report, lines } = await runCommand({
+    file: path.join(ROOT, 'examples/hotel/system.ts'),
+    scenarios: ['platform'],
+    patches,
+    seeds: { from: 1, count },
+    threads: 1,
+    progress: createProgress({ write: () => undefined }),
+    replayCommand: (seed) => `replay ${seed}`,
+  });
+  if (process.env['STORIES']) process.stderr.write(`\n${lines.join('\n')}\n(${lines.length} lines)\n`);
+  return { ...report, lines };
+}
+
+/** The number of the line of a file of the hotel that has this text. */
+function lineOf(name: string, text: string): number {
+  const lines = readFileSync(path.join(ROOT, 'examples/hotel', name), 'utf8').split('\n');
+  return 1 + lines.findIndex((line) => line.includes(text));
+}
+
+describe('an ordinary mistake in the hotel is found within 200 seeds, and told in 25 lines', () => {
+  test.each([
+    {
+      mistake: 'the room is not released',
+      patches: [inBookings('.undo(rooms.Release, { done: rooms.Released })', '')],
+      breaks: 'a booking holds its room if, and only if, it is confirmed',
+      tells: [/POST \/bookings \{ bookingId: 'guest-\d+'/, /rooms +guest-\d+: Hold → Held/, /the saga ends cancelled/],
+    },
+    {
+      mistake: 'each attempt to charge has a new key',
+      patches: [
+        inBookings('{ use, key }) {', '{ use, runtime }) { const key = runtime.random.id();'),
+        inBank(
+          'const charge = charges.get(key);',
+          'const charge = [...charges.values()].find((each) => key.endsWith(`:${each.bookingId}`));',
+        ),
+      ],
+      breaks: PAYS_ONCE,
+      tells: [/bank\.charge\([^]*bank\.charge\(/, / fault /],
+    },
+    {
+      mistake: 'an error of the bank counts as a declined card',
+      patches: [inBookings('bookingId, card });', 'bookingId, card }).catch(() => false);')],
+      breaks: PAYS_ONCE,
+      tells: [
+        /bank\.charge takes effect, but its answer is lost/,
+        /Charge → Declined/,
+        /is cancelled, and has 1 charges/,
+      ],
+    },
+    {
+      mistake: 'a view relies on the order of two keys',
+      patches: [
+        inBookings('from: [bookings],', 'from: [bookings, rooms],'),
+        inBookings(
+          "Confirmed: (_, hold) => ({ ...hold, status: 'confirmed' }),",
+          "Held: (row) => row && { ...row, status: 'confirmed' },",
+        ),
+      ],
+      breaks: 'a view gives the same row in each order of events that have different keys',
+      tells: [/Requested, .*Held give .*"confirmed".*, but Held, Requested.* give /],
+    },
+    {
+      mistake: 'a room that is taken is held again',
+      patches: [inRooms('exists && !taken', 'exists')],
+      breaks: 'a room is held by one booking at a time',
+      tells: [/Hold → Held[^]*Hold → Held/, /2 bookings hold it/],
+    },
+  ])(
+    '$mistake',
+    async ({ patches, breaks, tells }) => {
+      const { lines, story = '', breach } = await simulateHotel(patches, 200);
+      expect(lines[0]).toBe(`Seed ${breach?.seed} breaks "${breaks}":`);
+      for (const pattern of tells) expect(story).toMatch(pattern);
+      expect(lines).toContain(`Replay: replay ${breach?.seed}`);
+      expect(lines.length).toBeLessThanOrEqual(25);
+    },
+    240_000,
+  );
+});
+
+test('code that reads the real clock, randomness or network is named, with file and line', async () => {
+  const escapes = "new Date(); crypto.randomUUID(); await fetch('http://127.0.0.1:9').catch(() => undefined);";
+  const { holds, lines } = await simulateHotel(
+    [
+      inBookings(CHARGE, `${escapes} ${CHARGE}`),
+      inRooms('Release: (hold) =>', 'Release: (hold) => Math.random() < 2 &&'),
+      inBank(
+        "import { port } from 'tradewind';",
+        "import { port } from 'tradewind'; import { stat } from 'node:fs'; Date.now();",
+      ),
+      inBank('async paid() {', "async paid() { stat('.', () => undefined);"),
+    ],
+    3,
+  );
+  const charge = `examples/hotel/bookings.ts:${lineOf('bookings.ts', CHARGE)}`;
+  expect(holds).toBe(false);
+  expect(
+    lines
+      .slice(1)
+      .map((line) => line.replace(/\): .*/, ')').trim())
+      .sort(),
+  ).toEqual([
+    'examples/hotel/bank.ts:1 reads the real clock (Date.now)',
+    `examples/hotel/bank.ts:${lineOf('bank.ts', 'async paid')} waits for real I/O (a file)`,
+    `${charge} draws real randomness (crypto.randomUUID)`,
+    `${charge} reads the real clock (new Date())`,
+    `${charge} uses the real network (fetch)`,
+    `examples/hotel/rooms.ts:${lineOf('rooms.ts', 'Release:')} draws real randomness (Math.random)`,
+  ]);
+}, 120_000);
+
+test('state that outlives a run is named as the reason why a seed goes two ways', async () => {
+  const { story } = await simulateHotel(
+    [
+      inWorkload('const ROOMS =', 'let runs = 0; const ROOMS ='),
+      inWorkload("'/rooms', { roomId }", "'/rooms', { roomId: `${roomId}-${++runs}` }"),
+    ],
+    3,
+  );
+  expect(story).toMatch(/^Seed 1 does not go the same way twice:\n.*'101-1'.*\n.*'101-7'/);
+}, 120_000);
+
+test('without a workload, requests are made from the schemas, and an error in the code is told with its line', async () => {
+  const { story = '', seen } = await simulateHotel(
+    [
+      inSystem("workload: './workload.ts',", ''),
+      inRooms('Release: (hold) =>', 'Release: (hold) => hold.nights.length &&'),
+    ],
+    20,
+  );
+  expect(seen).toMatchObject({ 'POST /rooms 200': expect.any(Number), 'POST /bookings 202': expect.any(Number) });
+  expect(story).toMatch(/^Seed \d+ breaks "each command is handled in the end"/);
+  expect(story).toContain(
+    `throws at examples/hotel/rooms.ts:${lineOf('rooms.ts', 'Release:')}: Cannot read properties`,
+  );
+}, 240_000);
