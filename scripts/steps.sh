@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # Runs checks one after another, also past one that fails. A script sources this file, calls `step` for each check, and ends with `verdict`.
 scratch=$(mktemp -d -p /var/tmp) && chmod 755 "$scratch"
-passed=0 failed=0 follower=
-trap '[ -z "$follower" ] || kill "$follower" 2>/dev/null; exit 130' INT TERM
+passed=0 failed=0 follower='' lane=''
+trap 'kill -- $follower ${lane:+-$lane} 2>/dev/null; exit 130' INT TERM
 
 step() { # name, command…
   local name=$1 started=$SECONDS outcome=0
@@ -23,6 +23,30 @@ step() { # name, command…
     echo "── FAILED: $name ($((SECONDS - started)) s)" | tee -a "$scratch/failed"
     { grep -E -A14 '^ +● |❌|^ +failed: ' "$scratch/said" | head -40; tail -8 "$scratch/said"; } | cut -c1-200 >>"$scratch/failed"
   fi
+}
+
+# Runs a function that calls `step` beside the steps that follow, until `rejoin` shows its output. There is one such lane at a time.
+meanwhile() { # function
+  mkdir "$scratch/lane"
+  set -m # The lane gets a process group of its own, which the trap can end.
+  (
+    scratch=$scratch/lane passed=0 failed=0
+    "$1"
+    echo "$passed $failed" >"$scratch/counts"
+  ) >"$scratch/lane/output" 2>&1 </dev/null &
+  lane=$!
+  set +m
+}
+
+rejoin() {
+  local lane_passed=0 lane_failed=1 # A lane that dies leaves no counts, and has failed.
+  wait "$lane"
+  lane=
+  cat "$scratch/lane/output"
+  [ ! -e "$scratch/lane/counts" ] || read -r lane_passed lane_failed <"$scratch/lane/counts"
+  [ ! -e "$scratch/lane/failed" ] || cat "$scratch/lane/failed" >>"$scratch/failed"
+  passed=$((passed + lane_passed)) failed=$((failed + lane_failed))
+  rm -r "$scratch/lane"
 }
 
 # Repeats the most telling lines of each step that failed, and ends with `N passed, N failed`.
