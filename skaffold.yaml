@@ -30,6 +30,8 @@ build:
             dest: .
           - src: platform/console/page/**/*.{tsx,css,html}
             dest: .
+          - src: services/shop/console/*.{tsx,css,json}
+            dest: .
           - src: packages/**/*.{html,js}
             dest: .
           - src: services/shop/manifest.json

@@ -25,11 +25,14 @@ export function outlineOf(system: System, { routes }: Pick<Manifest, 'routes'> =
 }
 
 function toServiceOutline({ name, contract, needs, parts }: DeclaredService): ServiceOutline {
+  // The port that stores views is the runtime's, and nobody has declared it.
+  const ofViews = parts.flatMap(({ kind, uses = [] }) => (kind === 'view' ? uses : []));
+  const declared = parts.filter((part) => !ofViews.includes(part));
   return {
     name,
     ...(needs.store && { topic: topicOf(name) }),
     parts: NAMED_KINDS.flatMap((kind) =>
-      parts.flatMap((part) => (part.kind === kind && part.name ? [{ kind, name: part.name }] : [])),
+      declared.flatMap((part) => (part.kind === kind && part.name ? [{ kind, name: part.name }] : [])),
     ),
     commands: Object.values(contract.commands).map(toMessageOutline),
     events: Object.values(contract.events).map(toMessageOutline),

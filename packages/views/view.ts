@@ -19,7 +19,7 @@ import { viewOutline } from './outline.ts';
 import { viewProblems } from './problems.ts';
 import { Arrivals } from './reading/arrivals.ts';
 import { Reader } from './reading/reader.ts';
-import { readRoute } from './reading/routes.ts';
+import { operatorRowsRoute, readRoute } from './reading/routes.ts';
 import { Catalogues } from './rebuild/catalogues.ts';
 import { Keeper } from './rebuild/keeper.ts';
 import { rebuildRoutes } from './rebuild/routes.ts';
@@ -92,13 +92,18 @@ function createView(declared: View, context: PartContext): CreatedPart<ViewReade
   metrics.add(name, () => running.catalogues.own());
   const keeper = new Keeper(running);
   const operation = pascalCase(`${service}-${name}-view`);
+  const reader = new Reader(running, {
+    arrivals,
+    patienceMs: context.use(viewSettings).VIEW_PATIENCE_MS,
+    onWaited: (outcome) => metrics.waited(name, outcome),
+  });
   return {
-    value: new Reader(running, {
-      arrivals,
-      patienceMs: context.use(viewSettings).VIEW_PATIENCE_MS,
-      onWaited: (outcome) => metrics.waited(name, outcome),
-    }),
-    routes: [...rebuildRoutes(running, keeper, operation), ...parkingRoutes({ lot, group, operation, ...runtime })],
+    value: reader,
+    routes: [
+      operatorRowsRoute(declared, service, reader),
+      ...rebuildRoutes(running, keeper, operation),
+      ...parkingRoutes({ lot, group, operation, ...runtime }),
+    ],
     problems: viewProblems,
     start: () => keeper.start().then(() => [keeper]),
     unreadyReasons: () => storeUnreadyReasons(store),

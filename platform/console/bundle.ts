@@ -1,15 +1,23 @@
-import { build, stop } from 'esbuild';
-import { readFileSync } from 'node:fs';
+import { build, stop, type BuildFailure, type Plugin } from 'esbuild';
+import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 
 const page = path.join(import.meta.dirname, 'page');
-const messages = path.join(import.meta.dirname, '../../packages/messages');
+const packages = path.join(import.meta.dirname, '../../packages');
 
 /** The page's files by name, ready to be sent. */
 export type Bundle = Record<'index.html' | 'console.js' | 'console.css', string>;
 
-/** Bundles the page in memory; nothing is written, and the bundler's process ends. Takes about 0.1 s. */
-export async function bundle(): Promise<Bundle> {
+/**
+ * Bundles the page in memory; nothing is written, and the bundler's process ends. Takes about 0.1 s.
+ * @param ownPages the absolute path of the file with a system's own pages.
+ * @param noteFile is told each file that is read for them, also if the bundle fails.
+ * @throws Error in one line, with file and line, for own pages that cannot be bundled.
+ */
+export async function bundle(ownPages?: string, noteFile: (file: string) => void = () => undefined): Promise<Bundle> {
+  if (ownPages !== undefined) noteFile(ownPages);
+  if (ownPages !== undefined && !existsSync(ownPages))
+    throw new Error(`there is no file ${ownPages}, which should have pages for the console`);
   const { outputFiles } = await build({
     entryPoints: { console: path.join(page, 'main.tsx') },
     bundle: true,
@@ -21,14 +29,50 @@ export async function bundle(): Promise<Bundle> {
     jsx: 'automatic',
     jsxImportSource: 'preact',
     legalComments: 'none',
-    alias: { '@tradewind/messages': messages }, // where npm installed Tradewind as a package, no link leads there
+    logLevel: 'silent',
+    plugins: [resolveOwnPages(ownPages, noteFile)],
     tsconfigRaw: {},
-  });
-  await stop();
+  })
+    .catch(toOneLine)
+    .finally(stop);
   const text = (ending: string) => outputFiles.find((file) => file.path.endsWith(ending))?.text ?? '';
   return {
     'index.html': readFileSync(path.join(page, 'index.html'), 'utf8'),
     'console.js': text('.js'),
     'console.css': text('.css'),
   };
+}
+
+/** Leads imports of Tradewind and Preact to this copy, wherever the own pages are: hooks need one Preact. */
+function resolveOwnPages(ownPages: string | undefined, noteFile: (file: string) => void): Plugin {
+  return {
+    name: 'own-pages',
+    setup({ onResolve, onLoad, resolve }) {
+      if (ownPages === undefined) return;
+      onResolve({ filter: /^\.\/own-pages\.ts$/ }, ({ resolveDir }) =>
+        resolveDir === page ? { path: ownPages } : null,
+      );
+      onResolve({ filter: /^tradewind\/console$/ }, () => ({ path: path.join(page, 'kit.ts') }));
+      onResolve({ filter: /^tradewind\/.+\.ts$/ }, (asked) => ({
+        path: path.join(packages, asked.path.slice('tradewind/'.length)),
+      }));
+      onResolve({ filter: /^preact(\/|$)/ }, ({ path: name, kind, resolveDir }) =>
+        resolveDir === page ? null : resolve(name, { kind, resolveDir: page }),
+      );
+      onLoad({ filter: /./, namespace: 'file' }, ({ path: file }) => {
+        if (
+          ![import.meta.dirname, packages].some((own) => file.startsWith(own + path.sep)) &&
+          !file.includes('/node_modules/')
+        )
+          noteFile(file);
+        return null;
+      });
+    },
+  };
+}
+
+function toOneLine(error: BuildFailure): never {
+  const [{ text, location } = { text: error.message, location: null }] = error.errors ?? [];
+  const place = location ? `${location.file}:${location.line}: ` : '';
+  throw new Error(`${place}the console cannot be bundled: ${text}`, { cause: error });
 }

@@ -1,4 +1,8 @@
+import type { Outline } from '@tradewind/declaration/outline-types.ts';
+import type { Log } from '@tradewind/log/port.ts';
+import type { Tasks } from '@tradewind/tasks/port.ts';
 import type { Express, Response } from 'express';
+import { answerWith, HEADERS } from './answer.ts';
 import type { Bundle } from './bundle.ts';
 import {
   replicaActions,
@@ -6,14 +10,17 @@ import {
   type PlatformStatus,
   type ReplicaAction,
   type ReplicaView,
-  type SystemView,
+  type Traffic,
 } from './status.ts';
 import { mountTraceEndpoint } from './traces/mount.ts';
-import type { TraceStore, TraceView } from './traces/store.ts';
+import type { TraceStore, TraceSummary, TraceView } from './traces/store.ts';
+import { TrafficMeter } from './traffic.ts';
 
 /** What the page asks of the platform it is served by. */
 export interface ConsoleSources {
-  system: SystemView;
+  system: Outline;
+  /** For the rates of the map, and for dead letters. */
+  brokers(): Promise<{ log: Pick<Log, 'ends' | 'read'>; tasks: Pick<Tasks, 'deadLetters' | 'redrive'> }>;
   status(): Promise<PlatformStatus>;
   ledger(): Promise<LedgerReport>;
   /** A token the page calls the public API with. */
@@ -22,8 +29,8 @@ export interface ConsoleSources {
   replicas?(): Promise<Omit<ReplicaView, 'at' | 'controllable'>>;
   /** Does something to a replica, where replicas are processes of this machine. @returns false for one that does not exist. */
   control?(name: string, action: ReplicaAction): boolean;
-  /** Of orders. A store is filled here too: at `/v1/traces`, by OTLP. */
-  traces?: TraceStore | { find(orderId: string): Promise<TraceView> };
+  /** A store is filled here too: at `/v1/traces`, by OTLP. */
+  traces?: TraceStore | { find(id: string): Promise<TraceView>; recent(): Promise<TraceSummary[]> };
 }
 
 const TYPES: Record<keyof Bundle, string> = {
@@ -31,13 +38,8 @@ const TYPES: Record<keyof Bundle, string> = {
   'console.js': 'text/javascript',
   'console.css': 'text/css',
 };
-const HEADERS = {
-  'content-security-policy':
-    "default-src 'none'; script-src 'self'; style-src 'self' 'unsafe-inline'; connect-src 'self'; img-src 'self' data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
-  'x-content-type-options': 'nosniff',
-  'referrer-policy': 'no-referrer',
-  'cache-control': 'no-store',
-};
+/** Of one queue, the oldest. */
+const LISTED_DEAD_LETTERS = 100;
 
 /**
  * Serves the console under /console, and leads there from /. It hands an operator's token to anyone who can open it: mount it where
@@ -55,57 +57,69 @@ export function mountConsole(app: Express, files: Bundle, sources: ConsoleSource
   app.get('/console', file('index.html'));
   app.get('/console/console.js', file('console.js'));
   app.get('/console/console.css', file('console.css'));
-  const { name, routes } = sources.system;
-  app.get(
-    '/console/api/system',
-    jsonHandler(() => Promise.resolve({ name, routes })),
-  );
-  app.get('/console/api/status', jsonHandler(sources.status));
-  app.get('/console/api/ledger', jsonHandler(sources.ledger));
-  app.get(
-    '/console/api/session',
-    jsonHandler(async () => ({ token: await sources.token() })),
-  );
-  app.get(
-    '/console/api/replicas',
-    jsonHandler(async (): Promise<ReplicaView> => ({
+  // A page of another site can send a POST here, though it cannot read the answer; browsers say who sends it.
+  app.use('/console/api', ({ method, headers: { origin, host } }, response, next) => {
+    if (method === 'POST' && origin !== undefined && origin !== `http://${host}`) response.status(403).end();
+    else next();
+  });
+  const get = (name: string, read: () => Promise<object> | object) =>
+    app.get(`/console/api/${name}`, (_request, response) => answerWith(response, read));
+  get('system', () => sources.system);
+  get('status', sources.status);
+  get('ledger', sources.ledger);
+  get('session', async () => ({ token: await sources.token() }));
+  get('traffic', measureTraffic(sources));
+  mountReplicas(app, sources);
+  mountTraces(app, sources);
+  mountDeadLetters(app, sources);
+}
+
+/** Pages that ask at the same time share one look at the log. */
+function measureTraffic({ system, brokers }: ConsoleSources): () => Promise<Traffic> {
+  const meter = new TrafficMeter(system.services);
+  let measuring: Promise<Traffic> | undefined;
+  return () =>
+    (measuring ??= brokers()
+      .then(({ log }) => meter.measure(log, Date.now()))
+      .finally(() => (measuring = undefined)));
+}
+
+function mountReplicas(app: Express, sources: ConsoleSources): void {
+  app.get('/console/api/replicas', (_request, response) =>
+    answerWith(response, async (): Promise<ReplicaView> => ({
       ...((await sources.replicas?.()) ?? { services: [], gateways: [] }),
       at: Date.now(),
       controllable: sources.control !== undefined,
     })),
   );
-  app.get('/console/api/traces/:orderId', ({ params }, response) =>
-    jsonHandler(async () => (await sources.traces?.find(params.orderId)) ?? { spans: [], dropped: 0 })(
-      params,
-      response,
-    ),
-  );
-  if (sources.traces && 'add' in sources.traces) mountTraceEndpoint(app, sources.traces);
-  app.post('/console/api/replicas/:name/:action', ({ headers, params }, response) => {
+  app.post('/console/api/replicas/:name/:action', ({ params }, response) => {
     const action = replicaActions.find((each) => each === params.action);
-    // A page of another site can send this here, though it cannot read the answer; browsers say who sends it.
-    if (headers.origin !== undefined && headers.origin !== `http://${headers.host}`) response.status(403).end();
-    else response.status(action && sources.control?.(params.name, action) ? 204 : 404).end();
+    response.status(action && sources.control?.(params.name, action) ? 204 : 404).end();
   });
 }
 
-function jsonHandler(read: () => Promise<object>) {
-  return async (_request: unknown, response: Response): Promise<void> => {
-    try {
-      response.set(HEADERS).json(await read());
-    } catch {
-      response
-        .set({ ...HEADERS, 'retry-after': '1' })
-        .status(503)
-        .type('application/problem+json')
-        .send(
-          JSON.stringify({
-            type: 'https://tradewind.dev/problems/service-unavailable',
-            title: 'A service does not answer',
-            status: 503,
-            code: 'service-unavailable',
-          }),
-        );
-    }
-  };
+function mountTraces(app: Express, { traces }: ConsoleSources): void {
+  app.get('/console/api/traces', (_request, response) =>
+    answerWith(response, async () => ({ traces: (await traces?.recent()) ?? [] })),
+  );
+  app.get('/console/api/traces/:id', ({ params }, response) =>
+    answerWith(response, async () => (await traces?.find(params.id)) ?? { spans: [], dropped: 0 }),
+  );
+  if (traces && 'add' in traces) mountTraceEndpoint(app, traces);
+}
+
+function mountDeadLetters(app: Express, { brokers }: ConsoleSources): void {
+  const path = '/console/api/dead-letters/:queue';
+  const redrive = async (queue: string, ids?: string[]) => ({
+    redriven: await (await brokers()).tasks.redrive(queue, ids),
+  });
+  app.get(path, ({ params }, response) =>
+    answerWith(response, async () => ({
+      letters: await (await brokers()).tasks.deadLetters(params.queue, LISTED_DEAD_LETTERS),
+    })),
+  );
+  app.post(`${path}/redrive`, ({ params }, response) => answerWith(response, () => redrive(params.queue)));
+  app.post(`${path}/:id/redrive`, ({ params }, response) =>
+    answerWith(response, () => redrive(params.queue, [params.id])),
+  );
 }

@@ -30,7 +30,8 @@ const orders = (): CalledService => ({
   refused: 12,
 });
 const sources: ConsoleSources = {
-  system: { name: 'sample', routes: [] },
+  system: { name: 'sample', routes: [], services: [], links: [], sagas: [], views: [] },
+  brokers: () => Promise.reject(new Error('The replicas need no broker.')),
   status: () =>
     Promise.resolve({
       at: 1,
@@ -66,7 +67,7 @@ async function open(known: ConsoleSources): Promise<Page> {
   });
   servers.push(server);
   const page = await browser.newPage({ viewport: { width: 390, height: 844 } });
-  await page.goto(`${server.url}/console`);
+  await page.goto(`${server.url}/console#/replicas`);
   return page;
 }
 

@@ -2,7 +2,7 @@
 export interface PlatformStatus {
   /** Epoch milliseconds. */
   at: number;
-  /** Things by state, as the system's `counts` route tells them: `{ orders: { placed: 3 } }`. Empty without one. */
+  /** Things by state, as the system's `counts` route tells them: `{ bookings: { open: 3 } }`. Empty without one. */
   counts: Record<string, Record<string, number>>;
   /** `null`: the broker cannot tell at the moment. */
   queues: {
@@ -44,7 +44,7 @@ export type BreakerState = 'closed' | 'open' | 'half-open';
 
 /** One process of a service, and what the gateway sends it. */
 export interface ReplicaStatus {
-  /** `orders-2`, or its address where nobody here runs it. */
+  /** `rooms-2`, or its address where nobody here runs it. */
   name: string;
   /** Absent where nobody here runs it, as `restarts`. */
   condition?: ReplicaCondition;
@@ -83,8 +83,23 @@ export interface LedgerReport {
   lines: LedgerLine[];
 }
 
-/** What the page knows of the system that it shows. */
-export interface SystemView {
-  name: string;
-  routes: { method: string; path: string; service: string }[];
+/** What goes through the log. */
+export interface Traffic {
+  /** Epoch milliseconds. */
+  at: number;
+  /** Events a second, by wire type without its version. */
+  rates: Record<string, number>;
+  /** `events`: all that the service has published. `latest`: newest first. */
+  services: { name: string; events: number; perSecond: number; latest: SeenEvent[] }[];
+}
+
+export interface SeenEvent {
+  id: string;
+  /** Epoch milliseconds. */
+  at: number;
+  service: string;
+  type: string;
+  /** As in the contract; absent for an event of the runtime. */
+  name?: string;
+  correlationId: string;
 }

@@ -7,6 +7,7 @@ import type { RunningServices } from '@tradewind/access/platform.ts';
 import { readStatus } from '@tradewind/access/read-status.ts';
 import { writeScrapeTargets } from '@tradewind/access/scrape-targets.ts';
 import { tokenIdentity } from '@tradewind/access/token-identity.ts';
+import { noteImport } from '@tradewind/access/user-modules.ts';
 import { readConfig } from '@tradewind/chassis/config.ts';
 import { watchConnections } from '@tradewind/chassis/connections.ts';
 import { listen, type ListeningServer, type ListenOptions } from '@tradewind/chassis/http/express/listen.ts';
@@ -24,6 +25,7 @@ import { bundle } from '@tradewind/console/bundle.ts';
 import { mountConsole } from '@tradewind/console/mount.ts';
 import { TraceStore } from '@tradewind/console/traces/store.ts';
 import { manifestOf } from '@tradewind/declaration/manifest.ts';
+import { outlineOf } from '@tradewind/declaration/outline.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { admissionConfig, toGatewaySettings } from '@tradewind/gateway/config.ts';
 import { createCors } from '@tradewind/gateway/express/cors.ts';
@@ -109,7 +111,7 @@ async function start(
   const [services, issuer, files] = await Promise.all([
     allEnded(system.services.map((each) => composer.compose(each, runtimeOf(each.name)))),
     openLocalIssuer({ folder, ...tokenIdentity, clock }),
-    bundle(),
+    bundle(system.console, noteImport),
   ]);
   const runtime = runtimeOf('gateway');
   const tokens = createJoseTokenVerifier({ keys: { jwks: issuer.jwks }, ...tokenIdentity, clock });
@@ -134,7 +136,14 @@ async function start(
       mounts(app) {
         mountMetrics(app, [...services, front], brokers.metrics);
         mountDocs(app);
-        mountConsole(app, files, { system: manifest, status, ledger, token, traces });
+        mountConsole(app, files, {
+          system: outlineOf(system, manifest),
+          brokers: () => Promise.resolve(brokers),
+          status,
+          ledger,
+          token,
+          traces,
+        });
       },
       middleware: createCors(admission.CORS_ORIGINS ?? []),
     }),

@@ -6,6 +6,7 @@ export default system('tradewind-shop', {
   version: '0.3.0',
   description: 'Orders, customers, products and notifications.',
   counts: '/history/counts',
+  console: './console/pages.tsx',
   replicated: ['orders', 'order-history'],
   services: [
     '../customers/service.ts',

@@ -1,7 +1,7 @@
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import { defineRoute, type Caller, type Route } from '@tradewind/chassis/http/route.ts';
 import type { Part } from '@tradewind/declaration/part.ts';
-import type { RouteSpec } from '@tradewind/declaration/routes/route.ts';
+import { toRouteSpec, type RouteSpec } from '@tradewind/declaration/routes/route.ts';
 import { findRepeated, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { pascalCase } from '@tradewind/messages/names.ts';
 import { z } from 'zod';
@@ -40,6 +40,11 @@ export function readRoute(view: View, spec: RouteSpec): Part<unknown, never> {
       return { routes: [keyParam ? rowRoute(view, spec, reader, keyParam) : listRoute(view, spec, reader)] };
     },
   };
+}
+
+/** For operators: the rows of a view, whether or not its service declares a route for them. */
+export function operatorRowsRoute(view: View, service: string, reader: ViewReader): Route {
+  return { ...listRoute(view, toRouteSpec('get', `/views/${service}.${view.name}/rows`, {}), reader), tag: 'Views' };
 }
 
 function findKeyParam({ name, by, keyField, row }: View, { path, params }: RouteSpec): string | undefined {

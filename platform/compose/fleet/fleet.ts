@@ -13,9 +13,11 @@ import { pickVariables, type Environment, type Replicas } from '@tradewind/acces
 import type { RunningServices } from '@tradewind/access/platform.ts';
 import { openStatusReader } from '@tradewind/access/status-reader.ts';
 import { manifestOf } from '@tradewind/declaration/manifest.ts';
+import { outlineOf } from '@tradewind/declaration/outline.ts';
 import type { LoadedSystem } from '@tradewind/declaration/system/load.ts';
 import type { ConnectionInfo } from '@tradewind/access/connection-info.ts';
 import { tokenIdentity } from '@tradewind/access/token-identity.ts';
+import { noteImport } from '@tradewind/access/user-modules.ts';
 import { openLedger } from '@tradewind/access/ledger.ts';
 import { writeScrapeTargets } from '@tradewind/access/scrape-targets.ts';
 import { toLedgerReport } from '@tradewind/access/ledger-check.ts';
@@ -85,13 +87,14 @@ export async function startFleet(options: FleetOptions): Promise<Fleet> {
     let services: ServiceProcess[] = [];
     const status = () => observer.status();
     const replicas = () => readReplicas(system, services);
-    const files = await bundle();
+    const files = await bundle(system.console, noteImport);
     const console = await listen(notFoundHandler, {
       port: 0,
       clock,
       mounts: (app) =>
         mountConsole(app, files, {
-          system: manifest,
+          system: outlineOf(system, manifest),
+          brokers: () => Promise.resolve(brokers),
           status,
           replicas,
           control(name, action) {

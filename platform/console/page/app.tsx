@@ -1,42 +1,121 @@
-import { api } from './api.ts';
-import { GeneralPanels } from './general-panels.tsx';
+import type { Outline } from '@tradewind/declaration/outline-types.ts';
+import { useEffect, useErrorBoundary, useRef, useState } from 'preact/hooks';
+import type { ConsolePage } from './extension.d.ts';
+import type { PlatformStatus } from '../status.ts';
+import { href, parseAddress, type Address } from './address.ts';
+import { ask, messageOf } from './api.ts';
+import { formatCount } from './format.ts';
+import { operationPages, systemPages, type ListedPage } from './pages.ts';
+import { Badge, Failure, Unknown } from './parts/layout.tsx';
+import { PlatformContext } from './platform.ts';
 import { usePolled } from './poll.ts';
-import { hasShopRoutes, ShopPanels } from './shop-panels.tsx';
 
-export function App() {
-  const status = usePolled(api.status, 1_000);
+export function App({ ownPages, fault }: { ownPages: ConsolePage[]; fault?: string }) {
+  const { value: status, error } = usePolled(() => ask<PlatformStatus>('status'), 1_000);
   // It is asked again, since `tradewind start --watch` may change it.
-  const { value: system } = usePolled(api.system, 5_000);
-  const isShop = system !== undefined && hasShopRoutes(system);
+  const { value: system } = usePolled(() => ask<Outline>('system'), 5_000);
+  const address = useAddress();
+  const [path = 'map', ...rest] = address.segments;
+  const page = [...systemPages, ...operationPages, ...ownPages].find((each) => each.path === path);
+  const heading = useRef<HTMLHeadingElement>(null);
+  useArrival(address, () => heading.current?.focus({ preventScroll: true }));
+  const title = [rest.at(-1), page?.title, system?.name ?? 'Tradewind'].filter(Boolean).join(' · ');
+  useEffect(() => void (document.title = title), [title]);
   return (
     <>
-      {isShop && (
-        <a class="skip" href="#orders">
-          Skip to orders
+      <button class="skip" onClick={() => heading.current?.focus()}>
+        Skip to the page
+      </button>
+      <header class="side">
+        <a class="brand" href={href([])}>
+          <svg viewBox="0 0 16 16" aria-hidden="true">
+            <path d="M3 13V2c6 1 9 5 10 9H5v2z" />
+          </svg>
+          <span>
+            {system?.name ?? 'Tradewind'} <small>Tradewind console</small>
+          </span>
         </a>
-      )}
-      <header>
-        <h1>
-          <span aria-hidden="true">◢</span> Tradewind
-        </h1>
-        <p>
-          {status.error === undefined ? (
-            <span class="badge good">live</span>
-          ) : (
-            <span class="badge bad" role="status">
-              not answering: {status.error}
-            </span>
+        <nav aria-label="Pages">
+          {[systemPages, ownPages, operationPages].map(
+            (pages, at) => pages.length > 0 && <Links key={at} pages={pages} current={path} status={status} />,
           )}
-          {status.value && (
-            <span class="quiet">
-              log on {status.value.brokers.log} · tasks on {status.value.brokers.tasks}
-            </span>
-          )}
-          <a href="/docs">API</a>
-        </p>
+        </nav>
+        <Pulse status={status} error={error} />
       </header>
-      {isShop && <ShopPanels status={status.value} />}
-      {system && !isShop && <GeneralPanels system={system} status={status.value} />}
+      <main>
+        <h1 ref={heading} tabIndex={-1}>
+          {page && rest.length > 0 ? <a href={href([path])}>{page.title}</a> : (page?.title ?? 'Not found')}
+        </h1>
+        <Failure error={fault} />
+        <Failure error={error && `${error} What you see may be out of date.`} />
+        {system && (
+          <PlatformContext.Provider value={{ system, status, ownPages }}>
+            <Content key={path} page={page} address={address} />
+          </PlatformContext.Provider>
+        )}
+      </main>
     </>
   );
+}
+
+function Content({ page, address: { segments, query } }: { page: ConsolePage | undefined; address: Address }) {
+  const [error] = useErrorBoundary() as [unknown, unknown];
+  if (error) return <Failure error={`This page failed: ${messageOf(error)}`} />;
+  return page ? <page.Page rest={segments.slice(1)} query={query} /> : <Unknown what="page" name={segments[0]} />;
+}
+
+function Links({ pages, current, status }: { pages: ListedPage[]; current: string; status?: PlatformStatus }) {
+  return (
+    <ul>
+      {pages.map(({ path, title, attention }) => {
+        const waiting = (status && attention?.(status)) ?? 0;
+        return (
+          <li key={path}>
+            <a href={href([path])} aria-current={path === current ? 'page' : undefined}>
+              {title} {waiting > 0 && <Badge tone="bad">{formatCount(waiting)}</Badge>}
+            </a>
+          </li>
+        );
+      })}
+    </ul>
+  );
+}
+
+function Pulse({ status, error }: { status?: PlatformStatus; error?: string }) {
+  return (
+    <p class="pulse">
+      {error === undefined ? status && <Badge tone="good">live</Badge> : <Badge tone="bad">not answering</Badge>}
+      {status && (
+        <span class="quiet">
+          log on {status.brokers.log}
+          <br />
+          tasks on {status.brokers.tasks}
+        </span>
+      )}
+    </p>
+  );
+}
+
+function useAddress(): Address {
+  const [hash, setHash] = useState(location.hash);
+  useEffect(() => {
+    const follow = () => setHash(location.hash);
+    addEventListener('hashchange', follow);
+    follow();
+    return () => removeEventListener('hashchange', follow);
+  }, []);
+  return parseAddress(hash);
+}
+
+/** Another page begins at its top, with the focus there. A filter, which changes only the query, keeps both. */
+function useArrival({ segments }: Address, focus: () => void): void {
+  const place = href(segments);
+  const last = useRef(place);
+  useEffect(() => {
+    document.querySelector('nav [aria-current]')?.scrollIntoView({ block: 'nearest', inline: 'center' });
+    if (last.current === place) return;
+    last.current = place;
+    scrollTo(0, 0);
+    focus();
+  }, [place]);
 }

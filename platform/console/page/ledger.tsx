@@ -1,52 +1,70 @@
 import { useState } from 'preact/hooks';
 import type { LedgerReport } from '../status.ts';
-import { api } from './api.ts';
+import { ask } from './api.ts';
+import { formatCount, formatTime } from './format.ts';
+import { Action } from './parts/action.tsx';
+import { Badge, Empty, Panel } from './parts/layout.tsx';
 
 /** The ledger's verdict, on demand: it reads every store. */
-export function Ledger() {
-  const [report, setReport] = useState<LedgerReport>();
-  const [state, setState] = useState<'idle' | 'reading' | string>('idle');
-  const ask = () => {
-    setState('reading');
-    api.ledger().then(
-      (answer) => {
-        setReport(answer);
-        setState('idle');
-      },
-      (error: Error) => setState(error.message),
-    );
+export function LedgerPage() {
+  const [report, setReport] = useState<LedgerReport & { at: number }>();
+  const [reading, setReading] = useState(false);
+  const check = async () => {
+    setReport(undefined);
+    setReading(true);
+    setReport({ ...(await ask<LedgerReport>('ledger').finally(() => setReading(false))), at: Date.now() });
   };
   return (
-    <section aria-labelledby="ledger-title">
-      <h2 id="ledger-title">Ledger</h2>
-      <p class="actions">
-        <button onClick={ask} disabled={state === 'reading'}>
-          {state === 'reading' ? 'Reading every store…' : 'Check the ledger'}
-        </button>
-      </p>
-      <div aria-live="polite">
-        {report && (
-          <>
-            <p>
-              <span class={`badge ${report.holds ? 'good' : 'bad'}`}>{report.holds ? 'holds' : 'breached'}</span>{' '}
-              <span class="quiet">{report.inFlight} in flight</span>
+    <>
+      <p class="lead">The ledger reads every store and the log, and checks the system's invariants against them.</p>
+      <Panel
+        title="Verdict"
+        aside={
+          <Action primary run={check}>
+            Check the ledger
+          </Action>
+        }
+      >
+        <div aria-live="polite">
+          {report ? (
+            <p class="actions">
+              <Badge tone={report.holds ? 'good' : 'bad'}>{report.holds ? 'holds' : 'breached'}</Badge>
+              <span class="quiet">
+                {formatCount(report.inFlight)} in flight · {formatTime(report.at)}
+              </span>
             </p>
-            <ul class="lines">
-              {report.lines.map((line) => (
-                <li key={line.name} class={line.holds ? '' : 'bad'}>
-                  <span aria-label={line.holds ? 'holds' : 'breach'}>{line.holds ? '✓' : '✗'}</span> {line.name}
-                  {line.breaches.map((breach) => (
-                    <div key={breach} class="breach">
-                      {breach}
-                    </div>
-                  ))}
-                </li>
-              ))}
-            </ul>
-          </>
-        )}
-        {state !== 'idle' && state !== 'reading' && <p class="bad">{state}</p>}
-      </div>
-    </section>
+          ) : (
+            <Empty>{reading ? 'Reading every store…' : 'It is checked only when you ask.'}</Empty>
+          )}
+        </div>
+        <ul class="entries">
+          {report?.lines.map(({ name, holds, breaches }) => (
+            <li key={name} class="verdict">
+              <span class={holds ? 'good' : 'bad'} role="img" aria-label={holds ? 'holds' : 'breach'}>
+                {holds ? '✓' : '✗'}
+              </span>
+              <div>
+                <Invariant line={name} />
+                {breaches.map((breach) => (
+                  <div key={breach} class="bad">
+                    {breach}
+                  </div>
+                ))}
+              </div>
+            </li>
+          ))}
+        </ul>
+      </Panel>
+    </>
+  );
+}
+
+/** @param line the invariant's name, a colon, and what it says. */
+function Invariant({ line }: { line: string }) {
+  const [name, ...says] = line.split(': ');
+  return (
+    <>
+      {says.join(': ')} <small class="quiet">{name}</small>
+    </>
   );
 }

@@ -1,7 +1,13 @@
 import { render } from 'preact';
+import { messageOf } from './api.ts';
 import { App } from './app.tsx';
+import { checkOwnPages } from './pages.ts';
 import 'uplot/dist/uPlot.min.css';
 import './style.css';
 
+// The console's own pages must work also if those of the system throw while they load.
+const own = await import('./own-pages.ts')
+  .then((file) => ({ ownPages: checkOwnPages(file.default) }))
+  .catch((error: unknown) => ({ ownPages: [], fault: `The system's own pages do not load: ${messageOf(error)}` }));
 const root = document.getElementById('app');
-if (root) render(<App />, root);
+if (root) render(<App {...own} />, root);

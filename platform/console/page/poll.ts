@@ -1,32 +1,42 @@
-import { useEffect, useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
+import type { Polled } from './extension.d.ts';
+import { messageOf } from './api.ts';
 
-export interface Polled<T> {
-  value?: T;
-  error?: string;
-}
+/** Until there is an answer to derive the interval from. */
+const RETRY_MS = 2_000;
 
-/** Reads again `everyMs` after each answer, while the page is visible; keeps the last value through errors. */
-export function usePolled<T>(load: () => Promise<T>, everyMs: number, key: unknown = ''): Polled<T> {
-  const [state, setState] = useState<Polled<T>>({});
+/** Loads again `everyMs` after each answer, while the page is visible; keeps the last value through errors. */
+export function usePolled<T>(
+  load: () => Promise<T>,
+  everyMs: number | ((last: T) => number),
+  key: unknown = '',
+): Polled<T> {
+  const [state, setState] = useState<{ key: unknown; value?: T; error?: string }>({ key });
+  const [asked, setAsked] = useState(0);
+  const latest = useRef({ load, everyMs });
+  latest.current = { load, everyMs };
   useEffect(() => {
     let over = false;
-    let timer = 0;
+    let timer: ReturnType<typeof setTimeout> | undefined;
     const round = async () => {
-      if (!document.hidden) {
-        const next = await load().then(
-          (value): Polled<T> => ({ value }),
-          (error: Error): Polled<T> => ({ error: error.message }),
-        );
-        if (over) return;
-        setState((before) => (next.value === undefined ? { ...before, error: next.error } : next));
+      if (document.hidden) return document.addEventListener('visibilitychange', round, { once: true });
+      const { load, everyMs } = latest.current;
+      let waitMs = typeof everyMs === 'number' ? Math.min(everyMs, 5_000) : RETRY_MS;
+      try {
+        const value = await load();
+        waitMs = typeof everyMs === 'number' ? everyMs : everyMs(value);
+        if (!over) setState({ key, value });
+      } catch (error) {
+        if (!over) setState((before) => ({ ...(before.key === key && before), key, error: messageOf(error) }));
       }
-      timer = setTimeout(() => void round(), everyMs);
+      if (!over) timer = setTimeout(round, waitMs);
     };
     void round();
     return () => {
       over = true;
       clearTimeout(timer);
+      document.removeEventListener('visibilitychange', round);
     };
-  }, [everyMs, key]);
-  return state;
+  }, [key, asked]);
+  return { ...(state.key === key && state), refresh: () => setAsked((n) => n + 1) };
 }

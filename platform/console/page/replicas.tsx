@@ -7,8 +7,9 @@ import type {
   ReplicaStatus,
   ReplicaView,
 } from '../status.ts';
-import { api } from './api.ts';
+import { ask } from './api.ts';
 import { formatCount } from './format.ts';
+import { Empty, Failure, Panel } from './parts/layout.tsx';
 import { usePolled } from './poll.ts';
 
 const ACTIONS: [ReplicaAction, string][] = [
@@ -22,16 +23,23 @@ const EVERY_MS = 300;
 const SELDOM_MS = 5_000;
 
 /** Each process that callers choose among: its share of the requests, what keeps callers away, and buttons to make it fail. */
-export function Replicas() {
-  const [everyMs, setEveryMs] = useState(EVERY_MS);
-  const { value: view } = usePolled(api.replicas, everyMs);
+export function ReplicasPage() {
+  const { value: view, error } = usePolled(
+    () => ask<ReplicaView>('replicas'),
+    (last) => (isEmpty(last) ? SELDOM_MS : EVERY_MS),
+  );
   const rates = useRates(view);
-  const empty = view !== undefined && view.services.length + view.gateways.length === 0;
-  useEffect(() => setEveryMs(empty ? SELDOM_MS : EVERY_MS), [empty]);
-  if (!view || empty) return null;
+  if (!view) return <Failure error={error} />;
+  if (isEmpty(view))
+    return (
+      <Empty>
+        The gateway knows of no replicas. On one machine, start with <code>REPLICAS=3</code> to run several of each
+        service, and to make one hang or die from here.
+      </Empty>
+    );
   return (
-    <section class="wide" aria-labelledby="replicas-title">
-      <h2 id="replicas-title">Requests by replica</h2>
+    <Panel title="Requests by replica">
+      <Failure error={error} />
       {!view.controllable && <p class="quiet">The console may not stop pods here. kubectl can.</p>}
       <div class="services">
         {view.gateways.length > 0 && <Gateways gateways={view.gateways} controllable={view.controllable} />}
@@ -41,13 +49,17 @@ export function Replicas() {
             <Service key={each.service} called={each} rates={rates} controllable={view.controllable} />
           ))}
       </div>
-    </section>
+    </Panel>
   );
+}
+
+function isEmpty({ services, gateways }: ReplicaView): boolean {
+  return services.length + gateways.length === 0;
 }
 
 function Gateways({ gateways, controllable }: { gateways: GatewayStatus[]; controllable: boolean }) {
   return (
-    <div class="service several">
+    <div class="called several">
       <h3>gateway</h3>
       <ul aria-label="gateway">
         {gateways.map(({ name, condition, restarts, serves }) => (
@@ -76,7 +88,7 @@ function Service({ called: { service, replicas, breakers, refused }, rates, cont
   const total = replicas.reduce((sum, { name }) => sum + (rates.get(name) ?? 0), 0);
   const open = breakers.filter(({ state }) => state !== 'closed');
   return (
-    <div class={`service ${replicas.length > 1 ? 'several' : ''}`}>
+    <div class={`called ${replicas.length > 1 ? 'several' : ''}`}>
       <h3>
         {service}
         {breakers.length > 0 && open.length === 0 && <span class="badge quiet">breaker closed</span>}
@@ -146,7 +158,7 @@ function Actions({ name }: { name: string }) {
           key={action}
           type="button"
           aria-label={`${label} ${name}`}
-          onClick={() => void api.control(name, action).catch(() => undefined)}
+          onClick={() => void ask(`replicas/${name}/${action}`, 'POST').catch(() => undefined)}
         >
           {label}
         </button>

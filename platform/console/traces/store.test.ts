@@ -48,3 +48,21 @@ test('spans take a bounded amount of memory, however long their texts and howeve
   expect(times(store, 'o-1').length).toBeLessThan(6);
   expect(times(store, 'o-1').length + store.find('o-1').dropped).toBe(31);
 });
+
+test('recent traces tell their first span, their ids and a failure, and many reads hide none that has messages', () => {
+  const store = new TraceStore();
+  store.add({ ...span('a', 5, 'o-1'), service: 'payments', error: 'declined' });
+  store.add({ ...span('a', 2), name: 'POST /orders' });
+  for (let read = 0; read < 200; read += 1) store.add(span(`read-${read}`, 10 + read));
+  const recent = store.recent();
+  expect(recent.find(({ traceId }) => traceId === 'a')).toEqual({
+    traceId: 'a',
+    name: 'POST /orders',
+    startedAt: 2,
+    endedAt: 6,
+    services: ['orders', 'payments'],
+    correlationIds: ['o-1'],
+    failed: true,
+  });
+  expect([recent.length, recent.at(-1)?.traceId]).toEqual([51, 'read-199']);
+});

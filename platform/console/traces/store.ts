@@ -1,4 +1,5 @@
 import type { FinishedSpan } from '@tradewind/tracing/finished-span.ts';
+import { CORRELATION_ID } from './attributes.ts';
 
 export interface TraceLimits {
   traces: number;
@@ -9,28 +10,40 @@ export interface TraceLimits {
 /** Traces of this platform that the console can show. */
 export interface TraceView {
   spans: FinishedSpan[];
-  /** Spans of all orders that were dropped to make room. */
+  /** Spans of all traces that were dropped to make room. */
   dropped: number;
+}
+
+export interface TraceSummary {
+  traceId: string;
+  /** Of its first span. */
+  name: string;
+  /** Epoch milliseconds. */
+  startedAt: number;
+  endedAt: number;
+  services: string[];
+  correlationIds: string[];
+  failed: boolean;
 }
 
 interface Trace {
   spans: FinishedSpan[];
   bytes: number;
-  orders: Set<string>;
+  subjects: Set<string>;
 }
 
 const DEFAULTS: TraceLimits = { traces: 500, bytes: 16_000_000 };
 /** What a span takes besides its texts. */
 const SPAN_BYTES = 400;
-/** Messages name their order by this attribute. */
-const ORDER = 'messaging.message.conversation_id';
+/** Of each kind: with messages, and without. */
+const RECENT = 50;
 
-/** Keeps the newest traces, and finds those of an order. */
+/** Keeps the newest traces, and finds those of a correlation id, such as that of a saga. */
 export class TraceStore {
   readonly #limits: TraceLimits;
-  /** Oldest first: those that belong to an order, and those of which that is not known, which may be mere reads. */
-  readonly #traces = { ofOrders: new Map<string, Trace>(), others: new Map<string, Trace>() };
-  readonly #byOrder = new Map<string, Set<string>>();
+  /** Oldest first: those that have a correlation id, and the others, which may be mere reads. */
+  readonly #traces = { correlated: new Map<string, Trace>(), others: new Map<string, Trace>() };
+  readonly #bySubject = new Map<string, Set<string>>();
   #bytes = 0;
   #dropped = 0;
 
@@ -44,63 +57,81 @@ export class TraceStore {
     trace.spans.push(span);
     trace.bytes += bytes;
     this.#bytes += bytes;
-    const order = span.attributes[ORDER];
-    if (typeof order === 'string') this.#assign(span.traceId, trace, order);
+    const subject = span.attributes[CORRELATION_ID];
+    if (typeof subject === 'string') this.#assign(span.traceId, trace, subject);
     this.#makeRoom();
   }
 
   /**
    * All that is known, in the order of time.
-   * @param id of an order, which may have several traces (a cancellation, say, has one of its own), or of a trace
+   * @param id a correlation id, which may have several traces (a cancellation, say, has one of its own), or that of a trace
    */
   find(id: string): TraceView {
-    const { ofOrders, others } = this.#traces;
-    const traces = [...(this.#byOrder.get(id) ?? [id])].map((each) => ofOrders.get(each) ?? others.get(each));
+    const { correlated, others } = this.#traces;
+    const traces = [...(this.#bySubject.get(id) ?? [id])].map((each) => correlated.get(each) ?? others.get(each));
     const spans = traces.flatMap((trace) => trace?.spans ?? []);
     return { spans: spans.sort((a, b) => a.startedAt - b.startedAt), dropped: this.#dropped };
   }
 
+  /** The newest traces, in no order. Reads, which are many, do not push out those with messages. */
+  recent(): TraceSummary[] {
+    return Object.values(this.#traces).flatMap((traces) => [...traces].slice(-RECENT).map(summarize));
+  }
+
   #find(id: string): Trace {
-    const { ofOrders, others } = this.#traces;
-    const known = ofOrders.get(id) ?? others.get(id);
+    const { correlated, others } = this.#traces;
+    const known = correlated.get(id) ?? others.get(id);
     if (known) return known;
-    const trace = { spans: [], bytes: 0, orders: new Set<string>() };
+    const trace = { spans: [], bytes: 0, subjects: new Set<string>() };
     others.set(id, trace);
     return trace;
   }
 
-  #assign(id: string, trace: Trace, order: string): void {
-    if (trace.orders.has(order)) return;
-    trace.orders.add(order);
+  #assign(id: string, trace: Trace, subject: string): void {
+    if (trace.subjects.has(subject)) return;
+    trace.subjects.add(subject);
     this.#traces.others.delete(id);
-    this.#traces.ofOrders.set(id, trace);
-    const traces = this.#byOrder.get(order);
+    this.#traces.correlated.set(id, trace);
+    const traces = this.#bySubject.get(subject);
     if (traces) traces.add(id);
-    else this.#byOrder.set(order, new Set([id]));
+    else this.#bySubject.set(subject, new Set([id]));
   }
 
   #makeRoom(): void {
-    const { ofOrders, others } = this.#traces;
+    const { correlated, others } = this.#traces;
     const { traces, bytes } = this.#limits;
     while (others.size > traces) this.#drop(others);
-    while (ofOrders.size > traces) this.#drop(ofOrders);
-    while (this.#bytes > bytes) this.#drop(others.size > 0 ? others : ofOrders);
+    while (correlated.size > traces) this.#drop(correlated);
+    while (this.#bytes > bytes) this.#drop(others.size > 0 ? others : correlated);
   }
 
   /** Drops the oldest. */
   #drop(from: Map<string, Trace>): void {
-    for (const [id, { spans, bytes, orders }] of from) {
+    for (const [id, { spans, bytes, subjects }] of from) {
       from.delete(id);
       this.#bytes -= bytes;
       this.#dropped += spans.length;
-      for (const order of orders) {
-        const traces = this.#byOrder.get(order);
+      for (const subject of subjects) {
+        const traces = this.#bySubject.get(subject);
         traces?.delete(id);
-        if (traces?.size === 0) this.#byOrder.delete(order);
+        if (traces?.size === 0) this.#bySubject.delete(subject);
       }
       return;
     }
   }
+}
+
+function summarize([traceId, { spans, subjects }]: [string, Trace]): TraceSummary {
+  const byTime = spans.toSorted((a, b) => a.startedAt - b.startedAt);
+  return {
+    traceId,
+    name: byTime[0]?.name ?? '',
+    startedAt: byTime[0]?.startedAt ?? 0,
+    endedAt: spans.reduce((end, { startedAt, duration }) => Math.max(end, startedAt + duration), 0),
+    services: [...new Set(byTime.map(({ service }) => service))],
+    correlationIds: [...subjects],
+    failed: spans.some(({ error }) => error !== undefined),
+  };
 }
 
 function sizeOf({ name, error = '', attributes }: FinishedSpan): number {

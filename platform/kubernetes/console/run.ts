@@ -13,7 +13,7 @@ import { TraceIntake } from './trace-intake.ts';
 
 /** Runs the console of a system as this process, as `runService` does. */
 export async function runConsole(system: System, env: NodeJS.ProcessEnv): Promise<void> {
-  const files = await bundle();
+  const files = await bundle(system.console);
   await runService(
     {
       name: 'console',

@@ -6,10 +6,10 @@ import { openStatusReader, type StatusReader, type StatusReaderOptions } from '@
 import { readCalledServices } from '@tradewind/console/called-services.ts';
 import type { CalledService, ReplicaView } from '@tradewind/console/status.ts';
 import type { ConsoleSources } from '@tradewind/console/mount.ts';
-import { openBrokers } from '@tradewind/access/brokers.ts';
+import { openBrokers, type BrokerConnections } from '@tradewind/access/brokers.ts';
 import type { ConnectionInfo } from '@tradewind/access/connection-info.ts';
 import { openLedger } from '@tradewind/access/ledger.ts';
-import { manifestOf } from '@tradewind/declaration/manifest.ts';
+import { outlineOf } from '@tradewind/declaration/outline.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { toLedgerReport } from '@tradewind/access/ledger-check.ts';
 import { recordVerdicts } from '@tradewind/access/ledger-metrics.ts';
@@ -47,7 +47,7 @@ export function consoleService({
   const ledger = openLazily(() => openLedger(system, reach));
   const checkLedger = recordVerdicts(async () => (await ledger.get()).check(), metrics);
   const observer = openLazily(() =>
-    openConsoleStatusReader(system, reach, async () => ({ origin: gateway, token: await token() })),
+    openObserver(system, reach, async () => ({ origin: gateway, token: await token() })),
   );
   const keys = {
     status: 200,
@@ -62,7 +62,8 @@ export function consoleService({
     problems: {},
     handler,
     sources: {
-      system: manifestOf(system),
+      system: outlineOf(system),
+      brokers: async () => (await observer.get()).brokers,
       status: async () => (await observer.get()).status(),
       replicas: async () => ({ ...(await fetchCalledServices(gateway, await token())), gateways: [] }),
       ledger: async () => toLedgerReport(await checkLedger()),
@@ -101,14 +102,15 @@ function withoutStandby(called: CalledService): CalledService {
 }
 
 /** What is shown is read by the same user as the ledger's. */
-async function openConsoleStatusReader(
+async function openObserver(
   system: System,
   reach: ConnectionInfo,
   gateway: StatusReaderOptions['gateway'],
-): Promise<StatusReader> {
+): Promise<StatusReader & { brokers: BrokerConnections }> {
   const brokers = await openBrokers(reach, 'ledger');
   const observer = openStatusReader(system, { databases: reach.databases, brokers, gateway });
   return {
+    brokers,
     status: () => observer.status(),
     async close() {
       await observer.close().finally(() => brokers.close());

@@ -42,6 +42,7 @@ test('a trace whose spans went to two consoles is whole in the one that asks the
   await send(other, A, B);
   await send(asked, C, B);
   expect((await idsOf(asked)).sort()).toEqual([A, B, C]);
+  expect(await asked.recent()).toMatchObject([{ traceId: TRACE, correlationIds: [ORDER] }]);
   expect((await idsOf(other)).sort()).toEqual([B, A].sort());
 });
 

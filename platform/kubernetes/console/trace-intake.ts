@@ -2,7 +2,7 @@ import { lookup } from 'node:dns/promises';
 import { listen, type ListeningServer } from '@tradewind/chassis/http/express/listen.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { mountTraceEndpoint } from '@tradewind/console/traces/mount.ts';
-import { TraceStore, type TraceView } from '@tradewind/console/traces/store.ts';
+import { TraceStore, type TraceSummary, type TraceView } from '@tradewind/console/traces/store.ts';
 import type { Express } from 'express';
 
 export interface TraceIntakeOptions {
@@ -48,16 +48,30 @@ export class TraceIntake {
     await this.#listening?.stop();
   }
 
-  /** All that the consoles know of an order. One that does not answer is left out. */
-  async find(orderId: string): Promise<TraceView> {
-    const path = `/traces/${encodeURIComponent(orderId)}`;
-    const views = await Promise.all((await findOrigins(this.#options.peers)).map((origin) => ask(`${origin}${path}`)));
-    return mergeViews([this.#store.find(orderId), ...views.filter((view) => view !== undefined)]);
+  /** All that the consoles know of a trace or a correlation id. */
+  async find(id: string): Promise<TraceView> {
+    return mergeViews([
+      this.#store.find(id),
+      ...(await this.#askPeers<TraceView>(`/traces/${encodeURIComponent(id)}`)),
+    ]);
+  }
+
+  /** The newest traces of all consoles. */
+  async recent(): Promise<TraceSummary[]> {
+    const all = [...this.#store.recent(), ...(await this.#askPeers<TraceSummary[]>('/traces')).flat()];
+    return [...Map.groupBy(all, ({ traceId }) => traceId).values()].map((parts) => parts.reduce(mergeSummaries));
+  }
+
+  /** A console that does not answer is left out. */
+  async #askPeers<T>(path: string): Promise<T[]> {
+    const answers = await Promise.all((await findOrigins(this.#options.peers)).map((origin) => ask<T>(origin + path)));
+    return answers.filter((answer) => answer !== undefined);
   }
 
   #mount(app: Express): void {
     mountTraceEndpoint(app, this.#store);
-    app.get('/traces/:orderId', ({ params }, response) => void response.json(this.#store.find(params.orderId)));
+    app.get('/traces', (_request, response) => void response.json(this.#store.recent()));
+    app.get('/traces/:id', ({ params }, response) => void response.json(this.#store.find(params.id)));
   }
 }
 
@@ -69,13 +83,24 @@ async function findOrigins(peers: string | undefined): Promise<string[]> {
   return found.map(({ address, family }) => `http://${family === 6 ? `[${address}]` : address}:${port}`);
 }
 
-async function ask(url: string): Promise<TraceView | undefined> {
+async function ask<T>(url: string): Promise<T | undefined> {
   try {
     const answer = await fetch(url, { signal: AbortSignal.timeout(ANSWERS_WITHIN_MS) });
-    return answer.ok ? ((await answer.json()) as TraceView) : undefined;
+    return answer.ok ? ((await answer.json()) as T) : undefined;
   } catch {
     return undefined;
   }
+}
+
+/** Two consoles may each have some spans of a trace. */
+function mergeSummaries(one: TraceSummary, other: TraceSummary): TraceSummary {
+  return {
+    ...(one.startedAt <= other.startedAt ? one : other),
+    endedAt: Math.max(one.endedAt, other.endedAt),
+    services: [...new Set([...one.services, ...other.services])],
+    correlationIds: [...new Set([...one.correlationIds, ...other.correlationIds])],
+    failed: one.failed || other.failed,
+  };
 }
 
 /** Each span once: a console finds its own address among the others', and a collector may send one again elsewhere. */

@@ -1,4 +1,3 @@
-import { mkdirSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
@@ -7,15 +6,14 @@ import { play } from '../demo/play.ts';
 import { registerWorkload } from '../demo/register.ts';
 import { countSettledOrders } from '../demo/count-settled-orders.ts';
 import { createWorkload } from '../demo/workload.ts';
-import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core';
+import type { Browser, Locator, Page } from 'playwright-core';
 import { serviceNames } from '../../../test/shop-processes.ts';
 import { launchBrowser } from '../../../test/browser.ts';
+import { DESKTOP, expectPagesToFit, PHONE, tabTo, visitConsole } from '../../../test/console/visit.ts';
 import { describeWith } from '../../../test/describe-with.ts';
 import { RunningPlatform } from '../../../test/running-platform.ts';
 
-const DESKTOP = { width: 1280, height: 900 };
-const PHONE = { width: 390, height: 844 };
-const IMAGES = path.resolve(import.meta.dirname, '../../docs/images');
+const IMAGES = path.resolve(import.meta.dirname, '../../../docs/images');
 /** Pictures for the documentation, of a platform under load: SCREENSHOTS=1. */
 const pictures = process.env['SCREENSHOTS'] === '1';
 const orders = pictures ? 5_000 : 30;
@@ -55,46 +53,22 @@ function withBrowser(): void {
   test.each([
     ['desktop', DESKTOP],
     ['phone', PHONE],
-  ] as const)('everything on the page has a name and fits, on a %s', fits, 60_000);
+  ] as const)('everything on each page has a name and fits, on a %s', fits, 60_000);
 }
 
 const plan = createWorkload(3, { products: 60, customers: 20, orders });
 
-/** Opens the console and notes whatever goes wrong on the page; `use` looks at it. */
-async function onConsole(options: BrowserContextOptions, use: (page: Page) => Promise<void>): Promise<void> {
-  const context = await browser.newContext({ ...options, locale: 'en-GB' });
-  const page = await context.newPage();
-  const wrong: string[] = [];
-  page.on('console', (message) => {
-    if (['error', 'warning'].includes(message.type())) wrong.push(message.text());
-  });
-  page.on('pageerror', (error) => wrong.push(error.message));
-  page.on('requestfailed', (request) => wrong.push(`${request.url()} ${request.failure()?.errorText}`));
-  page.on('response', (response) => {
-    if (response.status() >= 400) wrong.push(`${response.url()} ${response.status()}`);
-  });
-  await page.goto(`${running.platform.origin}/console`);
-  await page.getByText('live', { exact: true }).waitFor();
-  await use(page);
-  expect(wrong).toEqual([]);
-  await context.close();
-}
-
-/** Tabs on until the control of this name has the focus. */
-async function tabTo(page: Page, role: 'textbox' | 'combobox' | 'spinbutton' | 'button', name: string): Promise<void> {
-  const control = page.getByRole(role, { name, exact: true });
-  await control.waitFor();
-  for (let presses = 0; presses < 40; presses += 1) {
-    await page.keyboard.press('Tab');
-    if ((await control.and(page.locator(':focus')).count()) === 1) return;
-  }
-  throw new Error(`no way by keyboard to ${role} ${name}`);
+function onConsole(address: string, use: (page: Page) => Promise<void>, viewport = DESKTOP): Promise<void> {
+  return visitConsole(browser, `${running.platform.origin}/console${address}`, use, viewport);
 }
 
 async function placesAnOrder(): Promise<void> {
   let over = false;
   const load = playing(() => over);
-  await onConsole({ viewport: DESKTOP, colorScheme: 'light' }, async (page) => {
+  await onConsole('', async (page) => {
+    await tabTo(page, 'link', 'Place an order');
+    await page.keyboard.press('Enter');
+    await page.getByRole('option', { name: /left$/ }).first().waitFor({ state: 'attached' });
     await tabTo(page, 'textbox', 'Customer');
     await page.keyboard.type('c-0002');
     await tabTo(page, 'combobox', 'Product');
@@ -109,16 +83,18 @@ async function placesAnOrder(): Promise<void> {
     await trail.getByText('confirmed', { exact: true }).waitFor();
     for (const event of ['OrderPlaced', 'CreditReserved', 'StockReserved', 'PaymentTaken', 'OrderConfirmed'])
       await trail.getByText(event, { exact: true }).first().waitFor();
-    await showsTrace(trail);
+    await showsTrace(page.getByRole('region', { name: 'Trace', exact: true }));
     if (pictures) await photograph(page);
     over = true;
     await load;
+    await page.getByRole('link', { name: 'Ledger' }).click();
     await tabTo(page, 'button', 'Check the ledger');
     await page.keyboard.press('Enter');
-    const ledger = page.getByRole('region', { name: 'Ledger' });
+    const ledger = page.getByRole('region', { name: 'Verdict' });
     await ledger.getByText('holds', { exact: true }).waitFor();
     expect(await ledger.getByRole('listitem').count()).toBeGreaterThan(8);
     expect(await ledger.getByLabel('breach', { exact: true }).count()).toBe(0);
+    await page.getByRole('link', { name: 'Notifications' }).click();
     await page
       .getByText(/^Your order .* is confirmed$/)
       .first()
@@ -132,8 +108,8 @@ async function showsTrace(trail: Locator): Promise<void> {
   const services = trail.getByRole('list', { name: 'Services' }).getByRole('listitem');
   await services.filter({ hasText: 'notifications' }).waitFor();
   expect((await services.allTextContents()).sort()).toEqual([...serviceNames].sort());
-  const spans = trail.getByRole('list', { name: 'Trace' }).getByRole('listitem');
-  expect(await spans.first().textContent()).toMatch(/^gateway POST \/orders.* ms$/);
+  const spans = trail.getByRole('list', { name: 'Spans' }).getByRole('listitem');
+  expect(await spans.first().textContent()).toMatch(/^gateway POST \/orders.* m?s$/);
   await spans.filter({ hasText: /^payments process payments\.take-payment/ }).waitFor();
   const [first, last] = [spans.first(), spans.last()].map((each) => each.locator('.track > span'));
   const [above, below] = [await first?.boundingBox(), await last?.boundingBox()];
@@ -147,15 +123,14 @@ async function followsLink(): Promise<void> {
     { customerId, lines: productIds.map((productId) => ({ productId, quantity: 1 })) },
     { headers: { traceparent: `00-${traceId}-b7ad6b7169203331-01` } },
   );
-  await onConsole({ viewport: DESKTOP }, async (page) => {
-    await page.goto(`${running.platform.origin}/console#trace=${traceId}`);
-    const request = page.getByRole('region', { name: `Request ${traceId}` });
-    await request.getByText(/^gateway POST \/orders/).waitFor();
-    const { orderId } = body as { orderId: string };
-    await request.getByRole('button', { name: orderId, exact: true }).click();
-    await page.getByRole('region', { name: `Order ${orderId}` }).waitFor();
-    await request.getByRole('link', { name: 'Close' }).click();
-    await request.waitFor({ state: 'detached' });
+  await running.checkLedger(); // The saga has started by then, so that the page finds it.
+  await onConsole(`#trace=${traceId}`, async (page) => {
+    await page.getByText(`Request ${traceId}`).waitFor();
+    await page.getByText(/^gateway POST \/orders/).waitFor();
+    await page.getByRole('link', { name: 'Show in Orders' }).click();
+    await page.getByRole('region', { name: `Order ${body.orderId}` }).waitFor();
+    await page.goBack();
+    await page.getByText(`Request ${traceId}`).waitFor();
   });
 }
 
@@ -168,7 +143,7 @@ async function asksAgain(): Promise<void> {
     await route.fetch();
     return route.abort();
   });
-  await page.goto(`${running.platform.origin}/console`);
+  await page.goto(`${running.platform.origin}/console#/place-order`);
   await page.getByRole('textbox', { name: 'Customer' }).fill('c-0003');
   const before = await ordersOf('c-0003');
   await page.getByRole('button', { name: 'Place the order' }).click();
@@ -193,7 +168,7 @@ async function showsPrices(): Promise<void> {
       key: `register-${currency}`,
       body: { productId: `z-${currency}`, name: currency, price: { amount: 12_500, currency } },
     });
-  await onConsole({ viewport: DESKTOP }, async (page) => {
+  await onConsole('#/place-order', async (page) => {
     const products = page.getByRole('combobox', { name: 'Product' }).getByRole('option');
     await products.getByText('IQD').waitFor({ state: 'attached' });
     const shown = (await products.allTextContents()).filter((each) => /^[A-Z]{3},/.test(each));
@@ -207,16 +182,16 @@ async function showsPrices(): Promise<void> {
 }
 
 async function rebuilds(): Promise<void> {
-  await onConsole({ viewport: DESKTOP, colorScheme: 'light' }, async (page) => {
-    const panel = page.getByRole('region', { name: 'Read model' });
+  await onConsole('#/read-model', async (page) => {
+    const panel = page.getByRole('region', { name: 'Rebuild' });
     await panel.getByText('never rebuilt', { exact: true }).waitFor();
     await tabTo(page, 'button', 'Rebuild from the log');
     await page.keyboard.press('Enter');
     await panel.getByText('done', { exact: true }).waitFor();
     await panel.getByText(/^Both were equal: /).waitFor();
-    await panel.getByText(/^read before: /).waitFor();
+    await panel.getByText('retired', { exact: true }).waitFor();
     const { startedAt } = await lastRebuild();
-    await tabTo(page, 'button', 'Go back to the one before');
+    await tabTo(page, 'button', 'Go back to the retired one');
     await page.keyboard.press('Enter');
     for (
       let last = await lastRebuild();
@@ -224,8 +199,8 @@ async function rebuilds(): Promise<void> {
       last = await lastRebuild()
     )
       await sleep(50);
-    await panel.getByRole('button', { name: 'Drop the one before' }).click();
-    await panel.getByText(/^read before: /).waitFor({ state: 'detached' });
+    await panel.getByRole('button', { name: 'Drop the retired one' }).click();
+    await panel.getByText('retired', { exact: true }).waitFor({ state: 'detached' });
   });
   expect(await running.checkLedger()).toMatchObject({ holds: true });
 }
@@ -255,45 +230,38 @@ async function playing(over: () => boolean): Promise<void> {
 }
 
 async function photograph(page: Page): Promise<void> {
-  mkdirSync(IMAGES, { recursive: true });
-  await page.evaluate('document.activeElement.blur()');
-  await page.getByRole('region', { name: /^Order / }).screenshot({ path: path.join(IMAGES, 'trace.png') });
-  await sleep(40_000); // the chart is to show something
-  await page.getByRole('button', { name: 'Check the ledger' }).click();
-  await page.getByRole('region', { name: 'Ledger' }).getByRole('listitem').first().waitFor();
-  await page.evaluate('document.activeElement.blur(), scrollTo(0, 0)');
-  await page.screenshot({ path: path.join(IMAGES, 'console.png'), fullPage: true });
+  const shoot = async (name: string) => {
+    await page.evaluate('document.activeElement.blur()');
+    await page.screenshot({ path: path.join(IMAGES, name) });
+  };
+  await page.getByRole('region', { name: 'Trace', exact: true }).screenshot({ path: path.join(IMAGES, 'trace.png') });
+  await page.getByRole('link', { name: 'Map', exact: true }).click();
+  await page.mouse.move(0, 0);
+  await page.setViewportSize({ width: 1280, height: 940 });
+  await sleep(32_000); // the chart is to show something
+  await shoot('console.png');
   await page.emulateMedia({ colorScheme: 'dark' });
-  await sleep(1_500);
-  await page.screenshot({ path: path.join(IMAGES, 'console-dark.png'), fullPage: true });
-  await page.setViewportSize(PHONE);
-  await page.emulateMedia({ colorScheme: 'light' });
-  await sleep(1_500);
-  await page.screenshot({ path: path.join(IMAGES, 'console-phone.png') });
-  await page.setViewportSize(DESKTOP);
+  await page.setViewportSize({ width: 1280, height: 720 });
+  await page.goto(`${running.platform.origin}/console#/sagas/saga?state=running`);
+  await sleep(4_000);
+  await shoot('console-dark.png');
 }
 
-async function fits(_: string, viewport: { width: number; height: number }): Promise<void> {
-  for (const colorScheme of ['light', 'dark'] as const)
-    await onConsole({ viewport, colorScheme }, async (page) => {
-      await page
-        .getByRole('button', { name: /^[\w-]{8,}/ })
-        .first()
-        .click();
-      await page
-        .getByRole('region', { name: /^Order / })
-        .getByRole('listitem')
-        .first()
-        .waitFor();
-      await page.getByRole('button', { name: 'Check the ledger' }).click();
-      await page.getByRole('region', { name: 'Ledger' }).getByText('holds', { exact: true }).waitFor();
-      expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(viewport.width);
-      const snapshot = await page.locator('body').ariaSnapshot();
-      expect(
-        snapshot
-          .split('\n')
-          .filter((line) => /^\s*- (button|link|textbox|combobox|spinbutton|region|img|heading)(?! ")/.test(line)),
-      ).toEqual([]);
-      expect(snapshot).toMatch(/heading "Orders on their way"/);
-    });
+/** Each page, with a text that is there once it has loaded. */
+const PAGES = {
+  '#/map': 'ReserveCredit',
+  '#/map/orders': 'OrderConfirmed',
+  '#/sagas': 'console-1',
+  '#/sagas/saga/console-1': 'SagaEnded',
+  '#/views': 'declares no view',
+  '#/routes?route=POST+%2Forders': 'Add to lines',
+  '#orders': '€',
+  '#/orders/console-1': 'OrderPlaced',
+  '#/place-order': 'Add a line',
+  '#/notifications': 'Your order',
+  '#/read-model': 'records folded',
+};
+
+function fits(_: string, viewport: typeof DESKTOP): Promise<void> {
+  return onConsole('', (page) => expectPagesToFit(page, PAGES), viewport);
 }

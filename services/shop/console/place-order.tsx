@@ -1,18 +1,33 @@
 import { useEffect, useState } from 'preact/hooks';
-import { api, isUncertain, type NewOrder, type Product } from './api.ts';
-import { formatMoney } from './format.ts';
+import { call, Failure, href, isUncertain, Panel } from 'tradewind/console';
+import { formatMoney, type Money } from './money.ts';
+
+interface Product {
+  productId: string;
+  name: string;
+  price: Money;
+  available: number;
+}
+
+interface NewOrder {
+  /** Under this key it is placed once, however often it is sent. */
+  key: string;
+  customerId: string;
+  paymentMethod: string;
+  lines: { productId: string; quantity: number }[];
+}
 
 const METHODS = ['card-ok', 'card-declined', 'card-slow', 'card-late', 'card-twice', 'card-unavailable'];
 
 /** A form that places an order, and then shows its audit trail. */
-export function PlaceOrder({ select }: { select(orderId: string, version: number): void }) {
+export function PlaceOrderPage() {
   const [products, setProducts] = useState<Product[]>([]);
   const [lines, setLines] = useState([{ productId: '', quantity: 1 }]);
   const [sending, setSending] = useState(false);
   const [problem, setProblem] = useState<string>();
   const [open, setOpen] = useState<NewOrder>(); // sent, and without a certain answer: until there is one, the button asks for it again
   useEffect(() => {
-    api.products().then(
+    call<{ items: Product[] }>('GET', '/products?limit=100').then(
       ({ items }) => {
         setProducts(items);
         setLines((now) =>
@@ -29,10 +44,9 @@ export function PlaceOrder({ select }: { select(orderId: string, version: number
     const order = open ?? { ...readForm(event.currentTarget as HTMLFormElement), key: crypto.randomUUID(), lines };
     setSending(true);
     try {
-      const placed = await api.place(order);
-      setProblem(undefined);
-      setOpen(undefined);
-      select(placed.orderId, placed.version);
+      const { key, ...body } = order;
+      const { orderId, version } = await call<{ orderId: string; version: number }>('POST', '/orders', { key, body });
+      location.hash = href(['orders', orderId], { version: String(version) });
     } catch (error) {
       setProblem(error instanceof Error ? error.message : String(error));
       setOpen(isUncertain(error, open !== undefined) ? order : undefined);
@@ -40,11 +54,10 @@ export function PlaceOrder({ select }: { select(orderId: string, version: number
     setSending(false);
   };
   return (
-    <section aria-labelledby="place-title">
-      <h2 id="place-title">Place an order</h2>
-      <form onSubmit={(event) => void place(event)}>
-        <label>
-          Customer{' '}
+    <Panel title="New order">
+      <form class="fields" onSubmit={(event) => void place(event)}>
+        <label class="field">
+          Customer
           <input
             name="customer"
             disabled={open !== undefined}
@@ -54,8 +67,8 @@ export function PlaceOrder({ select }: { select(orderId: string, version: number
             pattern="[A-Za-z0-9_\-][A-Za-z0-9_.\-]*"
           />
         </label>
-        <label>
-          Pays by{' '}
+        <label class="field">
+          Pays by
           <select name="method" disabled={open !== undefined}>
             {METHODS.map((each) => (
               <option key={each}>{each}</option>
@@ -63,10 +76,10 @@ export function PlaceOrder({ select }: { select(orderId: string, version: number
           </select>
         </label>
         {lines.map((line, at) => (
-          <fieldset key={at} disabled={open !== undefined}>
+          <fieldset class="item" key={at} disabled={open !== undefined}>
             <legend class="hidden">Line {at + 1}</legend>
-            <label>
-              Product{' '}
+            <label class="field">
+              Product
               <select
                 value={line.productId}
                 required
@@ -79,8 +92,8 @@ export function PlaceOrder({ select }: { select(orderId: string, version: number
                 ))}
               </select>
             </label>
-            <label>
-              Quantity{' '}
+            <label class="field">
+              Quantity
               <input
                 type="number"
                 min={1}
@@ -116,7 +129,7 @@ export function PlaceOrder({ select }: { select(orderId: string, version: number
           <Problem text={problem} isOpen={open !== undefined} />
         )}
       </form>
-    </section>
+    </Panel>
   );
 }
 
@@ -127,10 +140,9 @@ function readForm(form: HTMLFormElement): Pick<NewOrder, 'customerId' | 'payment
 
 function Problem({ text, isOpen }: { text: string; isOpen: boolean }) {
   return (
-    <p class="bad" role="alert">
-      {text}
-      {isOpen && '. The order may have been placed all the same: ask again, and it is placed once.'}
-    </p>
+    <Failure
+      error={isOpen ? `${text} The order may have been placed all the same: ask again, and it is placed once.` : text}
+    />
   );
 }
 

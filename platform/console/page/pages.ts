@@ -1,0 +1,56 @@
+import type { ConsolePage } from './extension.d.ts';
+import type { PlatformStatus } from '../status.ts';
+import { LedgerPage } from './ledger.tsx';
+import { MapPage } from './map/page.tsx';
+import { DeadLettersPage } from './queues/dead-letters.tsx';
+import { ParkedPage } from './queues/parked.tsx';
+import { QueuesPage } from './queues/queues.tsx';
+import { ReplicasPage } from './replicas.tsx';
+import { RoutesPage } from './routes/page.tsx';
+import { SagasPage } from './sagas/page.tsx';
+import { TracesPage } from './traces/page.tsx';
+import { ViewsPage } from './views/page.tsx';
+
+export interface ListedPage extends ConsolePage {
+  /** How many things there wait for an operator. */
+  attention?(status: PlatformStatus): number;
+}
+
+export const systemPages: ListedPage[] = [
+  { path: 'map', title: 'Map', Page: MapPage },
+  { path: 'sagas', title: 'Sagas', Page: SagasPage },
+  { path: 'views', title: 'Views', Page: ViewsPage },
+  { path: 'traces', title: 'Traces', Page: TracesPage },
+  { path: 'routes', title: 'Routes', Page: RoutesPage },
+];
+
+export const operationPages: ListedPage[] = [
+  { path: 'queues', title: 'Queues', Page: QueuesPage },
+  {
+    path: 'parked',
+    title: 'Parked records',
+    Page: ParkedPage,
+    attention: ({ groups }) => groups.reduce((sum, { parked = 0 }) => sum + parked, 0),
+  },
+  {
+    path: 'dead-letters',
+    title: 'Dead letters',
+    Page: DeadLettersPage,
+    attention: ({ queues }) => queues.reduce((sum, { dead }) => sum + (dead ?? 0), 0),
+  },
+  { path: 'replicas', title: 'Replicas', Page: ReplicasPage },
+  { path: 'ledger', title: 'Ledger', Page: LedgerPage },
+];
+
+/** The bundler does not check types. @throws Error that says what is wrong */
+export function checkOwnPages(own: ConsolePage[]): ConsolePage[] {
+  if (!Array.isArray(own)) throw new Error('their file must end with: export default pages([…])');
+  const taken = [...systemPages, ...operationPages].map(({ path }) => path);
+  for (const { path, title, Page } of own) {
+    if (!/^[a-z0-9-]+$/.test(path ?? '') || typeof title !== 'string' || typeof Page !== 'function')
+      throw new Error('each needs a path of lower-case letters, digits and hyphens, a title and a Page');
+    if (taken.includes(path)) throw new Error(`another page has the path ${path}`);
+    taken.push(path);
+  }
+  return own;
+}

@@ -1,0 +1,95 @@
+import type { ComponentChildren } from 'preact';
+import { useId } from 'preact/hooks';
+import type { PanelProps, TabsProps, Tone } from '../extension.d.ts';
+import { href } from '../address.ts';
+import { formatCount } from '../format.ts';
+import { hueOf, usePlatform } from '../platform.ts';
+
+export function Panel({ title, aside, children }: PanelProps) {
+  const id = useId();
+  return (
+    <section class="panel" aria-labelledby={id}>
+      <div class="head">
+        <h2 id={id}>{title}</h2>
+        {aside && <div class="aside">{aside}</div>}
+      </div>
+      {children}
+    </section>
+  );
+}
+
+export function Tabs({ label, tabs }: TabsProps) {
+  return (
+    <nav class="tabs" aria-label={label}>
+      {tabs.map(({ title, href: address, current, count }) => (
+        <a key={address} href={address} aria-current={current ? 'true' : undefined}>
+          {title} {count !== undefined && <span class="count">{formatCount(count)}</span>}
+        </a>
+      ))}
+    </nav>
+  );
+}
+
+export function Badge({ tone, children }: { tone: Tone; children: ComponentChildren }) {
+  return <span class={`badge ${tone}`}>{children}</span>;
+}
+
+export function Failure({ error }: { error: string | undefined }) {
+  return error === undefined ? null : (
+    <p class="failure" role="alert">
+      {error}
+    </p>
+  );
+}
+
+export function Empty({ children }: { children: ComponentChildren }) {
+  return <p class="empty">{children}</p>;
+}
+
+/** For an address that names nothing. */
+export function Unknown({ what, name }: { what: string; name: string | undefined }) {
+  return (
+    <Empty>
+      There is no {what} <strong>{name}</strong> here. <a href={href([])}>Go to the map</a>
+    </Empty>
+  );
+}
+
+/** Terms with their values. One without a value is left out. */
+export function Facts({ facts }: { facts: Record<string, ComponentChildren> }) {
+  return (
+    <dl class="facts">
+      {Object.entries(facts).map(
+        ([term, value]) =>
+          (value || value === 0) && (
+            <div key={term}>
+              <dt>{term}</dt>
+              <dd>{value}</dd>
+            </div>
+          ),
+      )}
+    </dl>
+  );
+}
+
+export function Json({ value }: { value: unknown }) {
+  return <pre>{JSON.stringify(value, null, 2)}</pre>;
+}
+
+/** The name of a service in its colour, as a link to its page. */
+export function ServiceLink({ name }: { name: string }) {
+  return (
+    <a class="service" style={hueOf(usePlatform().system, name)} href={href(['map', name])}>
+      {name}
+    </a>
+  );
+}
+
+/** A correlation id, as a link to all that is known of it. */
+export function IdLink({ id }: { id: string }) {
+  return (
+    <a class="id" href={href(['traces', id])} title={id}>
+      {id}
+    </a>
+  );
+}

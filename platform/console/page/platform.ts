@@ -1,0 +1,26 @@
+import type { Outline } from '@tradewind/declaration/outline-types.ts';
+import { createContext } from 'preact';
+import { useContext } from 'preact/hooks';
+import type { ConsolePage } from './extension.d.ts';
+import type { PlatformStatus } from '../status.ts';
+
+/** What every page knows. */
+export interface Platform {
+  system: Outline;
+  status: PlatformStatus | undefined;
+  ownPages: ConsolePage[];
+}
+
+export const PlatformContext = createContext<Platform | undefined>(undefined);
+
+export function usePlatform(): Platform {
+  const platform = useContext(PlatformContext);
+  if (!platform) throw new Error('A component of the console is used outside of its pages.');
+  return platform;
+}
+
+/** A style that gives a service the same colour on every page. Whatever is no service, such as the gateway, is teal. */
+export function hueOf({ services }: Outline, service: string): string {
+  const place = services.findIndex(({ name }) => name === service);
+  return `--hue: ${place < 0 ? 175 : ([215, 28, 275, 105, 335, 50, 245, 0][place] ?? (place * 137) % 360)}`;
+}

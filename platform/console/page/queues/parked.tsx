@@ -1,0 +1,117 @@
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { useRef, useState } from 'preact/hooks';
+import type { PageProps } from '../extension.d.ts';
+import { href, toQuery } from '../address.ts';
+import { call } from '../api.ts';
+import { countOf, formatTime } from '../format.ts';
+import { Action } from '../parts/action.tsx';
+import { Empty, Failure, Panel, Tabs, Unknown } from '../parts/layout.tsx';
+import { usePlatform } from '../platform.ts';
+import { usePolled } from '../poll.ts';
+import { StuckMessage } from './stuck-message.tsx';
+
+interface ParkedRecord {
+  id: string;
+  key: string;
+  code: string;
+  reason: string;
+  attempts: number;
+  lastAt: string;
+  dropped?: { by: string; reason: string; at: string };
+  envelope: Partial<Envelope>;
+}
+
+/** Records of the log that a consumer cannot handle. Without a group in the address, the first that has some. */
+export function ParkedPage({ rest: [named], query }: PageProps) {
+  const { system, status } = usePlatform();
+  const groups = system.services.flatMap((service) =>
+    service.groups.filter(({ parks }) => parks).map(({ name }) => name),
+  );
+  const parkedIn = (name: string) => status?.groups.find((each) => each.group === name)?.parked;
+  // The page stays with that group when its last record is gone.
+  const first = useRef<string>(undefined);
+  first.current ??= groups.find(parkedIn);
+  const group = named ?? first.current ?? groups[0];
+  if (group === undefined) return <Empty>No consumer of this system parks records.</Empty>;
+  if (!groups.includes(group)) return <Unknown what="consumer group" name={group} />;
+  const tabs = groups.map((each) => ({
+    title: each,
+    href: href(['parked', each]),
+    current: each === group,
+    count: parkedIn(each),
+  }));
+  return (
+    <>
+      <p class="lead">
+        An event that a consumer cannot handle waits here, with the later ones of its key. All others go on.
+      </p>
+      <Tabs label="Consumer groups" tabs={tabs} />
+      <Lot key={group} group={group} state={query.get('state') === 'dropped' ? 'dropped' : 'parked'} />
+    </>
+  );
+}
+
+function Lot({ group, state }: { group: string; state: 'parked' | 'dropped' }) {
+  const base = `/parked/${group}`;
+  const { value, error, refresh } = usePolled(
+    () => call<{ records: ParkedRecord[]; complete: boolean }>('GET', base + toQuery({ state })),
+    2_000,
+    state,
+  );
+  const [told, tell] = useState('');
+  const redrive = async (key?: string) => {
+    const { records } = await call<{ records: number }>('POST', `${base}/redrive`, { body: { key } });
+    tell(`${countOf(records, 'record')} will be handled again. One that fails again stays here.`);
+    refresh();
+  };
+  const drop = async ({ id }: ParkedRecord) => {
+    const reason = prompt('A dropped record is never handled, and this cannot be undone. Why do you drop it?');
+    if (reason !== null) await call('POST', `${base}/${id}/drop`, { body: { reason } }).then(refresh);
+  };
+  const { records = [], complete = true } = value ?? {};
+  const states = ['parked', 'dropped'].map((each) => ({
+    title: each,
+    href: href(['parked', group], { state: each }),
+    current: each === state,
+  }));
+  return (
+    <Panel
+      title={group}
+      aside={state === 'parked' && records.length > 0 && <Action run={() => redrive()}>Redrive all</Action>}
+    >
+      <Tabs label="States" tabs={states} />
+      <Failure error={error} />
+      <p role="status">{told}</p>
+      {value?.records.length === 0 && <Empty>No record is {state}.</Empty>}
+      <ul class="entries">
+        {records.map((record) => (
+          <ParkedMessage
+            key={record.id}
+            record={record}
+            redrive={() => redrive(record.key)}
+            drop={() => drop(record)}
+          />
+        ))}
+      </ul>
+      {!complete && <p class="quiet">These are the oldest {records.length}.</p>}
+    </Panel>
+  );
+}
+
+function ParkedMessage(props: { record: ParkedRecord; redrive(): Promise<void>; drop(): Promise<void> }) {
+  const { envelope, code, reason, attempts, lastAt, dropped } = props.record;
+  return (
+    <StuckMessage envelope={envelope} reason={`${code}: ${reason}`} attempts={attempts} at={lastAt}>
+      {dropped ? (
+        <span>
+          Dropped by {dropped.by}, {formatTime(dropped.at)}: {dropped.reason}
+        </span>
+      ) : (
+        <>
+          <Action run={props.redrive}>Redrive its key</Action>
+          <Action run={props.drop}>Drop…</Action>
+        </>
+      )}
+    </StuckMessage>
+  );
+}

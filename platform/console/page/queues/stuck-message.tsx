@@ -1,0 +1,43 @@
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import type { ComponentChildren } from 'preact';
+import { countOf, formatTime } from '../format.ts';
+import { nameOfMessage } from '../message-name.ts';
+import { IdLink, Json } from '../parts/layout.tsx';
+import { usePlatform } from '../platform.ts';
+
+interface Props {
+  /** A record that could not be decoded may lack any field. */
+  envelope: Partial<Envelope> | null | undefined;
+  reason: string;
+  attempts: number;
+  at: string | number;
+  /** What can be done about it. */
+  children: ComponentChildren;
+}
+
+/** A parked record or a dead letter. */
+export function StuckMessage({ envelope, reason, attempts, at, children }: Props) {
+  const { system } = usePlatform();
+  const { type, correlationid } = envelope ?? {};
+  const [firstLine, ...stack] = reason.split('\n');
+  return (
+    <li class="stuck">
+      <div>
+        <p class="actions">
+          <strong>{typeof type === 'string' ? nameOfMessage(type, system) : 'Unreadable'}</strong>
+          {typeof correlationid === 'string' && <IdLink id={correlationid} />}
+          <span class="quiet">
+            {formatTime(at)} · {attempts > 0 ? countOf(attempts, 'attempt') : 'not tried'}
+          </span>
+        </p>
+        <p class={attempts > 0 ? 'bad' : 'quiet'}>{firstLine}</p>
+        <details>
+          <summary>The message{stack.length > 0 && ' and the stack'}</summary>
+          <Json value={envelope} />
+          {stack.length > 0 && <pre>{reason}</pre>}
+        </details>
+      </div>
+      <div class="actions">{children}</div>
+    </li>
+  );
+}

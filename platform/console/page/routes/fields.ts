@@ -1,0 +1,105 @@
+import type { JsonSchema } from '@tradewind/chassis/http/openapi/document.ts';
+
+/** The control for a value. What no other control can take is typed as JSON. */
+export type Field = { hint?: string; nullable?: boolean } & (
+  | { kind: 'text' | 'number' | 'json'; example?: string }
+  | { kind: 'choice'; choices: unknown[] }
+  | { kind: 'object'; members: Member[] }
+  | { kind: 'list'; item: Field; least: number }
+);
+
+export interface Member {
+  name: string;
+  required: boolean;
+  field: Field;
+}
+
+/** What the user has typed: a text for a control, a list for the members of an object or the items of a list. */
+export type Draft = string | Draft[];
+
+/** A schema may refer to itself. */
+const MAX_DEPTH = 5;
+const EXAMPLES: Record<string, string> = { 'date-time': '2030-01-31T12:00:00Z', date: '2030-01-31', time: '12:00:00' };
+
+export function toField(schema: JsonSchema, named: Record<string, JsonSchema>, depth = 0): Field {
+  const { $ref, anyOf, ...own } = schema;
+  if (depth > MAX_DEPTH) return { kind: 'json' };
+  if (typeof $ref === 'string') return toField({ ...named[$ref.split('/').at(-1) ?? ''], ...own }, named, depth + 0.5);
+  const [only, ...others] = optionsOf(anyOf, own['type']).filter(({ type }) => type !== 'null');
+  if (only && others.length === 0) return { ...toField({ ...own, ...only }, named, depth), nullable: true };
+  return {
+    ...controlOf(own, (inner) => toField(inner, named, depth + 1)),
+    ...(typeof own['description'] === 'string' && { hint: own['description'] }),
+  };
+}
+
+/** A union is written as a list of schemas, or as a list of types. */
+function optionsOf(anyOf: unknown, types: unknown): JsonSchema[] {
+  if (Array.isArray(anyOf)) return anyOf as JsonSchema[];
+  return Array.isArray(types) ? types.map((type: unknown) => ({ type })) : [];
+}
+
+function controlOf(schema: JsonSchema, inner: (schema: JsonSchema) => Field): Field {
+  const { type, properties, required = [], items, minItems = 0 } = schema;
+  const choices = choicesOf(schema);
+  if (choices) return { kind: 'choice', choices };
+  if (properties) {
+    const members = Object.entries(properties as Record<string, JsonSchema>).map(([name, each]) => ({
+      name,
+      required: (required as string[]).includes(name) && !('default' in each),
+      field: inner(each),
+    }));
+    return { kind: 'object', members };
+  }
+  if (items && !schema['prefixItems'])
+    return { kind: 'list', item: inner(items as JsonSchema), least: Number(minItems) };
+  const kinds: Record<string, 'text' | 'number'> = { string: 'text', number: 'number', integer: 'number' };
+  return { kind: kinds[String(type)] ?? 'json', example: exampleOf(schema) };
+}
+
+function choicesOf(schema: JsonSchema): unknown[] | undefined {
+  if ('const' in schema) return [schema['const']];
+  return schema['type'] === 'boolean' ? [true, false] : (schema['enum'] as unknown[] | undefined);
+}
+
+function exampleOf(schema: JsonSchema): string {
+  const { default: preset, format = '' } = schema;
+  if (preset !== undefined) return typeof preset === 'string' ? preset : JSON.stringify(preset);
+  return EXAMPLES[String(format)] ?? String(format);
+}
+
+export function emptyDraft(field: Field): Draft {
+  if (field.kind === 'object') return field.members.map((member) => emptyDraft(member.field));
+  return field.kind === 'list' ? Array.from({ length: Math.min(field.least, 10) }, () => emptyDraft(field.item)) : '';
+}
+
+export function isEmpty(draft: Draft): boolean {
+  return typeof draft === 'string' ? draft === '' : draft.every(isEmpty);
+}
+
+/**
+ * The value to send. What is optional and left empty is left out. The service checks the rest, and names what is wrong.
+ * @throws Error for JSON that cannot be parsed
+ */
+export function toValue({ name, required, field }: Member, draft: Draft): unknown {
+  if (isEmpty(draft) && !required) return undefined;
+  if (isEmpty(draft) && field.nullable) return null;
+  if (typeof draft === 'string') return readText(name, field, draft);
+  if (field.kind === 'list') return draft.map((each) => toValue({ name, required: true, field: field.item }, each));
+  const members = field.kind === 'object' ? field.members : [];
+  const entries = members.map((member, at) => [member.name, toValue(member, draft[at] ?? '')]);
+  return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
+}
+
+/** The draft of a choice is its place in the list. */
+function readText(name: string, field: Field, text: string): unknown {
+  if (field.kind === 'text') return text;
+  if (text === '') return undefined;
+  if (field.kind === 'choice') return field.choices[Number(text)];
+  if (field.kind === 'number') return Number(text);
+  try {
+    return JSON.parse(text);
+  } catch (cause) {
+    throw new Error(`${name} is not JSON: ${(cause as Error).message}`, { cause });
+  }
+}

@@ -1,0 +1,94 @@
+import type { SagaOutline, StepOutline } from '@tradewind/declaration/outline-types.ts';
+import type { Tone } from '../extension.d.ts';
+import { formatDuration } from '../format.ts';
+import { Badge } from '../parts/layout.tsx';
+import { hueOf, usePlatform } from '../platform.ts';
+
+/** What a box of the flow says of the sagas that are there. */
+export interface Mark {
+  tone: Tone;
+  text: string;
+}
+
+interface Props {
+  saga: SagaOutline;
+  markOf(step: string): Mark | undefined;
+  outcomes: { confirmed?: Mark | undefined; cancelled?: Mark | undefined };
+}
+
+/** The steps of a saga in their order, and beneath them the compensations, which lead back. */
+export function Flow({ saga: { name, steps, afterwards, startsOn, cancelsOn }, markOf, outcomes }: Props) {
+  const lastUndone = steps.findLastIndex((stage) => stage.some(({ undo }) => undo));
+  const stage = (each: StepOutline[], at: number) => (
+    <li key={each[0]?.name}>
+      <div class="forth">
+        {each.map((step) => (
+          <Step key={step.name} step={step} mark={markOf(step.name)} />
+        ))}
+      </div>
+      {at <= lastUndone && (
+        <div class="back">
+          {each.map(({ undo }) => undo && <Step key={undo.name} step={undo} mark={markOf(undo.name)} undoes />)}
+        </div>
+      )}
+    </li>
+  );
+  return (
+    <div class="scroll" tabIndex={0} role="group" aria-label={`Flow of ${name}`}>
+      <ol class="flow" aria-label={`Steps of ${name}`}>
+        <li>
+          <div class="forth">
+            <End title="started" events={startsOn} />
+          </div>
+          <div class="back">
+            <End title="cancelled" events={cancelsOn} mark={outcomes.cancelled} />
+          </div>
+        </li>
+        {steps.map(stage)}
+        <li>
+          <div class="forth">
+            <End title="confirmed" events={[]} mark={outcomes.confirmed} />
+          </div>
+        </li>
+        {afterwards.map((each) => stage(each, Infinity))}
+      </ol>
+    </div>
+  );
+}
+
+function Step({ step, mark, undoes = false }: { step: StepOutline; mark: Mark | undefined; undoes?: boolean }) {
+  const { system } = usePlatform();
+  const { name, kind, message, done, rejected, timeoutMs } = step;
+  const time = timeoutMs === undefined ? '' : formatDuration(timeoutMs);
+  return (
+    <div class={`step ${undoes ? 'undo' : ''} ${mark?.tone ?? ''}`}>
+      <strong>
+        {undoes && <span class="hidden">undone by </span>}
+        {name}
+      </strong>
+      {message && (
+        <span class="service" style={hueOf(system, message.service)}>
+          {message.service}
+        </span>
+      )}
+      <small>
+        {kind === 'time' && <span>waits {time}</span>}
+        {kind === 'event' && <span>waits for {message?.name}</span>}
+        {done.length > 0 && <span>done: {done.join(', ')}</span>}
+        {rejected.length > 0 && <span>rejected: {rejected.join(', ')}</span>}
+        {kind !== 'time' && time && <span>timeout: {time}</span>}
+      </small>
+      {mark && <Badge tone={mark.tone}>{mark.text}</Badge>}
+    </div>
+  );
+}
+
+function End({ title, events, mark }: { title: string; events: string[]; mark?: Mark | undefined }) {
+  return (
+    <div class={`step end ${mark?.tone ?? ''}`}>
+      <strong>{title}</strong>
+      {events.length > 0 && <small>on {events.map((event) => event.split('.').at(-1)).join(', ')}</small>}
+      {mark && <span class={/^\d/.test(mark.text) ? 'figure' : 'badge'}>{mark.text}</span>}
+    </div>
+  );
+}

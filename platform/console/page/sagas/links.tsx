@@ -1,0 +1,40 @@
+import { href } from '../address.ts';
+import { ApiProblem, call } from '../api.ts';
+import { usePlatform } from '../platform.ts';
+import { usePolled } from '../poll.ts';
+import { sagaPath } from './one-saga.tsx';
+
+/** A batch of messages may belong to many sagas. */
+const MAX_IDS = 5;
+
+/** Links to the sagas that have these ids, if there are any. */
+export function SagaLinks({ ids }: { ids: string[] }) {
+  const { system, ownPages } = usePlatform();
+  const candidates = ids.slice(0, MAX_IDS).flatMap((id) => system.sagas.map(({ name }) => ({ name, id })));
+  const find = (candidate: { name: string; id: string }) =>
+    call('GET', sagaPath(candidate.name, candidate.id)).then(
+      () => [candidate],
+      (error: unknown) => (error instanceof ApiProblem && error.status < 500 ? [] : Promise.reject(error)),
+    );
+  const { value: found = [] } = usePolled(
+    async () => (await Promise.all(candidates.map(find))).flat(),
+    (last) => (last.length > 0 ? 60_000 : 10_000),
+    JSON.stringify(candidates),
+  );
+  return (
+    <>
+      {found.map(({ name, id }) => [
+        <a key={`${name} ${id}`} href={href(['sagas', name, id])}>
+          {name} {id}
+        </a>,
+        ...ownPages
+          .filter(({ showsSaga }) => showsSaga === name)
+          .map(({ path, title }) => (
+            <a key={`${path} ${id}`} href={href([path, id])}>
+              Show in {title}
+            </a>
+          )),
+      ])}
+    </>
+  );
+}

@@ -1,0 +1,32 @@
+import type { Outline } from '@tradewind/declaration/outline-types.ts';
+import { nameOfMessage } from '../message-name.ts';
+
+/** The fields of the engine's events that say what happened. */
+interface EngineData {
+  step?: string;
+  attempt?: number;
+  answer?: { type: string };
+  reason?: string;
+  detail?: string;
+  steps?: string[];
+  by?: string;
+  outcome?: string;
+}
+
+/** A few words on an event of the engine, in the system's own names. The system's own events speak for themselves. */
+export function describeEvent({ type, data }: { type: string; data: unknown }, system: Outline): string {
+  if (!type.startsWith('tradewind.engine.')) return '';
+  const { step, attempt, answer, reason, detail, steps = [], by, outcome } = data as EngineData;
+  return [
+    step,
+    answer && `answered by ${nameOfMessage(answer.type, system)}`,
+    attempt && `attempt ${attempt}`,
+    reason,
+    detail,
+    steps.length > 0 && `next ${steps.join(', ')}`,
+    by && `by ${by}`,
+    outcome,
+  ]
+    .filter(Boolean)
+    .join(' · ');
+}

@@ -1,0 +1,90 @@
+import type { PageProps } from '../extension.d.ts';
+import { CORRELATION_ID } from '../../traces/attributes.ts';
+import type { TraceSummary } from '../../traces/store.ts';
+import { href } from '../address.ts';
+import { ask } from '../api.ts';
+import { formatDuration, formatTime } from '../format.ts';
+import { Badge, Failure, IdLink, Panel, Tabs } from '../parts/layout.tsx';
+import { Lookup } from '../parts/lookup.tsx';
+import { Table } from '../parts/table.tsx';
+import { hueOf, usePlatform } from '../platform.ts';
+import { usePolled } from '../poll.ts';
+import { SagaLinks } from '../sagas/links.tsx';
+import { TracePanel, useTrace } from './trace.tsx';
+
+const SHOWN = 30;
+const FILTERS: { show: string; title: string; has(trace: TraceSummary): boolean }[] = [
+  { show: '', title: 'with messages', has: ({ correlationIds }) => correlationIds.length > 0 },
+  { show: 'failed', title: 'failed', has: ({ failed }) => failed },
+  { show: 'all', title: 'all', has: () => true },
+];
+
+export function TracesPage({ rest: [id], query }: PageProps) {
+  return id === undefined ? <RecentTraces show={query.get('show') ?? ''} /> : <OneTrace id={id} />;
+}
+
+function OneTrace({ id }: { id: string }) {
+  const trace = useTrace(id);
+  const spans = trace.value?.spans;
+  const ids = spans?.map(({ attributes }) => attributes[CORRELATION_ID]).filter((each) => typeof each === 'string');
+  return (
+    <>
+      <p class="lead actions">
+        <span>
+          {spans?.[0]?.traceId === id ? 'Request' : 'Id'} <code>{id}</code>
+        </span>
+        {ids && <SagaLinks ids={ids.length > 0 ? [...new Set(ids)] : [id]} />}
+      </p>
+      <TracePanel trace={trace} />
+    </>
+  );
+}
+
+function RecentTraces({ show }: { show: string }) {
+  const { system } = usePlatform();
+  const { value, error } = usePolled(() => ask<{ traces: TraceSummary[] }>('traces'), 2_000);
+  const traces = value?.traces
+    .filter((trace) => FILTERS.find((filter) => filter.show === show)?.has(trace))
+    .sort((one, other) => other.startedAt - one.startedAt);
+  return (
+    <Panel title="Recent traces" aside={<Lookup label="id of a saga or trace" at={(id) => href(['traces', id])} />}>
+      <Tabs
+        label="Kinds of traces"
+        tabs={FILTERS.map((each) => ({
+          title: each.title,
+          href: href(['traces'], { show: each.show }),
+          current: each.show === show,
+        }))}
+      />
+      <Failure error={error} />
+      <Table
+        label="Recent traces"
+        columns={['time', 'first span', 'id', 'services', { number: 'took' }]}
+        rows={traces
+          ?.slice(0, SHOWN)
+          .map(({ traceId, name, startedAt, endedAt, services, correlationIds, failed }) => ({
+            key: traceId,
+            cells: [
+              <time>{formatTime(startedAt)}</time>,
+              <>
+                <a href={href(['traces', traceId])}>{name}</a> {failed && <Badge tone="bad">failed</Badge>}
+              </>,
+              correlationIds[0] !== undefined && <IdLink id={correlationIds[0]} />,
+              <span class="dots" role="img" aria-label={services.join(', ')} title={services.join(', ')}>
+                {services.map((service) => (
+                  <span key={service} class="service" style={hueOf(system, service)} />
+                ))}
+              </span>,
+              formatDuration(endedAt - startedAt),
+            ],
+          }))}
+        empty={
+          <>
+            There is none. <a href={href(['routes'])}>Send a request</a> from here, and it is traced. Where services are
+            processes of their own, tracing must be switched on first: see docs/tracing.md.
+          </>
+        }
+      />
+    </Panel>
+  );
+}

@@ -1,0 +1,114 @@
+import { useRef } from 'preact/hooks';
+import type { Rebuild, RebuildProps, Tone } from '../extension.d.ts';
+import { call } from '../api.ts';
+import { countOf, formatCount, formatDuration, formatRate } from '../format.ts';
+import { Action } from '../parts/action.tsx';
+import { Badge, Failure, Panel } from '../parts/layout.tsx';
+import { Table } from '../parts/table.tsx';
+import { usePolled } from '../poll.ts';
+
+const TONES: Record<Rebuild['state'], Tone> = {
+  never: 'quiet',
+  running: 'busy',
+  differs: 'bad',
+  failed: 'bad',
+  done: 'good',
+  discarding: 'busy',
+  discarded: 'quiet',
+};
+
+/** What can be asked of a rebuild, by the words on its button. */
+const REQUESTS = {
+  'Rebuild from the log': ['POST', 'rebuild'],
+  'Go on with the rebuild': ['POST', 'rebuild'],
+  'Accept the differences': ['POST', 'rebuild?acceptDifferences=true'],
+  'Go back to the retired one': ['POST', 'rebuild?from=retired'],
+  'Discard the candidate': ['DELETE', 'rebuild'],
+  'Drop the retired one': ['DELETE', 'retired'],
+} as const;
+
+function availableRequests({ state, generations, version }: Rebuild): (keyof typeof REQUESTS)[] {
+  const has = (name: string) => generations.some((each) => each.name === name && each.version === version);
+  if (state === 'running') return ['Discard the candidate'];
+  if (state === 'discarding') return [];
+  if (state === 'differs') return ['Accept the differences', 'Discard the candidate'];
+  if (has('candidate')) return ['Go on with the rebuild', 'Discard the candidate'];
+  if (has('retired')) return ['Rebuild from the log', 'Go back to the retired one', 'Drop the retired one'];
+  return ['Rebuild from the log'];
+}
+
+/** The generations of a view: building another one, and deciding between the two. */
+export function RebuildPanel({ base, load = () => call<Rebuild>('GET', `${base}/rebuild`) }: RebuildProps) {
+  // Each answer counts the rows, so it is asked for less often while nothing happens.
+  const { value, error, refresh } = usePolled(load, ({ state }) => (TONES[state] === 'busy' ? 500 : 5_000), base);
+  const state = value && (
+    <Badge tone={TONES[value.state]}>{value.state === 'never' ? 'never rebuilt' : value.state}</Badge>
+  );
+  return (
+    <Panel title="Rebuild" aside={<span aria-live="polite">{state}</span>}>
+      <Failure error={error} />
+      {value && <Details rebuild={value} />}
+      <div class="actions">
+        {value &&
+          availableRequests(value).map((title) => (
+            <Action key={title} run={() => call(REQUESTS[title][0], `${base}/${REQUESTS[title][1]}`).then(refresh)}>
+              {title}
+            </Action>
+          ))}
+      </div>
+    </Panel>
+  );
+}
+
+function Details({ rebuild }: { rebuild: Rebuild }) {
+  const { state, records, total, error, comparison, generations } = rebuild;
+  return (
+    <>
+      {error && <p class={state === 'running' ? 'quiet' : 'bad'}>{error.detail}</p>}
+      {state === 'running' && (
+        <p>
+          <progress aria-label="Records folded" max={Math.max(total, records, 1)} value={records} />
+          <span class="quiet">
+            {formatCount(records)} of {formatCount(total)} <Rate rebuild={rebuild} />
+          </span>
+        </p>
+      )}
+      <Table
+        label="Generations"
+        columns={['generation', { number: 'rows' }, { number: 'records folded' }]}
+        rows={generations.map(({ name, version, rows, records: folded }) => ({
+          key: `${version} ${name}`,
+          cells: [
+            version === rebuild.version ? name : `${name}, version ${version}`,
+            formatCount(rows),
+            formatCount(folded),
+          ],
+        }))}
+        empty="No generation is built yet."
+      />
+      {comparison && <p class={comparison.equal ? 'quiet' : 'bad'}>{describeComparison(comparison)}</p>}
+    </>
+  );
+}
+
+function describeComparison({ equal, live, candidate, differing, examples }: NonNullable<Rebuild['comparison']>) {
+  const describe = (side: number | string) => (typeof side === 'number' ? countOf(side, 'row') : side);
+  if (equal) return `Both were equal: ${describe(live)}.`;
+  const such = examples.length > 0 ? `, such as ${examples.join(', ')}` : '';
+  return `They differ in ${countOf(differing, 'row')}${such}. Live: ${describe(live)}; candidate: ${describe(candidate)}.`;
+}
+
+/** Rate since this page first saw the rebuild run. */
+function Rate({ rebuild: { records, total, startedAt } }: { rebuild: Rebuild }) {
+  const first = useRef<{ of: string | undefined; at: number; records: number }>(null);
+  const now = performance.now();
+  if (!first.current || first.current.of !== startedAt || records < first.current.records)
+    first.current = { of: startedAt, at: now, records };
+  const perSecond = (records - first.current.records) / Math.max(0.001, (now - first.current.at) / 1_000);
+  if (perSecond <= 0) return null;
+  return (
+    <>
+      · {formatRate(perSecond)}, {formatDuration(1_000 * Math.ceil(Math.max(0, total - records) / perSecond))} left
+    </>
+  );
+}

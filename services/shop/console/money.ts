@@ -1,0 +1,17 @@
+import { minorUnitDigits } from 'tradewind/messages/minor-units.ts';
+
+export interface Money {
+  amount: number;
+  currency: string;
+}
+
+/** As the reader's language writes it, with the digits of ISO 4217: browsers have others for some currencies. */
+export function formatMoney({ amount, currency }: Money): string {
+  const digits = minorUnitDigits(currency);
+  return new Intl.NumberFormat(undefined, {
+    style: 'currency',
+    currency,
+    minimumFractionDigits: digits,
+    maximumFractionDigits: digits,
+  }).format(amount / 10 ** digits);
+}

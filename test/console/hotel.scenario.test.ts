@@ -1,0 +1,164 @@
+import { randomUUID } from 'node:crypto';
+import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
+import path from 'node:path';
+import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import type { Platform } from '@tradewind/access/platform.ts';
+import { loadSystem } from '@tradewind/declaration/system/load.ts';
+import { startEmbedded } from '@tradewind/embedded/start.ts';
+import type { Browser, Page } from 'playwright-core';
+import { launchBrowser } from '../browser.ts';
+import { describeWith } from '../describe-with.ts';
+import { waitUntil } from '../wait-until.ts';
+import { DESKTOP, expectPagesToFit, PHONE, tabTo, visitConsole } from './visit.ts';
+
+jest.setTimeout(120_000);
+
+/** Markup, and the characters that an address gives a meaning. */
+const ODD_ID = '<img src=x> é?#%';
+
+let data: string;
+let platform: Platform;
+let browser: Browser;
+
+async function post(target: string, body?: object): Promise<void> {
+  const answer = await fetch(platform.origin + target, {
+    method: 'POST',
+    body: JSON.stringify(body),
+    headers: {
+      authorization: `Bearer ${await platform.token({ operator: 'test' })}`,
+      'idempotency-key': randomUUID(),
+      ...(body && { 'content-type': 'application/json' }),
+    },
+  });
+  expect([target, answer.ok]).toEqual([target, true]);
+}
+
+function onConsole(address: string, use: (page: Page) => Promise<void>, viewport = DESKTOP): Promise<void> {
+  return visitConsole(browser, `${platform.origin}/console${address}`, use, viewport);
+}
+
+const panel = (page: Page, name: string) => page.getByRole('region', { name, exact: true });
+const row = (page: Page, text: string | RegExp) => page.getByRole('row').filter({ hasText: text });
+
+describeWith('chromium', () => {
+  beforeAll(async () => {
+    data = mkdtempSync('/var/tmp/tradewind-test-');
+    chmodSync(data, 0o755);
+    const system = await loadSystem(path.join(import.meta.dirname, 'spa/system.ts'));
+    [platform, browser] = await Promise.all([
+      startEmbedded({ system, data, port: 0, say: () => undefined, logLevel: 'silent' }),
+      launchBrowser(),
+    ]);
+    for (const roomId of ['101', '102']) await post('/rooms', { roomId });
+    await post('/bookings', { bookingId: ODD_ID, roomId: '102', card: 'expired' });
+    for (const fault of ['worker', 'view', 'compensation'])
+      await post('/treatments', { visitId: fault, fault, guests: [{ name: 'Ada', age: 36 }] });
+  });
+  afterAll(async () => {
+    await browser.close();
+    await platform.stop();
+    rmSync(data, { recursive: true });
+  });
+
+  test('a booking is made by keyboard in the form of its route, and followed to its steps, trace, row and rate', () =>
+    onConsole('#/routes', async (page) => {
+      expect(await page.getByRole('link', { name: /parked\// }).count()).toBe(0);
+      await page.getByRole('link', { name: 'POST /bookings', exact: true }).press('Enter');
+      for (const [field, text] of Object.entries({ bookingId: 'b1', roomId: '101', card: 'visa' })) {
+        await panel(page, 'POST /bookings').waitFor();
+        await tabTo(page, 'textbox', field);
+        await page.keyboard.type(text);
+      }
+      await page.keyboard.press('Enter');
+      await tabTo(page, 'link', 'booking b1');
+      await page.keyboard.press('Enter');
+      await panel(page, 'Events').getByText('hold · answered by Held').waitFor();
+      await panel(page, 'Events').getByText('Confirmed', { exact: true }).waitFor();
+      await panel(page, 'Trace').getByText('process rooms.hold').waitFor();
+      await page.getByRole('link', { name: 'Map', exact: true }).click();
+      await row(page, /Hold, Release(0\.)?[1-9][\d.]*\/s/).waitFor();
+      await page.getByRole('link', { name: 'Views' }).click();
+      await page.getByRole('textbox', { name: 'status' }).fill('confirmed');
+      await page.keyboard.press('Enter');
+      await page.reload();
+      await row(page, 'b1101confirmed').waitFor();
+      expect(await row(page, ODD_ID).count()).toBe(0);
+      await page.getByRole('button', { name: 'Rebuild from the log' }).click();
+      await page.getByText('Both were equal: 2 rows.').waitFor();
+    }));
+
+  test('sagas are listed by state, and one whose id is markup has an address and stays text', () =>
+    onConsole('#/sagas/booking?state=cancelled', async (page) => {
+      await page.getByRole('link', { name: ODD_ID }).click();
+      await page.reload();
+      const flow = panel(page, `booking ${ODD_ID}`).locator('.step');
+      await flow.filter({ hasText: /^charge.*stopped here$/ }).waitFor();
+      await flow.filter({ hasText: /^undone by release.*done$/ }).waitFor();
+      expect(await page.locator('img').count()).toBe(0);
+    }));
+
+  test('everything on each page has a name, and fits a phone', () =>
+    onConsole(
+      '',
+      (page) =>
+        expectPagesToFit(page, {
+          '#/map': '1 dead',
+          '#/sagas/booking': ODD_ID,
+          '#/sagas/treatment/compensation': 'Try cool again',
+          '#/views/spa.visits': '"name":"Ada"',
+          '#/traces': 'POST /bookings',
+          '#/routes?for=operators': 'Send as somebody else',
+          '#/queues': 'rooms.hold',
+          '#/parked': 'the <b>book</b> is wet',
+          '#/dead-letters': 'the boiler is cold',
+          '#/replicas': 'REPLICAS=3',
+          '#/broken': 'This page failed: no such lamp',
+          '#/occupancy': 'b1',
+          '#/sagas/nothing': 'There is no saga nothing',
+        }),
+      PHONE,
+    ));
+
+  test('a request whose answer is lost is sent again under its key, and takes effect once', () =>
+    onConsole('#/routes?route=POST+%2Ftreatments', async (page) => {
+      await page.route('**/treatments', (route) => route.fetch().then(() => route.abort()), { times: 1 });
+      await page.getByRole('textbox', { name: 'name' }).fill('Grace');
+      await page.getByRole('spinbutton', { name: 'age' }).fill('85');
+      await page.getByRole('button', { name: 'Send', exact: true }).click();
+      await page.getByText('may have taken effect all the same').waitFor();
+      await page.getByRole('button', { name: 'Send', exact: true }).click();
+      await panel(page, 'Answer').getByText('202', { exact: true }).waitFor();
+      await page.goto(`${platform.origin}/console#/sagas/treatment`);
+      await row(page, 'worker').waitFor();
+      expect(await page.getByRole('row').count()).toBe(1 + 4);
+    }));
+
+  test('a page of another site cannot redrive, and an unknown queue is named as such', async () => {
+    const letters = `${platform.origin}/console/api/dead-letters`;
+    const foreign = await fetch(`${letters}/spa.heat/redrive`, {
+      method: 'POST',
+      headers: { origin: 'http://else.test' },
+    });
+    expect([foreign.status, (await fetch(`${letters}/spa.nothing`)).status]).toEqual([403, 404]);
+  });
+
+  test('after a fix, dead letters and parked records are redriven and a saga resumed, and the ledger holds', async () => {
+    await post('/mend');
+    await onConsole('#/dead-letters', async (page) => {
+      await page.getByRole('button', { name: 'Redrive', exact: true }).click();
+      await page.getByText('1 command put back into spa.heat.').waitFor();
+      await page.goto(`${platform.origin}/console#/parked/spa.view.visits.v1`);
+      await page.getByRole('button', { name: 'Redrive all' }).click();
+      await page.getByText('will be handled again').waitFor();
+      await page.goto(`${platform.origin}/console#/sagas/treatment?state=compensation-failed`);
+      await page.getByRole('link', { name: 'compensation', exact: true }).click();
+      await page.getByRole('button', { name: 'Try cool again' }).click();
+      await waitUntil('nothing is in flight', async () => (await platform.checkLedger()).inFlight === 0);
+      await page.getByRole('link', { name: 'Ledger' }).click();
+      await page.getByRole('button', { name: 'Check the ledger' }).click();
+      await panel(page, 'Verdict').getByText('holds', { exact: true }).waitFor();
+    });
+    const { queues, groups } = await platform.status();
+    expect([...queues.filter(({ dead }) => dead), ...groups.filter(({ parked }) => parked)]).toEqual([]);
+  });
+});
