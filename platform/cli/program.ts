@@ -107,6 +107,7 @@ export async function createProgram(
     });
   };
   const warn = (error: unknown) => given.err(`tradewind: ${escapeControls(firstLine(error))}`);
+  if (given.args.includes('--version')) return assemble();
   const { command = 'help' } = meant;
   const explains = ['help', 'completion'].includes(command) || given.args.some(isHelpOption);
   if (explains) await meant.manifest().then((manifest) => (system.names = namesOf(manifest)), warn);

@@ -17,7 +17,7 @@ export interface SystemNames {
   sagas: string[];
   /** As `SERVICE.VIEW`. */
   views: string[];
-  /** The public routes, without those that sagas, views and consumer groups come with. */
+  /** The public routes, without those that sagas, views, consumer groups and topics come with. */
   routes: RouteName[];
 }
 
@@ -40,6 +40,7 @@ export function partsIn(routes: readonly RouteName[]) {
   const views = find('DELETE', /^\/views\/([^/{]+)\/retired$/);
   const groups = find('POST', /^\/parked\/([^/{]+)\/redrive$/);
   const roots = [
+    ...find('GET', /^(\/log\/[^/{]+)$/).map((path) => `${path}/`),
     ...sagas.map((name) => `/sagas/${name}/`),
     ...views.map((name) => `/views/${name}/`),
     ...groups.map((name) => `/parked/${name}/`),

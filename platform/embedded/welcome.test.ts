@@ -20,9 +20,9 @@ test("the user's routes are listed and give the sample, and those for operators 
   );
   expect(text.match(/(?<=^ {2}GET +)\S+/gm)).toEqual(['/rooms/{roomId}', '/views/{id}']);
   expect(text).toContain('and 3 for operators under /parked, /sagas, /views: see http://inn/docs\n');
-  expect(text).toContain('$TOKEN" http://inn/rooms/ROOMID\n');
+  expect(text).toContain('call GET /rooms/ROOMID --data /data\n');
 });
 
 test('the sample is a route without parameters where there is one', () => {
-  expect(welcome('/rooms/{roomId}', '/rooms')).toContain('$TOKEN" http://inn/rooms\n');
+  expect(welcome('/rooms/{roomId}', '/rooms')).toContain('call GET /rooms --data /data\n');
 });

@@ -20,7 +20,7 @@ export function formatWelcome({ origin, folder, manifest, inOneProcess }: Servin
   const routes = manifest.routes.filter((route) => !generated.includes(route));
   const data = folder === path.resolve('.tradewind') ? '' : ` --data ${quote(folder)}`;
   const width = Math.max(0, ...routes.map((route) => route.path.length));
-  const posts = routes.some(({ idempotent }) => idempotent);
+  const post = routes.find(({ method }) => method === 'POST');
   return [
     '',
     `${name} (${services.map((each) => each.name).join(', ')}) serves at ${origin}:`,
@@ -30,29 +30,36 @@ export function formatWelcome({ origin, folder, manifest, inOneProcess }: Servin
       ? [`  and ${generated.length} for operators under ${rootsOf(generated)}: see ${origin}/docs`]
       : []),
     '',
+    `  call     npx tradewind call GET ${samplePath(routes)}${data}`,
+    ...(post ? [`           npx tradewind call POST ${withPlaceholders(post.path)} NAME=TEXT NAME:=JSON${data}`] : []),
+    `  fields   npx tradewind routes${data}`,
     `  token    TOKEN=$(npx tradewind token --role operator${data})`,
-    `  call     curl -H "authorization: Bearer $TOKEN" ${origin}${samplePath(routes)}`,
-    ...(posts ? [`  to POST  add -H 'idempotency-key: KEY' --json '{…}', with a new key for each new request`] : []),
     `  metrics  ${inOneProcess ? `${origin}/metrics` : `at the addresses in ${path.join(folder, 'scrape-targets.json')}`}`,
     `  log      ${path.join(folder, inOneProcess ? 'platform.log' : 'logs')}`,
   ].join('\n');
 }
 
-/** Whether a route is one that each consumer group, saga or view comes with. */
+/** Whether a route is one that each consumer group, saga, view or topic comes with. */
 function isForOperators({ path: own, service }: PublicRoute, { services }: Manifest): boolean {
   const parking = services.flatMap(({ groups }) => groups.map(({ name }) => `/parked/${name}/`));
-  return [...parking, '/sagas/', `/views/${service}.`].some((prefix) => `${own}/`.startsWith(prefix));
+  return [...parking, '/sagas/', `/views/${service}.`, `/log/${service}/`].some((prefix) =>
+    `${own}/`.startsWith(prefix),
+  );
 }
 
 function rootsOf(routes: PublicRoute[]): string {
   return [...new Set(routes.map((route) => `/${route.path.split('/')[1]}`))].sort().join(', ');
 }
 
-/** A `GET`, if possible one that can be called as it is. Parameters become capitals, since curl expands braces. */
+/** A `GET`, if possible one that can be called as it is. */
 function samplePath(routes: PublicRoute[]): string {
   const paths = routes.filter(({ method }) => method === 'GET').map((route) => route.path);
-  const sample = paths.find((each) => !each.includes('{')) ?? paths[0] ?? '/PATH';
-  return sample.replaceAll(/\{\W*(\w+)\W*?\}/g, (_, name: string) => name.toUpperCase());
+  return withPlaceholders(paths.find((each) => !each.includes('{')) ?? paths[0] ?? '/PATH');
+}
+
+/** Parameters become capitals, which the user replaces. */
+function withPlaceholders(template: string): string {
+  return template.replaceAll(/\{\W*(\w+)\W*?\}/g, (_, name: string) => name.toUpperCase());
 }
 
 function quote(word: string): string {

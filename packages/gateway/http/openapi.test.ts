@@ -58,6 +58,15 @@ test('the public document has the operations that are public and routed, each fr
   ).toEqual({});
 });
 
+test('the routes of a service that has sent no document are named all the same', () => {
+  const routes = [
+    { method: 'GET', path: '/a', service: 'one' },
+    { method: 'POST', path: '/b', service: 'two', idempotent: true },
+  ] as const;
+  const merged = mergeDocuments([{ service: 'one', document: one }], { name: 'sample', routes: [...routes] });
+  expect(merged['x-undescribed-routes']).toEqual([{ method: 'POST', path: '/b', idempotent: true }]);
+});
+
 test('an operation is documented with a token if its route needs one, whatever its service says', () => {
   const free = described(operation('/a', z.string(), { roles: [] }), operation('/b', z.string(), { roles: [] }));
   const { paths } = mergeDocuments([{ service: 'one', document: free }], {

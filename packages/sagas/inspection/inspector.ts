@@ -1,3 +1,4 @@
+import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { EventStore, Timer } from '@tradewind/event-store/port.ts';
 import type { SagaState } from '../domain/state.ts';
 import { Journal } from '../journal.ts';
@@ -9,8 +10,9 @@ import { openStates, type SagaList, type SagaStory, type SagaSummary } from './s
 
 /** Every open saga has a timer. This many are read for one answer. */
 const MAX_OPEN = 10_000;
-/** Ended sagas have no index, so their streams are read: this many for one answer. */
+/** Ended sagas have no index, so their streams are read: this many for one answer, or fewer on a store that is slow. */
 const MAX_READ = 5_000;
+const MAX_READING_MS = 2_000;
 /** Streams that are loaded at a time. The store's other work goes on in between. */
 const BATCH_SIZE = 100;
 
@@ -42,12 +44,14 @@ interface Page {
 export class SagaInspector {
   readonly #sagas: Sagas;
   readonly #store: EventStore;
+  readonly #clock: Clock;
   readonly #journal: Journal;
   readonly #prefix: string;
 
-  constructor(sagas: Sagas, store: EventStore) {
+  constructor(sagas: Sagas, store: EventStore, clock: Clock) {
     this.#sagas = sagas;
     this.#store = store;
+    this.#clock = clock;
     this.#journal = new Journal(sagas.definition);
     this.#prefix = `${sagas.definition.name}-`;
   }
@@ -113,34 +117,41 @@ export class SagaInspector {
   async #listById({ state, limit, after }: SagaQuery): Promise<Page> {
     const sagas: SagaSummary[] = [];
     if (limit === 0) return { sagas };
-    let read = 0;
-    let next: Place | undefined;
-    for await (const saga of this.#readAll(after?.id)) {
-      const isWanted = state === 'all' || saga.state === state;
-      if (read === MAX_READ || (isWanted && sagas.length === limit)) return { sagas, next };
-      if (isWanted) sagas.push(saga);
-      read += 1;
-      next = { id: saga.id, since: 0 };
-    }
-    return { sagas };
+    const next = await this.#scan(after?.id ?? '', (saga) => {
+      if (state !== 'all' && saga.state !== state) return true;
+      if (sagas.length === limit) return false;
+      sagas.push(saga);
+      return true;
+    });
+    return { sagas, next };
   }
 
   async #countEnded(): Promise<NonNullable<SagaList['ended']>> {
     const ended = { confirmed: 0, cancelled: 0 };
-    let read = 0;
-    for await (const { state } of this.#readAll()) {
-      if (read === MAX_READ) return { ...ended, complete: false };
+    const next = await this.#scan('', ({ state }) => {
       if (state === 'confirmed' || state === 'cancelled') ended[state] += 1;
-      read += 1;
-    }
-    return { ...ended, complete: true };
+      return true;
+    });
+    return { ...ended, complete: next === undefined };
   }
 
-  async *#readAll(afterId = ''): AsyncGenerator<SagaSummary> {
-    for (let after: string | undefined = this.#prefix + afterId; after !== undefined;) {
-      const streams: { stream: string }[] = await this.#store.listStreams(this.#prefix, after, BATCH_SIZE);
-      yield* await this.#summariesOf(streams.map(({ stream }) => stream.slice(this.#prefix.length)));
-      after = streams[BATCH_SIZE - 1]?.stream;
+  /**
+   * Hands sagas to `take` in the order of their ids, until it refuses one or the limits of one answer are reached.
+   * @returns the last saga that was taken, unless none is left after it.
+   */
+  async #scan(afterId: string, take: (saga: SagaSummary) => boolean): Promise<Place | undefined> {
+    const until = this.#clock.elapsed() + MAX_READING_MS;
+    let id = afterId;
+    for (let read = 0; ; read += BATCH_SIZE) {
+      const streams = await this.#store.listStreams(this.#prefix, this.#prefix + id, BATCH_SIZE);
+      const ids = streams.map(({ stream }) => stream.slice(this.#prefix.length));
+      if (ids.length === 0) return undefined;
+      if (read >= MAX_READ || (read > 0 && this.#clock.elapsed() >= until)) return { id, since: 0 };
+      for (const saga of await this.#summariesOf(ids)) {
+        if (!take(saga)) return { id, since: 0 };
+        id = saga.id;
+      }
+      id = ids.at(-1) ?? id;
     }
   }
 

@@ -25,7 +25,7 @@ const listQuery = z.strictObject({
   countEnded: z
     .enum(['true', 'false'])
     .default('false')
-    .meta({ description: 'Also count the sagas that have ended. That reads up to 5,000 of them.' }),
+    .meta({ description: 'Also count the sagas that have ended. That reads up to 5,000 sagas, for 2 s at most.' }),
 });
 
 const cursors = createCursorCodec<Place>({
@@ -39,7 +39,7 @@ const cursors = createCursorCodec<Place>({
 /** For operators: list the sagas of one kind, show one with its history, and resume one that waits for a person. */
 export function operatorRoutes(context: PartContext, sagas: Sagas): Route[] {
   const { name } = sagas.definition;
-  const inspector = new SagaInspector(sagas, context.store);
+  const inspector = new SagaInspector(sagas, context.store, context.runtime.clock);
   const describe = (verb: 'get' | 'post', tail: string, summary: string) => ({
     ...describeRoute(context, toRouteSpec(verb, `/sagas/${name}${tail}`, {}), summary),
     tag: 'Sagas',

@@ -70,7 +70,7 @@ function print({ out }: CommandContext, { json }: Options, reply: ClientReply): 
   const { status, headers, body } = reply;
   if (json) out(toText({ status, headers, body }));
   if (status >= 400) {
-    const refusal = refusalFrom(reply, (pointer) => pointer.replace(/^\/(body|query|path)\/(?=.)/, ''));
+    const refusal = refusalFrom(reply, (pointer) => pointer.replace(/^\/((body|query|path)\/(?=.))?/, ''));
     const hint = refusal.code === 'route-unknown' ? '; `tradewind routes` lists them' : '';
     throw Object.assign(refusal, { message: `${status} ${refusal.message}${hint}` });
   }

@@ -195,7 +195,13 @@ function redrive(parent: Command, context: CommandContext): void {
           path: `/parked/${name}/redrive`,
           body: all ? {} : { key },
         });
-        writeResult(context, json, asked, () => `${formatCount(asked.records, 'record')} to be handled again`);
+        writeResult(
+          context,
+          json,
+          asked,
+          () =>
+            `${formatCount(asked.records, 'record')} to be handled again${asked.records === 0 && !all ? `: write the ${noun} as \`parked list\` shows it` : ''}`,
+        );
       });
     });
 }

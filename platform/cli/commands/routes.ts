@@ -16,7 +16,7 @@ export function routes(program: Command, context: CommandContext): void {
     examples: ['routes', 'routes --all', "routes --json | jq -r '.[].path'"],
     exits: { 0: 'listed' },
   })
-    .option('--all', 'also those that sagas, views and consumer groups have for operators')
+    .option('--all', 'also those for operators and listeners, under /sagas, /views, /parked and /log')
     .action(({ all, json }: { all?: true; json?: true }, command: Command) =>
       withApi(command, context, async (api) => {
         const served = await fetchRoutes(api);
@@ -25,7 +25,9 @@ export function routes(program: Command, context: CommandContext): void {
         const hidden = served.length - listed.length;
         writeResult(context, json, listed, () => {
           const table = formatTable(['METHOD', 'PATH', 'FIELDS', 'SUMMARY'], listed.map(toRow));
-          return hidden === 0 ? table : `${table}\n\n--all adds ${formatCount(hidden, 'route')} for operators.`;
+          return hidden === 0
+            ? table
+            : `${table}\n\n--all adds ${formatCount(hidden, 'route')} for operators and listeners.`;
         });
       }),
     );

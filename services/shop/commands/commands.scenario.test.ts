@@ -228,6 +228,16 @@ test('a parked saga is listed, shown with its story, and resumed', async () => {
     parked: { step: 'refund-payment' },
     events: expect.arrayContaining([expect.objectContaining({ event: 'OrderCancelled' })]),
   });
+  expect(await json('sagas', 'list', '--state', 'compensation-failed')).toMatchObject([
+    {
+      name: 'saga',
+      counts: { 'compensation-failed': 1 },
+      sagas: [{ id: orderId, failure: { step: 'refund-payment' } }],
+    },
+  ]);
+  expect((await tradewind('sagas', 'show', orderId, '--saga', 'saga')).out).toMatch(
+    /^trace +[0-9a-f]{32}$[^]*^reserve-stock +done[^]*^refund-payment \(undoes take-payment\) +failed/m,
+  );
   const book = await openPostgresChargeStore({ url: provider, connections: 1 });
   await book.allowRefund(paymentKey(orderId)).finally(() => book.close());
   expect(await tradewind('sagas', 'resume', orderId)).toEqual(done(`The saga of ${orderId} goes on.`));

@@ -1,0 +1,168 @@
+import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { execFile, spawn, type ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { readAnnouncement } from '@tradewind/access/data-folder.ts';
+import { runTradewind } from '../../test/run-tradewind.ts';
+import { waitUntil } from '../../test/wait-until.ts';
+
+jest.setTimeout(120_000);
+
+/** Room 13 cannot be released, and its booking cannot be folded, until the file `mended` exists. */
+const SYSTEM = `import { existsSync } from 'node:fs';
+import { contract, defineRoute, get, part, post, Refusal, saga, service, system, view, worker, z } from 'tradewind';
+const stay = z.object({ bookingId: z.string(), roomId: z.string(), card: z.string() });
+const desk = contract('desk', {
+  commands: { Hold: stay, Release: stay, Charge: stay },
+  events: { Requested: stay, Held: stay, Released: stay, Charged: stay, Declined: stay },
+});
+function unlessBroken(given) {
+  if (given.roomId === '13' && !existsSync('mended')) throw new Refusal('door-stuck', 'The door is stuck.');
+  return given;
+}
+const booking = saga(desk, 'booking', { input: stay, id: 'bookingId', started: desk.Requested })
+  .step(desk.Hold, { done: desk.Held })
+  .undo(desk.Release, { done: desk.Released })
+  .step(desk.Charge, { done: desk.Charged, rejected: desk.Declined });
+const stays = view('stays', { from: [desk], row: stay, key: 'bookingId', by: ['card'], on: { Requested: (_, given) => unlessBroken(given) } });
+let rings = 0;
+const bell = part({ create: () => ({ routes: [defineRoute({
+  method: 'POST', path: '/bell', operationId: 'ring', summary: '', tag: 'desk', audience: 'public', roles: [], responses: {}, problems: [],
+  handle: async () => ({ status: ++rings === 1 ? 503 : 200, body: { rings } }),
+})] }) });
+export default system('inn', { services: [service(desk, [
+  booking,
+  bell,
+  worker(desk.Hold, { run: (given) => desk.Held(given) }),
+  worker(desk.Release, { run: (given) => desk.Released(unlessBroken(given)) }),
+  worker(desk.Charge, { run: (given) => (given.card === 'visa' ? desk.Charged(given) : desk.Declined(given)) }),
+  post('/bookings', booking),
+  get('/bookings', stays, { owner: 'card' }),
+])] });
+`;
+
+const LAUNCHER = path.join(import.meta.dirname, 'tradewind');
+const env = { PATH: process.env['PATH'] };
+let project: string;
+let platform: ChildProcess;
+const save = (name: string, text: string) => writeFileSync(path.join(project, name), text);
+
+beforeAll(async () => {
+  project = mkdtempSync('/var/tmp/tradewind-any-');
+  chmodSync(project, 0o755);
+  save('system.ts', SYSTEM);
+  platform = spawn(LAUNCHER, ['start', '--port', '0'], { cwd: project, env, stdio: 'ignore' });
+  const isUp = () => readAnnouncement(path.join(project, '.tradewind')) !== undefined || platform.exitCode !== null;
+  await waitUntil('the inn to start', isUp, { withinMs: 90_000 });
+});
+afterAll(async () => {
+  if (platform.kill()) await once(platform, 'exit');
+  rmSync(project, { recursive: true });
+});
+
+const tradewind = (line: string) => runTradewind(path.join(project, '.tradewind'), line.split(' '));
+const printed = async (line: string) => (await tradewind(line)).out;
+const until = (line: string, wanted: RegExp) =>
+  waitUntil(`${line} to print ${wanted}`, async () => wanted.test(await printed(line)), { withinMs: 30_000 });
+const refusal = (says: string) => ({ code: 2, out: '', err: expect.stringContaining(says) });
+
+/** In a process of its own, which can load the user's files. */
+function inProject(line: string): Promise<{ code: unknown; out: string; err: string }> {
+  return new Promise((resolve) =>
+    execFile(LAUNCHER, line.split(' '), { cwd: project, env }, (error, out, err) =>
+      resolve({ code: error?.code ?? 0, out, err }),
+    ),
+  );
+}
+
+test('routes are listed, and called with a token and an idempotency key', async () => {
+  expect(await printed('routes')).toMatch(/^POST +\/bookings +\[bookingId\] roomId card +Start a booking\.$/m);
+  expect(await printed('routes')).not.toContain('/sagas');
+  expect(await printed('routes --all')).toContain('/sagas/booking');
+  const first = await tradewind('call POST /bookings roomId=1 card=visa --key once');
+  expect(await tradewind('call post /bookings {"roomId":"1","card":"visa"} --key once')).toEqual(first);
+  const { id, after } = JSON.parse(first.out) as { id: string; after: string };
+  expect(JSON.parse(await printed(`call GET /bookings after=${after}`))).toMatchObject({ items: [{ bookingId: id }] });
+  expect(JSON.parse(await printed('call GET /bookings --customer amex --json'))).toMatchObject({
+    status: 200,
+    body: { items: [] },
+  });
+  expect(await tradewind('call POST /bookings roomId:=1 card=visa')).toMatchObject(refusal('422 roomId: '));
+  expect(await tradewind('call POST /rooms')).toMatchObject(refusal('`tradewind routes`'));
+});
+
+test('a change without an idempotency key is sent once, and its failure is told as uncertain', async () => {
+  expect(await tradewind('call POST /bell')).toMatchObject({ code: 4, err: expect.stringContaining('look before') });
+  expect(JSON.parse(await printed('call POST /bell'))).toEqual({ rings: 2 });
+});
+
+test('a stuck saga and a parked record are found in the names of the system, and go on once it is mended', async () => {
+  await tradewind('call POST /bookings bookingId=ü@13 roomId=13 card=expired');
+  await until(
+    'sagas list',
+    /^booking +0 +0 +0 +1 +1 +0\n[^]*^booking +ü@13 +compensation-failed +release .*door-stuck/m,
+  );
+  expect(await printed('status')).toMatch(/^saga booking +1 compensation-failed$/m);
+  expect(await printed('sagas show ü@13')).toMatch(
+    /^trace +[0-9a-f]{32}$[^]*^hold +done[^]*^charge +stopped[^]*^release \(undoes hold\) +failed[^]*hold: desk\.held\.v1/m,
+  );
+  await until(
+    'parked list',
+    /^desk\.view\.stays\.v1 +1 .* desk\/ü@13 +tradewind\.desk\.requested\.v1 .*door is stuck/m,
+  );
+  expect(await printed('events tail --topic desk --where roomId=13 --type desk.held')).toMatch(
+    /^\S+ +desk\.held\.v1 .*$/,
+  );
+  expect(await printed('events tail --correlation ü@13 --type requested')).toMatch(/^\S+ +desk\.requested\.v1 .*$/);
+
+  save('mended', '');
+  expect(await printed('sagas resume ü@13')).toBe('The booking ü@13 goes on.');
+  expect(await printed('parked redrive desk.view.stays.v1 --all')).toMatch(/^\d+ records? to be handled again$/);
+  await until('sagas list --state cancelled', /^booking +ü@13 +cancelled .*charge-rejected/m);
+  await until('parked list', /no parked record/);
+  expect(await inProject('ledger check --wait 30s')).toMatchObject({ code: 0 });
+});
+
+test('a view is rebuilt, taken back, and its old generation dropped', async () => {
+  expect(await printed('projections rebuild stays')).toMatch(/^done .*\ncompared {2}equal: 2 rows$/);
+  expect(await printed('projections list')).toMatch(/^desk\.stays +0 +done[^]*^desk\.stays v1 retired +2 /m);
+  expect(await tradewind('projections rollback desk.stays')).toMatchObject({ code: 0 });
+  expect(await printed('projections drop-old stays')).toContain('desk.stays is gone');
+  expect(await printed('projections list')).not.toContain('retired');
+});
+
+test.each([
+  ['sagas show nobody', 'there is no booking "nobody"'],
+  ['sagas list --saga order', 'no saga "order"; it has booking'],
+  ['sagas resume ü@13', 'saga-not-failed'],
+  ['projections rebuild order-history', 'it has desk.stays'],
+  ['parked show orders.saga 1', 'it has desk.booking, desk.view.stays.v1'],
+  ['events tail --topic orders', 'it has desk'],
+  ['orders list', "unknown command 'orders'"],
+])('%s is refused in the names of the system', async (line, says) => {
+  expect(await tradewind(line)).toMatchObject(refusal(says));
+});
+
+test('the commands.ts of the manual adds its command, and help and completion know nothing of the shop', async () => {
+  const manual = readFileSync(path.join(import.meta.dirname, '../../docs/commands.md'), 'utf8');
+  save('commands.ts', /```ts\n([^]*?)```/.exec(manual)![1]!);
+  const [booked, help, parked, completion] = await Promise.all(
+    ['book 7', '--help', 'parked redrive --help', 'completion bash'].map(inProject),
+  );
+  expect(booked).toEqual({ code: 0, out: expect.stringMatching(/^Booking \S+ is requested\.\n$/), err: '' });
+  expect(help?.out).toMatch(/^Commands of this system:\n +book .*book a room$[^]*\$ tradewind book 101/m);
+  expect(parked?.out).toMatch(/\[booking\][^]*parked redrive desk\.view\.stays\.v1 --all/);
+  expect(completion?.out).toContain("' projections rebuild') words='desk.stays ");
+  expect(`${help?.out}${completion?.out}`).not.toMatch(/orders|demo|product/);
+});
+
+test("a fault in commands.ts is one line with its place, and stops only the system's own commands", async () => {
+  save('commands.ts', "import 'tradewind/cli';\nthrow new Error('not yet');\n");
+  const err = 'tradewind: commands.ts:2: not yet\n';
+  expect(await Promise.all(['book 7', 'parked list', 'routes'].map(inProject))).toMatchObject([
+    { code: 2, out: '', err },
+    { code: 0, err },
+    { code: 0, err: '' },
+  ]);
+});
