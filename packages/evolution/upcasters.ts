@@ -55,7 +55,10 @@ function findFault(upcast: () => unknown, schema: z.ZodType): { problem: string;
       .map((step) => (typeof step === 'number' ? '[]' : `.${String(step)}`))
       .join('')
       .replace(/^\./, '');
-    return { problem: `returns ${field ? `a field ${field}` : 'data'} that does not fit (${issue.message})`, field };
+    return {
+      problem: `returns data ${field ? `whose field ${field}` : 'that'} does not fit (${issue.message})`,
+      field,
+    };
   } catch (error) {
     return { problem: `throws ${JSON.stringify(String(error))}` };
   }

@@ -6,6 +6,7 @@ import { TOPIC } from '../contract/harness.ts';
 import { eventStoreContract } from '../contract/event-store.contract.ts';
 import type { Outbox } from '../outbox.ts';
 import type { EventStore } from '../port.ts';
+import { migrate } from './migrate.ts';
 import { openPostgresEventStore } from './store.ts';
 
 let database: { url: string; drop(): Promise<void> };
@@ -40,6 +41,7 @@ eventStoreContract('PostgreSQL', async () => ({
       'snapshots',
       'levels',
       'relay_leases',
+      'pinned_partitions',
     ];
     await admin.query(tables.map((table) => `delete from ${table}`).join('; '));
   },
@@ -51,4 +53,13 @@ test('a relay that stands by does not lock the lease of the one that leads', asy
   const { rows } = await admin.query('select holder, xmax::text as "lockedBy" from relay_leases');
   await admin.query('delete from relay_leases');
   expect(rows).toEqual([{ holder: 'leader', lockedBy: '0' }]);
+});
+
+test('a store that had events before partitions were pinned keeps its keys on four', async () => {
+  await admin.query(`
+    drop table pinned_partitions;
+    delete from event_store_migrations where name like '003%';
+    insert into events (stream, version, envelope) values ('earlier-1', 1, '{}')`);
+  await migrate(database.url);
+  expect(await stores[0]!.pinPartitions(12)).toBe(4);
 });
