@@ -5,7 +5,7 @@ export default {
   ...base,
   testMatch: ['<rootDir>/test/packages/*.test.ts'],
   testPathIgnorePatterns: ['/node_modules/'],
-  globalSetup: undefined,
+  globalSetup: '<rootDir>/test/packages/global-setup.js',
   globalTeardown: undefined,
   testTimeout: 600_000,
 };

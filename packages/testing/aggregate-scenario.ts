@@ -4,7 +4,7 @@ import { readStreamId } from '@tradewind/declaration/commands/stream-id.ts';
 import type { Aggregate } from '@tradewind/declaration/parts/aggregate.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
 import { fold, Refusal } from '@tradewind/messages/decider.ts';
-import { differencesAt, show, showValue, Story } from './story.ts';
+import { show, showValue, Story } from './story.ts';
 import { BEGINNING } from './time.ts';
 
 interface Moment {
@@ -85,10 +85,8 @@ export class AggregateScenario<Command extends Named = Named, Event extends Name
   /** The state is exactly this. */
   thenState(expected: State): this {
     const { story, state } = this.#moment;
-    const differences = differencesAt('state', expected, state);
-    if (differences.length === 0) return this;
-    const compared = story.with('expected', [showValue(expected)]).with('but got', [showValue(state)]);
-    return compared.with('differs', differences).fail('has another state');
+    story.expectValue('has another state', 'state', expected, state);
+    return this;
   }
 
   #outcome(): Named[] | Refusal {

@@ -3,6 +3,7 @@ import { aggregate } from '@tradewind/declaration/parts/aggregate.ts';
 import { contract } from '@tradewind/messages/contract.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
 import { saga } from '@tradewind/sagas/saga.ts';
+import { view } from '@tradewind/views/view.ts';
 import { z } from 'zod';
 import { given } from './given.ts';
 
@@ -93,7 +94,7 @@ describe('an aggregate', () => {
     // @ts-expect-error The state has another type.
     ['has another state', () => given(place).thenState({ heldBy: 7 })],
     // @ts-expect-error A contract is neither.
-    ['an aggregate or a saga', () => given(seats)],
+    ['an aggregate, a saga or a view', () => given(seats)],
   ])('it fails with "%s"', (says, scenario) => expect(scenario).toThrow(says));
 });
 
@@ -203,5 +204,34 @@ describe('a saga', () => {
     ['has not started', () => given(trip).whenTimePasses('1s')],
     // @ts-expect-error The input lacks a field.
     ['does not fit its input', () => given(trip, { seatId: 's1' })],
+  ])('it fails with "%s"', (says, scenario) => expect(scenario).toThrow(says));
+});
+
+describe('a view', () => {
+  const held = view('held', {
+    from: [seats, cars],
+    row: z.object({ tripId: z.string(), has: z.array(z.string()) }),
+    key: 'tripId',
+    on: {
+      'seats.Held': (row, { tripId }) => ({ tripId, has: [...(row?.has ?? []), 'seat'] }),
+      'cars.Held': (row, { tripId }) => ({ tripId, has: [...(row?.has ?? []), 'car'] }),
+      Released: () => undefined,
+    },
+  });
+  const both = given(held, seats.Refused(mine))
+    .when(cars.Held(mine), { from: cars })
+    .when(seats.Held(mine), { from: seats });
+
+  test('events make, change and delete the row with their key', () => {
+    both.thenRow('t1', { tripId: 't1', has: ['car', 'seat'] }).thenRow('t2', undefined);
+    both.when(seats.Released(mine)).thenRow('t1', undefined);
+  });
+
+  test.each<[string, () => unknown]>([
+    ["at row.has.1: expected undefined, got 'seat'", () => both.thenRow('t1', { tripId: 't1', has: ['car'] })],
+    ['skipped   Refused', () => both.thenRow('t1', undefined)],
+    ['reads Held of two services', () => given(held, cars.Held(mine))],
+    // @ts-expect-error The row lacks a field.
+    ['has another row for t2', () => both.thenRow('t2', { tripId: 't2' })],
   ])('it fails with "%s"', (says, scenario) => expect(scenario).toThrow(says));
 });

@@ -1,8 +1,10 @@
 import { isAggregate, type Aggregate } from '@tradewind/declaration/parts/aggregate.ts';
 import type { Contract, EventIn, Named } from '@tradewind/messages/contract.ts';
 import { isSaga, type Saga } from '@tradewind/sagas/saga.ts';
+import { isView, type View } from '@tradewind/views/declared-view.ts';
 import { AggregateScenario } from './aggregate-scenario.ts';
 import { SagaScenario } from './saga-scenario.ts';
+import { ViewScenario } from './view-scenario.ts';
 
 type CommandIn<C extends Contract, Name> = ReturnType<C['commands'][Name & keyof C['commands']]>;
 
@@ -16,10 +18,14 @@ export function given<Input>(
   saga: Saga<Input>,
   ...history: [] | [input: NoInfer<Input>, ...events: Named[]]
 ): SagaScenario<Input>;
-export function given(part: { kind: string }, ...history: unknown[]): AggregateScenario | SagaScenario {
+/** Begins a scenario of a view that has folded these events. */
+export function given<Row, By extends string>(view: View<Row, By>, ...events: Named[]): ViewScenario<Row>;
+export function given(part: { kind: string }, ...history: unknown[]): AggregateScenario | SagaScenario | ViewScenario {
   if (part && isAggregate(part)) return AggregateScenario.after(part, history as Named[]);
+  if (part && isView(part))
+    return (history as Named[]).reduce((each, event) => each.when(event), ViewScenario.of(part));
   if (!part || !isSaga(part))
-    throw new TypeError('given takes an aggregate or a saga first: export that from the file of its service');
+    throw new TypeError('given takes an aggregate, a saga or a view first: export that from the file of its service');
   const [input, ...events] = history as [unknown, ...Named[]];
   const absent = SagaScenario.of(part);
   return history.length === 0 ? absent : events.reduce((each, event) => each.when(event), absent.whenStarted(input));

@@ -48,6 +48,14 @@ export class Story {
     compared.with('differs', differences).fail(fault);
   }
 
+  /** @param name of the value, with which the place of each difference begins. */
+  expectValue(fault: string, name: string, expected: unknown, actual: unknown): void {
+    const differences = differencesAt(name, expected, actual);
+    if (differences.length === 0) return;
+    const compared = this.with('expected', [showValue(expected)]).with('but got', [showValue(actual)]);
+    compared.with('differs', differences).fail(fault);
+  }
+
   /** The data of a message that a test gives, as its schema leaves it. */
   parse({ type, data }: Named, { schema }: MessageDefinition): Named {
     const parsed = schema.safeParse(data);
@@ -83,7 +91,7 @@ function listDifferences(expected: readonly Named[], actual: readonly Named[]): 
 }
 
 /** A line for each place at which two values differ. Classes do not count: a test runner may have its own `Object`. */
-export function differencesAt(place: string, expected: unknown, actual: unknown): string[] {
+function differencesAt(place: string, expected: unknown, actual: unknown): string[] {
   if (isDeepStrictEqual(structuredClone(expected), structuredClone(actual))) return [];
   const [one, other] = [Object(expected), Object(actual)] as [Record<string, unknown>, Record<string, unknown>];
   const fields = one === expected && other === actual ? Object.keys({ ...one, ...other }) : [];

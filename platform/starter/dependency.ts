@@ -18,7 +18,7 @@ export function findDependency(root: string): Dependency {
   const at = root.lastIndexOf('/node_modules/');
   if (at < 0) return { type: 'spec', spec: `file:${root}` };
   const owner = root.slice(0, at);
-  const { declared = '', resolved = '', version } = readInstallation(owner, root.slice(at + 1));
+  const { declared, resolved, version } = readInstallation(owner, root.slice(at + 1));
   if (GIT.test(resolved)) return { type: 'spec', spec: pinToCommit(declared, resolved) };
   if (/^https?:/.test(declared)) return { type: 'spec', spec: declared };
   if (VERSION_RANGE.test(declared) && version && !resolved.startsWith('file:')) return { type: 'spec', spec: version };
@@ -44,10 +44,11 @@ export function permissionFor(spec: string): string | undefined {
 }
 
 /** What npm noted in the project that it installed into, which for `npx` is a folder of its cache. */
-function readInstallation(owner: string, place: string): { declared?: string; resolved?: string; version?: string } {
+function readInstallation(owner: string, place: string): { declared: string; resolved: string; version?: string } {
   const { dependencies, devDependencies } = readJson(path.join(owner, 'package.json'));
   const { packages } = readJson(path.join(owner, 'node_modules/.package-lock.json'));
-  return { ...Object(packages)[place], declared: { ...Object(devDependencies), ...Object(dependencies) }.tradewind };
+  const { tradewind: declared = '' } = { ...Object(devDependencies), ...Object(dependencies) };
+  return { resolved: '', ...Object(packages)[place], declared };
 }
 
 /** For some hosts npm notes an ssh URL whatever it was given, so the URL as it was given comes first. */

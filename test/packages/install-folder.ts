@@ -1,17 +1,43 @@
 import { spawnSync } from 'node:child_process';
-import { chmodSync, globSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, globSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 
 export const ROOT = path.resolve(import.meta.dirname, '../..');
 
+/** What `global-setup.js` has installed. Tests read it, and write elsewhere. */
+const SHARED = String(process.env['TRADEWIND_TEST_PROJECT']);
+
 /** A project outside of this repository that packages are installed in. */
 export class InstallFolder {
-  readonly folder = mkdtempSync('/var/tmp/tradewind-elsewhere-');
-  readonly env = { ...process.env, NODE_OPTIONS: '' };
+  readonly #top = mkdtempSync('/var/tmp/tradewind-elsewhere-');
+  /** Where commands run, and files are written. */
+  folder = this.#top;
+  readonly env: NodeJS.ProcessEnv = { ...process.env, NODE_OPTIONS: '' };
 
   constructor() {
     chmodSync(this.folder, 0o755);
     this.write('package.json', JSON.stringify({ type: 'module' }));
+  }
+
+  /** Stands in for `npm install`, with the packages that are installed once for all tests. */
+  useSharedInstall(): this {
+    symlinkSync(path.join(SHARED, 'node_modules'), path.join(this.folder, 'node_modules'));
+    return this;
+  }
+
+  /** Has the installed Tradewind write a project, and goes on in that. @returns what the command printed */
+  createProject(name: string): string {
+    const printed = this.run(path.join(SHARED, 'node_modules/.bin/tradewind'), 'new', name);
+    this.enter(name);
+    return printed;
+  }
+
+  enter(name: string): void {
+    this.folder = path.join(this.folder, name);
+  }
+
+  read(file: string): string {
+    return readFileSync(path.join(this.folder, file), 'utf8');
   }
 
   write(file: string, text: string): void {
@@ -29,7 +55,7 @@ export class InstallFolder {
 
   /** @returns what it printed. @throws Error with that when it ends with another code than 0 */
   run(program: string, ...args: string[]): string {
-    const { status, stdout, stderr, error } = this.#spawn(program, args);
+    const { status, stdout, stderr, error } = this.spawn(program, args);
     if (status !== 0)
       throw error ?? new Error(`${[program, ...args].join(' ')} ended with ${status}:\n${stdout}${stderr}`);
     return stdout;
@@ -38,16 +64,16 @@ export class InstallFolder {
   /** The first line of each error that the compiler finds. */
   typeErrors(...args: string[]): string[] {
     const compiler = path.join(ROOT, 'node_modules/typescript/bin/tsc');
-    const { status, stdout, stderr } = this.#spawn(process.execPath, [compiler, '--noEmit', ...args]);
+    const { status, stdout, stderr } = this.spawn(process.execPath, [compiler, '--noEmit', ...args]);
     if (status !== 0 && stdout === '') throw new Error(`the compiler failed: ${stderr}`);
     return stdout.split('\n').filter((line) => /^\S/.test(line));
   }
 
   remove(): void {
-    rmSync(this.folder, { recursive: true });
+    rmSync(this.#top, { recursive: true });
   }
 
-  #spawn(program: string, args: string[]) {
+  spawn(program: string, args: string[]) {
     return spawnSync(program, args, { cwd: this.folder, encoding: 'utf8', env: this.env });
   }
 }

@@ -1,35 +1,31 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
-import path from 'node:path';
 import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { copyHotel, expectHotelToSurviveKill, typeErrorsWithHotel } from './hotel.ts';
-import { InstallFolder, ROOT } from './install-folder.ts';
+import { InstallFolder } from './install-folder.ts';
 import { InstalledSystem } from './installed-system.ts';
+import { writeFilesOf } from './page.ts';
 
 let elsewhere: InstallFolder;
 beforeAll(() => {
-  elsewhere = new InstallFolder();
+  elsewhere = new InstallFolder().useSharedInstall();
   copyHotel(elsewhere);
-  execFileSync('npm', ['pack', '--silent', '--pack-destination', elsewhere.folder], { cwd: ROOT });
-  elsewhere.install('--ignore-scripts', ...elsewhere.tarballs('*'));
-  const readme = readFileSync(path.join(ROOT, 'platform/library/README.md'), 'utf8');
-  elsewhere.write('reports.ts', /^import express .*?(?=^```)/ms.exec(readme)?.[0] ?? '');
+  writeFilesOf('docs/parts.md', elsewhere);
   elsewhere.write('by-hand.ts', BY_HAND);
 });
 afterAll(() => elsewhere.remove());
 
-/** The router of the README, and one that throws a `Problem`, with a module for parts that are written by hand. */
+/** The examples of docs/parts.md, and a router that throws a `Problem`, with a module for parts that are written by hand. */
 const BY_HAND = `
 import { contract, Problem, router, service, system } from 'tradewind';
 import { Problem as OfChassis } from 'tradewind/chassis/http/problem.ts';
+import { greeting } from './greeting.ts';
 import { reports } from './reports.ts';
 
 if (Problem !== OfChassis) throw new Error('two copies of Tradewind are loaded');
 const closed = router('/closed', () => () => {
   throw new Problem('forbidden', 'Closed today.');
 });
-export default system('office', { services: [service(contract('office'), [reports, closed])] });
+export default system('office', { services: [service(contract('office'), [greeting, reports, closed])] });
 `;
 
 test('the demo runs where the package was installed, and the ledger holds', () => {
@@ -47,13 +43,24 @@ test("the hotel fits the package's types under strict options, and so do the pac
   expect(typeErrorsWithHotel(elsewhere, '--module', 'nodenext', ...strictest, 'by-hand.ts')).toEqual([]);
 });
 
-test('a plain node runs a test that imports tradewind', () => {
+test("a mistake in the hotel is the only type error, at the user's line, with the options of a bundler", () => {
+  const source = elsewhere.read('rooms.ts');
+  const line = source.slice(0, source.indexOf('rooms.Released(hold)')).split('\n').length;
+  elsewhere.write('mistake.ts', source.replace('rooms.Released(hold)', 'rooms.Released({ roomId: hold.roomId })'));
+  const options = ['--module', 'preserve', '--moduleResolution', 'bundler', '--skipLibCheck'];
+  expect(typeErrorsWithHotel(elsewhere, ...options, 'mistake.ts')).toEqual([
+    expect.stringMatching(new RegExp(`^mistake\\.ts\\(${line},\\d+\\): .*bookingId`)),
+  ]);
+});
+
+test('a plain node runs a test that imports tradewind and tradewind/testing', () => {
   elsewhere.write(
     'own.test.ts',
     `import assert from 'node:assert';
      import { test } from 'node:test';
+     import { given } from 'tradewind/testing';
      import rooms from './rooms.ts';
-     test('rooms', () => assert.equal(rooms.name, 'rooms'));`,
+     test('rooms', () => assert.throws(() => given(rooms), /takes an aggregate/));`,
   );
   expect(elsewhere.run(process.execPath, '--test', '--test-reporter=tap', 'own.test.ts')).toContain('# pass 1');
   expect(elsewhere.run(process.execPath, '--import', 'tradewind', 'by-hand.ts')).toBe('');
@@ -61,11 +68,13 @@ test('a plain node runs a test that imports tradewind', () => {
 
 test('the hotel is killed under load, starts again, and its ledger holds', () => expectHotelToSurviveKill(elsewhere));
 
-test('an Express router answers through the gateway, and its Problem is the one that the command knows', async () => {
+test('parts by hand answer through the gateway, and their Problem is the one that the command knows', async () => {
   const office = new InstalledSystem(elsewhere, 'by-hand.ts');
   try {
     await office.start();
     expect((await office.call('/reports/mine/2026')).body).toMatchObject({ year: '2026', for: { role: 'operator' } });
+    expect((await office.call('/greetings/ada')).body).toEqual({ text: 'Welcome, ada' });
+    expect(await office.call('/greetings/mallory')).toMatchObject({ status: 403, body: { code: 'guest-banned' } });
     expect(await office.call('/closed')).toMatchObject({ status: 403, body: { detail: 'Closed today.' } });
   } finally {
     await office.close();

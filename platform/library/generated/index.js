@@ -26,5 +26,6 @@ export const {
   versions,
   view,
   worker,
+  workload,
   z,
 } = await import('../index.ts');

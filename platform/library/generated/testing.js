@@ -3,4 +3,5 @@ import '../../node/hooks.js';
 
 export const {
   given,
+  simulate,
 } = await import('../testing.ts');

@@ -20,6 +20,7 @@ declare module 'tradewind' {
   export { settings } from 'tradewind/declaration/parts/settings.ts';
   export { Refusal } from 'tradewind/messages/decider.ts';
   export { invariant } from 'tradewind/ledger/invariant.ts';
+  export { workload, type Visitor } from 'tradewind/declaration/workload.ts';
   export { part } from 'tradewind/declaration/parts/custom.ts';
   export { handler, type CommandContext } from 'tradewind/declaration/parts/handler.ts';
   export { callerOf, router } from 'tradewind/declaration/express/router.ts';
@@ -80,7 +81,7 @@ declare module 'tradewind/chassis/connections.ts' {
 
 declare module 'tradewind/chassis/http/caller.ts' {
   import type { Caller, Route } from 'tradewind/chassis/http/route.ts';
-  /** The value of `x-caller`: `customer:ID`, `operator:NAME` or `service:NAME`; undefined for an anonymous caller. */
+  /** The value of `x-caller`: `customer:ID`, `operator:NAME`, `listener:NAME` or `service:NAME`; undefined for an anonymous caller. */
   export function encodeCaller(caller: Caller): string | undefined;
   /**
    * The caller in `x-caller`, which the gateway or another service sent.
@@ -288,7 +289,7 @@ declare module 'tradewind/chassis/http/route.ts' {
   import type { z } from 'zod';
   import type { VersionCheck } from 'tradewind/chassis/http/preconditions.ts';
   import type { RawRequest } from 'tradewind/chassis/http/raw.ts';
-  /** Who calls. `service` is another service of the platform. */
+  /** Who calls. `service` is another service of the platform; `listener` is a program that reads the log. */
   export type Caller = {
     role: 'anonymous';
   } | {
@@ -296,6 +297,9 @@ declare module 'tradewind/chassis/http/route.ts' {
     customerId: string;
   } | {
     role: 'operator';
+    name: string;
+  } | {
+    role: 'listener';
     name: string;
   } | {
     role: 'service';
@@ -393,6 +397,47 @@ declare module 'tradewind/chassis/http/validation.ts' {
    * @throws Problem `request-invalid`
    */
   export function validate<Schema extends z.ZodType>(schema: Schema, value: unknown, part: 'path' | 'query' | 'body'): z.infer<Schema>;
+}
+
+declare module 'tradewind/chassis/jose/issuer.ts' {
+  import { type JSONWebKeySet } from 'jose';
+  import type { Clock } from 'tradewind/chassis/clock.ts';
+  /** Issuer and audience of the tokens. */
+  export interface IssuerIdentity {
+    issuer: string;
+    audience: string;
+    clock: Clock;
+  }
+  export interface LocalIssuerOptions extends IssuerIdentity {
+    /** Holds the key pair. Only its owner can read it. */
+    folder: string;
+  }
+  export type TokenSubject = {
+    customer: string;
+  } | {
+    operator: string;
+  } | {
+    listener: string;
+  };
+  /** Issues tokens for local use; in production an identity provider does. */
+  export interface LocalIssuer {
+    /** Public keys that verify the tokens. */
+    jwks: JSONWebKeySet;
+    /** @param ttlMs how long the token is valid; default one hour. */
+    issue(subject: TokenSubject, ttlMs?: number): Promise<string>;
+  }
+  /**
+   * Opens the issuer whose key pair is in `folder`, and creates the key pair if there is none. Several processes may
+   * start at once.
+   * @throws CodedError `issuer-key-unreadable`
+   */
+  export function openLocalIssuer({ folder, ...identity }: LocalIssuerOptions): Promise<LocalIssuer>;
+  /**
+   * Creates an issuer from a private key that is stored elsewhere.
+   * @param pem an Ed25519 key in PKCS #8
+   * @throws CodedError `issuer-key-unreadable`
+   */
+  export function createIssuerFromPem(pem: string, identity: IssuerIdentity): Promise<LocalIssuer>;
 }
 
 declare module 'tradewind/chassis/keyed-queue.ts' {
@@ -589,6 +634,8 @@ declare module 'tradewind/chassis/service.ts' {
     start(): Promise<void>;
     /** Accepts no new work, finishes what is in progress, and releases leases. */
     stop(): Promise<void>;
+    /** Answers the requests that wait for news, so that they do not delay the closing of its port. */
+    interruptWaits?(): void;
     /** Why it cannot handle requests now; empty if it can. */
     unreadyReasons(): Promise<string[]>;
     /** More fields for the response of `/health/ready`. Never rejects. */
@@ -709,6 +756,59 @@ declare module 'tradewind/chassis/wakeup.ts' {
   }
   /** Wakeups within one process. */
   export function localWakeup(): Wakeup;
+}
+
+declare module 'tradewind/cli' {
+  export { Argument, InvalidArgumentError, Option, type Command } from 'commander';
+  export { extension, type EventFilter, type OwnProjection, type OwnSagas } from 'tradewind/platform/cli/extension.ts';
+  export { addCommand, addCommandGroup, idempotencyKeyOption } from 'tradewind/platform/cli/command-help.ts';
+  export { parseDuration } from 'tradewind/platform/cli/duration.ts';
+  export { wholeNumberParser } from 'tradewind/platform/cli/whole-number.ts';
+  export { apiPath, refusalFrom, Refused, withApi, type OperatorApi } from 'tradewind/platform/cli/api.ts';
+  export { fetchItems } from 'tradewind/platform/cli/pagination.ts';
+  export { createProgress, progressBlocks } from 'tradewind/platform/client/progress.ts';
+  export { colourStates } from 'tradewind/platform/cli/colour-states.ts';
+  export { formatCount, formatNumber } from 'tradewind/platform/cli/number-format.ts';
+  export { formatFields, formatTable } from 'tradewind/platform/cli/table.ts';
+  export { flushOutput, INTERRUPTED, UserError, writeResult, type CommandContext, type Terminal } from 'tradewind/platform/cli/terminal.ts';
+}
+
+declare module 'tradewind/declaration/access.ts' {
+  import type { TopicSpec } from 'tradewind/log/port.ts';
+  import type { Topology } from 'tradewind/tasks/port.ts';
+  import type { Port } from 'tradewind/declaration/part.ts';
+  import { type DeclaredService, type ServiceNeeds } from 'tradewind/declaration/service.ts';
+  /** What a service may reach. Users, permissions and the settings of each process derive from it. */
+  export interface ServiceAccess {
+    /** Its databases, by the environment variable that names each. */
+    databases: Record<string, string>;
+    /** Topics of the log; consumer groups by the beginning of their names. */
+    log?: {
+      writes: string[];
+      reads: string[];
+      groups: string[];
+    };
+    /** Queues are its own by the beginning of their names. `publishes` and `binds` name exchanges. */
+    tasks?: {
+      queues: string;
+      publishes: string[];
+      binds: string[];
+    };
+    /** Services that it asks over HTTP. */
+    calls: string[];
+  }
+  export function accessOf(declared: DeclaredService): ServiceAccess;
+  /** The name of the database of a service, or of a port that has its own. */
+  export function databaseName(name: string): string;
+  /** The environment variable with the URL of a port's database. */
+  export function databaseVariable({ name, database }: Port): string;
+  export function hasParkingLot({ needs }: Pick<DeclaredService, 'needs'>): boolean;
+  /** The topics that a service writes or reads. @param partitions of those that do not exist yet. */
+  export function topicsOf(declared: DeclaredService, partitions?: number): TopicSpec[];
+  /** The exchanges that a service uses, and the queues of its commands. */
+  export function taskTopologyOf({ needs }: DeclaredService): Topology;
+  /** The durable queues of a service: one for each command on the exchange of commands, and those that its parts name. */
+  export function queuesOf({ handles, queues }: ServiceNeeds): ServiceNeeds['queues'];
 }
 
 declare module 'tradewind/declaration/commands/aggregate-executor.ts' {
@@ -947,6 +1047,49 @@ declare module 'tradewind/declaration/handled-events.ts' {
   export {};
 }
 
+declare module 'tradewind/declaration/manifest.ts' {
+  import type { Route } from 'tradewind/chassis/http/route.ts';
+  import type { Service } from 'tradewind/chassis/service.ts';
+  import { type ServiceAccess } from 'tradewind/declaration/access.ts';
+  import type { DeclaredService } from 'tradewind/declaration/service.ts';
+  import type { System } from 'tradewind/declaration/system.ts';
+  /** A system as JSON: what the gateway, the charts and tools need to know without loading its code. */
+  export interface Manifest extends Pick<System, 'name' | 'title' | 'version' | 'description' | 'counts'> {
+    services: ServiceManifest[];
+    routes: PublicRoute[];
+  }
+  export interface ServiceManifest extends ServiceAccess {
+    name: string;
+    /** The parameter of its paths whose value the logs of a request show as `correlation_id`. */
+    correlatedBy?: string;
+    /** Whether its own database has an event store. */
+    store: boolean;
+    /** The queues of its commands. */
+    queues: string[];
+    groups: {
+      name: string;
+      parks: boolean;
+    }[];
+  }
+  /** A public operation and the service that handles it. */
+  export interface PublicRoute {
+    method: Route['method'];
+    /** As in OpenAPI: `/rooms/{roomId}`. */
+    path: string;
+    service: string;
+    /** No token is needed. If there is one, it must be valid. */
+    tokenOptional?: boolean;
+    /** The service answers a repeated `Idempotency-Key` as it did the first time. */
+    idempotent?: boolean;
+    /** When there are too many requests, those of a lower priority are refused first. Default 0. */
+    priority?: number;
+  }
+  /** @throws CodedError `declaration-invalid` for routes that cannot all be served */
+  export function manifestOf({ name, title, version, description, counts, services }: System): Manifest;
+  /** A service on simulated ports that is never started: it tells its routes and problems, the hand-written ones too. */
+  export function inspect(declared: DeclaredService): Pick<Service, 'name' | 'routes' | 'problems'>;
+}
+
 declare module 'tradewind/declaration/outline-types.ts' {
   /** A system as JSON for people: its services, who sends and reads what, and its sagas and views. A browser can import this file. */
   export interface Outline {
@@ -1167,6 +1310,14 @@ declare module 'tradewind/declaration/part.ts' {
     open(context: OpenContext): Adapter | Promise<Adapter>;
     /** Makes an adapter that does no I/O, for tests and for the simulation. */
     simulate(context: SimulateContext): Adapter;
+    /**
+     * What the real adapter throws when a call was `refused` and had no effect, and when its answer was `lost`. The simulation
+     * throws the same. Default: errors with the codes `port-unavailable` and `port-timeout`.
+     */
+    readonly errors?: {
+      refused(): Error;
+      lost(): Error;
+    };
   }
   export interface OpenContext {
     runtime: ServiceRuntime;
@@ -1416,6 +1567,8 @@ declare module 'tradewind/declaration/runtime/create-service.ts' {
   export interface ServicePorts {
     store?: (EventStore & Outbox) | undefined;
     log?: Log | undefined;
+    /** Partitions of the topics that the service has to create. Default 4. */
+    partitions?: number | undefined;
     tasks?: Tasks | undefined;
     /** In the service's own database. */
     lot?: ParkingLot | undefined;
@@ -1514,6 +1667,7 @@ declare module 'tradewind/declaration/service.ts' {
 declare module 'tradewind/declaration/system.ts' {
   import { type Contract } from 'tradewind/messages/contract.ts';
   import { type DeclaredService } from 'tradewind/declaration/service.ts';
+  import type { Workload } from 'tradewind/declaration/workload.ts';
   /** Something that must be true of a whole system. The ledger defines and checks them. */
   export interface SystemInvariant {
     readonly kind: string;
@@ -1524,6 +1678,8 @@ declare module 'tradewind/declaration/system.ts' {
     /** Each a service, or the path of the file whose default export it is, relative to the system's file. */
     services: readonly (string | DeclaredService)[];
     invariants?: readonly SystemInvariant[];
+    /** What users do in the simulation, or the path of the file whose default export that is. Default: requests that are made from the routes' schemas. */
+    workload?: string | Workload;
     /** For the public API's document. Default: the system's name. */
     title?: string;
     /** Of the public API, for its document. */
@@ -1554,6 +1710,68 @@ declare module 'tradewind/declaration/system.ts' {
    * @throws CodedError `declaration-invalid`
    */
   export function assembleSystem(declaration: SystemDeclaration, services: readonly DeclaredService[]): System;
+}
+
+declare module 'tradewind/declaration/workload.ts' {
+  import type { Duration } from 'tradewind/messages/duration.ts';
+  import type { Port } from 'tradewind/declaration/part.ts';
+  /** What the gateway answered. */
+  export interface Answer {
+    status: number;
+    headers: Record<string, string>;
+    /** The JSON of the answer; an empty object if it has none. */
+    body: ReturnType<typeof JSON.parse>;
+  }
+  export interface RequestOptions {
+    /** Sends the request as the customer with this id. Default: as an operator. */
+    customer?: string;
+    /** The `Idempotency-Key`. Default: a new one for each request, which its retries keep. */
+    key?: string;
+  }
+  /** Choices that follow from the seed. */
+  export interface Choices {
+    /** A whole number from `least` to `most`, both included. */
+    int(least: number, most: number): number;
+    pick<const Item>(items: readonly Item[]): Item;
+    /** True with this probability, from 0 to 1. */
+    chance(probability: number): boolean;
+    uuid(): string;
+  }
+  /** A client of the gateway. It repeats a request until the answer is none of 429, 503 and 504. */
+  export interface Visitor {
+    /** Unique in a run, such as `guest-3`. Ids that are made from it make a story easy to read. */
+    readonly id: string;
+    readonly random: Choices;
+    get(path: string, options?: RequestOptions): Promise<Answer>;
+    post(path: string, body?: object, options?: RequestOptions): Promise<Answer>;
+    send(method: 'PUT' | 'PATCH' | 'DELETE', path: string, body?: object, options?: RequestOptions): Promise<Answer>;
+    /** Waits in virtual time. A number is milliseconds. */
+    sleep(duration: Duration | number): Promise<void>;
+  }
+  /** What a check can look at, once the system is at rest. */
+  export interface Inspector extends Pick<Visitor, 'get'> {
+    /** The simulated adapter of a port, without faults. */
+    use<Adapter>(port: Port<Adapter>): Adapter;
+  }
+  export interface WorkloadDefinition {
+    /** Runs before the visits and the faults. An answer with a status of 400 or more ends the simulation. */
+    setUp?(visitor: Visitor): Promise<unknown>;
+    /** What users do. A seed plays each of them equally often, side by side, while faults happen. To throw is a breach. */
+    visits: Record<string, (visitor: Visitor) => Promise<unknown>>;
+    /** How many visits a seed plays, from 1 to 1,000. Default: 10 to 14. */
+    count?: number;
+    /** By the sentence that says what must be true. Each returns true, or else false or what is wrong. */
+    checks?: Record<string, (inspector: Inspector) => boolean | string | Promise<boolean | string>>;
+    /** Values of settings, as the environment would give them. All others have their defaults. */
+    settings?: Record<string, string>;
+    /** Names of invariants whose breaches are not reported. */
+    ignore?: readonly string[];
+  }
+  export interface Workload extends WorkloadDefinition {
+    readonly kind: 'workload';
+  }
+  /** Declares what users do in the simulation. @throws CodedError `declaration-invalid` */
+  export function workload(definition: WorkloadDefinition): Workload;
 }
 
 declare module 'tradewind/event-store/aggregates.ts' {
@@ -1673,6 +1891,7 @@ declare module 'tradewind/event-store/memory/durable.ts' {
     /** By id, in its order. */
     readonly outbox: Record<OutboxLane, Map<number, OutboxEntry>>;
     readonly leases: Map<OutboxLane, Lease>;
+    pinnedPartitions: number | undefined;
     /** The sequence that events and outbox rows share. */
     position: number;
     version(stream: string): number;
@@ -1723,6 +1942,11 @@ declare module 'tradewind/event-store/outbox.ts' {
     highWaterMark(lane: OutboxLane): Promise<number>;
     /** Deletes published rows if `epoch` still leads. @returns whether it leads. */
     removePublished(lane: OutboxLane, epoch: number, ids: number[]): Promise<boolean>;
+    /**
+     * Stores over how many partitions of the log the keys of the events are spread, unless a number is stored already.
+     * @returns the stored number.
+     */
+    pinPartitions(partitions: number): Promise<number>;
     /** How many rows wait, and the age of the oldest in ms: for metrics and the console. */
     backlog(lane: OutboxLane): Promise<{
       rows: number;
@@ -2672,14 +2896,14 @@ declare module 'tradewind/log/port.ts' {
   /** The log: retained, ordered by key, read by consumer groups, and replayed. Kafka or a replacement for it. */
   export interface Log {
     readonly features: LogFeatures;
-    /** Creates what is missing. @throws CodedError `topic-differs` when a topic exists with other partitions. */
+    /** Creates what is missing. @throws CodedError `topic-differs` when a topic exists with other partitions, unless `acceptExisting`. */
     ensureTopics(topics: TopicSpec[]): Promise<void>;
     /**
      * Publishes in order; messages of one key land in one partition in this order. Resolves once all are
      * durable; when it rejects, some may have been published (publish again: consumers deduplicate).
      * @throws CodedError `topic-unknown` · `log-unavailable` (canRetry) · `message-too-large`
      */
-    publish(topic: string, messages: Message[]): Promise<Position[]>;
+    publish(topic: string, messages: Message[], options?: PublishOptions): Promise<Position[]>;
     /**
      * Reads as a member of `group`. Each partition belongs to one member at a time; its batches come in
      * order, one at a time, partitions side by side. The position is committed after `handle` resolves;
@@ -2688,7 +2912,7 @@ declare module 'tradewind/log/port.ts' {
     subscribe(subscription: SubscribeOptions, handle: (batch: LogRecord[]) => Promise<void>): Promise<Subscription>;
     /** Reads one partition outside of any group: replays, audits, rebuilds. Empty at the end. */
     read(topic: string, partition: number, from: number, limit: number): Promise<LogRecord[]>;
-    /** First retained offset and next offset to be given, by partition. */
+    /** First retained offset and next offset to be given, by partition. A partition that was added shows within seconds. */
     ends(topic: string): Promise<PartitionEnds[]>;
     /** How far a group lags, for each partition in which it has a position. */
     lag(group: string): Promise<GroupLag[]>;
@@ -2709,8 +2933,14 @@ declare module 'tradewind/log/port.ts' {
   export interface TopicSpec {
     name: string;
     partitions: number;
+    /** A topic that exists is accepted with the number of partitions that it has. */
+    acceptExisting?: boolean;
     /** Older records may be deleted; undefined keeps all. */
     retentionMs?: number;
+  }
+  export interface PublishOptions {
+    /** Spreads keys over the first so many partitions. A topic that has fewer is `log-unavailable`. Default: all that it has. */
+    partitions?: number | undefined;
   }
   export interface Message {
     key: string;
@@ -2924,6 +3154,14 @@ declare module 'tradewind/messages/contract.ts' {
     commands?: C;
     events?: E;
   }): ContractOf<S, C, E>;
+  /** A version of a message that has no upcaster from the version before it. */
+  export interface MissingUpcaster {
+    service: string;
+    name: string;
+    version: number;
+  }
+  /** The version that `contract` has refused with this error, if it was for want of an upcaster. */
+  export function missingUpcasterOf(error: unknown): MissingUpcaster | undefined;
   /** `rooms.Hold`, for messages to people. */
   export function nameOf({ service, type }: Pick<EventType, 'service' | 'type'>): string;
   export {};
@@ -2998,6 +3236,8 @@ declare module 'tradewind/messages/duration.ts' {
   };
   /** A length of time, such as `500ms`, `10s`, `15m`, `2h` or `30d`. */
   export type Duration = `${number}${keyof typeof UNIT_MS}`;
+  /** A duration in milliseconds; undefined if the text is none. */
+  export function readDuration(text: string): number | undefined;
   /** @param what has this duration, for the message. @throws CodedError `declaration-invalid` */
   export function toMilliseconds(duration: Duration, what: string): number;
   export {};
@@ -3094,7 +3334,7 @@ declare module 'tradewind/messages/money.ts' {
 }
 
 declare module 'tradewind/messages/names.ts' {
-  /** Partitions of each topic. Writers and readers both declare topics, and must agree. */
+  /** Partitions of a new topic, unless `KAFKA_PARTITIONS` says otherwise. No code may assume that a topic has this number. */
   export const PARTITIONS = 4;
   /** An exchange of the work queue. */
   export interface Exchange {
@@ -3128,6 +3368,370 @@ declare module 'tradewind/messages/versions.ts' {
   }
   /** Begins the versions of a message: `versions(first).next(second, (old) => …)`. */
   export function versions<Schema extends z.ZodType>(first: Schema): Versioned<Schema>;
+}
+
+declare module 'tradewind/platform/cli/api.ts' {
+  import type { TokenSubject } from 'tradewind/chassis/jose/issuer.ts';
+  import { type ClientReply, type ClientRequest } from 'tradewind/platform/client/client.ts';
+  import type { Command } from 'commander';
+  import { UserError, type CommandContext } from 'tradewind/platform/cli/terminal.ts';
+  /** The platform refused a request. */
+  export class Refused extends UserError {
+    readonly name = "Refused";
+    readonly code: string;
+    readonly status: number;
+    constructor(code: string, status: number, message: string);
+  }
+  /** The public API, as an operator. */
+  export interface OperatorApi {
+    /** Of the gateway. */
+    readonly origin: string;
+    /** Requests that had to be sent more than once. */
+    readonly resent: number;
+    /** Resolves with any answer. @throws UserError when there is none within the retry window. */
+    send(what: ClientRequest): Promise<ClientReply>;
+    /** Gives up at the next failure instead of retrying. */
+    stopRetrying(): void;
+    /** @returns the answer's body. @throws Refused where it is a problem. */
+    request<Body>(what: ClientRequest): Promise<Body>;
+  }
+  interface ApiOptions {
+    /** How long to retry during an outage. */
+    retryWindowMs?: number;
+    /** Idempotency key of the command, by which a user can ask again. */
+    key?: string;
+    /** The command continues where it stopped when run again: no advice about uncertain changes is needed. */
+    resumable?: true;
+    /** Whose token is sent. Default: an operator's. */
+    caller?: TokenSubject;
+  }
+  /**
+   * Does `work` with the API of the platform that the command names.
+   * @throws Uncertain where what it changes may have been changed, or was in part.
+   */
+  export function withApi<T>(command: Command, terminal: CommandContext, work: (api: OperatorApi) => Promise<T>, { retryWindowMs, key, resumable, caller }?: ApiOptions): Promise<T>;
+  /** The platform's reason for refusing a request, in one line. @param name gives the name of a field by its JSON pointer. */
+  export function refusalFrom({ status, body }: ClientReply, name?: (pointer: string) => string): Refused;
+  /** A path of the API; escapes the ids in it. */
+  export function apiPath(parts: TemplateStringsArray, ...ids: string[]): string;
+  export {};
+}
+
+declare module 'tradewind/platform/cli/colour-states.ts' {
+  import type { Terminal } from 'tradewind/platform/cli/terminal.ts';
+  /** Colours the names of states in a text that is for people, where colours are shown. */
+  export function colourStates({ colour }: Pick<Terminal, 'colour'>, text: string): string;
+}
+
+declare module 'tradewind/platform/cli/command-help.ts' {
+  import { Option, type Command } from 'commander';
+  /** What the help of a command says besides its options. */
+  export interface CommandHelp {
+    summary: string;
+    /** Default: the summary, as a sentence. */
+    description?: string;
+    /** Without `tradewind` before each. */
+    examples: string[];
+    /** What each exit code means; 2 is said for all. */
+    exits: Record<number, string>;
+    /** Whether it asks the platform to change something. */
+    changes?: true;
+  }
+  /** A command that does something. @param usage its name and arguments, as `get <order>`. */
+  export function addCommand(parent: Command, usage: string, { summary, description, examples, exits, changes }: CommandHelp): Command;
+  /** The idempotency key of a command that changes something. @param without what becomes of it where it is left out */
+  export function idempotencyKeyOption(without: string): Option;
+  /** A command that only holds others. */
+  export function addCommandGroup(parent: Command, name: string, { summary, description, examples }: Omit<CommandHelp, 'exits' | 'changes'>): Command;
+}
+
+declare module 'tradewind/platform/cli/duration.ts' {
+  /** `60s`, `5m`, `1h`, `250ms` in milliseconds. The amount is a whole number of up to nine digits. */
+  export function parseDuration(text: string): number;
+}
+
+declare module 'tradewind/platform/cli/extension.ts' {
+  import type { Envelope } from 'tradewind/messages/envelope.ts';
+  import type { Command } from 'commander';
+  import type { OperatorApi } from 'tradewind/platform/cli/api.ts';
+  import type { CommandContext, Wording } from 'tradewind/platform/cli/terminal.ts';
+  /** Adds a command, or a group of commands, to the program. */
+  export type AddCommand = (program: Command, context: CommandContext) => void;
+  /** What a system adds to the command line. */
+  export interface ExtensionDefinition extends Wording {
+    commands?: readonly AddCommand[];
+    /** For `tradewind --help`: a command line without `tradewind`, and what it does. */
+    examples?: Record<string, string>;
+    /** Further options of `events tail`. */
+    eventFilters?: readonly EventFilter[];
+    /** Read models that are written by hand, for `projections`. */
+    projections?: readonly OwnProjection[];
+    /** The system's own answers to `sagas list`, `show` and `resume`, unless `--saga` or `--state` is given. */
+    sagas?: OwnSagas;
+  }
+  export interface Extension extends ExtensionDefinition {
+    readonly kind: 'extension';
+  }
+  export interface EventFilter {
+    /** An option that takes a value, such as `--room <id>`. */
+    flags: string;
+    description: string;
+    matches(event: Envelope, value: string): boolean;
+  }
+  /** A read model that serves `/rebuild` and `/retired` beneath its path, as a view does. */
+  export interface OwnProjection {
+    name: string;
+    path: string;
+    /** Its consumer group. */
+    group: string;
+    /** What it calls a row, such as `order`. Each of its generations has their number under the plural, `orders`. */
+    row: string;
+    /** Says in a line what `live` or `candidate` of a comparison has. */
+    summarise(generation: never): string;
+  }
+  export interface OwnSagas {
+    /** The path of a `GET` that they need. On a platform that lacks it, the general commands answer. */
+    route: string;
+    list(api: OperatorApi, context: CommandContext, options: {
+      json?: true;
+    }): Promise<void>;
+    show(api: OperatorApi, context: CommandContext, options: {
+      id: string;
+      json?: true;
+    }): Promise<void>;
+    resume(api: OperatorApi, context: CommandContext, options: {
+      id: string;
+      json?: true;
+    }): Promise<void>;
+  }
+  /** Declares what a system adds to the command line: the default export of the `commands.ts` beside its file. */
+  export function extension(definition: ExtensionDefinition): Extension;
+}
+
+declare module 'tradewind/platform/cli/number-format.ts' {
+  /** `1,250` */
+  export function formatNumber(value: number): string;
+  /** `1 order`, `2,000 orders` */
+  export function formatCount(value: number, what: string): string;
+}
+
+declare module 'tradewind/platform/cli/pagination.ts' {
+  import type { OperatorApi } from 'tradewind/platform/cli/api.ts';
+  /** Up to `limit` items of a list that the API gives page by page. @param query its filters; undefined ones are left out. */
+  export function fetchItems<Item>(api: OperatorApi, path: string, query: Record<string, string | undefined>, limit: number): Promise<Item[]>;
+}
+
+declare module 'tradewind/platform/cli/system-names.ts' {
+  import type { Manifest } from 'tradewind/declaration/manifest.ts';
+  /** A route, as a manifest and the OpenAPI document both name it. */
+  interface RouteName {
+    method: string;
+    path: string;
+  }
+  /** The names in a system that commands take, for help and completion. */
+  export interface SystemNames {
+    services: string[];
+    /** The services that have a topic. */
+    publishers: string[];
+    queues: string[];
+    /** The consumer groups that park records. */
+    groups: string[];
+    sagas: string[];
+    /** As `SERVICE.VIEW`. */
+    views: string[];
+    /** The public routes, without those that sagas, views, consumer groups and topics come with. */
+    routes: RouteName[];
+  }
+  export function namesOf({ services, routes }: Pick<Manifest, 'services' | 'routes'>): SystemNames;
+  /** Sagas, views and consumer groups, each known by the routes that it has for operators. */
+  export function partsIn(routes: readonly RouteName[]): {
+    sagas: string[];
+    views: string[];
+    groups: string[];
+    isGenerated: ({ path }: RouteName) => boolean;
+  };
+  export {};
+}
+
+declare module 'tradewind/platform/cli/table.ts' {
+  /** Rows in columns as wide as they need to be, under their heads; a column of figures stands at its right edge. */
+  export function formatTable(heads: string[], rows: string[][]): string;
+  /** `name: value` on lines of their own, the values under each other. Undefined ones are left out. */
+  export function formatFields(entries: Record<string, string | undefined>): string;
+}
+
+declare module 'tradewind/platform/cli/terminal.ts' {
+  import type { Screen } from 'tradewind/platform/client/progress.ts';
+  import type { Manifest } from 'tradewind/declaration/manifest.ts';
+  import type { SystemNames } from 'tradewind/platform/cli/system-names.ts';
+  /** What a command needs of the terminal and the process. */
+  export interface Terminal {
+    env: NodeJS.ProcessEnv;
+    /** Writes a line, or several. */
+    out(text: string): void;
+    err(text: string): void;
+    /** Resolves when all of `out` is written. @throws Error why it cannot be */
+    written?(): Promise<void>;
+    /** Where long work shows how far it is. */
+    screen: Screen;
+    /** Whether `out` shows colours. */
+    colour: boolean;
+    /** Aborts at Ctrl-C. A command that asks for it must then end by itself, with INTERRUPTED. */
+    interrupted(): AbortSignal;
+  }
+  /** The system that is meant where no other is named: by `start`, by the releases' announcements, and in a cluster. */
+  export interface DefaultSystem {
+    name: string;
+    file: string;
+  }
+  /** A system's own words, for help, tables and messages. */
+  export interface Wording {
+    /** What its messages are correlated by, such as `order`. Default: `key`. */
+    keyName?: string | undefined;
+    /** For each field of a request, the options that it may come from, so that a refusal names the option. Default: the option of the same name. */
+    fieldOptions?: Record<string, string[]> | undefined;
+  }
+  /** What a command registers itself with. `exit` sets the code that the program ends with; `args` is what it was called with. */
+  export interface CommandContext extends Terminal {
+    edition: {
+      system: DefaultSystem;
+    };
+    /** The system that the command is about. */
+    system: Wording & {
+      /** Empty unless help or completion is asked for: to find them may take a second. */
+      names: SystemNames;
+      /** May load the system's files. @throws Error in one line */
+      manifest(): Promise<Manifest>;
+    };
+    args: string[];
+    exit(code: number): void;
+  }
+  /** Exit code of what Ctrl-C ended. */
+  export const INTERRUPTED = 130;
+  /** What the user asked for cannot be done: one line, exit 2. */
+  export class UserError extends Error {
+    readonly name: string;
+  }
+  /** Exit code of what may have been done or not. */
+  export const UNCERTAIN = 4;
+  /** No certain answer came to a request that changes something: one line that says how to ask again, and the exit code. */
+  export class UncertainOutcome extends UserError {
+    readonly name = "Uncertain";
+    readonly exitCode: number;
+    constructor(message: string, exitCode?: number);
+  }
+  /** What an error says, in one line. */
+  export function firstLine(error: unknown): string;
+  /** Waits for the output. @throws UserError where it cannot be written, such as to a full disk. */
+  export function flushOutput({ written }: Terminal): Promise<void>;
+  /** Writes a result: as JSON, or as people read it. */
+  export function writeResult({ out }: Terminal, json: true | undefined, value: unknown, text: () => string): void;
+}
+
+declare module 'tradewind/platform/cli/whole-number.ts' {
+  /** Reads a whole number from `low` to `high`. */
+  export function wholeNumberParser(low: number, high: number): (text: string) => number;
+}
+
+declare module 'tradewind/platform/client/client.ts' {
+  import type { Clock } from 'tradewind/chassis/clock.ts';
+  /** `tries`: how often the request was sent, this answer's time included. */
+  export interface ClientReply {
+    status: number;
+    headers: Record<string, string>;
+    body: unknown;
+    tries: number;
+  }
+  /** Where the platform is, and whose token to use. `retryWindowMs`: how long to retry during an outage. */
+  export interface ClientOptions {
+    origin: () => string;
+    token: () => Promise<string>;
+    retryWindowMs: number;
+    transport?: Partial<Transport>;
+    /** Times the pauses between attempts. By default the system's. */
+    clock?: Pick<Clock, 'elapsed' | 'sleep'>;
+  }
+  /** In ms; `keepAlive`: whether connections serve more than one request. */
+  export interface Transport {
+    connectTimeout: number;
+    answerTimeout: number;
+    keepAlive: boolean;
+  }
+  export interface ClientRequest {
+    method: string;
+    path: string;
+    body?: unknown;
+    /** Idempotency key. */
+    key?: string;
+    /** Default JSON. */
+    accept?: string;
+    /** Called when an attempt ends and it is unknown whether it took effect. A later answer under the same key settles that. */
+    onUncertain?: () => void;
+  }
+  /**
+   * Sends a request again, under the same key, while the platform is unreachable, answers 429, 503 or 504, or cuts the
+   * connection. It honours Retry-After.
+   */
+  export class RetryingClient {
+    #private;
+    /** Number of resends by their cause: the answer before, or the code of an error. */
+    readonly resends: Map<string, number>;
+    constructor(options: ClientOptions);
+    send(what: ClientRequest): Promise<ClientReply>;
+    /** How often a request was sent again. */
+    get resent(): number;
+    /** Stops retrying; a request in flight may still be answered. */
+    stopRetrying(): void;
+    /** Cancels the requests in flight. */
+    close(): Promise<void>;
+  }
+  /** Why a request failed: status and code of the answer, or the code of an error. */
+  export function describeCause(reply: ClientReply | Error): string;
+}
+
+declare module 'tradewind/platform/client/progress.ts' {
+  /** What progress is shown on: a terminal, or anything that text is written to. */
+  export interface Screen {
+    write(text: string): unknown;
+    isTTY?: boolean;
+    columns?: number;
+  }
+  /** One line that is rewritten on a terminal, ten times a second at most; elsewhere a line every few seconds, and the last. */
+  export interface Progress {
+    show(text: string): void;
+    /** A line that stays, above the one that is rewritten. */
+    say(text: string): void;
+    end(): void;
+  }
+  export function createProgress(out: Screen): Progress;
+  /** `[████····] 1,000/2,000` */
+  export function progressBar(done: number, of: number): string;
+  /** `[████····]`, full only at the end */
+  export function progressBlocks(done: number, of: number, width?: number): string;
+}
+
+declare module 'tradewind/platform/simulator/simulate-in-test.ts' {
+  export interface SimulateInTestOptions {
+    /** How many seeds to play. Default 100. */
+    seeds?: number;
+    /** The first of them. Default 1. */
+    from?: number;
+    /** Plays this seed only, such as one that once had a breach. */
+    seed?: number;
+  }
+  export interface SimulatedInTest {
+    /** How many were played. */
+    seeds: number;
+    /** How often each answer was given and each event was stored, as `POST /rooms 200` and `rooms.Added`. */
+    seen: Record<string, number>;
+  }
+  /**
+   * Plays seeds as `tradewind simulate` does. It starts a process of its own, so a test runner's modules, mocks and timers play
+   * no part.
+   * @param file of the system; a path is taken from the current folder.
+   * @throws Error whose message is the story of the first breach, or the line that says why no seed could be played
+   */
+  export function simulate(file: string | URL, options?: SimulateInTestOptions): Promise<SimulatedInTest>;
 }
 
 declare module 'tradewind/sagas/definition.ts' {
@@ -3809,6 +4413,739 @@ declare module 'tradewind/sagas/steps.ts' {
   export {};
 }
 
+declare module 'tradewind/simulation/checks/breach.ts' {
+  /** A broken invariant. */
+  export interface Breach {
+    /** Name of the invariant: one of the ledger's, or one of the simulation's own. */
+    invariant: string;
+    /** What must be true, in a sentence, unless `INVARIANTS` has that. */
+    says?: string;
+    /** The key, stream or request that is wrong. */
+    subject: string;
+    detail: string;
+  }
+}
+
+declare module 'tradewind/simulation/client/clients.ts' {
+  import type { Breach } from 'tradewind/simulation/checks/breach.ts';
+  import type { Simulation } from 'tradewind/simulation/runtime/simulation.ts';
+  import { GatewayClient, type GatewayReply } from 'tradewind/simulation/client/gateway-client.ts';
+  export const OPERATOR = "operator:admin";
+  /** The users and operators of one run. The run is not at rest while one of them has work. */
+  export class Clients {
+    #private;
+    readonly gateway: GatewayClient;
+    /** The names of all requests that shrinking may leave out. */
+    readonly optional: string[];
+    constructor(simulation: Simulation);
+    /** Whether somebody waits for an answer. */
+    get busy(): boolean;
+    /** When those who sleep wake up, in epoch milliseconds. */
+    get wakeUps(): number[];
+    /** @param onError by default, an error is a fault of the client's own code */
+    start(work: () => Promise<unknown>, onError?: (error: unknown) => void): void;
+    /** Once nothing else is in flight, time jumps to the end of a long sleep. */
+    sleep(ms: number): Promise<void>;
+    /** Whether shrinking has left out the request with this name, which must be the same in each run of a seed. */
+    omits(name: string): boolean;
+    expectStatus({ status, text }: GatewayReply, wanted: number[], what: string): void;
+    report(breach: Breach): void;
+  }
+}
+
+declare module 'tradewind/simulation/client/gateway-client.ts' {
+  import type { Simulation } from 'tradewind/simulation/runtime/simulation.ts';
+  export interface GatewayRequest {
+    method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
+    path: string;
+    /** The caller, as `customer:ID` or `operator:NAME`. */
+    as: string;
+    /** Who sends it, for the story. Without a name the story leaves the request out. */
+    who?: string;
+    key?: string;
+    body?: object;
+    accept?: string;
+  }
+  export interface GatewayReply {
+    status: number;
+    headers: Record<string, string>;
+    body: Record<string, unknown>;
+    text: string;
+  }
+  /** A client outside of the platform, who sends requests to the gateway until they are answered. */
+  export class GatewayClient {
+    #private;
+    /** How many requests have no final answer yet. */
+    waiting: number;
+    /** How often those who have a name got each final answer, as `POST /rooms/{roomId} 200`. */
+    readonly answers: Map<string, number>;
+    constructor(simulation: Simulation);
+    /** Sends a request until it gets a final answer, however long that takes. */
+    send(asked: GatewayRequest): Promise<GatewayReply>;
+    /** @returns undefined when there was no answer. */
+    sendOnce({ method, path, as, key, body, accept }: GatewayRequest): Promise<GatewayReply | undefined>;
+    happens(probability: number): boolean;
+  }
+}
+
+declare module 'tradewind/simulation/driver.ts' {
+  import type { HttpClient } from 'tradewind/chassis/http/client.ts';
+  import type { Port } from 'tradewind/declaration/part.ts';
+  import type { Breach } from 'tradewind/simulation/checks/breach.ts';
+  import type { Clients } from 'tradewind/simulation/client/clients.ts';
+  import type { Fault } from 'tradewind/simulation/plan/faults.ts';
+  import type { SimulatedProcess } from 'tradewind/simulation/runtime/process.ts';
+  import type { Simulation } from 'tradewind/simulation/runtime/simulation.ts';
+  /** Something that a user does, at an instant in ms after the set-up. It is data, so that a plan can shrink. */
+  export interface Step {
+    at: number;
+  }
+  /**
+   * Drives a system through a simulation. `workload(…)` compiles to one. A system whose ports or checks need more than a
+   * workload can say exports one from the file that its `workload` names.
+   */
+  export interface Driver<S extends Step = Step> {
+    readonly kind: 'driver';
+    /** Values of settings, as the environment would give them. */
+    readonly settings?: Record<string, string> | undefined;
+    /** Names of invariants whose breaches are not reported. */
+    readonly ignore?: readonly string[] | undefined;
+    /** What the seed decides. `poisonRecords` that are aimed at its steps replace those that would be drawn. */
+    plan(seed: number): {
+      steps: S[];
+      poisonRecords?: Fault[];
+    };
+    /** Called once for each run, before any process starts. */
+    begin(simulation: Simulation, clients: Clients): DriverRun<S>;
+  }
+  /** One run of a driver. Its requests are work of the `Clients`, so that the run waits for them. */
+  export interface DriverRun<S extends Step = Step> {
+    setUp(): void;
+    perform(step: S): void;
+    /** Called at rest, while virtual time passes. */
+    findBreaches(): Promise<Breach[]>;
+    /** Ids that clients were told are accepted, for the ledger. */
+    readonly acknowledged?: ReadonlySet<string>;
+    /** Figures of the run, by what they count. */
+    counts?(): Record<string, number>;
+    /** A process's adapter of a port, with faults of the driver's own; undefined for the usual ones. */
+    adapt?(port: Port, adapter: unknown, process: SimulatedProcess): unknown;
+    /** Wraps a process's client of the other services. */
+    observeHttp?(http: HttpClient): HttpClient;
+    /** What is in flight in the system's own ports. */
+    pendingWork?(): Iterable<string>;
+    /** Ends the claims that a service holds in its own ports, as its server does for a process that it presumes dead. */
+    presumeDead?(service: string): void;
+    /** Mends the cause of a failed compensation, and resumes the saga, in the place of the usual request. */
+    resume?(id: string): void;
+  }
+}
+
+declare module 'tradewind/simulation/faults/active-faults.ts' {
+  import type { DeclaredService } from 'tradewind/declaration/service.ts';
+  import type { OutboxLane } from 'tradewind/event-store/outbox.ts';
+  import type { FaultKind } from 'tradewind/simulation/plan/faults.ts';
+  import type { Dependency } from 'tradewind/simulation/plan/targets.ts';
+  import type { PortOperation } from 'tradewind/simulation/runtime/port-operation.ts';
+  import { PoisonRecords } from 'tradewind/simulation/faults/poison-records.ts';
+  /** A fault that waits for its port call. */
+  export interface ArmedFault {
+    calls: number;
+    /** The only operation or dependency whose calls count, such as `log.commit` or `port:bank`. By default, all calls count. */
+    operation?: string | undefined;
+    effect: 'crash-before' | 'crash-after' | 'stalls';
+    inject(operation: PortOperation): void;
+  }
+  /** What happens to a call: `lost` has its effect, but its caller gets an error. */
+  export type CallOutcome = 'usual' | 'refused' | 'lost' | ArmedFault;
+  /** One in `every` calls loses its answer. With `operation`, only its calls count, and only one answer is lost. */
+  interface AnswerLoss {
+    every: number;
+    operation?: string | undefined;
+    onLost(operation: PortOperation): void;
+  }
+  type PublishFault = 'duplicates' | 'reordering' | 'partial-publish';
+  /** The faults in force. Injecting a fault adds it here, healing removes it, and each port call asks for its outcome. */
+  export class ActiveFaults {
+    #private;
+    /** How often each kind of fault took effect. */
+    readonly injected: Map<"crash" | "restart" | "pause" | "presumed-dead" | "slow" | "clock-jump" | "network-cut" | "outage" | "postgres-down" | "lost-answers" | "duplicates" | "reordering" | "partial-publish" | "redelivery" | "relay-moved" | "leases-lost" | "rebuild" | "poison" | "poison-record", number>;
+    /** Ids of tasks that no service can handle. */
+    readonly poisonTaskIds: Set<string>;
+    readonly poisonRecords: PoisonRecords;
+    constructor(services?: readonly DeclaredService[]);
+    countInjected(kind: FaultKind): void;
+    /** @param machine name of the machine whose calls count */
+    arm(machine: string, armed: ArmedFault): void;
+    takeDown(target: Dependency): void;
+    heal(target: Dependency): void;
+    isDown(target: Dependency): boolean;
+    /** @returns a function that ends it, unless another fault of this kind has replaced it. */
+    loseAnswers(target: Dependency, loss: AnswerLoss): () => void;
+    armPublishFault(kind: PublishFault, lane: OutboxLane, times: number): void;
+    /** @returns whether this publish gets the fault. */
+    takePublishFault(kind: PublishFault, lane: OutboxLane): boolean;
+    /** Ends every fault, also those that wait for a call. */
+    clear(): void;
+    /** @param machine name of the machine that the caller runs on */
+    outcomeOf(machine: string, operation: PortOperation): CallOutcome;
+  }
+  export {};
+}
+
+declare module 'tradewind/simulation/faults/poison-records.ts' {
+  import type { DeclaredService } from 'tradewind/declaration/service.ts';
+  import type { ParkRequest } from 'tradewind/log/parking/port.ts';
+  import type { Envelope } from 'tradewind/messages/envelope.ts';
+  import type { PoisonRecordFault } from 'tradewind/simulation/plan/faults.ts';
+  type Aim = Pick<PoisonRecordFault, 'group' | 'of' | 'as'>;
+  interface ActivePoison extends Aim {
+    service: string;
+    /** Called with the machine that reads the first such record. */
+    onRead: ((machine: string, hit: Aim) => void) | undefined;
+  }
+  /** The message of the error that a poison of the kind `bug` throws. */
+  export const PLANTED_BUG = "the simulation plays a bug that hits this saga";
+  /** The sagas and aggregates whose records a service cannot handle at the moment. */
+  export class PoisonRecords {
+    #private;
+    constructor(services: readonly DeclaredService[]);
+    /** @returns a function that ends it, as an upgrade of the service does. */
+    begin(service: string, { group, of, as }: Aim, onRead: ActivePoison['onRead']): () => void;
+    clear(): void;
+    /** A group may park only what was poison at some time, and what has the same key as that. */
+    mayPark(service: string, group: string, { key, record: { envelope } }: ParkRequest): boolean;
+    /** A record of the log or of a parking lot, as the service reads it on a machine. */
+    read<Holder extends {
+      envelope: Envelope;
+    }>(service: string, machine: string, holder: Holder): Holder;
+    /** @param group of a saga: its service, a dot and its name. */
+    hasBug(group: string, stream: string): boolean;
+  }
+  export {};
+}
+
+declare module 'tradewind/simulation/plan/faults.ts' {
+  import type { OutboxLane } from 'tradewind/event-store/outbox.ts';
+  import type { Dependency } from 'tradewind/simulation/plan/targets.ts';
+  /** One replica of a service, such as `rooms-0`. */
+  export interface ReplicaId {
+    service: string;
+    index: number;
+  }
+  /**
+   * A fault that lasts heals by itself. `calls` counts port calls from the fault's instant on, so that it can hit between
+   * any two of them. With `operation`, only the calls of that operation or dependency count.
+   */
+  export type UntimedFault = 
+  /** The process ends at its nth port call, before or after the effect. Its connections break, or fall silent. */
+  {
+    kind: 'crash';
+    replica: ReplicaId;
+    calls: number;
+    operation?: string;
+    after: boolean;
+    silent: boolean;
+    downMs: number;
+  }
+  /** The process is told to stop, finishes its work, and another one starts. */
+   | {
+    kind: 'restart';
+    replica: ReplicaId;
+    downMs: number;
+  }
+  /** The process stands still for a while, then goes on. */
+   | {
+    kind: 'pause';
+    replica: ReplicaId;
+    ms: number;
+  }
+  /** A pause that begins with the nth port call. Other replicas take over all its leases meanwhile. */
+   | {
+    kind: 'presumed-dead';
+    replica: ReplicaId;
+    calls: number;
+    operation?: string;
+    ms: number;
+  } | {
+    kind: 'slow';
+    replica: ReplicaId;
+    ms: number;
+    factor: number;
+  } | {
+    kind: 'clock-jump';
+    replica: ReplicaId;
+    ms: number;
+    byMs: number;
+  }
+  /** No HTTP request reaches it, and no answer comes back. */
+   | {
+    kind: 'network-cut';
+    replica: ReplicaId;
+    ms: number;
+  }
+  /** The dependency refuses all calls; those in flight may have had their effect. */
+   | {
+    kind: 'outage';
+    target: Dependency;
+    ms: number;
+  }
+  /** PostgreSQL is down: every store and read model. */
+   | {
+    kind: 'postgres-down';
+    ms: number;
+  }
+  /** One in `every` calls that change something has its effect, but its caller gets an error. With `operation`, only once. */
+   | {
+    kind: 'lost-answers';
+    target: Dependency;
+    ms: number;
+    every: number;
+    operation?: string;
+  }
+  /** Publishes arrive twice. */
+   | {
+    kind: 'duplicates';
+    lane: OutboxLane;
+    times: number;
+  }
+  /** Messages of different keys overtake each other within a publish. */
+   | {
+    kind: 'reordering';
+    lane: OutboxLane;
+    times: number;
+  }
+  /** A publish fails after part of it has arrived. */
+   | {
+    kind: 'partial-publish';
+    lane: OutboxLane;
+    times: number;
+  }
+  /** The broker presumes a consumer dead, and redelivers its unacknowledged tasks to any consumer. */
+   | {
+    kind: 'redelivery';
+    replica: ReplicaId;
+  }
+  /** Another relay takes the lease, while this one believes that it still leads. */
+   | {
+    kind: 'relay-moved';
+    store: string;
+    lane: OutboxLane;
+  }
+  /** A group's leases end while its members believe that they hold them. */
+   | {
+    kind: 'leases-lost';
+    group: string;
+  }
+  /** An operator rebuilds the view at `path`, or starts over, goes back, or discards the rebuild. */
+   | {
+    kind: 'rebuild';
+    path: string;
+    how?: RebuildAction;
+  }
+  /** A message of an unknown type is in a queue. */
+   | {
+    kind: 'poison';
+    queue: string;
+  } | PoisonRecordFault;
+  /** `at` is in ms after the set-up. */
+  export type Fault = {
+    at: number;
+  } & UntimedFault;
+  /**
+   * For `ms`, the service of a group cannot handle the events of one saga or aggregate: those of one type have a version that
+   * it does not know yet, or a bug hits all of them. With `crash`, the process that reads the first such record crashes that
+   * many port calls later, or that many commits of its position. Without, the group's leases end soon after, and a view is
+   * rebuilt meanwhile.
+   */
+  export interface PoisonRecordFault {
+    kind: 'poison-record';
+    group: string;
+    /** Their correlation id; or a count, to take that of the nth record that the service reads from now on. */
+    of: string | number;
+    /** A wire type without its version, `its-type` for the type of that nth record, or `bug`. */
+    as: string;
+    ms: number;
+    crash?: {
+      calls: number;
+      operation?: 'log.commit';
+    };
+  }
+  export type FaultKind = Fault['kind'];
+  export type RebuildAction = 'from-scratch' | 'back' | 'discard' | 'drop-old';
+  /** In ms after the set-up. A fault that still waits for its port call by then is dropped. */
+  export function lastFaultEndsAt(faults: readonly Fault[]): number;
+}
+
+declare module 'tradewind/simulation/plan/plan.ts' {
+  import type { Step } from 'tradewind/simulation/driver.ts';
+  import type { SimulatedSystem } from 'tradewind/simulation/simulated-system.ts';
+  import type { Fault } from 'tradewind/simulation/plan/faults.ts';
+  /** What a seed decides in advance. Latencies and ids are drawn during the run, from other streams of the same seed. */
+  export interface Plan {
+    seed: number;
+    /** By service, in start order. */
+    replicas: Record<string, number>;
+    /** How long a saga waits for an answer before it sends the command again. */
+    stepTimeoutMs: number;
+    /** By instant. */
+    steps: Step[];
+    /** By instant. */
+    faults: Fault[];
+    /** Only in a plan that was shrunk: the names of requests that are left out. */
+    omitted?: string[];
+    /** Only in a plan that was shrunk: it gives the same steps other latencies. */
+    timing?: number;
+  }
+  export function createPlan(seed: number, { targets, driver }: SimulatedSystem): Plan;
+}
+
+declare module 'tradewind/simulation/plan/targets.ts' {
+  import type { Manifest } from 'tradewind/declaration/manifest.ts';
+  import type { Port } from 'tradewind/declaration/part.ts';
+  import type { System } from 'tradewind/declaration/system.ts';
+  import type { OutboxLane } from 'tradewind/event-store/outbox.ts';
+  export const GATEWAY = "gateway";
+  /** The database of a service: `store` has an event store, `model` has none. */
+  type Database = `store:${string}` | `model:${string}`;
+  /** What a port connects to, and what may be down. */
+  export type Dependency = Database | `port:${string}` | OutboxLane | 'http' | 'tokens';
+  /** What the faults of a system can hit, by name. */
+  export interface FaultTargets {
+    /** In start order, with the gateway. Faults hit each as often as its weight says. */
+    services: {
+      name: string;
+      weight: number;
+      hasSagas: boolean;
+    }[];
+    /** Services that have an event store. */
+    stores: string[];
+    databases: Database[];
+    /** The system's own ports that lead outside of their service's database. */
+    ports: {
+      target: Dependency;
+      service: string;
+    }[];
+    queues: string[];
+    groups: {
+      name: string;
+      service: string;
+      parks: boolean;
+      ofSaga: boolean;
+    }[];
+    /** Views and read models, by the path under which operators rebuild them. */
+    rebuildable: {
+      service: string;
+      path: string;
+    }[];
+  }
+  export function faultTargetsOf({ services }: System, manifest: Manifest): FaultTargets;
+  export function leadsOutside({ database }: Port): boolean;
+  export function databaseOf(service: string, hasStore: boolean): Database;
+  export {};
+}
+
+declare module 'tradewind/simulation/runtime/port-operation.ts' {
+  import type { Dependency } from 'tradewind/simulation/plan/targets.ts';
+  /** A method of a port, and the errors that its caller gets when it fails. */
+  export interface PortOperation {
+    /** Such as `store:rooms.append`. */
+    name: string;
+    target: Dependency;
+    /** Whether it has an effect, which stays when its answer gets lost. */
+    changes: boolean;
+    /** Nothing was done. */
+    refusedError(): Error;
+    /** Something may have been done. */
+    unknownOutcomeError(): Error;
+  }
+  export const simulationErrors: import("tradewind/messages/errors.ts").ErrorCatalogue<"port-unavailable" | "port-timeout">;
+  /** What the caller of a dependency gets when a call is refused, and when its answer is lost. */
+  export interface CallErrors {
+    refused(): Error;
+    lost(): Error;
+  }
+  /** The operations of one dependency, by method. @param methods `changing` are those that have an effect */
+  export function portOperations<Method extends string>(target: Dependency, { reading, changing }: {
+    reading: Method[];
+    changing: Method[];
+  }, errors?: CallErrors): Record<Method, PortOperation>;
+  /** An operation that has an effect. */
+  export function portOperation(target: Dependency, method: string, given?: CallErrors): PortOperation;
+}
+
+declare module 'tradewind/simulation/runtime/process.ts' {
+  import type { Clock } from 'tradewind/chassis/clock.ts';
+  import type { Random } from 'tradewind/chassis/random.ts';
+  import type { Scheduler } from 'tradewind/simulation/time/scheduler.ts';
+  import type { ActiveFaults } from 'tradewind/simulation/faults/active-faults.ts';
+  import type { Trace } from 'tradewind/simulation/runtime/trace.ts';
+  /** Every simulation begins at 2026-01-01T00:00:00Z. */
+  export const SIMULATION_EPOCH_MS: number;
+  /** Where a process runs. */
+  export interface Machine {
+    readonly name: string;
+    readonly index: number;
+    /** How far its clock is off. */
+    skewMs: number;
+    /** Factor by which calls from here take longer. */
+    slowness: number;
+  }
+  /** What all processes share. */
+  export interface ProcessEnvironment {
+    /** Names the random streams of the processes. */
+    readonly seed: number | string;
+    readonly scheduler: Scheduler;
+    readonly trace: Trace;
+    readonly activeFaults: ActiveFaults;
+    /** Called with what a task threw: it would have ended a real process. */
+    reportUncaught(process: SimulatedProcess, error: unknown): void;
+  }
+  /** One run of a service, from its start to its end. Its pending timers and calls never happen after that. */
+  export class SimulatedProcess {
+    #private;
+    readonly name: string;
+    /** Identifies the process in the trace's hash. */
+    readonly index: number;
+    readonly machine: Machine;
+    readonly environment: ProcessEnvironment;
+    /** The machine's clock, which faults can set wrong. */
+    readonly clock: Clock;
+    /** The true time, as the servers see it; its timers fire only while this process runs. */
+    readonly trueClock: Clock;
+    readonly random: Random;
+    /** Delays have their own random stream, so that the process's own draws do not depend on them. */
+    readonly delayRandom: Random;
+    constructor(machine: Machine, run: number, options: ProcessEnvironment);
+    get dead(): boolean;
+    get paused(): boolean;
+    /** Runs `task` as the process's code in `us` microseconds: later if it is paused, never if it is dead. */
+    later(us: number, task: () => void): () => void;
+    /** Runs `task` when this process ends; the returned function cancels that. */
+    atEnd(task: () => void): () => void;
+    /** Lasts until `resume` has been called as often as `pause`. */
+    pause(): void;
+    /** Runs the missed tasks now, each with all its consequences before the next. */
+    resume(): void;
+    end(): void;
+  }
+}
+
+declare module 'tradewind/simulation/runtime/replica.ts' {
+  import type { Handler } from 'tradewind/chassis/http/raw.ts';
+  import type { Service } from 'tradewind/chassis/service.ts';
+  import type { MemoryTasks } from 'tradewind/tasks/memory/tasks.ts';
+  import type { ReplicaId } from 'tradewind/simulation/plan/faults.ts';
+  import type { Machine, SimulatedProcess } from 'tradewind/simulation/runtime/process.ts';
+  /** The process that a replica runs at the moment. */
+  export interface RunningService {
+    process: SimulatedProcess;
+    service: Service;
+    tasks: MemoryTasks;
+    /** Absent until the service has started. */ handler?: Handler;
+  }
+  /** One replica of a service, with its machine. It runs one process after another. */
+  export class Replica implements Machine {
+    readonly name: string;
+    readonly id: ReplicaId;
+    readonly index: number;
+    skewMs: number;
+    slowness: number;
+    /** Network cuts in force: while there are any, no HTTP request or answer comes through. */
+    networkCuts: number;
+    runs: number;
+    running: RunningService | undefined;
+    constructor(id: ReplicaId, index: number);
+  }
+}
+
+declare module 'tradewind/simulation/runtime/simulation.ts' {
+  import type { Logger } from 'tradewind/chassis/logger.ts';
+  import type { SettingValues } from 'tradewind/declaration/runtime/create-service.ts';
+  import { SystemMemory } from 'tradewind/declaration/runtime/memory-ports.ts';
+  import type { DeclaredService } from 'tradewind/declaration/service.ts';
+  import type { Breach } from 'tradewind/simulation/checks/breach.ts';
+  import type { DriverRun } from 'tradewind/simulation/driver.ts';
+  import { ActiveFaults } from 'tradewind/simulation/faults/active-faults.ts';
+  import type { Fault } from 'tradewind/simulation/plan/faults.ts';
+  import type { Plan } from 'tradewind/simulation/plan/plan.ts';
+  import type { SimulatedSystem } from 'tradewind/simulation/simulated-system.ts';
+  import { Scheduler } from 'tradewind/simulation/time/scheduler.ts';
+  import { type SimulatedProcess } from 'tradewind/simulation/runtime/process.ts';
+  import { Replica } from 'tradewind/simulation/runtime/replica.ts';
+  import { Trace } from 'tradewind/simulation/runtime/trace.ts';
+  import { SimulatedWakeups } from 'tradewind/simulation/runtime/wakeups.ts';
+  /** One run's whole state, except for the memory of its processes. */
+  export class Simulation {
+    readonly plan: Plan;
+    /** Names the random streams of latencies and ids. */
+    readonly seed: number | string;
+    readonly scheduler: Scheduler;
+    readonly system: SimulatedSystem;
+    /** What outlives the processes. */
+    readonly durable: SystemMemory;
+    readonly activeFaults: ActiveFaults;
+    /** The operations that each fault hit, of the faults that wait for port calls. */
+    readonly hits: Map<Fault, Set<string>>;
+    readonly wakeups: SimulatedWakeups;
+    readonly trace: Trace;
+    /** Breaches that were seen while it ran, also those without consequences. */
+    readonly breaches: Breach[];
+    readonly logger: Logger;
+    readonly replicas: Replica[];
+    /** The methods of the system's own ports that are not `async`, and were seen to return a promise. */
+    readonly promising: Set<string>;
+    /** Set before the first process starts. */
+    driven: DriverRun | undefined;
+    /** The true time. */
+    readonly clock: import("tradewind/chassis/clock.ts").Clock;
+    constructor(plan: Plan, system: SimulatedSystem, traced: boolean);
+    reportUncaught({ name, machine }: SimulatedProcess, error: unknown): void;
+    /** The plan's timeout of steps counts unless the driver sets one. */
+    settingsOf(service: string): SettingValues;
+    /** @returns undefined for the gateway */
+    declarationOf(service: string): DeclaredService | undefined;
+    replicasOf(service: string): Replica[];
+  }
+}
+
+declare module 'tradewind/simulation/runtime/trace.ts' {
+  import type { Moment } from 'tradewind/simulation/story/moment.ts';
+  /** Sources of lines that no process writes. */
+  export const faultSource: {
+    name: string;
+    index: number;
+  };
+  export const clientSource: {
+    name: string;
+    index: number;
+  };
+  /** What happened, in order: always as a hash; when they are asked for, as lines, and as the moments of a story. */
+  export class Trace {
+    #private;
+    /** Port calls so far. */
+    calls: number;
+    readonly lines: string[] | undefined;
+    readonly moments: ({
+      atMs: number;
+    } & Moment)[] | undefined;
+    constructor(now: () => number, traced: boolean);
+    /** Equal for two runs that went the same way. */
+    get hash(): string;
+    /** @param about called only when lines are kept */
+    note(who: {
+      name: string;
+      index: number;
+    }, what: string, about?: () => string): void;
+    /** @param moment called only when moments are kept */
+    tell(moment: () => Moment): void;
+  }
+}
+
+declare module 'tradewind/simulation/runtime/wakeups.ts' {
+  import type { Wakeup } from 'tradewind/chassis/wakeup.ts';
+  import type { SimulatedProcess } from 'tradewind/simulation/runtime/process.ts';
+  import type { Scheduler } from 'tradewind/simulation/time/scheduler.ts';
+  /** Wakeups between processes: late, merged, and sometimes lost, as their port allows. */
+  export class SimulatedWakeups {
+    #private;
+    constructor(scheduler: Scheduler);
+    /** The wakeups of one process: its listeners end with it. */
+    forProcess(process: SimulatedProcess): Wakeup;
+    wake(channel: string): void;
+  }
+}
+
+declare module 'tradewind/simulation/simulated-system.ts' {
+  import { type Manifest } from 'tradewind/declaration/manifest.ts';
+  import { type SettingValues } from 'tradewind/declaration/runtime/create-service.ts';
+  import type { System } from 'tradewind/declaration/system.ts';
+  import type { Workload } from 'tradewind/declaration/workload.ts';
+  import type { Driver } from 'tradewind/simulation/driver.ts';
+  import { type FaultTargets } from 'tradewind/simulation/plan/targets.ts';
+  /** A system with all that the simulation derives from it once. */
+  export interface SimulatedSystem extends System {
+    manifest: Manifest;
+    targets: FaultTargets;
+    driver: Driver;
+    /** By service: the defaults, and what the driver sets. */
+    settings: ReadonlyMap<string, SettingValues>;
+  }
+  /** @param given undefined to make requests from the schemas of the routes. @throws CodedError `declaration-invalid` */
+  export function toSimulated(system: System, given: Workload | Driver | undefined): SimulatedSystem;
+}
+
+declare module 'tradewind/simulation/story/moment.ts' {
+  import type { NewEvent } from 'tradewind/messages/envelope.ts';
+  /** Something that happened in a run, of which its story may tell. */
+  export type Moment = RequestMoment | CommitMoment | CallMoment | FaultMoment | ErrorMoment | SkipMoment;
+  export interface RequestMoment {
+    kind: 'request';
+    who: string;
+    service: string;
+    method: string;
+    path: string;
+    body: object | undefined;
+    /** Filled in when the final answer comes. `code` is that of a problem. */
+    answer: {
+      status?: number;
+      code?: unknown;
+    };
+  }
+  /** Events and commands that a service stored together. */
+  export interface CommitMoment {
+    kind: 'commit';
+    service: string;
+    events: NewEvent[];
+    commands: NewEvent[];
+  }
+  /** A call of one of the system's own ports that reached its adapter. */
+  export interface CallMoment {
+    kind: 'call';
+    service: string;
+    port: string;
+    method: string;
+    args: unknown[];
+    result: {
+      value: unknown;
+    } | {
+      error: unknown;
+    };
+  }
+  interface FaultMoment {
+    kind: 'fault';
+    service?: string;
+    text: string;
+  }
+  /** An error that the code of a service or a visit threw. */
+  interface ErrorMoment {
+    kind: 'error';
+    who: string;
+    error: unknown;
+  }
+  /** Time jumped, since everything only waited. */
+  interface SkipMoment {
+    kind: 'skip';
+    ms: number;
+  }
+  export {};
+}
+
+declare module 'tradewind/simulation/time/scheduler.ts' {
+  /** The simulation's only source of time: runs one task after another, in the order of their instants. */
+  export class Scheduler {
+    #private;
+    /** Microseconds since the simulation began. */
+    get now(): number;
+    /** Runs `task` in `us` microseconds; the returned function cancels that. */
+    after(us: number, task: () => void): () => void;
+    /** Lets time jump, as for machines that were suspended: the tasks that are overdue then run at once, in their order. */
+    skip(us: number): void;
+    /** Runs tasks until `done`, or until none is left. Each task has all its consequences before the next one runs. */
+    run(done: () => boolean): Promise<void>;
+  }
+}
+
 declare module 'tradewind/tasks/command-handler.ts' {
   import type { Envelope } from 'tradewind/messages/envelope.ts';
   import type { Logger } from 'tradewind/chassis/logger.ts';
@@ -3898,6 +5235,40 @@ declare module 'tradewind/tasks/memory/queue.ts' {
     };
   }
   export {};
+}
+
+declare module 'tradewind/tasks/memory/tasks.ts' {
+  import type { Clock } from 'tradewind/chassis/clock.ts';
+  import type { Logger } from 'tradewind/chassis/logger.ts';
+  import type { Random } from 'tradewind/chassis/random.ts';
+  import type { Wakeup } from 'tradewind/chassis/wakeup.ts';
+  import { type Tasks, type TasksFeatures } from 'tradewind/tasks/port.ts';
+  import { DurableTasks } from 'tradewind/tasks/memory/durable.ts';
+  export interface MemoryTasksOptions {
+    clock: Clock;
+    random: Random;
+    /** What an earlier client left behind, or what several share. */
+    durable?: DurableTasks;
+    /** Wakeups between the clients that share `durable`, which has its own by default. */
+    wakeup?: Wakeup;
+    logger?: Logger;
+    /** A client without a heartbeat for this long is taken for dead, and its deliveries come again. Default 5 s. */
+    sessionMs?: number;
+  }
+  export interface MemoryTasks extends Tasks {
+    /** Ends this client without notice, as a broken connection does: its deliveries come again at once. */
+    crash(): void;
+    /** The broker takes this client for dead while it goes on: its deliveries come again, to any consumer. */
+    expireSession(): void;
+    /** Whether a handler runs. */
+    busy(): boolean;
+  }
+  export const memoryTasksFeatures: TasksFeatures;
+  /**
+   * Work queues in memory, as deterministic as their clock. Each operation is atomic; deliveries are timers of the clock.
+   * A client whose clock stops is taken for dead by the others.
+   */
+  export function memoryTasks(options: MemoryTasksOptions): MemoryTasks;
 }
 
 declare module 'tradewind/tasks/port.ts' {
@@ -4134,6 +5505,7 @@ declare module 'tradewind/tasks/topology.ts' {
 
 declare module 'tradewind/testing' {
   export { given } from 'tradewind/testing/given.ts';
+  export { simulate } from 'tradewind/platform/simulator/simulate-in-test.ts';
 }
 
 declare module 'tradewind/testing/aggregate-scenario.ts' {
@@ -4163,13 +5535,17 @@ declare module 'tradewind/testing/given.ts' {
   import { type Aggregate } from 'tradewind/declaration/parts/aggregate.ts';
   import type { Contract, EventIn, Named } from 'tradewind/messages/contract.ts';
   import { type Saga } from 'tradewind/sagas/saga.ts';
+  import { type View } from 'tradewind/views/declared-view.ts';
   import { AggregateScenario } from 'tradewind/testing/aggregate-scenario.ts';
   import { SagaScenario } from 'tradewind/testing/saga-scenario.ts';
+  import { ViewScenario } from 'tradewind/testing/view-scenario.ts';
   type CommandIn<C extends Contract, Name> = ReturnType<C['commands'][Name & keyof C['commands']]>;
   /** Begins a scenario of an aggregate that has had these events. */
   export function given<C extends Contract, State, Decides>(aggregate: Aggregate<string, C, State, Decides>, ...events: NoInfer<EventIn<C>>[]): AggregateScenario<CommandIn<C, Decides>, EventIn<C>, State>;
   /** Begins a scenario of a saga: one that has not started, or one that has started with `input` and has got these events. */
   export function given<Input>(saga: Saga<Input>, ...history: [] | [input: NoInfer<Input>, ...events: Named[]]): SagaScenario<Input>;
+  /** Begins a scenario of a view that has folded these events. */
+  export function given<Row, By extends string>(view: View<Row, By>, ...events: Named[]): ViewScenario<Row>;
   export {};
 }
 
@@ -4217,6 +5593,23 @@ declare module 'tradewind/testing/saga-scenario.ts' {
     thenWaitsFor(...steps: string[]): this;
   }
   export {};
+}
+
+declare module 'tradewind/testing/view-scenario.ts' {
+  import type { Contract, Named } from 'tradewind/messages/contract.ts';
+  import type { View } from 'tradewind/views/declared-view.ts';
+  /** The rows of one view, after some events. A scenario never changes, so several tests can go on from one. */
+  export class ViewScenario<Row = unknown> {
+    #private;
+    private constructor();
+    static of(view: View): ViewScenario;
+    /** Folds an event, or skips it as the view would. @param from its contract, if two have an event of that name. */
+    when(event: Named, { from }?: {
+      from?: Contract;
+    }): ViewScenario<Row>;
+    /** The row with this key is exactly this. `undefined` says that there is none. */
+    thenRow(key: string | number, expected: Row | undefined): this;
+  }
 }
 
 declare module 'tradewind/views/declared-view.ts' {

@@ -18,4 +18,5 @@ const pointsAreKept = invariant('a transfer neither makes nor loses points', {
 export default system('my-system', {
   services: ['./accounts.ts', './transfers.ts'],
   invariants: [pointsAreKept],
+  workload: './workload.ts',
 });

@@ -1,0 +1,16 @@
+import { workload } from 'tradewind';
+
+const PEOPLE = ['ada', 'bob', 'cy'];
+
+// Each seed of `tradewind simulate` plays these requests side by side, while processes crash and servers fail.
+export default workload({
+  async setUp({ post }) {
+    for (const accountId of PEOPLE) await post('/accounts', { accountId, points: 100 });
+  },
+  visits: {
+    async transfer({ post, random, id }) {
+      const [from, to] = [random.pick(PEOPLE), random.pick([...PEOPLE, 'nobody'])];
+      await post('/transfers', { transferId: id, from, to, points: random.int(1, 80) });
+    },
+  },
+});

@@ -1,0 +1,39 @@
+import { expect } from '@jest/globals';
+import path from 'node:path';
+import { ROOT, type InstallFolder } from './install-folder.ts';
+import { npmStart } from './npm-start.ts';
+
+/** Runs what the README of a new project promises, after its `npm install`. */
+export async function expectProjectToWork(project: InstallFolder): Promise<void> {
+  expect(project.run('npm', 'test')).toMatch(/^ℹ pass 5$/m);
+  project.run('npm', 'run', 'check');
+  project.run('npx', 'tradewind', 'simulate', '--seeds', '5');
+  const stop = await npmStart(project);
+  try {
+    for (const [call] of project.read('README.md').matchAll(/npx tradewind call .*/g)) project.run('sh', '-c', call);
+    expect(project.run('npx', 'tradewind', 'ledger', 'check', '--wait', '60s')).toContain('neither makes nor loses');
+    const { state } = JSON.parse(project.run('npx', 'tradewind', 'call', 'GET', '/accounts/bob')) as { state: object };
+    expect(state).toEqual({ isOpen: true, balance: 35 });
+  } finally {
+    await stop();
+  }
+}
+
+/** The project's tests as a user of Jest writes them. */
+export function prepareForJest(project: InstallFolder): void {
+  for (const file of ['accounts.test.ts', 'transfers.test.ts', 'system.test.ts'])
+    project.write(
+      file,
+      project
+        .read(file)
+        .replace("'node:test'", "'@jest/globals'")
+        .replace(/seeds: \d+/, 'seeds: 2'),
+    );
+  project.run('npm', 'pkg', 'set', 'jest.preset=tradewind');
+}
+
+/** Runs this repository's Jest there, on the first Node.js of the project's PATH. */
+export function expectJestToPass(project: InstallFolder, ...ofNode: string[]): void {
+  const jest = [path.join(ROOT, 'node_modules/jest/bin/jest.js'), '--cacheDirectory=.cache', '--runInBand', '--json'];
+  expect(JSON.parse(project.run('node', ...ofNode, ...jest))).toMatchObject({ numPassedTests: 5 });
+}

@@ -1,0 +1,39 @@
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { ROOT, type InstallFolder } from './install-folder.ts';
+
+/** What a page of the manual asks its reader to do. */
+export type Instruction =
+  | { type: 'write'; file: string; text: string }
+  | { type: 'edit'; file: string; before: string; after: string }
+  /** `prints` has the lines that the page shows of the output. */
+  | { type: 'run'; command: string; prints: string[] };
+
+/** Reads the fenced blocks: `ts` and `diff` whose first line names a file, and `console`. */
+export function instructionsIn(page: string): Instruction[] {
+  const blocks = readFileSync(path.join(ROOT, page), 'utf8').matchAll(/^```(\w+)\n(.*?)^```$/gms);
+  return [...blocks].flatMap(([, language, text = '']): Instruction[] => {
+    if (language === 'console') return text.split(/^\$ /m).slice(1).map(toRun);
+    const [first = '', ...lines] = text.split('\n');
+    const [, file] = /^ ?\/\/ ([\w.-]+\.ts)$/.exec(first) ?? [];
+    if (file === undefined) return [];
+    const without = (sign: string) => lines.flatMap((line) => (line.startsWith(sign) ? [] : line.slice(1))).join('\n');
+    return [
+      language === 'diff'
+        ? { type: 'edit', file, before: without('+'), after: without('-') }
+        : { type: 'write', file, text },
+    ];
+  });
+}
+
+function toRun(text: string): Instruction {
+  const [command = '', ...prints] = text.trimEnd().split('\n');
+  return { type: 'run', command, prints };
+}
+
+/** Writes the whole files that a page shows. @returns their names */
+export function writeFilesOf(page: string, project: InstallFolder): string[] {
+  const files = instructionsIn(page).filter((each) => each.type === 'write');
+  for (const { file, text } of files) project.write(file, text);
+  return files.map(({ file }) => file);
+}
