@@ -12,8 +12,8 @@ const text = { type: 'string' } as const;
 
 /** The system that a command line is about. It is known before the line is parsed, since it decides which commands there are. */
 export class MeantSystem {
-  /** The first word of the line that is no option. */
-  readonly command: string | undefined;
+  /** The first word of the line that is no option; `help` if there is none. */
+  readonly command: string;
   /** Whether it is the system of the edition. */
   readonly isDefault: boolean;
   readonly #edition: Edition;
@@ -26,7 +26,7 @@ export class MeantSystem {
     const topology = values.topology ?? (env.TOPOLOGY || 'embedded');
     const isLocal = topology === 'embedded' || topology === 'compose';
     const data = typeof values.data === 'string' ? values.data : undefined;
-    this.command = positionals[0];
+    this.command = positionals[0] ?? 'help';
     this.#edition = edition;
     this.#file = systemFileOf(isLocal ? readIfAllowed(data, env) : undefined, edition);
     this.isDefault = this.#file === edition.system.file;

@@ -108,8 +108,8 @@ export async function createProgram(
   };
   const warn = (error: unknown) => given.err(`tradewind: ${escapeControls(firstLine(error))}`);
   if (given.args.includes('--version')) return assemble();
-  const { command = 'help' } = meant;
-  const explains = ['help', 'completion'].includes(command) || given.args.some(isHelpOption);
+  const { command } = meant;
+  const explains = needsNames(command, given.args);
   if (explains) await meant.manifest().then((manifest) => (system.names = namesOf(manifest)), warn);
   const general = assemble();
   const isGeneral = general.commands.some((each) => each.name() === command);
@@ -122,6 +122,10 @@ export async function createProgram(
     warn(fault);
     return general;
   }
+}
+
+function needsNames(command: string, args: string[]): boolean {
+  return command === 'help' || command === 'completion' || args.some(isHelpOption);
 }
 
 function assembleProgram(

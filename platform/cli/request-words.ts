@@ -12,15 +12,17 @@ export function toRequest(verb: string, target: string, data: string[]): ClientR
     throw new UserError(`${JSON.stringify(verb)} is no method: write ${METHODS.join(', ')}`);
   const path = toPath(target);
   const [first = ''] = data;
-  if (/^\s*[{[@]/.test(first)) {
-    if (data.length > 1) throw new UserError('a whole body is one word, without further fields: put it in quotes');
-    if (method === 'GET') throw new UserError('a GET has no body: write its query as NAME=TEXT');
-    return { method, path, body: parseJson(first.startsWith('@') ? readBody(first.slice(1)) : first, 'the body') };
-  }
+  if (/^\s*[{[@]/.test(first)) return { method, path, body: toWholeBody(method, data) };
   const fields = data.map(toField);
   if (method !== 'GET' && method !== 'DELETE') return { method, path, ...(first && { body: toBody(fields) }) };
   const query = new URLSearchParams(fields.map(([name, value]): [string, string] => [name, String(value)]));
   return { method, path: first ? `${path}${path.includes('?') ? '&' : '?'}${query.toString()}` : path };
+}
+
+function toWholeBody(method: string, [word = '', ...more]: string[]): unknown {
+  if (more.length > 0) throw new UserError('a whole body is one word, without further fields: put it in quotes');
+  if (method === 'GET') throw new UserError('a GET has no body: write its query as NAME=TEXT');
+  return parseJson(word.startsWith('@') ? readBody(word.slice(1)) : word, 'the body');
 }
 
 function toPath(target: string): string {
