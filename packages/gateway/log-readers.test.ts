@@ -67,7 +67,11 @@ beforeEach(async () => {
 });
 afterEach(() => bed.stop());
 
-async function request(line: string, caller: string, more: { body?: object; signal?: AbortSignal; headers?: object } = {}) {
+async function request(
+  line: string,
+  caller: string,
+  more: { body?: object; signal?: AbortSignal; headers?: object } = {},
+) {
   const [method = '', path = ''] = line.split(' ');
   const begun = bed.clock.now();
   const { status, headers, body } = await door.handler({

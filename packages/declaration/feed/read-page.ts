@@ -34,7 +34,9 @@ export async function readPage(log: Pick<Log, 'ends' | 'read'>, request: PageReq
   const { topic, from, scan } = request;
   const readEnds = async () => (await log.ends(topic)).toSorted((one, other) => one.partition - other.partition);
   const ends = await readEnds();
-  const start = Array.isArray(from) ? resume(from, ends) : ends.map((each) => (from === 'end' ? each.next : each.first));
+  const start = Array.isArray(from)
+    ? resume(from, ends)
+    : ends.map((each) => (from === 'end' ? each.next : each.first));
   const page = new PageBuilder(start, request);
   const at = (partition: number) => page.next[partition] ?? 0;
   const findBehind = () => ends.filter(({ partition, next }) => at(partition) < next);
