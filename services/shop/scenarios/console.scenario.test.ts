@@ -237,11 +237,11 @@ async function photograph(page: Page): Promise<void> {
   await page.getByRole('region', { name: 'Trace', exact: true }).screenshot({ path: path.join(IMAGES, 'trace.png') });
   await page.getByRole('link', { name: 'Map', exact: true }).click();
   await page.mouse.move(0, 0);
-  await page.setViewportSize({ width: 1280, height: 940 });
+  await page.setViewportSize({ width: 1280, height: 1000 });
   await sleep(32_000); // the chart is to show something
   await shoot('console.png');
   await page.emulateMedia({ colorScheme: 'dark' });
-  await page.setViewportSize({ width: 1280, height: 720 });
+  await page.setViewportSize({ width: 1280, height: 780 });
   await page.goto(`${running.platform.origin}/console#/sagas/saga?state=running`);
   await sleep(4_000);
   await shoot('console-dark.png');

@@ -81,10 +81,12 @@ export function MapLegend() {
 
 /** On a narrow screen, the direction that needs less width. */
 function chooseLayout({ services, links }: Outline, narrow: boolean): MapLayout {
+  const ends = links.flatMap(({ from, to }) => (from === to ? [] : [from, to]));
   const sized = services.map(({ name, parts }) => ({
     name,
     width: 176,
-    height: 60 + 18 * Math.min(parts.length, SHOWN_PARTS),
+    // A service with many links is taller, so that their arrows stay apart.
+    height: Math.max(60 + 18 * Math.min(parts.length, SHOWN_PARTS), 20 * ends.filter((end) => end === name).length),
   }));
   const across = layOutMap(sized, links, false);
   const downwards = narrow ? layOutMap(sized, links, true) : across;

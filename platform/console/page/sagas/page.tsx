@@ -50,8 +50,8 @@ function SagaKind({ saga, state, cursor }: { saga: SagaOutline; state: string; c
   const endedMark = (tone: Mark['tone'], n = 0) =>
     ended && { tone: n > 0 ? tone : ('quiet' as const), text: `${formatCount(n)}${ended.complete ? '' : '+'}` };
   const markOf = (step: string): Mark | undefined => {
-    const here = Object.hasOwn(open?.atSteps ?? {}, step) && open?.atSteps[step];
-    return here ? { tone: 'busy', text: `${formatCount(here)} here` } : undefined;
+    const here = new Map(Object.entries(open?.atSteps ?? {})).get(step) ?? 0;
+    return open && { tone: here > 0 ? 'busy' : 'quiet', text: `${formatCount(here)} here` };
   };
   return (
     <>
