@@ -19,7 +19,9 @@ export function App({ ownPages, fault }: { ownPages: ConsolePage[]; fault?: stri
   const page = [...systemPages, ...operationPages, ...ownPages].find((each) => each.path === path);
   const heading = useRef<HTMLHeadingElement>(null);
   useArrival(address, () => heading.current?.focus({ preventScroll: true }));
-  const title = [rest.at(-1), page?.title, system?.name ?? 'Tradewind'].filter(Boolean).join(' · ');
+  const { name = 'Tradewind' } = system ?? {};
+  const { title: pageTitle = 'Not found' } = page ?? {};
+  const title = [rest.at(-1), pageTitle, name].filter(Boolean).join(' · ');
   useEffect(() => void (document.title = title), [title]);
   return (
     <>
@@ -32,7 +34,7 @@ export function App({ ownPages, fault }: { ownPages: ConsolePage[]; fault?: stri
             <path d="M3 13V2c6 1 9 5 10 9H5v2z" />
           </svg>
           <span>
-            {system?.name ?? 'Tradewind'} <small>Tradewind console</small>
+            {name} <small>Tradewind console</small>
           </span>
         </a>
         <nav aria-label="Pages">
@@ -44,7 +46,7 @@ export function App({ ownPages, fault }: { ownPages: ConsolePage[]; fault?: stri
       </header>
       <main>
         <h1 ref={heading} tabIndex={-1}>
-          {page && rest.length > 0 ? <a href={href([path])}>{page.title}</a> : (page?.title ?? 'Not found')}
+          {rest.length > 0 ? <a href={href([path])}>{pageTitle}</a> : pageTitle}
         </h1>
         <Failure error={fault} />
         <Failure error={error && `${error} What you see may be out of date.`} />

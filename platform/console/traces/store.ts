@@ -123,9 +123,12 @@ export class TraceStore {
 
 function summarize([traceId, { spans, subjects }]: [string, Trace]): TraceSummary {
   const byTime = spans.toSorted((a, b) => a.startedAt - b.startedAt);
+  // By its time alone, a span may seem to begin just before its parent.
+  const ids = new Set(spans.map(({ spanId }) => spanId));
+  const root = byTime.find(({ parentId = '' }) => !ids.has(parentId));
   return {
     traceId,
-    name: byTime[0]?.name ?? '',
+    name: root?.name ?? '',
     startedAt: byTime[0]?.startedAt ?? 0,
     endedAt: spans.reduce((end, { startedAt, duration }) => Math.max(end, startedAt + duration), 0),
     services: [...new Set(byTime.map(({ service }) => service))],

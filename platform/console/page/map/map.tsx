@@ -97,21 +97,29 @@ function placeOf({ x, y, width, height }: Box) {
   return { x: x - width / 2, y: y - height / 2, width, height };
 }
 
+/** All names if they fit, or else the first and the number of the others. */
+function Names({ messages }: Pick<Link, 'messages'>) {
+  const all = messages.join(', ') || 'HTTP';
+  const fits = all.length <= 19 || messages.length === 1;
+  return (
+    <span class="names">
+      <span>{fits ? all : messages[0]}</span>
+      {!fits && <span class="quiet">+{messages.length - 1}</span>}
+    </span>
+  );
+}
+
 function LinkLabel({ link, traffic, status }: { link: Link; traffic?: Traffic; status?: PlatformStatus }) {
   const { kind, from, to, messages } = link;
   const rate = rateOf(link, traffic);
   const waiting = waitingOf(link, status);
-  const [first = 'HTTP', ...others] = messages;
   const figures = [
     ...(rate === undefined ? [] : [formatRate(rate)]),
     ...(waiting !== undefined && (waiting > 0 || rate === undefined) ? [`${formatCount(waiting)} queued`] : []),
   ];
   return (
     <div class={`label ${kind}`} title={`${from} to ${to}, ${kind}: ${messages.join(', ') || 'over HTTP'}`}>
-      <span class="names">
-        <span>{messages.join(', ').length <= 19 ? messages.join(', ') || first : first}</span>
-        {messages.join(', ').length > 19 && others.length > 0 && <span class="quiet">+{others.length}</span>}
-      </span>
+      <Names messages={messages} />
       <span class={rate ? 'rate' : 'quiet'}>{figures.join(' · ') || kind}</span>
     </div>
   );

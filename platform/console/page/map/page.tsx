@@ -31,6 +31,7 @@ export function MapPage({ rest: [name] }: PageProps) {
 
 function Overview({ traffic }: { traffic: Traffic | undefined }) {
   const { system, status } = usePlatform();
+  const counts = Object.entries(status?.counts ?? {});
   const perSecond = traffic?.services.reduce((sum, each) => sum + each.perSecond, 0) ?? 0;
   const latest = traffic?.services.flatMap((each) => each.latest).sort((one, other) => other.at - one.at);
   return (
@@ -48,9 +49,9 @@ function Overview({ traffic }: { traffic: Traffic | undefined }) {
         </Panel>
         <LatestEvents events={latest?.slice(0, LATEST)} />
       </div>
-      {Object.keys(status?.counts ?? {}).length > 0 && (
+      {counts.length > 0 && (
         <Panel title="Counts">
-          <Facts facts={Object.fromEntries(Object.entries(status?.counts ?? {}).map(describeCounts))} />
+          <Facts facts={Object.fromEntries(counts.map(describeCounts))} />
         </Panel>
       )}
       <Links links={system.links} traffic={traffic} />

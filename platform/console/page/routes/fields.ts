@@ -18,7 +18,7 @@ export interface Member {
 export type Draft = string | Draft[];
 
 /** A schema may refer to itself. */
-const MAX_DEPTH = 5;
+const MAX_DEPTH = 8;
 const EXAMPLES: Record<string, string> = { 'date-time': '2030-01-31T12:00:00Z', date: '2030-01-31', time: '12:00:00' };
 
 export function toField(schema: JsonSchema, named: Record<string, JsonSchema>, depth = 0): Field {

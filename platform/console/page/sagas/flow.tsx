@@ -58,8 +58,7 @@ export function Flow({ saga: { name, steps, afterwards, startsOn, cancelsOn }, m
 
 function Step({ step, mark, undoes = false }: { step: StepOutline; mark: Mark | undefined; undoes?: boolean }) {
   const { system } = usePlatform();
-  const { name, kind, message, done, rejected, timeoutMs } = step;
-  const time = timeoutMs === undefined ? '' : formatDuration(timeoutMs);
+  const { name, message } = step;
   return (
     <div class={`step ${undoes ? 'undo' : ''} ${mark?.tone ?? ''}`}>
       <strong>
@@ -72,15 +71,24 @@ function Step({ step, mark, undoes = false }: { step: StepOutline; mark: Mark | 
         </span>
       )}
       <small>
-        {kind === 'time' && <span>waits {time}</span>}
-        {kind === 'event' && <span>waits for {message?.name}</span>}
-        {done.length > 0 && <span>done: {done.join(', ')}</span>}
-        {rejected.length > 0 && <span>rejected: {rejected.join(', ')}</span>}
-        {kind !== 'time' && time && <span>timeout: {time}</span>}
+        {describeStep(step).map((line) => (
+          <span key={line}>{line}</span>
+        ))}
       </small>
       {mark && <Badge tone={mark.tone}>{mark.text}</Badge>}
     </div>
   );
+}
+
+function describeStep({ kind, message, done, rejected, timeoutMs }: StepOutline): string[] {
+  const time = timeoutMs === undefined ? '' : formatDuration(timeoutMs);
+  const facts = {
+    'waits for': { command: '', event: message?.name, time }[kind],
+    done: done.join(', '),
+    rejected: rejected.join(', '),
+    timeout: kind === 'time' ? '' : time,
+  };
+  return Object.entries(facts).flatMap(([term, value]) => (value ? [`${term}: ${value}`] : []));
 }
 
 function End({ title, events, mark }: { title: string; events: string[]; mark?: Mark | undefined }) {

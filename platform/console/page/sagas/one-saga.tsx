@@ -51,7 +51,7 @@ export function OneSaga({ saga, id }: { saga: SagaOutline; id: string }) {
               Try {story.failure.step} again
             </Action>
           )}
-          <a href={href(['sagas', name])}>All of {name}</a>
+          <a href={href(['sagas', name])}>Back to the list</a>
           {own && <a href={href([own.path, id])}>Show in {own.title}</a>}
         </div>
       </Panel>

@@ -14,12 +14,13 @@ interface EngineData {
 }
 
 /** A few words on an event of the engine, in the system's own names. The system's own events speak for themselves. */
-export function describeEvent({ type, data }: { type: string; data: unknown }, system: Outline): string {
-  if (!type.startsWith('tradewind.engine.')) return '';
-  const { step, attempt, answer, reason, detail, steps = [], by, outcome } = data as EngineData;
+export function describeEvent({ name, data }: { name: string; data: unknown }, system: Outline): string {
+  // A saga with a format of its own stores such events under the types of its contract.
+  if (!name.startsWith('Saga')) return '';
+  const { step, attempt, answer, reason, detail, steps = [], by, outcome } = Object(data) as EngineData;
   return [
     step,
-    answer && `answered by ${nameOfMessage(answer.type, system)}`,
+    answer?.type && `answered by ${nameOfMessage(answer.type, system)}`,
     attempt && `attempt ${attempt}`,
     reason,
     detail,
