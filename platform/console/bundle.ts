@@ -53,8 +53,9 @@ function resolveOwnPages(ownPages: string | undefined, noteFile: (file: string) 
         resolveDir === page ? { path: ownPages } : null,
       );
       onResolve({ filter: /^tradewind\/console$/ }, () => ({ path: path.join(page, 'kit.ts') }));
-      onResolve({ filter: /^tradewind\/.+\.ts$/ }, (asked) => ({
-        path: path.join(packages, asked.path.slice('tradewind/'.length)),
+      // Where npm installed Tradewind as a package, no link leads to a workspace.
+      onResolve({ filter: /^@?tradewind\/.+\.ts$/ }, (asked) => ({
+        path: path.join(packages, asked.path.replace(/^@?tradewind\//, '')),
       }));
       onResolve({ filter: /^preact(\/|$)/ }, ({ path: name, kind, resolveDir }) =>
         resolveDir === page ? null : resolve(name, { kind, resolveDir: page }),

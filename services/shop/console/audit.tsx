@@ -1,4 +1,4 @@
-import { readableId } from 'tradewind/messages/readable-id.ts';
+import { readableId } from '@tradewind/messages/readable-id.ts';
 import { Action, call, Failure, formatExactTime, href, Panel, Trace, usePolled } from 'tradewind/console';
 import { formatMoney } from './money.ts';
 import { OrderState, type Order } from './order.tsx';

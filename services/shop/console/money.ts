@@ -1,4 +1,4 @@
-import { minorUnitDigits } from 'tradewind/messages/minor-units.ts';
+import { minorUnitDigits } from '@tradewind/messages/minor-units.ts';
 
 export interface Money {
   amount: number;

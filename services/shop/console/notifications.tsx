@@ -1,4 +1,4 @@
-import { readableId } from 'tradewind/messages/readable-id.ts';
+import { readableId } from '@tradewind/messages/readable-id.ts';
 import { call, Failure, formatTime, href, Panel, Table, usePolled } from 'tradewind/console';
 
 interface Notification {

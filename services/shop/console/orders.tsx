@@ -1,4 +1,4 @@
-import { readableId } from 'tradewind/messages/readable-id.ts';
+import { readableId } from '@tradewind/messages/readable-id.ts';
 import { call, Failure, formatTime, href, Panel, Table, Tabs, usePolled, type PageProps } from 'tradewind/console';
 import { Audit } from './audit.tsx';
 import { formatMoney } from './money.ts';
