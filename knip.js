@@ -7,7 +7,7 @@ export default {
   workspaces: {
     '.': {
       entry: [
-        'test/**/*.{js,ts}',
+        'test/**/*.{js,jsx,ts}',
         'examples/**/*.ts',
         'scripts/pack-blocks.ts',
         'platform/docs-generator/generate.ts',
