@@ -4,14 +4,6 @@ const { dirname } = process.getBuiltinModule('node:path');
 const TESTS = '\\.(test|contract)\\.ts$|/contract/';
 const WORKSPACE = '^((?:packages|services|platform)/[^/]+|operator)/';
 
-/** The files of platform/ that still know the shop, each with what it may import of services/. */
-const KNOW_THE_SHOP = {
-  'documents-of-the-shop': {
-    files: 'docs-generator/(access|catalogues|links\\.test)\\.ts$',
-    imports: '(contracts/|order-history/read-model/errors\\.ts$|payments/provider/port\\.ts$)',
-  },
-};
-
 const forbid = (name, from, to) => ({ name, severity: 'error', from, to });
 
 /**
@@ -46,14 +38,7 @@ module.exports = {
     forbid('packages-know-no-platform', { path: '^packages/' }, { path: '^(platform|operator)/' }),
     // Tests of packages may have servers started by test/, but not even that may lead them to the shop.
     forbid('packages-know-no-shop', { path: '^packages/' }, { path: '^(services|examples)/', reachable: true }),
-    forbid(
-      'platform-knows-no-shop',
-      { path: '^platform/', pathNot: Object.values(KNOW_THE_SHOP).map(({ files }) => `^platform/${files}`) },
-      { path: '^(services|examples)/' },
-    ),
-    ...Object.entries(KNOW_THE_SHOP).map(([name, { files, imports }]) =>
-      forbid(name, { path: `^platform/${files}` }, { path: '^(services|examples)/', pathNot: `^services/${imports}` }),
-    ),
+    forbid('platform-knows-no-shop', { path: '^platform/' }, { path: '^(services|examples)/' }),
     forbid(
       'services-know-only-contracts',
       { path: '^services/([^/]+)/', pathNot: '^services/shop/' },

@@ -4,7 +4,7 @@ SHELL := /bin/sh
 NODE := node_modules/.bin/node
 # Collect young garbage sooner: a hundred megabytes less, at no measured cost.
 SMALL := --max-semi-space-size=6
-export SEED SEEDS FROM ORDER TRACE THREADS MUTANTS ORDERS REPLICAS PORT DATA ONCE ROUNDS TOPOLOGY ONLY SCENARIO PROJECT KAFKA_CLIENT
+export SEED SEEDS FROM ORDER TRACE THREADS MUTANTS ORDERS REPLICAS PORT DATA ONCE ROUNDS TOPOLOGY ONLY SCENARIO PROJECT KAFKA_CLIENT LISTENERS
 # Of a cluster: its name for kind, the images' tag, a file of values for the chart.
 CLUSTER ?= tradewind
 TAG ?= dev
@@ -18,7 +18,7 @@ export CLUSTER CONTEXT NAMESPACE
 export DOCKER_BUILDKIT := 1
 export LOAD E2E_KEEP E2E_SHORT E2E_LOGS KAFKA_PORT RABBITMQ_PORT RABBITMQ_MANAGEMENT_PORT POSTGRES_PORT
 
-.PHONY: help demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak e2e-rate simulate packages test test-scenarios release-check test-brokers test-packages test-insights compat compat-surface compat-planted compat-add compat-behaviour compat-rolling lint docs schemas bench figures clean
+.PHONY: help demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak e2e-own-system e2e-rate simulate packages test test-scenarios release-check test-brokers test-packages test-insights compat compat-surface compat-planted compat-add compat-behaviour compat-rolling lint docs schemas bench figures clean
 
 help: ## print this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-17s %s\n", $$1, $$2 }' Makefile
@@ -159,6 +159,10 @@ e2e-soak: ## faults at random, one after another (needs Docker; FAULTS=n SEED=n 
 	@./scripts/install complete
 	@ONLY=random-faults FAULTS=$(or $(FAULTS),200) npm run --silent test:e2e
 
+e2e-own-system: ## the hotel from the tarball to a kind cluster that has Strimzi, then faults and changes under load: docs/deploy.md (CLUSTER=name ONLY=pod-killed E2E_KEEP=1)
+	@./scripts/install complete
+	@$(NODE) e2e/kind/own-system/main.ts
+
 e2e-rate: ## the highest steady rate of orders that a topology keeps up with (TOPOLOGY=compose|kind; LOAD=n where to begin)
 	@./scripts/install complete
 	@$(NODE) $(if $(filter kind,$(TOPOLOGY)),e2e/kind/rate.ts,e2e/rate.ts)
@@ -170,9 +174,10 @@ lint: ## types, eslint, arrows, dead code, stale documents
 	@./scripts/install complete
 	@npm run --silent lint
 
-docs: ## write the generated documents (schemas, AsyncAPI, errors, features, configuration, dashboards, what the charts know of services, their READMEs, the types of the import `tradewind`)
+docs: ## write the generated documents (schemas, AsyncAPI, errors, features, configuration, dashboards, the shop's chart, Dockerfiles and skaffold.yaml, the charts' READMEs, the types of the import `tradewind`)
 	@./scripts/install complete
-	@$(NODE) platform/docs-generator/generate.ts
+	@$(NODE) scripts/docs-generator/generate.ts
+	@$(NODE) services/shop/cli.ts generate services/shop/system.ts
 	@$(NODE) scripts/library.ts
 	@./scripts/chart-readmes
 

@@ -1,4 +1,5 @@
-# A cluster for `make up`: what has replicas is spread over three workers, so that one of them can be lost.
+# Written by `tradewind generate` (ad52194d). Once you edit it, it is left alone.
+# A cluster on this machine: what has replicas is spread over three workers, so that one of them can be lost.
 kind: Cluster
 apiVersion: kind.x-k8s.io/v1alpha4
 kubeadmConfigPatches:

@@ -20,6 +20,7 @@ function lastStage(recipe: string): [string, string][] {
 test("services' images are built by one recipe, so that they share their layers", () => {
   const [first = '', ...others] = services.map((folder) =>
     recipeOf(folder)
+      .replace(/^# Written by .*\n/, '')
       .replaceAll(folder, 'services/NAME')
       .replace(/\nLABEL .*\n$/, ''),
   );

@@ -27,6 +27,9 @@ test('the package holds what runs and its manual, and no tests of its own', () =
   expect(files).toEqual(
     expect.arrayContaining([
       'compose.yaml',
+      'charts/system/templates/_kafka.yaml',
+      'operator/main.ts',
+      'platform/deploy/templates/Dockerfile.template',
       'platform/cli/tradewind',
       'platform/console/page/main.tsx',
       'platform/library/generated/index.js',
@@ -46,7 +49,9 @@ test('the package holds what runs and its manual, and no tests of its own', () =
     files.filter(
       (file) =>
         !file.startsWith('platform/starter/template/') &&
-        /\.(test|contract)\.|\/(contract|dist|released)\/|Dockerfile|^(bench|charts|e2e|test)\//.test(file),
+        /\.(test|contract)\.|\/(contract|dist|released)\/|Dockerfile$|^(bench|charts\/(platform|test)|e2e|test)\//.test(
+          file,
+        ),
     ),
   ).toEqual([]);
 });

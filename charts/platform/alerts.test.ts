@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, test } from '@jest/globals';
-import { localServiceLevels, serviceLevelRules } from '@tradewind/access/service-levels.ts';
+import { objectivesOf, serviceLevelRules } from '@tradewind/access/service-levels.ts';
+import { shopObjectives } from '@tradewind/shop/objectives.ts';
 import { runTradewind } from '../../test/run-tradewind.ts';
 import { describeWith } from '../../test/describe-with.ts';
 import { renderManifests } from '../test/helm.ts';
@@ -289,7 +290,7 @@ describeWith('helm', () => {
 
   test('a local Prometheus records the same by default', () => {
     const recorded = readRules().groups[0]?.rules;
-    expect(recorded).toEqual(serviceLevelRules({ ...localServiceLevels, namespace: 'tradewind' }));
+    expect(recorded).toEqual(serviceLevelRules(objectivesOf({ objectives: shopObjectives }), 'tradewind'));
   });
 
   test('each alert has a section in docs/alerts.md, and each section an alert', () => {

@@ -9,7 +9,7 @@ import type { ServiceAccess } from '@tradewind/declaration/access.ts';
 import { kafkaAclsOf } from '@tradewind/compose/servers/kafka.ts';
 import { postgresRole } from '@tradewind/compose/servers/accounts.ts';
 import { rabbitDefinitions } from '@tradewind/compose/servers/rabbitmq.ts';
-import { configurations } from '@tradewind/docs-generator/configurations.ts';
+import { configurations } from '../../scripts/docs-generator/configurations.ts';
 import { topics } from '@tradewind/contracts/topology.ts';
 import { PARTITIONS } from '@tradewind/messages/names.ts';
 import { z } from 'zod';

@@ -38,6 +38,7 @@ const rareKinds = valueArguments({
   'gateway.tolerations': [{ key: 'pool', operator: 'Exists' }],
   'gateway.affinity.podAntiAffinity': {},
   'gateway.priorityClassName': 'shop',
+  'listeners.insights': { topics: ['tradewind.orders'], image: 'insights:1', port: 80, route: { path: '/insights' } },
   'kafka.metrics': true,
   'postgres.metrics': true,
 });

@@ -1,18 +1,16 @@
-# To start from for production: three brokers, three RabbitMQ nodes, replicas. What you must set yourself: docs/kubernetes.md.
+# Written by `tradewind generate` (fc03d8bc). Once you edit it, it is left alone.
+# To start from for production: three brokers, three RabbitMQ nodes, replicas, and a gateway that hands out no operators' tokens.
+# What you must set yourself: docs/kubernetes.md.
 gateway:
   replicas: 3
-  resources: &serving
-    requests: { cpu: 250m, memory: 192Mi }
-    limits: { memory: 512Mi }
-  settings:
-    # The gateway hands out no operators' tokens.
-    CONSOLE_URL: ""
-orders: &busy { replicas: 3, resources: *serving }
-customers: *busy
-inventory: *busy
-payments: *busy
-notifications: *busy
-order-history: *busy
+  resources: &a1 { requests: { cpu: 250m, memory: 192Mi }, limits: { memory: 512Mi } }
+  settings: { CONSOLE_URL: "" }
+orders: { replicas: 3, resources: *a1 }
+customers: { replicas: 3, resources: *a1 }
+inventory: { replicas: 3, resources: *a1 }
+payments: { replicas: 3, resources: *a1 }
+notifications: { replicas: 3, resources: *a1 }
+order-history: { replicas: 3, resources: *a1 }
 console: { replicas: 2, callers: [gateway, operator] }
 
 postgres:
@@ -39,6 +37,9 @@ kafka:
   brokers: 3
   replication: 3
   minInSyncReplicas: 2
+  # One pod reads a partition, and the number is fixed by the first installation. Take at least the most pods that a service will ever have, and
+  # a number with many divisors, such as 12 or 24 (docs/partitions.md).
+  partitions: 4
   storage: { size: 200Gi }
   heap: 2g
   # Kafka's own defaults, also on top of values-failures.yaml.

@@ -95,8 +95,8 @@ describeWith('helm', () => {
     );
     const projected = (spec.volumes ?? []).flatMap(
       (volume) =>
-        (volume as { projected: { sources: { secret: { name: string; items: { key: string }[] } }[] } }).projected
-          .sources,
+        (volume as { projected?: { sources: { secret: { name: string; items: { key: string }[] } }[] } }).projected
+          ?.sources ?? [],
     );
     const files = projected.flatMap(({ secret }) =>
       secret.items.flatMap(({ key }) =>

@@ -1,80 +1,76 @@
-# For kind on a laptop: one of everything. values-failures.yaml and values-production.yaml go on top of it.
+# Written by `tradewind generate` (ffeea56f). Put your changes into a file of values.
 
-# What each service may reach follows the table in docs/compose.md; a test compares the two.
-
-# -- The only entry for clients. This and the following services take the values of charts/service.
+# -- The only entry for clients. It also serves the console, which hands an operator's token to everybody: set `settings.CONSOLE_URL` to "" in production. This and the following services take the values of charts/service.
 # @default -- what it reaches
 gateway:
   asks: [orders, customers, inventory, payments, notifications, order-history]
   balances: true
   reaches: [console]
   callers: [console, operator]
+  findsRoutes: true
   settings:
     TOKENS_JWKS_URL: http://console:8080/.well-known/jwks.json
     TOKENS_ISSUER: tradewind-local
     TOKENS_AUDIENCE: tradewind
-    # If you set an issuer of your own above, the command line and the console still use the platform's.
     OPERATIONS_JWKS_URL: http://console:8080/.well-known/jwks.json
-    # The console hands out operators' tokens to anyone who reaches the gateway: not for production.
     CONSOLE_URL: http://console:8080
 
-# -- Takes orders and runs the saga of each.
+# -- Takes orders, and runs the saga of each.
 # @default -- what it reaches
 orders:
   databases: { DATABASE_URL: orders }
+  migration: { enabled: true }
   kafka: true
   rabbitmq: true
   asks: [inventory]
-  # It takes part in every step of an order.
-  resources: { requests: { cpu: 150m } }
   balances: true
   callers: [gateway, order-history]
-  migration: { enabled: true }
+  resources: { requests: { cpu: 150m } }
 
 # -- Customers and their credit.
 # @default -- what it reaches
 customers:
   databases: { DATABASE_URL: customers }
+  migration: { enabled: true }
   kafka: true
   rabbitmq: true
   callers: [gateway]
-  migration: { enabled: true }
 
 # -- Products and their stock.
 # @default -- what it reaches
 inventory:
   databases: { DATABASE_URL: inventory }
+  migration: { enabled: true }
   kafka: true
   rabbitmq: true
   callers: [gateway, orders]
-  migration: { enabled: true }
 
-# -- Payments, with a simulated provider.
+# -- Charges an order once, and refunds it once.
 # @default -- what it reaches
 payments:
   databases: { DATABASE_URL: payments, PROVIDER_DATABASE_URL: provider }
+  migration: { enabled: true }
   kafka: true
   rabbitmq: true
   callers: [gateway]
-  migration: { enabled: true }
 
-# -- Notifies customers of the outcome.
+# -- Tells customers what became of their orders.
 # @default -- what it reaches
 notifications:
   databases: { DATABASE_URL: notifications }
+  migration: { enabled: true }
   rabbitmq: true
   callers: [gateway]
-  migration: { enabled: true }
 
-# -- Read model of orders.
+# -- What became of each order, for those who ask.
 # @default -- what it reaches
 order-history:
   databases: { DATABASE_URL: order_history }
+  migration: { enabled: true }
   kafka: true
   asks: [orders]
   balances: true
   callers: [gateway]
-  migration: { enabled: true }
 
 # -- Issues tokens and shows the console; reads from all servers as the read-only user `ledger`.
 # @default -- what it reaches
@@ -82,62 +78,87 @@ console:
   image: { repository: tradewind/platform }
   args: [platform/kubernetes/console/main.ts]
   users: { postgres: ledger, kafka: ledger, rabbitmq: ledger }
-  databases: &everything
-    ORDERS_DATABASE_URL: orders
+  databases:
     CUSTOMERS_DATABASE_URL: customers
     INVENTORY_DATABASE_URL: inventory
     PAYMENTS_DATABASE_URL: payments
     PROVIDER_DATABASE_URL: provider
     NOTIFICATIONS_DATABASE_URL: notifications
     ORDER_HISTORY_DATABASE_URL: order_history
+    ORDERS_DATABASE_URL: orders
   kafka: true
   rabbitmq: true
+  scratch: true
+  network:
+    egress:
+      - to: [{ podSelector: { matchLabels: { app.kubernetes.io/name: rabbitmq } } }]
+        ports: [{ port: 15671, protocol: TCP }]
   asks: [gateway]
+  files: { identity.pem: { secret: identity, key: private.pem } }
   callers: [gateway]
   showsTraces: true
-  settings: &issuer
+  settings:
     IDENTITY_KEY_FILE: /etc/tradewind/identity.pem
     TOKENS_ISSUER: tradewind-local
     TOKENS_AUDIENCE: tradewind
     RABBITMQ_MANAGEMENT_URL: https://rabbitmq:15671
-  files: &identity
-    identity.pem: { secret: identity, key: private.pem }
-  network: &management
-    egress:
-      - to: [{ podSelector: { matchLabels: { app.kubernetes.io/name: rabbitmq } } }]
-        ports: [{ port: 15671, protocol: TCP }]
 
 # -- Checks the ledger from the stores of all services: the command line's `ledger check`, or `kubectl create job --from=cronjob/ledger …`.
 # @default -- what it reaches
 ledger:
-  workload: CronJob
   image: { repository: tradewind/platform }
+  workload: CronJob
   args: [platform/cli/main.ts, ledger, check]
-  databases: *everything
+  databases:
+    CUSTOMERS_DATABASE_URL: customers
+    INVENTORY_DATABASE_URL: inventory
+    PAYMENTS_DATABASE_URL: payments
+    PROVIDER_DATABASE_URL: provider
+    NOTIFICATIONS_DATABASE_URL: notifications
+    ORDER_HISTORY_DATABASE_URL: order_history
+    ORDERS_DATABASE_URL: orders
   kafka: true
   rabbitmq: true
+  scratch: true
+  network:
+    egress:
+      - to: [{ podSelector: { matchLabels: { app.kubernetes.io/name: rabbitmq } } }]
+        ports: [{ port: 15671, protocol: TCP }]
   settings: { TOPOLOGY: environment, RABBITMQ_MANAGEMENT_URL: https://rabbitmq:15671 }
-  network: *management
 
 # -- Runs the commands that need the brokers: dead letters, events, status.
 # @default -- what it reaches
 operator:
-  workload: CronJob
   image: { repository: tradewind/platform }
+  workload: CronJob
   args: [platform/cli/main.ts, status]
   users: { postgres: ledger }
-  databases: *everything
+  databases:
+    CUSTOMERS_DATABASE_URL: customers
+    INVENTORY_DATABASE_URL: inventory
+    PAYMENTS_DATABASE_URL: payments
+    PROVIDER_DATABASE_URL: provider
+    NOTIFICATIONS_DATABASE_URL: notifications
+    ORDER_HISTORY_DATABASE_URL: order_history
+    ORDERS_DATABASE_URL: orders
   kafka: true
   rabbitmq: true
+  scratch: true
+  network:
+    egress:
+      - to: [{ podSelector: { matchLabels: { app.kubernetes.io/name: rabbitmq } } }]
+        ports: [{ port: 15671, protocol: TCP }]
   asks: [gateway]
+  files: { identity.pem: { secret: identity, key: private.pem } }
   settings:
-    <<: *issuer
+    IDENTITY_KEY_FILE: /etc/tradewind/identity.pem
+    TOKENS_ISSUER: tradewind-local
+    TOKENS_AUDIENCE: tradewind
+    RABBITMQ_MANAGEMENT_URL: https://rabbitmq:15671
     TOPOLOGY: environment
-  files: *identity
-  network: *management
 
 resilience:
-  # -- Whether an operator looks after services: their number of pods, and pods that do not answer ([docs/operator.md](../../docs/operator.md)).
+  # -- Whether an operator looks after services: their number of pods, and pods that do not answer (docs/operator.md).
   enabled: false
   # -- Which services, by name: each has the `spec` of a ResilientService but for `deployment`, and with signals itself the value `replicas: null`.
   services: {}
@@ -228,6 +249,9 @@ kafka:
     resources:
       requests: { cpu: 100m, memory: 224Mi }
       limits: { memory: 384Mi }
+  # -- Partitions of each topic: the most pods of one service that can share its reading (docs/partitions.md). Topics that are there keep theirs: choose
+  # it before the first installation.
+  partitions: 4
   # -- Copies of each record. Topics that are there keep theirs: choose it before the first installation.
   replication: 1
   # -- Copies that must exist before a record counts as written.
@@ -248,7 +272,7 @@ collector:
   # -- The collector's contrib distribution, or another with the same components.
   image: otel/opentelemetry-collector-contrib:0.155.0
   # -- Share of the traces that are kept, in percent. Kept in any case: those with an error, slow ones, and those that a client asked for, as the console does
-  # for each order that is placed there.
+  # for each request that is made there.
   sharePercent: 5
   # -- What takes longer is slow.
   slowMs: 2000
@@ -285,7 +309,7 @@ alerts:
   enabled: true
   # -- Where docs/alerts.md can be read, such as `https://git.example.org/shop/blob/main/docs/alerts.md`: the `runbook_url` of each alert leads to its section.
   runbooks: docs/alerts.md
-  # -- So many requests or orders must have failed before anybody is told: a few at night are no reason.
+  # -- So many requests or other events must have failed before anybody is told: a few at night are no reason.
   minimumFailures: 10
   # What clients may expect within 30 days. Alerts tell when failures use up what the objective leaves for them too fast.
   objectives:
@@ -295,7 +319,7 @@ alerts:
     settlement:
       # -- Of 100 orders, so many are confirmed or cancelled in time.
       percent: 99
-      # -- What is in time: 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 30, 60 or 300 s after the order was placed.
+      # -- What is in time, in seconds after the order was placed. One of 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 30, 60, 300.
       withinSeconds: 10
     readModel:
       # -- For so many percent of the time, readers see all that is older than `withinSeconds`.
@@ -310,6 +334,9 @@ dashboards:
   labels: { grafana_dashboard: "1" }
   # -- Such as the folder that they go into, by the name that the sidecar is told.
   annotations: {}
+
+# -- Programs in any language that read the log, by name. Each has `topics`, and may have `image`, `port`, `storage`, `route` and more (docs/deploy.md).
+listeners: {}
 
 # -- Defaults for all services: see charts/service.
 # @default -- the servers of this chart

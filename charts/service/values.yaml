@@ -74,6 +74,9 @@ reaches: []
 # -- Whether the collector of the platform's own chart, if there is one, sends it traces. They come to a port of their own, 4318.
 showsTraces: false
 
+# -- For the gateway: whether it also serves the routes of listeners, and of services in other releases (docs/deploy.md).
+findsRoutes: false
+
 # -- Who may reach its HTTP port: values of `app.kubernetes.io/name` in the same namespace.
 callers: []
 
@@ -150,6 +153,8 @@ env: []
 # -- ConfigMaps and Secrets whose keys all become environment variables, as a container has them in Kubernetes.
 envFrom: []
 
+# -- Whether it can write to /tmp, which is an `emptyDir`. The ledger keeps there what does not fit into its memory.
+scratch: false
 # -- Further volumes of its pods, as Kubernetes has them.
 volumes: []
 # -- Where its container mounts them, as Kubernetes has it.

@@ -8,6 +8,7 @@ import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import { accessOf, taskTopologyOf, type ServiceAccess } from './access.ts';
+import { toPublicRoute, type PublicRoute } from './public-route.ts';
 import { createService } from './runtime/create-service.ts';
 import { SystemMemory } from './runtime/memory-ports.ts';
 import type { DeclaredService } from './service.ts';
@@ -30,19 +31,7 @@ export interface ServiceManifest extends ServiceAccess {
   groups: { name: string; parks: boolean }[];
 }
 
-/** A public operation and the service that handles it. */
-export interface PublicRoute {
-  method: Route['method'];
-  /** As in OpenAPI: `/rooms/{roomId}`. */
-  path: string;
-  service: string;
-  /** No token is needed. If there is one, it must be valid. */
-  tokenOptional?: boolean;
-  /** The service answers a repeated `Idempotency-Key` as it did the first time. */
-  idempotent?: boolean;
-  /** When there are too many requests, those of a lower priority are refused first. Default 0. */
-  priority?: number;
-}
+export type { PublicRoute };
 
 /** Paths that the gateway or every service answers itself. */
 const TAKEN_PATH = /^\/(openapi\.json$|calls$|metrics$|(docs|console|health)(\/|$))/;
@@ -96,18 +85,6 @@ function toServiceManifest(declared: DeclaredService): ServiceManifest {
     ...accessOf(declared),
     queues: taskTopologyOf(declared).queues.map((queue) => queue.name),
     groups: needs.groups.map((group) => ({ name: group.name, parks: group.parks ?? false })),
-  };
-}
-
-function toPublicRoute({ service, route }: { service: string; route: Route }): PublicRoute {
-  const { method, path, roles, needsToken, idempotent, priority } = route;
-  return {
-    method,
-    path,
-    service,
-    ...(roles.length === 0 && !needsToken && { tokenOptional: true }),
-    ...(idempotent && { idempotent }),
-    ...(priority !== undefined && { priority }),
   };
 }
 

@@ -89,3 +89,12 @@ test.each<[string, () => unknown]>([
 ])('what cannot work is refused in one line: %s', (fault, declare) => {
   expect(declare).toThrow(fault);
 });
+
+test('a service may use one that is deployed from elsewhere, if the system lists its contract', () => {
+  const services = [roomService({ sends: [lamps.SwitchOn], reads: [lamps.Lit], groups: [{ name: 'rooms.light' }] })];
+  const assemble = (...external: (typeof lamps | typeof rooms)[]) =>
+    assembleSystem(system('home', { services, external }), services);
+  expect(manifestOf(assemble(lamps)).services).toMatchObject([{ name: 'rooms', log: { reads: ['tradewind.lamps'] } }]);
+  expect(() => assemble()).toThrow('or its contract to external');
+  expect(() => assemble(lamps, rooms)).toThrow('home has the service rooms, and lists it as external too');
+});

@@ -1,6 +1,7 @@
 import { nameOf, type Contract } from '@tradewind/messages/contract.ts';
 import { checkName, findRepeated, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { accessOf } from './access.ts';
+import type { Objective } from './objective.ts';
 import { hasOwnQueue, type DeclaredService } from './service.ts';
 import type { Workload } from './workload.ts';
 
@@ -27,6 +28,12 @@ export interface SystemDefinition {
   counts?: string;
   /** The file whose default export adds pages to the console, relative to the system's file. */
   console?: string;
+  /** The contracts of services that are deployed from elsewhere. Its own services may send them commands, read their events and call them. */
+  external?: readonly Contract[];
+  /** The name of the system whose servers and gateway it uses in a cluster. Its chart then has only its own services. */
+  partOf?: string;
+  /** What its clients may expect besides answers of the gateway. Each gets alerts in a cluster. */
+  objectives?: readonly Objective[];
   /** The services that get several processes with `REPLICAS`. Default: all. */
   replicated?: readonly string[];
 }
@@ -46,6 +53,7 @@ export interface System extends Omit<SystemDeclaration, 'services'> {
 /** Declares a system: a list of services. */
 export function system(name: string, definition: SystemDefinition): SystemDeclaration {
   checkName('a system', name);
+  if (definition?.partOf !== undefined) checkName(`the system that ${name} is part of`, definition.partOf);
   if (!Array.isArray(definition?.services) || definition.services.length === 0)
     refuseDeclaration(`the system ${name} needs a list of services`);
   return { ...definition, kind: 'system', name };
@@ -70,26 +78,43 @@ export function assembleSystem(declaration: SystemDeclaration, services: readonl
   const unknown = declaration.replicated?.find((name) => !names.includes(name));
   if (unknown) refuseDeclaration(`${declaration.name} lists ${unknown} as replicated, which is none of its services`);
   const byName = new Map(services.map((each) => [each.name, each]));
-  for (const each of services) checkPartners(each, byName);
+  const external = externalContracts(declaration, names);
+  for (const each of services) checkPartners(each, byName, external);
   checkInvariants(declaration, byName);
   return { ...declaration, services: inStartOrder(byName) };
 }
 
-function checkPartners({ name, needs }: DeclaredService, all: Map<string, DeclaredService>): void {
+function externalContracts({ name, external = [] }: SystemDeclaration, own: string[]): Map<string, Contract> {
+  if (!Array.isArray(external) || external.some((each: Contract) => typeof each?.service !== 'string'))
+    refuseDeclaration(`the option external of ${name} must be a list of contracts`);
+  const contracts = new Map(external.map((each: Contract) => [each.service, each]));
+  const both = own.find((service) => contracts.has(service));
+  if (both) refuseDeclaration(`${name} has the service ${both}, and lists it as external too`);
+  return contracts;
+}
+
+const ADD_IT = 'add its service to the system, or its contract to external';
+
+function checkPartners(
+  { name, needs }: DeclaredService,
+  all: Map<string, DeclaredService>,
+  external: Map<string, Contract>,
+): void {
+  const contractOf = (service: string) => all.get(service)?.contract ?? external.get(service);
   const isHandled = (command: string) =>
     [...all.values()].some((each) => each.needs.handles.some((handled) => nameOf(handled) === command));
-  const unhandled = needs.sends.find((command) => hasOwnQueue(command) && !isHandled(nameOf(command)));
-  if (unhandled)
-    refuseDeclaration(`${name} sends ${nameOf(unhandled)}, which nobody handles: add its service to the system`);
-  const unsent = needs.reads.find(({ service, type }) => !all.get(service)?.contract.events[type]);
-  if (unsent)
-    refuseDeclaration(`${name} reads ${nameOf(unsent)}, which nobody publishes: add its service to the system`);
+  const unhandled = needs.sends.find(
+    (command) => hasOwnQueue(command) && !isHandled(nameOf(command)) && !external.has(command.service),
+  );
+  if (unhandled) refuseDeclaration(`${name} sends ${nameOf(unhandled)}, which nobody handles: ${ADD_IT}`);
+  const unsent = needs.reads.find(({ service, type }) => !contractOf(service)?.events[type]);
+  if (unsent) refuseDeclaration(`${name} reads ${nameOf(unsent)}, which nobody publishes: ${ADD_IT}`);
   const stray = needs.awaits.find(({ command, answer }) => command.service !== answer.service);
   if (stray)
     refuseDeclaration(
       `${name} waits for ${nameOf(stray.answer)} in answer to ${nameOf(stray.command)}, which ${stray.command.service} cannot send`,
     );
-  const absent = needs.calls.find(({ service }) => !all.has(service));
+  const absent = needs.calls.find(({ service }) => !contractOf(service));
   if (absent) refuseDeclaration(`${name} calls ${absent.service}, which is not in the system`);
 }
 

@@ -97,6 +97,28 @@ export const admissionConfig = {
   IN_FLIGHT: count.default(1_000).describe('Concurrent requests of all callers'),
 };
 
+const directoryConfig = {
+  ROUTES_FILE: z
+    .string()
+    .optional()
+    .describe('File with the routes of [listeners](deploy.md#listeners). It is read again every 2 s'),
+  ROUTES_PODS: z
+    .string()
+    .regex(/^[^:/]+:\d+$/, 'must be host:port')
+    .optional()
+    .describe(
+      '`host:port` of a name with the addresses of [services of other releases](deploy.md#a-release-of-its-own), each of which tells its routes',
+    ),
+  ROUTES_SERVICE_URL: z
+    .string()
+    .refine(
+      (text) => addressesOf('a service').safeParse(text.replaceAll('{name}', 'name')).success,
+      'must be addresses such as http://{name}:8080',
+    )
+    .default('http://{name}:8080')
+    .describe('Where such a service listens, written as for the others, with `{name}` for its name'),
+};
+
 /** Environment variables of the gateway's process. It has an address for each service of the system. */
 export function gatewayConfigOf({ services }: { services: { name: string }[] }) {
   const addresses: object = Object.fromEntries(services.map(({ name }) => [peerVariable(name), addressesOf(name)]));
@@ -104,6 +126,7 @@ export function gatewayConfigOf({ services }: { services: { name: string }[] }) 
     ...processConfig,
     ...peersConfig,
     ...addresses,
+    ...directoryConfig,
     ...identityConfig,
     ...admissionConfig,
     RATE_LIMIT_DATABASE_URL: databaseConfig.DATABASE_URL.optional().describe(

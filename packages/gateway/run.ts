@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { parseAddresses } from '@tradewind/balancer/discovery/address.ts';
 import type { TokenVerifier } from '@tradewind/chassis/auth/token-verifier.ts';
 import { configErrors } from '@tradewind/chassis/config.ts';
 import { createMultiIssuerVerifier } from '@tradewind/chassis/jose/multi-issuer.ts';
@@ -14,6 +15,7 @@ import type { ServiceResources } from '@tradewind/service-runner/resources.ts';
 import { runService } from '@tradewind/service-runner/run.ts';
 import type { z } from 'zod';
 import { gatewayConfigOf, toGatewaySettings } from './config.ts';
+import { openDirectory } from './directory/open.ts';
 import { mountConsoleProxy } from './express/console.ts';
 import { createCors } from './express/cors.ts';
 import { mountDocs } from './express/docs.ts';
@@ -29,8 +31,10 @@ export function runGateway(manifest: GatewayManifest, env: Record<string, string
       config: gatewayConfigOf(manifest),
       async open(settings, resources) {
         const limits = toGatewaySettings(settings);
+        const locate = (service: string) => parseAddresses(settings.ROUTES_SERVICE_URL.replaceAll('{name}', service));
         const ports = {
-          http: await openPeers(settings, resources),
+          http: await openPeers(settings, resources, locate),
+          directory: await openDirectory(manifest.routes, settings, resources),
           tokens: createTokenVerifier(settings, resources.runtime),
           sharedRate: await openSharedRate(settings, limits.rate, resources),
         };

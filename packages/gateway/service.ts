@@ -1,6 +1,7 @@
 import { registerKeyMetrics } from '@tradewind/chassis/auth/metrics.ts';
 import type { TokenVerifier } from '@tradewind/chassis/auth/token-verifier.ts';
 import { createBaseHandler } from '@tradewind/chassis/http/base-handler.ts';
+import { authorize } from '@tradewind/chassis/http/caller.ts';
 import { httpErrors, type HttpClient, type HttpRequest, type HttpResponse } from '@tradewind/chassis/http/client.ts';
 import { endToEndHeaders } from '@tradewind/chassis/http/end-to-end.ts';
 import { applyPreconditions } from '@tradewind/chassis/http/preconditions.ts';
@@ -13,6 +14,8 @@ import type { Service, ServiceRuntime } from '@tradewind/chassis/service.ts';
 import type { PublicRoute, ServiceManifest } from '@tradewind/declaration/manifest.ts';
 import { RateLimiter, type SharedRateLimit } from '@tradewind/resilience/rate-limiter.ts';
 import type { Rate } from '@tradewind/resilience/token-buckets.ts';
+import type { Directory } from './directory/open.ts';
+import type { FoundRoute } from './directory/route-directory.ts';
 import { createAdmission } from './http/admission.ts';
 import { describeCalls } from './http/calls.ts';
 import { createPublicDocument, type PublicApi } from './http/openapi.ts';
@@ -30,6 +33,8 @@ export interface GatewayPorts {
   tokens: TokenVerifier;
   /** Counts each caller's requests for all gateways. By default each gateway counts for itself. */
   sharedRate?: SharedRateLimit | undefined;
+  /** Without it, the routes are those of the manifest. */
+  directory?: Directory | undefined;
 }
 
 export interface GatewaySettings {
@@ -62,32 +67,33 @@ const LOG_INTERVAL_MS = 1_000;
  */
 export function gateway(
   manifest: GatewayManifest,
-  { http, tokens, sharedRate }: GatewayPorts,
+  { http, tokens, sharedRate, directory }: GatewayPorts,
   runtime: ServiceRuntime,
   settings: Partial<GatewaySettings> = {},
 ): Service & { handler: Handler } {
   const { timeoutMs, rate, maxInFlight, bodyLimit, proxies } = { ...DEFAULTS, ...settings };
-  const { routes, services } = manifest;
+  const { services } = manifest;
   const correlators = new Map(services.map(({ name, correlatedBy }) => [name, correlatedBy]));
   const { clock } = runtime;
   const limiter = new RateLimiter({ clock, rate, ...(sharedRate && { shared: sharedRate }) });
   const admit = createAdmission({ tokens, limiter, rate, bodyLimit });
   const places = new Places(maxInFlight);
   const clientAddress = createClientAddress(proxies);
-  const document = createPublicDocument({ http, clock, api: manifest });
+  const document = createPublicDocument({ http, clock, api: publicApiOf(manifest, directory) });
   const readiness = createReadinessCheck(
     services.map(({ name }) => name),
     http,
     clock,
   );
-  const find = createRouter<RoutedOperation>([...routes, ...ownOperations]);
+  const find = createChangingRouter(() => directory?.routes ?? manifest.routes);
   registerKeyMetrics(tokens, runtime.metrics);
   const ask = createAsk(http, runtime);
+  const askListener = createAskListener(directory?.http ?? http, runtime);
   const logReaders = new LogReaders({ http, ask, clock, timeoutMs });
   let id: string | undefined;
 
   const forward = async (
-    entry: PublicRoute,
+    entry: FoundRoute,
     raw: RawRequest,
     { trace, deadline, limits }: { trace: TraceContext; deadline: number; limits: Record<string, string> },
   ): Promise<RawResponse> => {
@@ -99,7 +105,11 @@ export function gateway(
       const caller = await admit(entry, raw, { client, limits });
       const headers = toServiceHeaders(raw.headers, caller, trace);
       const request = toServiceRequest(entry, raw, { headers, deadline, client });
-      const answer = await (readsLog ? logReaders.read(request, caller) : ask(request, caller));
+      const answer = await (entry.listener
+        ? askListener(request, caller, entry.listener)
+        : readsLog
+          ? logReaders.read(request, caller)
+          : ask(request, caller));
       rest = answer.rest;
       return { ...answer, headers: endToEndHeaders(answer.headers) };
     } finally {
@@ -152,6 +162,38 @@ export function gateway(
   };
 }
 
+/** A router that is made anew whenever the routes are another array. */
+function createChangingRouter(current: () => readonly FoundRoute[]) {
+  const compile = (routes: readonly FoundRoute[]) => ({
+    routes,
+    find: createRouter<RoutedOperation>([...routes, ...ownOperations]),
+  });
+  let router = compile(current());
+  return (method: string, path: string) => {
+    if (router.routes !== current()) router = compile(current());
+    return router.find(method, path);
+  };
+}
+
+/** A listener has no OpenAPI document. */
+function publicApiOf(manifest: PublicApi, directory: Directory | undefined): PublicApi {
+  return {
+    ...manifest,
+    get routes() {
+      return directory?.routes.filter(({ listener }) => !listener) ?? manifest.routes;
+    },
+  };
+}
+
+/** @returns a function that throws Problem `forbidden` for a caller of another role. */
+function createAskListener(http: HttpClient, runtime: ServiceRuntime) {
+  const ask = createAsk(http, runtime);
+  return (request: HttpRequest, caller: Caller, { origin, roles }: NonNullable<FoundRoute['listener']>) => {
+    authorize(caller, { roles });
+    return ask({ ...request, service: origin }, caller);
+  };
+}
+
 /** Sends a request to its service, and logs a failure. */
 function createAsk(http: HttpClient, { clock, logger }: ServiceRuntime) {
   const loggedAt = new Map<string, number>();
@@ -188,9 +230,9 @@ const ownOperations = [
   { method: 'GET', path: '/calls' },
 ] as const;
 
-type RoutedOperation = PublicRoute | (typeof ownOperations)[number];
+type RoutedOperation = FoundRoute | (typeof ownOperations)[number];
 
-function isServiceRoute(entry: RoutedOperation): entry is PublicRoute {
+function isServiceRoute(entry: RoutedOperation): entry is FoundRoute {
   return 'service' in entry;
 }
 

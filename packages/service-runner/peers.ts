@@ -20,16 +20,24 @@ interface Capacity {
   IN_FLIGHT?: number;
 }
 
+/** Where a service listens that the settings do not name. */
+type Locate = (service: string) => Address[] | undefined;
+
 /** HTTP to the other services that the settings name. With `CALLERS_SECRET`, requests prove that they come from a service. */
 export async function openPeers(
   config: Pick<ProcessConfig, 'CALLERS_SECRET'> & PeersConfig & Capacity,
   resources: ServiceResources,
+  locate?: Locate,
 ): Promise<HttpClient> {
-  const http = await resources.open('HTTP', () => openClient(config, resources.runtime));
+  const http = await resources.open('HTTP', () => openClient(config, resources.runtime, locate));
   return config.CALLERS_SECRET === undefined ? http : signCallers(http, config.CALLERS_SECRET);
 }
 
-async function openClient(config: PeersConfig & Capacity, runtime: ServiceRuntime): Promise<ServicesClient> {
+async function openClient(
+  config: PeersConfig & Capacity,
+  runtime: ServiceRuntime,
+  locate?: Locate,
+): Promise<ServicesClient> {
   const look = createLook();
   const peers = new Map(
     Object.entries<unknown>({ ...config })
@@ -38,7 +46,13 @@ async function openClient(config: PeersConfig & Capacity, runtime: ServiceRuntim
   );
   const started = Promise.all([...peers.values()].map((peer) => peer.started));
   await Promise.race([started, runtime.clock.sleep(FIND_WITHIN_MS)]);
-  const endpointsOf = (service: string) => peers.get(peerVariable(service))?.endpoints;
+  const discover = (service: string) => {
+    const addresses = locate?.(service);
+    const peer = addresses && new Discovery(addresses, { look, ...runtime });
+    if (peer) peers.set(peerVariable(service), peer);
+    return peer;
+  };
+  const endpointsOf = (service: string) => (peers.get(peerVariable(service)) ?? discover(service))?.endpoints;
   const { BALANCING: strategy, SERVICE_IN_FLIGHT = MAX_SHARE * (config.IN_FLIGHT ?? Infinity) } = config;
   const maxInFlight = typeof SERVICE_IN_FLIGHT === 'number' ? Math.ceil(SERVICE_IN_FLIGHT) : SERVICE_IN_FLIGHT;
   const client = openServicesClient({ endpointsOf, strategy, maxInFlight, ...runtime });

@@ -1,4 +1,5 @@
 import { accessOf } from '@tradewind/declaration/access.ts';
+import { announceRoutes } from '@tradewind/declaration/public-route.ts';
 import { createService, type ServicePorts, type SettingValues } from '@tradewind/declaration/runtime/create-service.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import {
@@ -26,8 +27,11 @@ export function runDeclared(declared: DeclaredService, env: Record<string, strin
     {
       name: declared.name,
       config: configOf(declared),
-      open: async (config, resources) =>
-        createService(declared, await openPorts(declared, config as Config, resources), resources.runtime, config),
+      async open(config, resources) {
+        const ports = await openPorts(declared, config as Config, resources);
+        const service = createService(declared, ports, resources.runtime, config);
+        return { ...service, routes: [...service.routes, announceRoutes(service)] };
+      },
     },
     env,
   );

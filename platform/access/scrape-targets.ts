@@ -1,6 +1,7 @@
 import path from 'node:path';
+import type { System } from '@tradewind/declaration/system.ts';
 import { writeFileAtomically } from '@tradewind/host/atomic-write.ts';
-import { localServiceLevels, serviceLevelRules } from './service-levels.ts';
+import { objectivesOf, serviceLevelRules } from './service-levels.ts';
 
 /** Where `/metrics` is served, in the words of Prometheus' file-based discovery. */
 export interface ScrapeTarget {
@@ -24,9 +25,9 @@ scrape_configs:
 `;
 
 /** Tells Prometheus what to scrape, since ports change with each start, and what to record of it. */
-export function writeScrapeTargets(folder: string, targets: ScrapeTarget[]): void {
+export function writeScrapeTargets(system: System, folder: string, targets: ScrapeTarget[]): void {
   writeFileAtomically(path.join(folder, TARGETS), `${JSON.stringify(targets, null, 2)}\n`, 0o644);
-  const groups = [{ name: 'tradewind-service-levels', rules: serviceLevelRules(localServiceLevels) }];
+  const groups = [{ name: 'tradewind-service-levels', rules: serviceLevelRules(objectivesOf(system)) }];
   writeFileAtomically(path.join(folder, RULES), `${JSON.stringify({ groups }, null, 2)}\n`, 0o644);
   writeFileAtomically(path.join(folder, 'prometheus.yml'), CONFIG, 0o644);
 }

@@ -6,7 +6,9 @@ import { call } from './commands/call.ts';
 import { completion } from './commands/completion.ts';
 import { contracts } from './commands/contracts/contracts.ts';
 import { deadLetters } from './commands/dead-letters.ts';
+import { deploy } from './commands/deploy.ts';
 import { events } from './commands/events.ts';
+import { generate } from './commands/generate.ts';
 import { ledger } from './commands/ledger.ts';
 import { logLevel } from './commands/log-level.ts';
 import { newProject } from './commands/new.ts';
@@ -31,6 +33,8 @@ const commands: ((program: Command, context: CommandContext, extension: Extensio
   start,
   runTests,
   simulate,
+  generate,
+  deploy,
   status,
   routes,
   call,

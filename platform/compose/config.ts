@@ -1,18 +1,21 @@
 import { readLocalConfig, type LocalConfig } from '@tradewind/access/local-config.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { readWholeNumber } from '@tradewind/host/read-whole-number.ts';
+import type { Listener } from './servers/accounts.ts';
 import { defaultPorts, portVariables, type ServerPorts } from './servers/docker.ts';
+import { parseListeners } from './servers/listeners.ts';
 
 export interface ComposeConfig extends LocalConfig {
   project: string;
   ports: ServerPorts;
   kafkaClient: KafkaClient;
+  listeners: Listener[];
 }
 
 export type KafkaClient = 'kafkajs' | 'platformatic';
 
 /**
- * Reads PROJECT, KAFKA_CLIENT, the ports of the servers, and what `readLocalConfig` does.
+ * Reads PROJECT, KAFKA_CLIENT, LISTENERS, the ports of the servers, and what `readLocalConfig` does.
  * @throws Error with one line, for a user, when one is wrong.
  */
 export function composeConfig(system: System, env: NodeJS.ProcessEnv): ComposeConfig {
@@ -28,6 +31,7 @@ export function composeConfig(system: System, env: NodeJS.ProcessEnv): ComposeCo
       postgres: port('postgres'),
     },
     kafkaClient: kafkaClientOf(env),
+    listeners: parseListeners(system, env.LISTENERS),
   };
 }
 

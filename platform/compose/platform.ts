@@ -10,6 +10,7 @@ import type { KafkaClient } from './config.ts';
 import type { ServiceProcess } from './fleet/service-process.ts';
 import { startFleet, type FleetOptions } from './fleet/fleet.ts';
 import { createServerAccess, toConnectionInfo, toServerConnections } from './servers/access.ts';
+import type { Listener } from './servers/accounts.ts';
 import { findContainers, type ComposeContainer } from './servers/containers.ts';
 import {
   composeDown,
@@ -23,6 +24,7 @@ import {
 } from './servers/docker.ts';
 import { enableFeatureFlags } from './servers/feature-flags.ts';
 import { generateServerFiles } from './servers/generate.ts';
+import { writeListenerFiles } from './servers/listeners.ts';
 import { setUpServers } from './servers/set-up.ts';
 
 export interface ComposeOptions {
@@ -39,6 +41,7 @@ export interface ComposeOptions {
   atEnd?: 'leave' | 'as-found' | 'remove-all';
   replicas?: FleetOptions['replicas'];
   kafkaClient?: KafkaClient;
+  listeners?: Listener[];
   logLevel?: 'debug' | 'info' | 'warn' | 'error';
   env?: FleetOptions['env'];
 }
@@ -94,13 +97,15 @@ async function start({
   ...options
 }: StartOptions): Promise<ComposePlatform> {
   const { folder } = held;
-  const { system } = options;
+  const { listeners = [] } = options;
+  const system = { ...options.system, listeners };
   const partitions = readPartitions(options.env ?? {});
   const generated = await generateServerFiles(system, project.folder, Date.now());
   await assertServerPortsAvailable(project.ports, found);
   say(`Starting Kafka, RabbitMQ and PostgreSQL in containers (project ${project.name})`);
   await composeUp(project, generated.definitionsDigest);
   const access = createServerAccess(generated, project.ports);
+  writeListenerFiles(project.folder, listeners, access);
   const containers = await findContainers(project);
   const rabbitmq = containers.find(({ name }) => name === 'rabbitmq');
   await Promise.all([

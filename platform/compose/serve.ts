@@ -25,6 +25,6 @@ export async function serveCompose(
   await stopRequested;
   await platform.stop();
   say(
-    'The services have stopped. Kafka, RabbitMQ and PostgreSQL stay up for the next start; `make down-compose` removes them with their data.',
+    `The services have stopped. Kafka, RabbitMQ and PostgreSQL stay up for the next start; \`docker compose --project-name ${platform.project.name} down --volumes\` removes them with their data.`,
   );
 }

@@ -150,7 +150,7 @@ async function start(
   ];
   const running = await startAll(components, logger);
   closing.push(() => running.stop());
-  writeScrapeTargets(folder, [{ targets: [new URL(origin()).host], labels: {} }]);
+  writeScrapeTargets(system, folder, [{ targets: [new URL(origin()).host], labels: {} }]);
   return {
     origin: origin(),
     admin: { platform: admin.url },

@@ -67,6 +67,6 @@ function toBrokerCredentials(settings: z.infer<typeof brokers>): BrokerCredentia
 }
 
 /** `ORDER_HISTORY_DATABASE_URL` for `order_history`. */
-function databaseVariable(name: string): string {
+export function databaseVariable(name: string): string {
   return `${name.toUpperCase()}_DATABASE_URL`;
 }

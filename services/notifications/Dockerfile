@@ -1,4 +1,5 @@
-# All services have this Dockerfile, with another name and label (test/images.test.ts), so that their images share all layers but the last.
+# Written by `tradewind generate` (84957ecf). Once you edit it, it is left alone.
+# All services have this Dockerfile, from services/shop/deploy/Dockerfile.template, so that their images share all layers but the last.
 # Each has its own because a Dockerfile cannot include another, and `docker build --file services/NAME/Dockerfile .` needs no argument.
 FROM node:24-bookworm-slim AS code
 WORKDIR /app

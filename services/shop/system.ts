@@ -1,5 +1,6 @@
 import { system } from '@tradewind/declaration/system.ts';
 import { shopInvariants } from './ledger/invariants.ts';
+import { shopObjectives } from './objectives.ts';
 
 export default system('tradewind-shop', {
   title: 'Tradewind',
@@ -18,4 +19,5 @@ export default system('tradewind-shop', {
   ],
   invariants: shopInvariants,
   workload: './simulation/driver.ts',
+  objectives: shopObjectives,
 });

@@ -18,6 +18,10 @@
 {{- if and .Values.rabbitmq .Values.global.rabbitmq.caSecret }}{{ $_ := set $plain "RABBITMQ_CA_FILE" "/etc/tradewind/ca/rabbitmq.crt" }}{{ end -}}
 {{- with include "service.tracesTo" . }}{{ $_ := set $plain "OTEL_EXPORTER_OTLP_ENDPOINT" . }}{{ end -}}
 {{- if include "service.getsTraces" . }}{{ $plain = merge $plain (dict "TRACES_PORT" "4318" "TRACES_PEERS" (printf "%s-headless:4318" (include "service.name" .))) }}{{ end -}}
+{{- if .Values.findsRoutes -}}
+{{- $plain = merge $plain (dict "ROUTES_FILE" "/etc/tradewind-routes/routes.json" "ROUTES_PODS" (printf "gateway-routes.%s.svc.%s.:8080" .Release.Namespace .Values.global.clusterDomain)) -}}
+{{- $_ := set $plain "ROUTES_SERVICE_URL" (include "service.addressOf" (list . "{name}")) -}}
+{{- end -}}
 {{- if has "gateway" .Values.callers }}{{ $_ := set $plain "CALLERS_EXEMPT" "gateway-pods" }}{{ end -}}
 {{- range $name, $value := .Values.settings }}{{ $_ := set $plain $name (include "service.text" $value) }}{{ end -}}
 {{- range $name, $value := $plain }}{{ if or (hasKey $.Values.secrets $name) (eq $value "") }}{{ $_ := unset $plain $name }}{{ end }}{{ end -}}

@@ -6,6 +6,12 @@
   {{- end }}
 {{- end }}
 
+{{/* A rule of egress: Kafka's brokers. */}}
+{{- define "service.toKafka" -}}
+- to: {{- .Values.global.kafka.peers | default (list (dict "podSelector" (dict "matchLabels" (dict "strimzi.io/cluster" .Values.global.kafka.cluster "strimzi.io/name" (printf "%s-kafka" .Values.global.kafka.cluster))))) | toYaml | nindent 4 }}
+  ports: [{ port: {{ include "service.kafkaBrokers" . | splitList "," | first | splitList ":" | last }}, protocol: TCP }]
+{{- end }}
+
 {{/* Whether clients outside the cluster are led to it. */}}
 {{- define "service.exposed" -}}
 {{- if or .Values.ingress.enabled .Values.httpRoute.enabled (ne .Values.service.type "ClusterIP") }}yes{{ end -}}

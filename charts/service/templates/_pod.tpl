@@ -45,9 +45,25 @@ securityContext:
 {{ toJson $found }}
 {{- end }}
 
+{{/* Volumes that `scratch` and `findsRoutes` ask for, each with its mount, as JSON. A volume of yours at /tmp goes before the chart's. */}}
+{{- define "service.ownVolumes" -}}
+{{- $own := list -}}
+{{- $paths := list -}}
+{{- range concat .Values.global.volumeMounts .Values.volumeMounts }}{{ $paths = append $paths (trimSuffix "/" .mountPath) }}{{ end -}}
+{{- if and .Values.scratch (not (has "/tmp" $paths)) -}}
+{{- $own = append $own (dict "volume" (dict "name" "tradewind-scratch" "emptyDir" dict) "mount" (dict "name" "tradewind-scratch" "mountPath" "/tmp")) -}}
+{{- end -}}
+{{- if .Values.findsRoutes -}}
+{{- $volume := dict "name" "tradewind-routes" "configMap" (dict "name" "gateway-routes" "optional" true) -}}
+{{- $own = append $own (dict "volume" $volume "mount" (dict "name" "tradewind-routes" "mountPath" "/etc/tradewind-routes" "readOnly" true)) -}}
+{{- end -}}
+{{ toJson $own }}
+{{- end }}
+
 {{- define "service.volumes" -}}
 {{- $authorities := include "service.authorities" . | fromJson -}}
 {{- $others := concat .Values.global.volumes .Values.volumes -}}
+{{- range include "service.ownVolumes" . | fromJsonArray }}{{ $others = append $others .volume }}{{ end -}}
 {{- $certificate := include "service.kafkaCertificate" . -}}
 {{- if or $authorities $certificate .Values.files $others -}}
 volumes:
@@ -76,6 +92,7 @@ volumes:
 {{- define "service.volumeMounts" -}}
 {{- $ours := or (include "service.authorities" . | fromJson) (include "service.kafkaCertificate" .) .Values.files -}}
 {{- $others := concat .Values.global.volumeMounts .Values.volumeMounts -}}
+{{- range include "service.ownVolumes" . | fromJsonArray }}{{ $others = append $others .mount }}{{ end -}}
 {{- if or $ours $others -}}
 volumeMounts:
   {{- if $ours }}

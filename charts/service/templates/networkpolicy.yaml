@@ -26,8 +26,7 @@ spec:
       ports: [{ port: {{ empty .Values.global.rabbitmq.peers | ternary 5671 .Values.global.rabbitmq.port }}, protocol: TCP }]
     {{- end }}
     {{- if .Values.kafka }}
-    - to: {{- .Values.global.kafka.peers | default (list (dict "podSelector" (dict "matchLabels" (dict "strimzi.io/cluster" .Values.global.kafka.cluster "strimzi.io/name" (printf "%s-kafka" .Values.global.kafka.cluster))))) | toYaml | nindent 8 }}
-      ports: [{ port: {{ include "service.kafkaBrokers" . | splitList "," | first | splitList ":" | last }}, protocol: TCP }]
+    {{- include "service.toKafka" . | nindent 4 }}
     {{- end }}
     {{- with concat .Values.asks .Values.reaches }}
     - to:

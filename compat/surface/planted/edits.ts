@@ -12,7 +12,7 @@ interface PlantedBreak extends Edit {
 }
 
 const CODE = '{packages,services,platform,operator}/**/*.ts';
-const CHARTS = 'charts/**/*.{yaml,tpl,json}';
+const CHARTS = '{charts,platform/deploy/templates}/**/*.{yaml,tpl,json}';
 
 export const plantedBreaks: PlantedBreak[] = [
   {

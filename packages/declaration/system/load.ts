@@ -55,8 +55,14 @@ function locateConsolePages(file: string, { console: pages }: SystemDeclaration)
 }
 
 /** Loads one service, and none of the others. @throws as `loadSystem` */
-export function loadService(file: string): Promise<DeclaredService> {
+function loadService(file: string): Promise<DeclaredService> {
   return loadDefault(file, 'service');
+}
+
+/** Loads a service from its own file, or else from that of the system which lists it in place. @throws as `loadSystem` */
+export async function loadNamedService(file: string, name: string): Promise<DeclaredService> {
+  const { services } = await loadServices(file);
+  return services.find((each) => each.name === name) ?? refuseDeclaration(`${file} has no service ${name} any more`);
 }
 
 /** The default export of a file, which must be of one of these kinds. @throws as `loadSystem` */

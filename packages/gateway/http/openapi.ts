@@ -33,12 +33,12 @@ export function createPublicDocument({
   clock: Clock;
   api: PublicApi;
 }): () => Promise<string> {
-  const services = [...new Set(api.routes.map((route) => route.service))];
   const latest = new Map<string, OpenApiDocument>();
   let cached: { json: string; until: number } | undefined;
   let pending: Promise<string> | undefined;
 
   const fetchAll = async (): Promise<string> => {
+    const services = [...new Set(api.routes.map((route) => route.service))];
     const answers = await Promise.all(
       services.map((service) => fetchDocument(http, service, clock.now() + FETCH_TIMEOUT_MS)),
     );

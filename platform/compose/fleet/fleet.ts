@@ -117,6 +117,7 @@ export async function startFleet(options: FleetOptions): Promise<Fleet> {
     origin = services.find(({ service }) => service === 'gateway')?.url ?? '';
     await startAll(services);
     writeScrapeTargets(
+      system,
       folder,
       [...services, { service: 'console', name: 'console', admin: own.url }].map(
         ({ service, name: instance, admin }) => ({

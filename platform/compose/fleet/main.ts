@@ -1,10 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { describeFault } from '@tradewind/access/describe-fault.ts';
 import { acceptUserModules } from '@tradewind/access/user-modules.ts';
-import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import type { Manifest } from '@tradewind/declaration/manifest.ts';
-import type { DeclaredService } from '@tradewind/declaration/service.ts';
-import { loadService, loadSystem } from '@tradewind/declaration/system/load.ts';
+import { loadNamedService } from '@tradewind/declaration/system/load.ts';
 
 // A process of the fleet: `main.ts NAME manifest|service|system FILE`. It loads no more than it runs.
 const [, , name = '', kind, file = ''] = process.argv;
@@ -15,15 +13,9 @@ if (kind === 'manifest') {
 } else {
   const { runDeclared } = await import('@tradewind/service-runner/run-declared.ts');
   acceptUserModules();
-  const declared = await load().catch((error: unknown) => {
+  const declared = await loadNamedService(file, name).catch((error: unknown) => {
     process.stderr.write(`${name}: ${describeFault(error)}\n`);
     process.exit(2);
   });
   await runDeclared(declared, process.env);
-}
-
-async function load(): Promise<DeclaredService> {
-  if (kind === 'service') return loadService(file);
-  const { services } = await loadSystem(file);
-  return services.find((each) => each.name === name) ?? refuseDeclaration(`${file} has no service ${name} any more`);
 }

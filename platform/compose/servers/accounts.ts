@@ -7,19 +7,27 @@ import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 
 export type ServerName = 'kafka' | 'rabbitmq' | 'postgres';
 
+/** A program in any language that may read these topics, in the consumer groups of its name. */
+export interface Listener {
+  name: string;
+  topics: string[];
+}
+
+export type ServedSystem = System & { listeners?: readonly Listener[] };
+
 /** A service of such a name would get the rights of an administrator, or a name that a server has for itself. */
-const NAMES_OF_SERVERS = ['admin', 'broker', 'postgres', 'public', 'none'];
+export const NAMES_OF_SERVERS = ['admin', 'broker', 'postgres', 'public', 'none'];
 
 /**
- * The users of the servers: the services, `operator` for the command line and the console, `ledger` to read only, and
+ * The users of the servers: the services and listeners, `operator` for the command line and the console, `ledger` to read only, and
  * `admin` to set things up.
  * @throws CodedError `declaration-invalid`
  */
-export function userNamesOf({ services }: System): string[] {
+export function userNamesOf({ services, listeners = [] }: ServedSystem): string[] {
   const names = services.map(({ name }) => name);
   const taken = names.find((name) => NAMES_OF_SERVERS.includes(name));
   if (taken) refuseDeclaration(`the servers need the user name ${taken} for themselves: rename that service`);
-  return [...names, 'operator', 'ledger', 'admin'];
+  return [...names, ...listeners.map(({ name }) => name), 'operator', 'ledger', 'admin'];
 }
 
 /** Gives the password of a user on a server. */

@@ -1,9 +1,8 @@
 import { createHash } from 'node:crypto';
 import { chmodSync, mkdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import type { System } from '@tradewind/declaration/system.ts';
 import { writeFileAtomically } from '@tradewind/host/atomic-write.ts';
-import { openPasswords, userNamesOf, type Passwords } from './accounts.ts';
+import { openPasswords, userNamesOf, type Passwords, type ServedSystem } from './accounts.ts';
 import { openAuthority, openServerCertificate } from './certificates.ts';
 import { kafkaEnvironment } from './kafka.ts';
 import { postgresStatements } from './postgres.ts';
@@ -24,7 +23,7 @@ const LOCAL_HOSTS = ['localhost', '127.0.0.1'];
  * Fills a folder with certificates, passwords and users of the servers. Valid files stay unchanged.
  * Files are readable to the servers' own users, which differ by container; the folder is its owner's only.
  */
-export async function generateServerFiles(system: System, folder: string, now: number): Promise<GeneratedFiles> {
+export async function generateServerFiles(system: ServedSystem, folder: string, now: number): Promise<GeneratedFiles> {
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   chmodSync(folder, 0o700);
   const place = { folder, now };

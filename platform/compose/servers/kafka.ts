@@ -1,7 +1,6 @@
 import { accessOf } from '@tradewind/declaration/access.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
-import type { System } from '@tradewind/declaration/system.ts';
-import { userNamesOf, type Passwords } from './accounts.ts';
+import { userNamesOf, type Listener, type Passwords, type ServedSystem } from './accounts.ts';
 
 /** What one user may do with topics or groups whose names are, or begin with, this. */
 export interface KafkaAcl {
@@ -18,7 +17,7 @@ const BROKER = 'broker';
 export const superUsers = [BROKER, 'admin'];
 
 /** Settings of the broker that hold passwords, as an environment file for its container. */
-export function kafkaEnvironment(system: System, passwords: Passwords): string {
+export function kafkaEnvironment(system: ServedSystem, passwords: Passwords): string {
   const users = userNamesOf(system)
     .map((user) => `user_${user}="${passwords('kafka', user)}"`)
     .join(' ');
@@ -37,8 +36,8 @@ function jaasLogin(options: string): string {
 }
 
 /** Who may do what; everything else is refused. */
-export function kafkaAclsOf({ services }: System): KafkaAcl[] {
-  return [...services.flatMap(serviceAcls), ...TOOL_ACLS];
+export function kafkaAclsOf({ services, listeners = [] }: ServedSystem): KafkaAcl[] {
+  return [...services.flatMap(serviceAcls), ...listeners.flatMap(listenerAcls), ...TOOL_ACLS];
 }
 
 const TOOL_ACLS: KafkaAcl[] = [
@@ -53,6 +52,15 @@ const TOOL_ACLS: KafkaAcl[] = [
   { user: 'ledger', resource: 'topic', name: 'tradewind.', prefix: true, operations: ['read', 'describe'] },
   { user: 'ledger', resource: 'group', name: '*', operations: ['describe'] },
 ];
+
+function listenerAcls({ name: user, topics }: Listener): KafkaAcl[] {
+  const operations: KafkaAcl['operations'] = ['read', 'describe'];
+  return [
+    ...topics.map((name): KafkaAcl => ({ user, resource: 'topic', name, operations })),
+    { user, resource: 'group', name: user, operations },
+    { user, resource: 'group', name: `${user}.`, prefix: true, operations },
+  ];
+}
 
 function serviceAcls(declared: DeclaredService): KafkaAcl[] {
   const { name: service } = declared;

@@ -5,13 +5,12 @@ import type { PasswordCredentials } from '@tradewind/access/connection-info.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 import { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
 import { topicsOf } from '@tradewind/declaration/access.ts';
-import type { System } from '@tradewind/declaration/system.ts';
 import { openKafkaLog } from '@tradewind/log/kafka/log.ts';
 import { startupErrors } from '@tradewind/service-runner/errors.ts';
 import { checkDatabase } from '@tradewind/service-runner/postgres/check-database.ts';
 import { databasesOf } from '@tradewind/access/databases.ts';
 import type { ServerAccess } from './access.ts';
-import { userNamesOf, type Passwords } from './accounts.ts';
+import { userNamesOf, type Passwords, type ServedSystem } from './accounts.ts';
 import { applyAcls } from './apply-acls.ts';
 import { kafkaAclsOf } from './kafka.ts';
 import { postgresStatements } from './postgres.ts';
@@ -25,7 +24,7 @@ const AGAIN_MS = 250;
  * @throws Error in one line
  */
 export async function setUpServers(
-  system: System,
+  system: ServedSystem,
   access: ServerAccess,
   passwords: Passwords,
   partitions: number,
@@ -36,7 +35,7 @@ export async function setUpServers(
   ]).catch((error: unknown) => {
     if (!startupErrors.is(error, 'server-refused')) throw error;
     throw new Error(
-      `${error.message} (the volumes may have been made with other passwords: make down-compose removes them)`,
+      `${error.message} (the volumes may have been made with other passwords: make down-compose removes them, and so does docker compose --project-name PROJECT down --volumes)`,
       { cause: error },
     );
   });
@@ -44,7 +43,7 @@ export async function setUpServers(
 
 /** PostgreSQL keeps users in its volume, which may be older than a service; the others take them from files at each start. */
 async function setUpPostgres(
-  system: System,
+  system: ServedSystem,
   { administration, database }: ServerAccess,
   passwords: Passwords,
 ): Promise<void> {
@@ -63,7 +62,7 @@ async function setUpPostgres(
 }
 
 async function setUpKafka(
-  system: System,
+  system: ServedSystem,
   ca: string,
   { kafka: { brokers, username, password } }: PasswordCredentials,
   partitions: number,

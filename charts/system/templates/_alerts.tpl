@@ -1,0 +1,135 @@
+{{/* All alerts. Each has its section in docs/alerts.md. */}}
+{{- define "platform.alerts" -}}
+{{- $here := printf "namespace=%q" .Release.Namespace }}
+{{- with include "platform.scraped" . }}
+- alert: TradewindServiceDown
+  expr: up{ {{- $here }}, service=~"{{ . }}"} == 0
+  for: 1m
+  labels: { severity: critical }
+  annotations: { summary: "{{ "{{ $labels.pod }}" }} does not answer" }
+# Where no pod is there is nothing that could be down.
+- alert: TradewindServiceMissing
+  expr: >-
+    {{- range $index, $service := splitList "|" . }}
+    {{ if $index }}or {{ end }}absent(up{ {{- $here }}, service={{ $service | quote }}})
+    {{- end }}
+  for: 1m
+  labels: { severity: critical }
+  annotations: { summary: "There is no pod of {{ "{{ $labels.service }}" }}" }
+{{- end }}
+- alert: TradewindServiceInactive
+  expr: sum by (service) (service_active{ {{- $here }}}) == 0
+  for: 5m
+  labels: { severity: critical }
+  annotations: { summary: "No process of {{ "{{ $labels.service }}" }} takes requests" }
+- alert: TradewindRequestsFail
+  expr: >-
+    sum(rate(http_requests_total{ {{- $here }}, service="gateway", status=~"5.."}[5m])) / sum(rate(http_requests_total{ {{- $here }}, service="gateway"}[5m])) > 0.01
+    and sum(increase(http_requests_total{ {{- $here }}, service="gateway", status=~"5.."}[1h])) >= {{ .Values.alerts.minimumFailures }}
+  for: 5m
+  labels: { severity: critical }
+  annotations: { summary: "More than one request in a hundred fails" }
+{{- include "platform.budgetAlerts" . }}
+{{- include "platform.own.alerts" . }}
+- alert: TradewindStepWaits
+  expr: >-
+    max by (step) (saga_oldest_step_seconds{ {{- $here }}}) > 300
+    unless on (step) max by (step) (sagas_in_progress{ {{- $here }}, waits_for="operator"}) > 0
+  for: 1m
+  labels: { severity: warning }
+  annotations: { summary: "A saga has waited for {{ "{{ $labels.step }}" }} for {{ "{{ $value | humanizeDuration }}" }}" }
+- alert: TradewindSagaParked
+  expr: increase(sagas_parked_total{ {{- $here }}}[15m]) > 0
+  labels: { severity: warning }
+  annotations: { summary: "A saga needs a person: tradewind sagas list" }
+- alert: TradewindSagaWaits
+  expr: max by (step) (sagas_in_progress{ {{- $here }}, waits_for="operator"}) > 0
+  for: 15m
+  labels: { severity: warning }
+  annotations: { summary: "Sagas still need a person, at {{ "{{ $labels.step }}" }}: tradewind sagas list" }
+- alert: TradewindOutboxWaits
+  expr: max by (service, lane) (outbox_oldest_seconds{ {{- $here }}}) > 60
+  for: 2m
+  labels: { severity: warning }
+  annotations: { summary: "{{ "{{ $labels.service }}" }} has not published its outbox ({{ "{{ $labels.lane }}" }}) for {{ "{{ $value | humanizeDuration }}" }}" }
+- alert: TradewindNobodyPublishes
+  expr: sum by (service, lane) (outbox_leader{ {{- $here }}}) == 0
+  for: 2m
+  labels: { severity: critical }
+  annotations: { summary: "No process of {{ "{{ $labels.service }}" }} publishes its outbox ({{ "{{ $labels.lane }}" }})" }
+- alert: TradewindDeadLetters
+  expr: max by (queue) (tasks_messages{ {{- $here }}, state="dead"}) > 0
+  labels: { severity: warning }
+  annotations: { summary: "{{ "{{ $labels.queue }}" }} has dead letters: tradewind dead-letters list" }
+- alert: TradewindRecordsParked
+  expr: max by (service) (parked_records{ {{- $here }}}) > 0
+  labels: { severity: warning }
+  annotations: { summary: "{{ "{{ $labels.service }}" }} cannot handle records of the log: tradewind parked list" }
+# Kafka cannot take partitions away again, so the alert ends by itself after a day.
+- alert: TradewindPartitionsChanged
+  expr: >-
+    max by (topic) (log_topic_partitions{ {{- $here }}} != log_topic_partitions_expected{ {{- $here }}})
+    unless max by (topic) (log_topic_partitions{ {{- $here }}}) == max by (topic) (log_topic_partitions{ {{- $here }}} offset 1d)
+  labels: { severity: warning }
+  annotations: { summary: "The number of partitions of {{ "{{ $labels.topic }}" }} has changed to {{ "{{ $value }}" }}" }
+# A breaker stays open when nobody calls any more. Prometheus keeps the metric's own `service`, the one that is called, as `exported_service`.
+- alert: TradewindBreakerOpen
+  expr: >-
+    min by (service, exported_service) (balancer_breaker_state{ {{- $here }}, state="closed"}) == 0
+    and sum by (service, exported_service) (increase(balancer_refused_total{ {{- $here }}, reason="breaker-open"}[5m])) > 0
+  for: 5m
+  labels: { severity: warning }
+  annotations: { summary: "{{ "{{ $labels.service }}" }} has stopped calling {{ "{{ $labels.exported_service }}" }}" }
+- alert: TradewindTokenKeysOld
+  expr: min by (service, issuer) (token_keys_current{ {{- $here }}}) == 0
+  for: 10m
+  labels: { severity: warning }
+  annotations: { summary: "{{ "{{ $labels.service }}" }} cannot fetch the keys of {{ "{{ $labels.issuer }}" }}" }
+# Exit code 1 of the CronJob's program is the only failure that kube-state-metrics has no name for.
+- alert: TradewindLedgerBreached
+  expr: max by (job_name) (kube_job_status_failed{ {{- $here }}, job_name=~"{{ include "service.name" .Subcharts.ledger }}-.+", reason=""}) > 0
+  for: 1m
+  keep_firing_for: 1h
+  labels: { severity: critical }
+  annotations: { summary: "The books do not agree: kubectl logs job/{{ "{{ $labels.job_name }}" }}" }
+- alert: TradewindDiskFills
+  expr: min by (persistentvolumeclaim) (kubelet_volume_stats_available_bytes{ {{- $here }}} / kubelet_volume_stats_capacity_bytes{ {{- $here }}}) < 0.1
+  for: 5m
+  labels: { severity: critical }
+  annotations: { summary: "{{ "{{ $labels.persistentvolumeclaim }}" }} has {{ "{{ $value | humanizePercentage }}" }} left" }
+- alert: TradewindDiskFills
+  expr: >-
+    min by (persistentvolumeclaim) (kubelet_volume_stats_available_bytes{ {{- $here }}} / kubelet_volume_stats_capacity_bytes{ {{- $here }}}) < 0.4
+    and min by (persistentvolumeclaim) (predict_linear(kubelet_volume_stats_available_bytes{ {{- $here }}}[6h], 4 * 86400)) < 0
+  for: 1h
+  labels: { severity: warning }
+  annotations: { summary: "{{ "{{ $labels.persistentvolumeclaim }}" }} is full within four days if it goes on like this" }
+{{- range include "platform.certificateEnds" . | fromJsonArray }}
+- alert: TradewindCertificateEnds
+  expr: vector({{ .ends }}) - time() < {{ .warn }}
+  labels: { severity: warning, secret: {{ .secret }} }
+  annotations: { summary: "The certificate in {{ .secret }} ends in {{ "{{ $value | humanizeDuration }}" }}: an upgrade renews it" }
+{{- end }}
+{{- end }}
+
+{{/* Of each objective: two windows that page, and one that can wait. A short window beside each long one ends the alert soon after the failure. */}}
+{{- define "platform.budgetAlerts" -}}
+{{- $here := printf "namespace=%q" .Release.Namespace }}
+{{- $objectives := .Files.Get "files/objectives.json" | fromJson }}
+{{- $windows := list (dict "long" "1h" "short" "5m" "burn" 14.4 "for" "2m" "severity" "critical") (dict "long" "6h" "short" "30m" "burn" 6 "for" "15m" "severity" "critical") }}
+{{- range $objective, $told := $objectives }}
+{{- range append $windows (dict "long" "3d" "short" "6h" "burn" 1 "for" "1h" "severity" "warning") }}
+{{- $of := printf "{%s, objective=%q}" $here $objective }}
+- alert: {{ $told.alert }}
+  expr: >-
+    tradewind:error_budget_burn:rate{{ .long }}{{ $of }} > {{ .burn }}
+    and tradewind:error_budget_burn:rate{{ .short }}{{ $of }} > {{ .burn }}
+    {{- if not $told.measuresTime }}
+    and sum_over_time(tradewind:objective_errors:rate5m{{ $of }}[{{ .long }}:1m]) * 60 >= {{ $.Values.alerts.minimumFailures }}
+    {{- end }}
+  for: {{ .for }}
+  labels: { severity: {{ .severity }}, window: {{ .long }} }
+  annotations: { summary: "{{ $told.summary }}: the error budget burns {{ "{{ $value | humanize }}" }} times as fast as it may" }
+{{- end }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,24 @@
+{{- define "platform.render.alerts" }}
+{{- if and .Values.alerts.enabled .Values.global.monitoring.enabled }}
+{{- $alerts := include "platform.alerts" . | fromYamlArray }}
+{{- range $alerts }}
+{{- $_ := set .annotations "runbook_url" (printf "%s#%s" $.Values.alerts.runbooks (lower .alert)) }}
+{{- $_ := set .labels "namespace" $.Release.Namespace }}
+{{- end }}
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  name: tradewind
+  labels: {{- include "platform.labels" (list . "tradewind") | nindent 4 }}
+    {{- with .Values.global.monitoring.labels }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+spec:
+  groups:
+    # Written by `tradewind generate`; the values of the chart take their places.
+    - name: tradewind-service-levels
+      rules: {{- tpl (.Files.Get "files/service-levels.json") . | fromJsonArray | toYaml | nindent 8 }}
+    - name: tradewind
+      rules: {{- toYaml $alerts | nindent 8 }}
+{{- end }}
+{{- end }}

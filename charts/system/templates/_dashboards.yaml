@@ -1,0 +1,40 @@
+{{- define "platform.render.dashboards" }}
+{{- if and .Values.dashboards.enabled .Values.global.monitoring.enabled }}
+{{- /* A rate needs several scrapes of each service, so the dashboards go by the longest interval of a monitor. */}}
+{{- $longest := dict "ms" 0 }}
+{{- range .Subcharts }}
+{{- if and (eq .Values.workload "Deployment") .Values.monitor.enabled }}
+{{- $text := .Values.monitor.interval }}
+{{- $ms := mul (regexFind "^[0-9]+" $text | atoi) (get (dict "ms" 1 "s" 1000 "m" 60000) (regexFind "[a-z]+" $text)) }}
+{{- if gt $ms (int64 $longest.ms) }}{{ $longest = dict "ms" $ms "text" $text }}{{ end }}
+{{- end }}
+{{- end }}
+{{- /* A dashboard of the system's own chart replaces the general one of the same name. */}}
+{{- $dashboards := dict }}
+{{- range list .Subcharts.system.Files .Files }}
+{{- range $path, $bytes := .Glob "dashboards/*.json" }}{{ $_ := set $dashboards $path (toString $bytes) }}{{ end }}
+{{- end }}
+{{- range $path, $text := $dashboards }}
+{{- $name := $path | base | trimSuffix ".json" }}
+{{- $dashboard := fromJson $text }}
+{{- range dig "templating" "list" list $dashboard }}
+{{- if and (eq .name "scrape_interval") $longest.text }}{{ $_ := set . "query" $longest.text }}{{ end }}
+{{- end }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: dashboard-{{ $name }}
+  labels: {{- include "platform.labels" (list $ "dashboards") | nindent 4 }}
+    {{- with $.Values.dashboards.labels }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+  {{- with $.Values.dashboards.annotations }}
+  annotations: {{- toYaml . | nindent 4 }}
+  {{- end }}
+data:
+  tradewind-{{ $name }}.json: |-
+    {{- toRawJson $dashboard | nindent 4 }}
+{{- end }}
+{{- end }}
+{{- end }}

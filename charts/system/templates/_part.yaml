@@ -1,0 +1,54 @@
+{{/* Topics and users of a release that is part of another system, and its ways to the pods of that. NetworkPolicies add up, so the other release stays as it is. */}}
+{{- define "platform.render.part" }}
+{{- if .Values.kafka.enabled }}{{ include "platform.topicsAndUsers" . }}{{ end }}
+{{- if .Values.global.networkPolicy.enabled }}
+{{- if and (lookup "v1" "Service" .Release.Namespace "gateway") (not (lookup "networking.k8s.io/v1" "NetworkPolicy" .Release.Namespace "gateway")) }}
+{{- fail "the system in this namespace has no NetworkPolicies, and those of this release would shut its pods out: set global.networkPolicy.enabled to false" }}
+{{- end }}
+{{- $ours := list (dict "podSelector" (dict "matchLabels" (dict "app.kubernetes.io/instance" .Release.Name "app.kubernetes.io/component" "service"))) }}
+{{- $accounts := list (include "service.peer" (printf "%s-accounts" .Release.Name) | fromYaml) }}
+{{- $users := dict }}
+{{- range list "databases" "rabbitmq" "kafka" }}{{ $_ := set $users . (include "platform.users" (list $ .) | fromYamlArray) }}{{ end }}
+{{- $ways := dict "gateway" (dict "Egress" (dict "8080" $ours)) }}
+{{- $_ := set $ways "postgres" (dict "Ingress" (dict "5432" (concat $users.databases $accounts))) }}
+{{- $_ := set $ways "rabbitmq" (dict "Ingress" (dict "5671" $users.rabbitmq "15671" $accounts)) }}
+{{- if $users.kafka }}{{ $_ := set $ways "kafka" (dict "Ingress" (dict "9093" $users.kafka)) }}{{ end }}
+{{- if include "platform.collects" . }}{{ $_ := set $ways "collector" (dict "Ingress" (dict "4318" $ours)) }}{{ end }}
+{{- range $name, $scope := .Subcharts }}
+{{- range $scope.Values.asks }}
+{{- if not (hasKey $.Subcharts .) }}
+{{- $callers := append (dig . "Ingress" "8080" list $ways) (include "service.peer" $name | fromYaml) }}
+{{- $_ := set $ways . (merge (dict "Ingress" (dict "8080" $callers)) (omit (get $ways . | default dict) "Ingress")) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- range $target, $directions := $ways }}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: {{ $target }}-for-{{ $.Release.Name }}
+  labels: {{- include "platform.labels" (list $ $target) | nindent 4 }}
+spec:
+  {{- if eq $target "kafka" }}
+  podSelector: { matchLabels: { strimzi.io/name: {{ $.Values.global.kafka.cluster }}-kafka } }
+  {{- else }}
+  {{ include "service.peer" $target }}
+  {{- end }}
+  policyTypes: {{ keys $directions | sortAlpha | toJson }}
+  {{- range $direction, $ports := $directions }}
+  {{ lower $direction }}:
+    {{- range $port, $peers := $ports }}
+    {{- if $peers }}
+    - {{ eq $direction "Ingress" | ternary "from" "to" }}: {{ toJson $peers }}
+      ports: [{ port: {{ $port }}, protocol: TCP }]
+    {{- end }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- define "platform.render.partNotes" -}}
+{{ .Release.Name }} is installed in the namespace {{ .Release.Namespace }}. The gateway there serves its routes some seconds after its pods are ready.
+{{- end }}

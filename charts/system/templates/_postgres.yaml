@@ -1,0 +1,158 @@
+{{- define "platform.render.postgres" }}
+{{- if .Values.postgres.enabled }}
+{{- $tls := include "platform.certificate" (list . "postgres") | fromJson }}
+{{- $reader := (include "platform.access" . | fromJson).postgres.reader }}
+{{- $isScraped := and .Values.postgres.metrics .Values.global.monitoring.enabled }}
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: postgres
+  labels: {{- include "platform.labels" (list . "postgres") | nindent 4 }}
+data:
+  pg_hba.conf: |
+{{ include "platform.hba" . | indent 4 }}
+  start.sh: |
+{{ include "platform.postgresStart" . | indent 4 }}
+  databases.sql: |
+{{ include "platform.databases" . | indent 4 }}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: postgres
+  labels: {{- include "platform.labels" (list . "postgres") | nindent 4 }}
+spec:
+  selector: {{- include "platform.selector" (list . "postgres") | nindent 4 }}
+  ports:
+    - { name: tcp-postgres, port: {{ .Values.global.postgres.port }}, targetPort: postgres }
+    {{- if .Values.postgres.metrics }}
+    - { name: prometheus, port: 9187, targetPort: prometheus }
+    {{- end }}
+{{- if $isScraped }}
+---
+{{ include "platform.serverMonitor" (list . "postgres") }}
+{{- end }}
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: postgres
+  labels: {{- include "platform.labels" (list . "postgres") | nindent 4 }}
+automountServiceAccountToken: false
+{{- if .Values.global.networkPolicy.enabled }}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: postgres
+  labels: {{- include "platform.labels" (list . "postgres") | nindent 4 }}
+spec:
+  podSelector:
+    matchLabels: {{- include "platform.selector" (list . "postgres") | nindent 6 }}
+  policyTypes: [Ingress, Egress]
+  ingress:
+    - from: {{- include "platform.users" (list . "databases") | trim | nindent 8 }}
+      ports: [{ port: 5432, protocol: TCP }]
+    {{- if $isScraped }}
+    - from: {{- include "platform.fromMonitoring" . | nindent 8 }}
+      ports: [{ port: 9187, protocol: TCP }]
+    {{- end }}
+    {{- with .Values.global.networkPolicy.ingress }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+  {{- with .Values.global.networkPolicy.egress }}
+  egress: {{- toYaml . | nindent 4 }}
+  {{- end }}
+{{- end }}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: postgres
+  labels: {{- include "platform.labels" (list . "postgres") | nindent 4 }}
+spec:
+  serviceName: postgres
+  replicas: 1
+  selector:
+    matchLabels: {{- include "platform.selector" (list . "postgres") | nindent 6 }}
+  template:
+    metadata:
+      labels:
+        {{- include "platform.selector" (list . "postgres") | nindent 8 }}
+        app.kubernetes.io/part-of: tradewind
+      annotations:
+        checksum/certificate: {{ toJson $tls | sha256sum }}
+        checksum/config: {{ printf "%s%s%s" (include "platform.hba" .) (include "platform.postgresStart" .) (include "platform.databases" .) | sha256sum }}
+        checksum/passwords: {{ include "platform.rolePasswords" . | sha256sum }}
+    spec:
+      serviceAccountName: postgres
+      {{- include "platform.podSecurity" . | nindent 6 }}
+      {{- include "service.scheduling" (list .Values.postgres .Values.global list) | nindent 6 }}
+      terminationGracePeriodSeconds: 60
+      containers:
+        - name: postgres
+          image: {{ .Values.postgres.image }}
+          imagePullPolicy: {{ .Values.global.image.pullPolicy }}
+          command: [bash, /etc/tradewind/start.sh]
+          args:
+            {{- range list "listen_addresses=*" "ssl=on" "ssl_cert_file=/etc/tradewind/tls/tls.crt" "ssl_key_file=/etc/tradewind/tls/tls.key" "ssl_min_protocol_version=TLSv1.3" "hba_file=/etc/tradewind/pg_hba.conf" (printf "shared_buffers=%s" .Values.postgres.sharedBuffers) (printf "max_connections=%d" (int .Values.postgres.maxConnections)) }}
+            - -c
+            - {{ . | quote }}
+            {{- end }}
+          env:
+            # Below the volume, which may hold a lost+found.
+            - { name: PGDATA, value: /var/lib/postgresql/data/pgdata }
+            - { name: POSTGRES_PASSWORD_FILE, value: /etc/tradewind/admin/password }
+          ports: [{ name: postgres, containerPort: 5432 }]
+          # It listens on its socket only until it has read its log back, and roles and databases are there.
+          startupProbe: { tcpSocket: { port: postgres }, periodSeconds: 1, failureThreshold: 86400 }
+          readinessProbe: { tcpSocket: { port: postgres }, periodSeconds: 3, timeoutSeconds: 2 }
+          livenessProbe: { tcpSocket: { port: postgres }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
+          resources: {{- toYaml .Values.postgres.resources | nindent 12 }}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
+          volumeMounts:
+            - { name: data, mountPath: /var/lib/postgresql/data }
+            - { name: run, mountPath: /var/run/postgresql }
+            - { name: tmp, mountPath: /tmp }
+            - { name: shm, mountPath: /dev/shm }
+            - { name: tradewind, mountPath: /etc/tradewind, readOnly: true }
+        {{- if .Values.postgres.metrics }}
+        - name: exporter
+          image: {{ .Values.postgres.exporterImage }}
+          imagePullPolicy: {{ .Values.global.image.pullPolicy }}
+          env:
+            # Any database has the figures of all.
+            - { name: DATA_SOURCE_URI, value: "127.0.0.1:5432/{{ (include "platform.access" . | fromJson).postgres.observed }}?sslmode=require" }
+            - { name: DATA_SOURCE_USER, value: {{ $reader }} }
+            - name: DATA_SOURCE_PASS
+              valueFrom: { secretKeyRef: { name: {{ get (include "platform.roles" . | fromJson) $reader }}, key: postgres-password } }
+          ports: [{ name: prometheus, containerPort: 9187 }]
+          resources:
+            requests: { cpu: 10m, memory: 32Mi }
+            limits: { memory: 128Mi }
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
+        {{- end }}
+      volumes:
+        - { name: run, emptyDir: {} }
+        - { name: tmp, emptyDir: {} }
+        - { name: shm, emptyDir: { medium: Memory, sizeLimit: 128Mi } }
+        - name: tradewind
+          projected:
+            # Its own, and with the group: a key that others may read is not taken.
+            defaultMode: 0440
+            sources:
+              - configMap: { name: postgres }
+              - secret: { name: postgres-tls, items: [{ key: tls.crt, path: tls/tls.crt }, { key: tls.key, path: tls/tls.key }] }
+              - secret: { name: postgres-admin, items: [{ key: password, path: admin/password }] }
+              {{- range $role, $secret := include "platform.roles" . | fromJson }}
+              - secret: { name: {{ $secret }}, items: [{ key: postgres-password, path: passwords/{{ $role }} }] }
+              {{- end }}
+  volumeClaimTemplates: {{- include "platform.claim" .Values.postgres.storage | nindent 4 }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,87 @@
+{{- define "platform.render.secrets" }}
+{{- /* Each is made where nobody else does, by its name in global.secrets.existing. */ -}}
+{{- $signs := false }}
+{{- range $server := list "postgres" "rabbitmq" }}
+{{- if get $.Values $server | dig "enabled" false }}
+{{- if include "service.generates" (list $ (printf "%s-tls" $server)) }}
+{{- $signs = true }}
+{{ include "platform.certificateSecret" (list $ $server) }}
+---
+{{- end }}
+{{- if include "service.generates" (list $ (printf "%s-admin" $server)) }}
+# Of the user who may do everything{{ if eq $server "rabbitmq" }}, and the cookie by which nodes know each other{{ end }}.
+apiVersion: v1
+kind: Secret
+metadata:
+  name: {{ $server }}-admin
+  labels: {{- include "platform.labels" (list $ $server) | nindent 4 }}
+  annotations:
+    helm.sh/resource-policy: keep
+type: Opaque
+stringData:
+  password: {{ include "service.password" (list $ (printf "%s-admin" $server) "password") | quote }}
+  {{- if eq $server "rabbitmq" }}
+  cookie: {{ include "service.password" (list $ "rabbitmq-admin" "cookie") | quote }}
+  {{- end }}
+---
+{{- end }}
+{{- end }}
+{{- end }}
+{{- if or .Values.postgres.enabled .Values.rabbitmq.enabled }}
+{{- if include "service.generates" (list . "servers-ca") }}
+{{- $signs = true }}
+# What clients of the servers believe.
+apiVersion: v1
+kind: Secret
+metadata:
+  name: servers-ca
+  labels: {{- include "platform.labels" (list . "servers-ca") | nindent 4 }}
+  annotations:
+    helm.sh/resource-policy: keep
+type: Opaque
+stringData:
+  ca.crt: {{ get (include "service.authority" . | fromJson) "tls.crt" | quote }}
+---
+{{- end }}
+{{- if and $signs (include "service.generates" (list . "servers-authority")) }}
+# Signs the servers' certificates. Nobody mounts it.
+apiVersion: v1
+kind: Secret
+metadata:
+  name: servers-authority
+  labels: {{- include "platform.labels" (list . "servers-authority") | nindent 4 }}
+  annotations:
+    helm.sh/resource-policy: keep
+type: kubernetes.io/tls
+stringData: {{- include "service.authority" . | fromJson | toYaml | nindent 2 }}
+---
+{{- end }}
+{{- end }}
+{{- if include "service.generates" (list . "identity") }}
+# Signs the tokens of this installation's own issuer. The console mounts it, and the command line reads it with its user's rights.
+apiVersion: v1
+kind: Secret
+metadata:
+  name: identity
+  labels: {{- include "platform.labels" (list . "identity") | nindent 4 }}
+  annotations:
+    helm.sh/resource-policy: keep
+type: Opaque
+data:
+  private.pem: {{ include "service.identity" . | b64enc }}
+{{- end }}
+{{- if include "service.generates" (list . "callers") }}
+---
+# By which the services prove to each other whose request it is.
+apiVersion: v1
+kind: Secret
+metadata:
+  name: callers
+  labels: {{- include "platform.labels" (list . "callers") | nindent 4 }}
+  annotations:
+    helm.sh/resource-policy: keep
+type: Opaque
+stringData:
+  secret: {{ include "service.password" (list . "callers" "secret") | quote }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,1 @@
+# The chart that includes these templates has the values.

@@ -1,0 +1,56 @@
+import assert from 'node:assert/strict';
+import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { kubectl } from '@tradewind/kubernetes/kubectl.ts';
+import { resolveCluster } from '@tradewind/kubernetes/kubectl/cluster.ts';
+import { openPortForward } from '@tradewind/kubernetes/kubectl/port-forward.ts';
+import { callerOf } from './guests.ts';
+import { UsersProject } from './project.ts';
+import { scenes, untilAnswered } from './scenes.ts';
+
+// `make e2e-own-system`: the hotel, installed from the tarball outside of the checkout, on the kind cluster CLUSTER.
+const ROOT = path.resolve(import.meta.dirname, '../../..');
+const chosen = Object.entries(scenes).filter(
+  ([name]) => !process.env.ONLY || process.env.ONLY.split(',').includes(name),
+);
+assert.notEqual(chosen.length, 0, `ONLY names none of ${Object.keys(scenes).join(', ')}`);
+
+const cluster = resolveCluster('kind', { CLUSTER: process.env.CLUSTER, NAMESPACE: 'hotel' });
+const scratch = mkdtempSync(path.join(tmpdir(), 'tradewind-own-system-'));
+const report = (name: string, seen: string) => console.log(`ok ${name}, at ${Math.round(process.uptime())} s: ${seen}`);
+
+try {
+  const packed = await new UsersProject(scratch, cluster).run('npm', 'pack', '--silent', '--ignore-scripts', ROOT);
+  const newProject = async (name: string) => {
+    const project = new UsersProject(path.join(scratch, name), cluster);
+    await project.install(path.join(scratch, packed));
+    return project;
+  };
+  const hotel = await newProject('hotel');
+  for (const file of globSync(path.join(ROOT, 'examples/hotel/*.ts')))
+    hotel.write(path.basename(file), readFileSync(file, 'utf8'));
+  hotel.write('deploy/values.yaml', 'kafka: { partitions: 12 }\nrabbitmq: { schedulers: 1 }\n');
+
+  await hotel.deploy();
+  await hotel.tradewind('call', 'POST', '/rooms', 'roomId=101');
+  await hotel.tradewind('call', 'POST', '/bookings', 'bookingId=b1', 'roomId=101', 'card=visa');
+
+  const gateway = await openPortForward(cluster, 'gateway', 8080);
+  try {
+    const call = callerOf(gateway.origin, await hotel.tradewind('token', '--role', 'operator'));
+    await untilAnswered(call, '/bookings/b1', /"confirmed"/);
+    report('deployed', 'three commands led to a confirmed booking');
+    for (const [name, play] of chosen) report(name, await play({ cluster, hotel, call, newProject }));
+  } finally {
+    await gateway.close();
+  }
+} finally {
+  if (process.env.E2E_KEEP === '1') console.log(`The projects stay in ${scratch}, and the namespace hotel stays too.`);
+  else {
+    rmSync(scratch, { recursive: true });
+    // A topic's finalizer needs its operator, which goes with the namespace.
+    await kubectl(cluster, ['delete', 'kafkatopics', '--all', '--timeout', '30s']).catch(() => undefined);
+    await kubectl(cluster, ['delete', 'namespace', cluster.namespace, '--ignore-not-found', '--wait=false']);
+  }
+}

@@ -1,0 +1,60 @@
+import { readFile } from 'node:fs/promises';
+import { createLook } from '@tradewind/balancer/system/look.ts';
+import type { HttpClient } from '@tradewind/chassis/http/client.ts';
+import { createUndiciHttpClient } from '@tradewind/chassis/http/undici/client.ts';
+import type { PublicRoute } from '@tradewind/declaration/public-route.ts';
+import type { ServiceResources } from '@tradewind/service-runner/resources.ts';
+import { announcedRoutes } from './announced-routes.ts';
+import { parseListenerRoutes } from './listener-routes.ts';
+import { RouteDirectory, type RouteSource } from './route-directory.ts';
+
+/** Routes that change while the gateway runs, and the way to the listeners among them. */
+export interface Directory {
+  /** With those of the manifest. */
+  readonly routes: RouteDirectory['routes'];
+  /** Takes an origin as the name of a service. Its requests carry no proof with which a listener could call a service. */
+  http: HttpClient;
+}
+
+interface DirectoryConfig {
+  ROUTES_FILE?: string | undefined;
+  ROUTES_PODS?: string | undefined;
+}
+
+/** Undefined if the settings name no source of routes. */
+export async function openDirectory(
+  own: readonly PublicRoute[],
+  { ROUTES_FILE: file, ROUTES_PODS: pods }: DirectoryConfig,
+  resources: ServiceResources,
+): Promise<Directory | undefined> {
+  if (file === undefined && pods === undefined) return undefined;
+  const { runtime } = resources;
+  const { clock } = runtime;
+  const http = await resources.open('HTTP', () => Promise.resolve(createUndiciHttpClient({ clock })));
+  const sources = [
+    ...(file === undefined ? [] : [listenersInFile(file)]),
+    ...(pods === undefined ? [] : [announcedRoutes({ findOrigins: originsOf(pods), http, clock })]),
+  ];
+  const directory = await resources.open('routes', async () => {
+    const opened = new RouteDirectory(own, sources, runtime);
+    await opened.start();
+    return opened;
+  });
+  return {
+    get routes() {
+      return directory.routes;
+    },
+    http,
+  };
+}
+
+function listenersInFile(file: string): RouteSource {
+  return async () => parseListenerRoutes(await readFile(file, 'utf8'));
+}
+
+/** @param pods `host:port` */
+function originsOf(pods: string): () => Promise<string[]> {
+  const look = createLook();
+  const [host = '', port = ''] = pods.split(':');
+  return async () => (await look({ type: 'dns', host, port, tier: 0 })).map(({ origin }) => origin);
+}

@@ -1,0 +1,100 @@
+import type { Clock } from '@tradewind/chassis/clock.ts';
+import type { Role } from '@tradewind/chassis/http/route.ts';
+import type { Logger } from '@tradewind/chassis/logger.ts';
+import type { PublicRoute } from '@tradewind/declaration/public-route.ts';
+
+/** A route that the gateway has learnt while it runs. */
+export interface FoundRoute extends PublicRoute {
+  /** Of a program that is no service of Tradewind. It checks no caller, so the gateway checks the role. */
+  listener?: { origin: string; roles: Role[] };
+}
+
+/** Tells the routes that it knows now. If it rejects, those that it told last stay. */
+export type RouteSource = () => Promise<FoundRoute[]>;
+
+const INTERVAL_MS = 2_000;
+
+/** The routes of the manifest, and those that sources add to them. A source cannot take a route or a name of the manifest. */
+export class RouteDirectory {
+  readonly #own: readonly PublicRoute[];
+  readonly #sources: { find: RouteSource; found: FoundRoute[]; failing: boolean }[];
+  readonly #runtime: { clock: Clock; logger: Logger };
+  readonly #closing = new AbortController();
+  #routes: readonly FoundRoute[];
+  #lastFound = '[]';
+
+  constructor(own: readonly PublicRoute[], sources: RouteSource[], runtime: { clock: Clock; logger: Logger }) {
+    this.#own = this.#routes = own;
+    this.#sources = sources.map((find) => ({ find, found: [], failing: false }));
+    this.#runtime = runtime;
+  }
+
+  /** The same array until something changes. */
+  get routes(): readonly FoundRoute[] {
+    return this.#routes;
+  }
+
+  /** Resolves when each source was asked once, so that a new gateway knows what the old one knew. */
+  async start(): Promise<void> {
+    await this.#look();
+    void this.#repeat();
+  }
+
+  close(): Promise<void> {
+    this.#closing.abort();
+    return Promise.resolve();
+  }
+
+  async #repeat(): Promise<void> {
+    const { signal } = this.#closing;
+    while (!signal.aborted) {
+      await this.#runtime.clock.sleep(INTERVAL_MS, signal);
+      if (!signal.aborted) await this.#look();
+    }
+  }
+
+  async #look(): Promise<void> {
+    const { logger } = this.#runtime;
+    for (const source of this.#sources) {
+      try {
+        source.found = await source.find();
+        source.failing = false;
+      } catch (error) {
+        if (!source.failing) logger.warn({ err: error }, 'a source of routes failed: its last routes stay');
+        source.failing = true;
+      }
+    }
+    const found = this.#sources.flatMap((source) => source.found);
+    if (JSON.stringify(found) === this.#lastFound) return;
+    this.#lastFound = JSON.stringify(found);
+    const { added, refused } = admitRoutes(this.#own, found);
+    this.#routes = [...this.#own, ...added];
+    logger.info({ services: [...new Set(added.map(({ service }) => service))] }, 'the further routes have changed');
+    for (const { method, path, service } of refused)
+      logger.warn({ method, path, service }, 'a route is not served, since another service answers there');
+  }
+}
+
+/** A route is refused if it could get a request that another service gets today. The pods of one service tell the same routes. */
+function admitRoutes(own: readonly PublicRoute[], found: FoundRoute[]): { added: FoundRoute[]; refused: FoundRoute[] } {
+  const added: FoundRoute[] = [];
+  const refused: FoundRoute[] = [];
+  for (const route of found) {
+    const isRival = (other: PublicRoute) => other.service !== route.service && overlap(other, route);
+    const isSame = ({ service, method, path }: PublicRoute) =>
+      service === route.service && method === route.method && path === route.path;
+    if (own.some(({ service }) => service === route.service) || [...own, ...added].some(isRival)) refused.push(route);
+    else if (!added.some(isSame)) added.push(route);
+  }
+  return { added, refused };
+}
+
+/** Whether a request could match both. `{name}` matches one segment, and `{name+}` one or more. */
+function overlap(one: PublicRoute, other: PublicRoute): boolean {
+  const [ours, theirs] = [one.path.split('/'), other.path.split('/')];
+  const shorter = ours.length <= theirs.length ? ours : theirs;
+  const fitsInLength = ours.length === theirs.length || shorter.at(-1)?.endsWith('+}') === true;
+  const mayEqual = (_: string, at: number) =>
+    ours[at] === theirs[at] || [ours[at], theirs[at]].some((each) => each?.startsWith('{'));
+  return one.method === other.method && fitsInLength && shorter.every(mayEqual);
+}

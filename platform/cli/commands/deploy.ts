@@ -1,0 +1,107 @@
+import { once } from 'node:events';
+import type { Deployed } from '@tradewind/deploy/deploy.ts';
+import type { Project } from '@tradewind/deploy/project.ts';
+import { resolveCluster } from '@tradewind/kubernetes/kubectl/cluster.ts';
+import { Option, type Command } from 'commander';
+import { addCommand } from '../command-help.ts';
+import { parseDuration } from '../duration.ts';
+import { firstLine, UserError, writeResult, type CommandContext } from '../terminal.ts';
+import { loadOwnProject, warnOfOutdated } from './generate.ts';
+import { withOverrides } from './start.ts';
+
+interface Options {
+  topology?: string;
+  context?: string;
+  namespace?: string;
+  data?: string;
+  values?: string[];
+  all?: true;
+  timeout: number;
+  json?: true;
+}
+
+const TEN_MINUTES_MS = 600_000;
+
+/** `tradewind deploy` */
+export function deploy(program: Command, context: CommandContext): void {
+  addCommand(program, 'deploy [file]', {
+    summary: 'bring a system to a Kubernetes cluster, or run it on Kafka, RabbitMQ and PostgreSQL in containers',
+    description:
+      'Generates the files of the system, builds an image for what has changed, and upgrades the Helm release: only the services whose sources have changed get new pods. ' +
+      "--topology kind (default) makes the cluster if it is missing; kubernetes takes kubectl's, and pushes to global.image.registry of your values; " +
+      'compose runs each service as a process of this machine, until Ctrl-C.',
+    examples: [
+      'deploy',
+      'deploy --topology kubernetes --namespace hotel --values deploy/chart/values-production.yaml',
+      'deploy --topology compose',
+    ],
+    exits: {
+      0: 'all pods are ready',
+      1: 'the release did not become ready; `helm rollback` returns to the one before',
+    },
+  })
+    .option('--values <file>', 'further values, above deploy/values.yaml; can be repeated', append)
+    .option('--all', 'build all images and replace all their pods, as for a new base image')
+    .addOption(
+      new Option('--timeout <duration>', 'how long the pods may take to become ready')
+        .argParser(parseDuration)
+        .default(TEN_MINUTES_MS, '10m'),
+    )
+    .action(async (given: string | undefined, _: object, command: Command) => {
+      const options = command.optsWithGlobals<Options>();
+      const topology = options.topology ?? (context.env.TOPOLOGY || 'kind');
+      if (topology === 'compose') return runOnCompose(await loadOwnProject(given), options, context);
+      if (topology !== 'kind' && topology !== 'kubernetes')
+        throw new UserError(`deploy takes the topology kind, kubernetes or compose, not ${topology}`);
+      await deployToCluster(await loadOwnProject(given), { ...options, topology }, context);
+    });
+}
+
+function append(file: string, files: string[] = []): string[] {
+  return [...files, file];
+}
+
+async function deployToCluster(
+  project: Project,
+  options: Options & { topology: 'kind' | 'kubernetes' },
+  context: CommandContext,
+): Promise<void> {
+  const { topology, values = [], all = false, timeout: timeoutMs, json } = options;
+  const { generate } = await import('@tradewind/deploy/generate.ts');
+  const { deploy: roll, RolloutFailed } = await import('@tradewind/deploy/deploy.ts');
+  const generated = generate(project);
+  if (generated.written.length > 0) context.err(`Wrote ${generated.written.join(', ')}`);
+  warnOfOutdated(generated, context);
+  const env = withOverrides(context.env, { CONTEXT: options.context, NAMESPACE: options.namespace });
+  try {
+    const done = await roll(project, {
+      cluster: resolveCluster(topology, env),
+      values,
+      all,
+      timeoutMs,
+      say: context.err,
+    });
+    writeResult(context, json, done, () => describeDeployed(done));
+  } catch (error) {
+    if (!(error instanceof RolloutFailed)) throw error;
+    context.err(`tradewind: ${firstLine(error)}`);
+    context.exit(1);
+  }
+}
+
+function describeDeployed({ release, context, namespace }: Deployed): string {
+  const place = `--context ${context} --namespace ${namespace}`;
+  return [
+    `${release} is ready.`,
+    `  kubectl ${place} port-forward service/gateway 8080   # the API, /docs and /console`,
+    `  npx tradewind --topology kubernetes ${place} status`,
+  ].join('\n');
+}
+
+async function runOnCompose(project: Project, { values = [], data }: Options, context: CommandContext): Promise<void> {
+  const stopRequested = once(context.interrupted(), 'abort');
+  const { composeVariables } = await import('@tradewind/deploy/compose.ts');
+  const { serveCompose } = await import('@tradewind/compose/serve.ts');
+  const env = { ...composeVariables(project, values), ...withOverrides(context.env, { DATA: data }) };
+  await serveCompose(project.system.file, env, { say: context.err, stopRequested });
+}

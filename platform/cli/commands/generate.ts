@@ -1,0 +1,49 @@
+import type { Generated } from '@tradewind/deploy/generate.ts';
+import type { Project } from '@tradewind/deploy/project.ts';
+import type { Command } from 'commander';
+import { addCommand } from '../command-help.ts';
+import { findSystemFile, resolveSystemFile } from '../system-file.ts';
+import { UserError, writeResult, type CommandContext } from '../terminal.ts';
+
+interface Options {
+  check?: true;
+  force?: true;
+  json?: true;
+}
+
+/** `tradewind generate` */
+export function generate(program: Command, context: CommandContext): void {
+  addCommand(program, 'generate [file]', {
+    summary: "write a system's Dockerfile, Helm chart, skaffold.yaml and kind configuration",
+    description:
+      'Derives all that a cluster needs from the system that the file declares, or else ./system.ts. ' +
+      'It never changes your values, and leaves a Dockerfile, skaffold.yaml or kind-config.yaml alone once you have edited it.',
+    examples: ['generate', 'generate --check'],
+    exits: { 0: 'the files are up to date', 1: 'with --check: a file is stale' },
+  })
+    .option('--check', 'write nothing, and name each file that is stale')
+    .option('--force', 'drop your edits of generated files; your values stay')
+    .action(async (given: string | undefined, { check, force, json }: Options) => {
+      const project = await loadOwnProject(given);
+      const generator = await import('@tradewind/deploy/generate.ts');
+      const result = generator.generate(project, { check, force });
+      if (!check) await generator.packToolkit(project);
+      warnOfOutdated(result, context);
+      const lines = result.written.map((file) => (check ? `${file} is stale` : file));
+      writeResult(context, json, result, () => lines.join('\n') || 'The files are up to date.');
+      if (check && lines.length > 0) context.exit(1);
+    });
+}
+
+/** @throws UserError */
+export async function loadOwnProject(given: string | undefined): Promise<Project> {
+  const file = given === undefined ? findSystemFile('.') : resolveSystemFile(given);
+  if (!file) throw new UserError('this folder has no system.ts that imports tradewind: name the file of the system');
+  // It takes a while: not for a line of help.
+  return (await import('@tradewind/deploy/project.ts')).loadProject(file);
+}
+
+export function warnOfOutdated({ outdated }: Generated, { err }: CommandContext): void {
+  for (const file of outdated)
+    err(`${file} has your edits, so it does not follow what has changed: remove it to have it written anew`);
+}

@@ -1,0 +1,77 @@
+import { existsSync } from 'node:fs';
+import path from 'node:path';
+import type { GeneratedFile } from '../files/decide.ts';
+import type { Project } from '../project.ts';
+import { toJsonFile, TOOLKIT, VERSION } from '../toolkit.ts';
+import { workloadsOf } from '../workloads.ts';
+import { chartRules, objectiveAlerts } from './objectives.ts';
+import { serverRights } from './rights.ts';
+import { valuesSchema } from './schema.ts';
+import { defaultValues, productionValues, scalingValues } from './values.ts';
+
+/** The files of a system's chart. Its templates only name those of charts/system. */
+export function chartFiles(project: Project): GeneratedFile[] {
+  const { system } = project;
+  const file = (name: string, edits: GeneratedFile['edits'], text: string) => ({
+    path: `${project.chart}/${name}`,
+    edits,
+    text,
+  });
+  const include = (name: string, ...templates: string[]) =>
+    file(`templates/${name}`, 'lost', templates.map((each) => `{{- include "platform.${each}" . }}\n`).join(''));
+  const common = [
+    file('Chart.yaml', 'in-the-way', chartDefinition(project)),
+    file('values.yaml', 'in-the-way', defaultValues(project)),
+    file('values-production.yaml', 'kept', productionValues(project)),
+    file('values.schema.json', 'lost', toJsonFile(valuesSchema(project))),
+    file('files/access.json', 'lost', toJsonFile(serverRights(project))),
+  ];
+  if (system.partOf !== undefined)
+    return [
+      ...common,
+      include('system.yaml', 'part'),
+      include('secrets.yaml', 'listenerSecrets'),
+      include('NOTES.txt', 'render.partNotes'),
+    ];
+  return [
+    ...common,
+    file('values-scaling.yaml', 'kept', scalingValues(project)),
+    file('files/service-levels.json', 'lost', toJsonFile(chartRules(system))),
+    file('files/objectives.json', 'lost', toJsonFile(objectiveAlerts(system))),
+    include('system.yaml', 'system'),
+    include('secrets.yaml', 'render.secrets', 'listenerSecrets'),
+    include('NOTES.txt', 'render.notes'),
+  ];
+}
+
+function chartDefinition(project: Project): string {
+  const { root, chart, release, system } = project;
+  // The link in node_modules is the same on every machine, wherever it leads.
+  const installed = path.join(root, 'node_modules/tradewind');
+  const charts = path.relative(
+    path.join(root, chart),
+    path.join(existsSync(installed) ? installed : TOOLKIT, 'charts'),
+  );
+  const dependency = (name: string, more = '') =>
+    `  - { name: ${name}, ${more}version: ">=0.1.0", repository: ${JSON.stringify(`file://${path.join(charts, name)}`)} }`;
+  const workloads = workloadsOf(project).map(({ name }) =>
+    name === 'tradewind-operator'
+      ? dependency('operator', `alias: ${name}, condition: resilience.enabled, `)
+      : dependency('service', `alias: ${name}, `),
+  );
+  const servers =
+    system.partOf === undefined ? "on PostgreSQL, RabbitMQ and a Kafka of Strimzi's" : `as a part of ${system.partOf}`;
+  return [
+    'apiVersion: v2',
+    `name: ${path.basename(chart) === 'chart' ? release : path.basename(chart)}`,
+    `description: ${JSON.stringify(`All of ${system.title ?? system.name}, ${servers}.`)}`,
+    'type: application',
+    `version: ${VERSION}`,
+    `appVersion: ${VERSION}`,
+    'kubeVersion: ">=1.30.0-0"',
+    'dependencies:',
+    ...workloads,
+    dependency('system'),
+    '',
+  ].join('\n');
+}

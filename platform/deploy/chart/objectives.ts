@@ -1,0 +1,41 @@
+import { objectivesOf, serviceLevelRules } from '@tradewind/access/service-levels.ts';
+import type { Objective } from '@tradewind/declaration/objective.ts';
+import type { System } from '@tradewind/declaration/system.ts';
+
+/** The key of an objective in the chart's values: `readModel` for `read-model`. */
+export function objectiveKey({ name }: Objective): string {
+  return name.replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase());
+}
+
+/** Prometheus' recording rules, with the chart's values in the place of each number. */
+export function chartRules(system: System): object[] {
+  const value = (objective: Objective, field: string) =>
+    `{{ .Values.alerts.objectives.${objectiveKey(objective)}.${field} }}`;
+  return serviceLevelRules(objectivesOf(system), '{{ .Release.Namespace }}', (objective) => ({
+    percent: value(objective, 'percent'),
+    withinSeconds: value(objective, 'withinSeconds'),
+  }));
+}
+
+/** What the chart needs for the alerts of each objective. */
+export function objectiveAlerts(system: System): object {
+  return Object.fromEntries(
+    objectivesOf(system).map(({ name, alert, summary, measuresTime = false }) => [
+      name,
+      { alert, summary, measuresTime },
+    ]),
+  );
+}
+
+/** The schema of `alerts.objectives`. */
+export function objectivesSchema(system: System): object {
+  const closed = (properties: object) => ({ type: 'object', additionalProperties: false, properties });
+  const schemaOf = ({ within }: Objective) =>
+    closed({
+      percent: { type: 'number', minimum: 95, exclusiveMaximum: 100 },
+      ...(within && {
+        withinSeconds: within.choices ? { enum: within.choices } : { type: 'number', exclusiveMinimum: 0 },
+      }),
+    });
+  return closed(Object.fromEntries(objectivesOf(system).map((each) => [objectiveKey(each), schemaOf(each)])));
+}

@@ -1,0 +1,85 @@
+import { databasesOf } from '@tradewind/access/databases.ts';
+import { postgresRole } from '@tradewind/compose/servers/accounts.ts';
+import { kafkaAclsOf, type KafkaAcl } from '@tradewind/compose/servers/kafka.ts';
+import { rabbitDefinitions } from '@tradewind/compose/servers/rabbitmq.ts';
+import type { System } from '@tradewind/declaration/system.ts';
+import { topicSettings } from '@tradewind/log/kafka/topic-settings.ts';
+import { PARTITIONS, topicOf } from '@tradewind/messages/names.ts';
+import type { Project } from '../project.ts';
+import { NAMES_OF_THE_CHART } from './names.ts';
+
+/** The first segments of the paths that the gateway answers itself. */
+const PATHS_OF_THE_GATEWAY = ['calls', 'console', 'docs', 'health', 'metrics', 'openapi.json'];
+
+/**
+ * Who may do what on the servers: the rights that docs/compose.md tells, in the words of Strimzi's resources, of
+ * RabbitMQ's definitions and of PostgreSQL. It holds no password. `names` and `paths` are those that no listener may take.
+ */
+export function serverRights({ system, declared }: Pick<Project, 'system' | 'declared'>): object {
+  const services = system.services.map(({ name }) => name);
+  const external = (system.external ?? []).map(({ service }) => service);
+  // The users of the tools belong to the release that has the servers.
+  const isOwn = (user: string) => system.partOf === undefined || services.includes(user);
+  const topics = declared.services.flatMap(({ log }) => log?.writes ?? []);
+  return {
+    kafka: {
+      topics,
+      readable: [...topics, ...external.map(topicOf)],
+      partitions: PARTITIONS,
+      config: Object.fromEntries(topicSettings({})),
+      users: kafkaUsers(kafkaAclsOf(system).filter(({ user }) => isOwn(user))),
+    },
+    rabbitmq: rabbitRights(system, isOwn),
+    postgres: databaseOwners(system),
+    names: [...services, ...external, ...NAMES_OF_THE_CHART],
+    paths: [...new Set([...declared.routes.map(({ path }) => path.split('/')[1]), ...PATHS_OF_THE_GATEWAY])],
+  };
+}
+
+/** A KafkaUser's `acls`, by user. */
+function kafkaUsers(acls: KafkaAcl[]): Record<string, object[]> {
+  const byUser = Map.groupBy(acls, ({ user }) => user);
+  return Object.fromEntries([...byUser].map(([user, own]) => [user, own.map(strimziAcl)]));
+}
+
+function strimziAcl({ resource: type, name, prefix, operations }: KafkaAcl): object {
+  return {
+    resource: { type, name, patternType: prefix ? 'prefix' : 'literal' },
+    operations: operations.map(strimziOperation),
+  };
+}
+
+function strimziOperation(operation: KafkaAcl['operations'][number]): string {
+  return operation
+    .split('-')
+    .map((word) => word.charAt(0).toUpperCase() + word.slice(1))
+    .join('');
+}
+
+/** RabbitMQ's definitions, without passwords. */
+export interface RabbitRights {
+  users: { name: string; tags: string[] }[];
+  permissions: { user: string }[];
+  exchanges: object[];
+  topic_permissions: object[];
+}
+
+function rabbitRights(system: System, isOwn: (user: string) => boolean): RabbitRights {
+  const { users, permissions, exchanges, topic_permissions } = rabbitDefinitions(system, () => '') as RabbitRights;
+  return {
+    users: users.filter(({ name }) => isOwn(name)).map(({ name, tags }) => ({ name, tags })),
+    permissions: permissions.filter(({ user }) => isOwn(user)),
+    exchanges,
+    topic_permissions,
+  };
+}
+
+/** Each database's owner: the user, whose role is written with `_`. PostgreSQL's exporter enters the one that is `observed`. */
+function databaseOwners(system: System): object {
+  const databases = databasesOf(system);
+  return {
+    databases: Object.fromEntries(databases.map(({ name, owner }) => [name, postgresRole(owner)])),
+    reader: 'ledger',
+    observed: databases.at(-1)?.name,
+  };
+}

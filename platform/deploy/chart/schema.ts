@@ -1,0 +1,102 @@
+import { databasesOf } from '@tradewind/access/databases.ts';
+import { gatewayConfigOf } from '@tradewind/gateway/config.ts';
+import { connectionConfigOf } from '@tradewind/kubernetes/connection-info.ts';
+import { config as consoleConfig } from '@tradewind/kubernetes/console/config.ts';
+import { identityConfig } from '@tradewind/kubernetes/token-issuer.ts';
+import { configOf } from '@tradewind/service-runner/declared-config.ts';
+import { z } from 'zod';
+import type { Project } from '../project.ts';
+import { readTemplate, readToolkitJson } from '../toolkit.ts';
+import { objectivesSchema } from './objectives.ts';
+
+interface Property {
+  description?: string;
+  enum?: unknown[];
+}
+
+interface ObjectSchema {
+  properties: Record<string, ObjectSchema>;
+}
+
+/** What probes, Services and the time to stop are made of too: values of the chart say it, such as `drain`. */
+const OF_THE_CHART = ['HOST', 'PORT', 'PORT_HOLDER_FILE', 'ADMIN_PORT', 'DRAIN_MS', 'STOP_WITHIN_MS'];
+
+/** The values that a part of another system has of each server. */
+const OF_A_PART: Record<string, string[]> = {
+  postgres: ['enabled'],
+  rabbitmq: ['enabled'],
+  kafka: ['enabled', 'partitions', 'keep'],
+};
+
+/** The schema of the chart's values. Each service takes the variables that it reads, and no others: a typo in one is an error. */
+export function valuesSchema(project: Project): object {
+  const { properties } = JSON.parse(readTemplate('values.schema.json')) as ObjectSchema;
+  const { definitions } = readToolkitJson<{ definitions: object }>('charts/service/values.schema.json');
+  const workloads = Object.entries(variablesOf(project)).map(([name, config]) => [name, workloadSchema(config)]);
+  const alerts = { ...properties.alerts?.properties, objectives: objectivesSchema(project.system) };
+  return {
+    $schema: 'http://json-schema.org/draft-07/schema#',
+    title: `Values of ${project.chart}`,
+    type: 'object',
+    additionalProperties: false,
+    properties: {
+      ...(Object.fromEntries(workloads) as object),
+      ...(project.system.partOf === undefined
+        ? { ...properties, alerts: { ...properties.alerts, properties: alerts } }
+        : partSchemas(properties)),
+    },
+    definitions,
+  };
+}
+
+function partSchemas(all: ObjectSchema['properties']): object {
+  const pick = (from: object | undefined, names: string[]) =>
+    Object.fromEntries(Object.entries(from ?? {}).filter(([name]) => names.includes(name)));
+  const servers = Object.entries(OF_A_PART).map(([server, names]) => [
+    server,
+    { ...all[server], properties: pick(all[server]?.properties, names) },
+  ]);
+  return { ...(Object.fromEntries(servers) as object), ...pick(all, ['global', 'listeners', 'system']) };
+}
+
+/** What each process that the chart starts reads, by its name in the values. */
+function variablesOf({ system, declared }: Project): Record<string, z.ZodObject> {
+  const services = Object.fromEntries(system.services.map((each) => [each.name, configOf(each)]));
+  if (system.partOf !== undefined) return services;
+  const connections = connectionConfigOf(databasesOf(system)).shape;
+  const job = z.object({
+    ...identityConfig,
+    ...connections,
+    GATEWAY_URL: z.url().describe('Where the gateway listens'),
+    TOPOLOGY: z.enum(['environment']).describe('Where its servers are told'),
+  });
+  const console = consoleConfig.extend(connections);
+  return { gateway: gatewayConfigOf(declared), ...services, console, ledger: job, operator: job };
+}
+
+function workloadSchema(config: z.ZodObject): object {
+  const { properties: all = {} } = z.toJSONSchema(config, { io: 'input', unrepresentable: 'any' }) as {
+    properties?: Record<string, Property>;
+  };
+  const properties = Object.fromEntries(Object.entries(all).filter(([name]) => !OF_THE_CHART.includes(name)));
+  return {
+    type: 'object',
+    description: 'Values of charts/service, whose own schema holds for them.',
+    properties: {
+      settings: {
+        type: 'object',
+        additionalProperties: false,
+        properties: Object.fromEntries(Object.entries(properties).map(([name, property]) => [name, setting(property)])),
+      },
+      secrets: { type: 'object', propertyNames: { enum: Object.keys(properties) } },
+    },
+  };
+}
+
+/** A setting that is empty counts as not there. */
+function setting({ description, enum: choices }: Property): object {
+  return {
+    ...(description !== undefined && { description }),
+    ...(choices ? { enum: [...choices, ''] } : { type: ['string', 'integer', 'boolean'] }),
+  };
+}

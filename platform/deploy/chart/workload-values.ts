@@ -1,0 +1,100 @@
+import { databasesOf } from '@tradewind/access/databases.ts';
+import { tokenIdentity } from '@tradewind/access/token-identity.ts';
+import type { ServiceManifest } from '@tradewind/declaration/manifest.ts';
+import { databaseVariable } from '@tradewind/kubernetes/connection-info.ts';
+import { pathInProject, type Project } from '../project.ts';
+import { workloadsOf, type Workload } from '../workloads.ts';
+
+export type Values = Record<string, unknown>;
+
+const KEYS_URL = 'http://console:8080/.well-known/jwks.json';
+const TOKENS = { TOKENS_ISSUER: tokenIdentity.issuer, TOKENS_AUDIENCE: tokenIdentity.audience };
+const POD = 'platform/deploy/pod/main.ts';
+
+/** The values of charts/service for a workload: what it runs, and what it reaches. */
+export function workloadValues(project: Project, workload: Workload): Values {
+  const { name, kind, image } = workload;
+  const manifest = project.declared.services.find((each) => each.name === name);
+  return {
+    ...(image.repository !== `tradewind/${name}` && { image: { repository: image.repository } }),
+    ...(manifest
+      ? serviceValues(project, manifest)
+      : kind === 'gateway'
+        ? gatewayValues(project)
+        : toolValues(project)[name]),
+    ...project.defaults[name],
+  };
+}
+
+function gatewayValues(project: Project): Values {
+  return {
+    ...(!project.imagePerService && { args: [POD, 'gateway', project.manifest] }),
+    asks: workloadsOf(project).flatMap(({ name, kind }) => (kind === 'service' ? [name] : [])),
+    balances: true,
+    reaches: ['console'],
+    callers: ['console', 'operator'],
+    findsRoutes: true,
+    settings: {
+      TOKENS_JWKS_URL: KEYS_URL,
+      ...TOKENS,
+      OPERATIONS_JWKS_URL: KEYS_URL,
+      CONSOLE_URL: 'http://console:8080',
+    },
+  };
+}
+
+function serviceValues(project: Project, { name, databases, log, tasks, calls }: ServiceManifest): Values {
+  const { system, declared, imagePerService } = project;
+  const file = pathInProject(project, system.serviceFiles.get(name) ?? system.file);
+  const run = (verb: string) => (imagePerService ? {} : { args: [POD, verb, file, name] });
+  const callers = declared.services.filter((each) => each.calls.includes(name)).map((each) => each.name);
+  return {
+    ...run('service'),
+    ...(Object.keys(databases).length > 0 && { databases, migration: { enabled: true, ...run('migrate') } }),
+    ...(log && { kafka: true }),
+    ...(tasks && { rabbitmq: true }),
+    ...(calls.length > 0 && { asks: calls, balances: true }),
+    callers: ['gateway', ...callers],
+    ...(system.partOf !== undefined && { podLabels: { 'tradewind.dev/routes': 'announced' } }),
+  };
+}
+
+/** The console and the two Jobs read from all servers. */
+function toolValues({ system }: Project): Record<string, Values> {
+  const management = { RABBITMQ_MANAGEMENT_URL: 'https://rabbitmq:15671' };
+  const toRabbitmq = { podSelector: { matchLabels: { 'app.kubernetes.io/name': 'rabbitmq' } } };
+  const reader = {
+    databases: Object.fromEntries(databasesOf(system).map(({ name }) => [databaseVariable(name), name])),
+    kafka: true,
+    rabbitmq: true,
+    scratch: true,
+    network: { egress: [{ to: [toRabbitmq], ports: [{ port: 15671, protocol: 'TCP' }] }] },
+  };
+  const issuer = { asks: ['gateway'], files: { 'identity.pem': { secret: 'identity', key: 'private.pem' } } };
+  const settings = { IDENTITY_KEY_FILE: '/etc/tradewind/identity.pem', ...TOKENS, ...management };
+  return {
+    console: {
+      args: ['platform/kubernetes/console/main.ts'],
+      users: { postgres: 'ledger', kafka: 'ledger', rabbitmq: 'ledger' },
+      ...reader,
+      ...issuer,
+      callers: ['gateway'],
+      showsTraces: true,
+      settings,
+    },
+    ledger: {
+      workload: 'CronJob',
+      args: ['platform/cli/main.ts', 'ledger', 'check'],
+      ...reader,
+      settings: { TOPOLOGY: 'environment', ...management },
+    },
+    operator: {
+      workload: 'CronJob',
+      args: ['platform/cli/main.ts', 'status'],
+      users: { postgres: 'ledger' },
+      ...reader,
+      ...issuer,
+      settings: { ...settings, TOPOLOGY: 'environment' },
+    },
+  };
+}

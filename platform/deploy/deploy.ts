@@ -1,0 +1,194 @@
+import path from 'node:path';
+import { kubectl, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
+import { packToolkit } from './generate.ts';
+import type { Project } from './project.ts';
+import {
+  checkNamespace,
+  ensureKindCluster,
+  ensureNamespace,
+  findOperators,
+  findUnreadyPods,
+  helm,
+  identifyCluster,
+  installStrimzi,
+  loadImages,
+  type Say,
+  type TargetCluster,
+} from './rollout/cluster.ts';
+import { readOwnValues, type ValueReader } from './rollout/own-values.ts';
+import { planRollout, type Pins, type RolloutPlan } from './rollout/plan.ts';
+import { ProgramFailed, runProgram } from './rollout/programs.ts';
+import { digestSources } from './rollout/sources.ts';
+import { TOOLKIT } from './toolkit.ts';
+import { workloadsOf, type Image } from './workloads.ts';
+
+const PROGRESS_EVERY_MS = 15_000;
+const BUILD_LINES_SHOWN = 30;
+
+export interface DeploySettings {
+  cluster: Cluster;
+  /** Files of values, above the project's own. */
+  values: string[];
+  /** Builds every image, and replaces every pod that runs one. */
+  all: boolean;
+  timeoutMs: number;
+  say: Say;
+}
+
+export interface Deployed {
+  context: string;
+  namespace: string;
+  release: string;
+  /** The images that were built. */
+  images: string[];
+  /** The workloads that got one of them. */
+  rolled: string[];
+}
+
+/** Helm has begun to change the release, and it did not become ready. */
+export class RolloutFailed extends Error {
+  override readonly name = 'RolloutFailed';
+}
+
+/**
+ * Brings a project's generated chart into a cluster, with new images for the workloads whose sources have changed.
+ * @throws RolloutFailed, or an Error in one line before the release has changed
+ */
+export async function deploy(project: Project, settings: DeploySettings): Promise<Deployed> {
+  const { say } = settings;
+  const files = valuesFilesOf(project, settings.values);
+  const valueAt = readOwnValues(files);
+  const cluster = await identifyCluster(settings.cluster);
+  const registry = registryOf(cluster, valueAt);
+  const chart = path.join(project.root, project.chart);
+  const values = files.flatMap((file) => ['--values', file]);
+  await Promise.all([checkValues(project, chart, values), packToolkit(project)]);
+  const defaults = await prepareCluster(project, { cluster, valueAt, say });
+  const tag = new Date().toISOString().replaceAll(/[-:]|\..*/g, '');
+  const plan = planRollout({
+    workloads: workloadsOf(project).filter(({ name }) => name !== 'tradewind-operator' || usesOperator(valueAt)),
+    digests: await digestSources(project),
+    released: settings.all ? {} : await readReleasedValues(project, cluster),
+    registry,
+    tag,
+  });
+  const images = await provideImages(project, plan, {
+    cluster,
+    nameOf: (image) => `${registry}${image.repository}:${tag}`,
+    say,
+  });
+  say(`Deploying the release ${project.release}; new images for: ${plan.rolled.join(', ') || 'nothing'}`);
+  // The user's values come last, so that a tag of theirs counts.
+  const upgrade = ['upgrade', '--install', project.release, chart, '--values', '-', ...values];
+  await rollOut(cluster, upgrade, { ...settings, input: JSON.stringify({ ...defaults, ...plan.pins }) });
+  return {
+    context: cluster.context,
+    namespace: cluster.namespace,
+    release: project.release,
+    images,
+    rolled: plan.rolled,
+  };
+}
+
+/** The project's own file of values, then these. */
+export function valuesFilesOf({ root, values }: Project, more: string[]): string[] {
+  return [...(values === false ? [] : [path.join(root, values)]), ...more.map((file) => path.resolve(file))];
+}
+
+function usesOperator(valueAt: ValueReader): boolean {
+  return valueAt('resilience', 'enabled') === true;
+}
+
+function registryOf({ kind, context }: TargetCluster, valueAt: ValueReader): string {
+  const registry = valueAt('global', 'image', 'registry');
+  if (typeof registry === 'string' && registry !== '') return registry;
+  if (kind !== undefined) return '';
+  throw new Error(`${context} pulls its images from a registry: name it in your values, as global.image.registry`);
+}
+
+/** A mistake in the values shows before an image is built. */
+async function checkValues({ release }: Project, chart: string, values: string[]): Promise<void> {
+  await runProgram('helm', ['dependency', 'update', '--skip-refresh', chart]);
+  await runProgram('helm', ['template', release, chart, '--kube-version', '1.34.0', ...values]);
+}
+
+/** @returns the values that follow from what the cluster has. */
+async function prepareCluster(
+  project: Project,
+  { cluster, valueAt, say }: { cluster: TargetCluster; valueAt: ValueReader; say: Say },
+): Promise<object> {
+  if (cluster.kind !== undefined && project.system.partOf === undefined)
+    await ensureKindCluster(project, cluster.kind, say);
+  await checkNamespace(project, cluster);
+  const { strimzi, prometheus } = await findOperators(cluster);
+  if (!strimzi && valueAt('kafka', 'enabled') !== false) await installStrimzi(cluster, say);
+  await ensureNamespace(cluster);
+  // Helm installs a CRD with a new release only, and never upgrades it.
+  const crds = path.join(TOOLKIT, 'charts/operator/crds');
+  if (usesOperator(valueAt))
+    await kubectl(cluster, ['apply', '--server-side', '--force-conflicts', '--filename', crds]);
+  if (prometheus) return {};
+  say('The cluster has no Prometheus operator, so monitors, alerts and dashboards are left out');
+  return { global: { monitoring: { enabled: false } } };
+}
+
+async function readReleasedValues({ release }: Project, cluster: TargetCluster): Promise<Pins> {
+  try {
+    return (JSON.parse(await helm(cluster, ['get', 'values', release, '--output', 'json'])) as Pins | null) ?? {};
+  } catch (error) {
+    if (error instanceof ProgramFailed && error.output.includes('release: not found')) return {};
+    throw error;
+  }
+}
+
+/** Builds the images of a plan, and brings them to where the cluster finds them. @returns their names. */
+async function provideImages(
+  { root }: Project,
+  { builds, pins }: RolloutPlan,
+  { cluster, nameOf, say }: { cluster: TargetCluster; nameOf(image: Image): string; say: Say },
+): Promise<string[]> {
+  const buildArgs = 'tradewind-operator' in pins ? [] : ['--build-arg', 'OPERATOR_PACKAGES='];
+  for (const image of builds) {
+    say(`Building ${nameOf(image)}`);
+    const args = [
+      'build',
+      '--progress',
+      'plain',
+      '--tag',
+      nameOf(image),
+      '--file',
+      image.dockerfile,
+      ...buildArgs,
+      '.',
+    ];
+    await runProgram('docker', args, { cwd: root, env: { DOCKER_BUILDKIT: '1' } }).catch((error: ProgramFailed) => {
+      if (error.output) say(error.output.trimEnd().split('\n').slice(-BUILD_LINES_SHOWN).join('\n'));
+      throw error;
+    });
+  }
+  const images = builds.map(nameOf);
+  if (images.length === 0) return images;
+  say(cluster.kind === undefined ? 'Pushing' : `Loading into the nodes of ${cluster.kind}`);
+  if (cluster.kind !== undefined) await loadImages(cluster.kind, images);
+  else for (const image of images) await runProgram('docker', ['push', image]);
+  return images;
+}
+
+async function rollOut(
+  cluster: TargetCluster,
+  upgrade: string[],
+  { input, timeoutMs, say }: Pick<DeploySettings, 'timeoutMs' | 'say'> & { input: string },
+): Promise<void> {
+  const progress = setInterval(() => {
+    void findUnreadyPods(cluster).then((pods) => pods.length > 0 && say(`  waiting for ${pods.join(', ')}`));
+  }, PROGRESS_EVERY_MS);
+  try {
+    await helm(cluster, [...upgrade, '--wait', '--wait-for-jobs', '--timeout', `${timeoutMs}ms`], { input });
+  } catch (cause) {
+    const pods = await findUnreadyPods(cluster);
+    const hint = pods.length > 0 ? `; not ready: ${pods.join(', ')}; \`kubectl logs\` says why` : '';
+    throw new RolloutFailed(`${(cause as Error).message}${hint}`, { cause });
+  } finally {
+    clearInterval(progress);
+  }
+}

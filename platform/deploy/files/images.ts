@@ -1,0 +1,54 @@
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { pathInProject, type Project } from '../project.ts';
+import { fillIn, readTemplate, readToolkitJson } from '../toolkit.ts';
+import { IMAGE_FOLDER, serves, workloadsOf } from '../workloads.ts';
+import type { GeneratedFile } from './decide.ts';
+
+/** Tradewind itself, for the image. */
+export const TOOLKIT_ARCHIVE = `${IMAGE_FOLDER}/tradewind.tgz`;
+
+/** The Dockerfile of all workloads with what belongs to it, or that of each service. */
+export function imageFiles(project: Project): GeneratedFile[] {
+  const { imagePerService, root, descriptions } = project;
+  if (!imagePerService) return sharedImageFiles(project);
+  const template = readFileSync(path.join(root, imagePerService.template), 'utf8');
+  return workloadsOf(project)
+    .filter(serves)
+    .map(({ name, image }) => ({
+      path: image.dockerfile,
+      edits: 'kept',
+      text: fillIn(template, { name, description: descriptions[name] ?? name }),
+    }));
+}
+
+function sharedImageFiles(project: Project): GeneratedFile[] {
+  const { release, system, chart, manifest } = project;
+  const systemFile = pathInProject(project, system.file);
+  if (!/^[\w./-]+$/.test(systemFile))
+    throw new Error(`a Dockerfile cannot name ${systemFile}: use letters, digits, dots and hyphens in its path`);
+  const texts = { name: release, folder: IMAGE_FOLDER, systemFile, operatorPackages: operatorPackages(project) };
+  const ignored = ['**/node_modules', '**/.*', '!.npmrc', '**/*.test.*', '**/*.md', '**/*.log', '*.tgz', IMAGE_FOLDER];
+  const lines = (all: string[]) => `${all.join('\n')}\n`;
+  const inFolder = (file: string) => path.posix.relative(IMAGE_FOLDER, file);
+  return [
+    { path: `${IMAGE_FOLDER}/Dockerfile`, edits: 'kept', text: readTemplate('Dockerfile.template', texts) },
+    {
+      path: `${IMAGE_FOLDER}/Dockerfile.dockerignore`,
+      edits: 'kept',
+      text: lines([...ignored, 'skaffold.yaml', 'kind-config.yaml', `!${TOOLKIT_ARCHIVE}`, `!${manifest}`]),
+    },
+    {
+      path: `${IMAGE_FOLDER}/.gitignore`,
+      edits: 'kept',
+      text: lines([TOOLKIT_ARCHIVE, `${chart}/charts`, `${chart}/Chart.lock`].map(inFolder)),
+    },
+  ];
+}
+
+/** Only the operator needs the client of Kubernetes, which is too large for everybody who installs Tradewind. */
+function operatorPackages({ system }: Project): string {
+  const name = '@kubernetes/client-node';
+  const { dependencies } = readToolkitJson<{ dependencies: Record<string, string> }>('operator/package.json');
+  return system.partOf === undefined ? `${name}@${dependencies[name]}` : '';
+}

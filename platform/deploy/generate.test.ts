@@ -1,0 +1,99 @@
+import { execFileSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { expect, test } from '@jest/globals';
+import type { System } from '@tradewind/declaration/system.ts';
+import { contract } from '@tradewind/messages/contract.ts';
+import { KUBERNETES, parseManifests } from '../../charts/test/helm.ts';
+import { findManifest, podOf, type Manifest } from '../../charts/test/manifest.ts';
+import { describeWith } from '../../test/describe-with.ts';
+import { sampleSystem } from '../../test/sample-system.ts';
+import { checkNames } from './chart/names.ts';
+import { composeVariables } from './compose.ts';
+import { useProjectFolder } from './contract/sample-project.ts';
+import { generate } from './generate.ts';
+
+const folder = useProjectFolder();
+const [one, two] = [sampleSystem('rooms'), sampleSystem('rooms', 'user')];
+const edit = (file: string) => folder.write(file, `${folder.read(file)}# mine\n`);
+
+test("a new service reaches the generated files, and the user's values and edits stay", () => {
+  generate(folder.projectOf(one));
+  ['deploy/values.yaml', 'deploy/Dockerfile', 'skaffold.yaml'].forEach(edit);
+  const { written, outdated } = generate(folder.projectOf(two));
+  expect(written).toEqual(expect.arrayContaining(['deploy/chart/values.yaml', 'deploy/chart/files/access.json']));
+  expect(outdated).toEqual(['skaffold.yaml']);
+  for (const file of ['deploy/values.yaml', 'deploy/Dockerfile', 'skaffold.yaml'])
+    expect(folder.read(file)).toContain('# mine');
+  expect(generate(folder.projectOf(two), { check: true }).written).toEqual([]);
+});
+
+test('a check names stale files, and writes none', () => {
+  expect(generate(folder.projectOf(one), { check: true }).written).toContain('deploy/Dockerfile');
+  expect(existsSync(folder.at('deploy'))).toBe(false);
+});
+
+test('an edit of the chart that is in the way of a change stops everything', () => {
+  generate(folder.projectOf(one));
+  edit('deploy/chart/values.yaml');
+  expect(() => generate(folder.projectOf(two))).toThrow('deploy/chart/values.yaml must follow the system');
+  expect(folder.read('deploy/chart/Chart.yaml')).not.toContain('alias: user');
+});
+
+test('a service cannot have a name that the chart needs', () => {
+  expect(() => checkNames(sampleSystem('alerts'))).toThrow('the chart needs the name alerts');
+});
+
+test('compose takes listeners and partitions from the values', () => {
+  folder.write('deploy/values.yaml', 'kafka: { partitions: 12 }\nlisteners: { audit: { topics: [a, b], port: 1 } }');
+  expect(composeVariables(folder.projectOf(one), [])).toEqual({
+    PROJECT: 'sample',
+    LISTENERS: 'audit=a,b',
+    KAFKA_PARTITIONS: '12',
+  });
+});
+
+describeWith('helm', () => {
+  function render(system: System, ...profiles: string[]): Manifest[] {
+    generate(folder.projectOf(system));
+    const chart = folder.at('deploy/chart');
+    const helm = (...args: string[]) => execFileSync('helm', args, { encoding: 'utf8', stdio: 'pipe' });
+    helm('dependency', 'update', '--skip-refresh', chart);
+    const values = ['deploy/values.yaml', ...profiles.map((name) => `deploy/chart/values-${name}.yaml`)];
+    return parseManifests(
+      helm('template', 'sample', chart, ...KUBERNETES, ...values.flatMap((file) => ['--values', folder.at(file)])),
+    );
+  }
+  const namesOf = (manifests: Manifest[], kind: string) =>
+    manifests.flatMap((each) => (each.kind === kind ? [each.metadata.name] : [])).sort();
+
+  test("a system's chart has its databases, topics, users, monitors and dashboards, and nothing of the shop", () => {
+    const manifests = render(two, 'production', 'scaling');
+    expect(namesOf(manifests, 'KafkaTopic')).toEqual(['tradewind.rooms', 'tradewind.user']);
+    expect(namesOf(manifests, 'KafkaUser')).toEqual(['ledger', 'operator', 'rooms', 'user']);
+    expect(namesOf(manifests, 'ServiceMonitor')).toEqual(expect.arrayContaining(['gateway', 'rooms', 'user']));
+    expect(namesOf(manifests, 'ConfigMap')).toContain('dashboard-brokers');
+    expect(findManifest(manifests, 'ConfigMap', 'postgres').data?.['databases.sql']).toContain(
+      'create database "user" owner "user"',
+    );
+    expect(podOf(findManifest(manifests, 'Deployment', 'rooms'))?.spec.containers).toMatchObject([
+      { image: 'sample:dev', args: ['platform/deploy/pod/main.ts', 'service', 'rooms/service.ts', 'rooms'] },
+    ]);
+    expect(JSON.stringify(manifests.filter(({ kind }) => kind !== 'Secret'))).not.toMatch(
+      /orders|order-history|customers|settlement/i,
+    );
+  });
+
+  test("a part of another system brings no server, and opens its own ways to that system's pods", () => {
+    const manifests = render({ ...one, partOf: 'hotel', external: [contract('bookings')] });
+    expect(namesOf(manifests, 'Deployment')).toEqual(['rooms']);
+    expect([...namesOf(manifests, 'StatefulSet'), ...namesOf(manifests, 'Kafka')]).toEqual([]);
+    expect(namesOf(manifests, 'KafkaUser')).toEqual(['rooms']);
+    expect(namesOf(manifests, 'Job')).toEqual(['rooms-migration', expect.stringMatching(/^sample-accounts-/)]);
+    expect(namesOf(manifests, 'NetworkPolicy').filter((name) => name.endsWith('-for-sample'))).toEqual(
+      ['gateway', 'kafka', 'postgres', 'rabbitmq'].map((name) => `${name}-for-sample`),
+    );
+    expect(podOf(findManifest(manifests, 'Deployment', 'rooms'))?.metadata?.labels).toMatchObject({
+      'tradewind.dev/routes': 'announced',
+    });
+  });
+});

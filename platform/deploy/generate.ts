@@ -1,0 +1,90 @@
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { topicOf } from '@tradewind/messages/names.ts';
+import { chartFiles } from './chart/chart.ts';
+import { decideFile, type GeneratedFile } from './files/decide.ts';
+import { imageFiles, TOOLKIT_ARCHIVE } from './files/images.ts';
+import { skaffoldFile } from './files/skaffold.ts';
+import type { Project } from './project.ts';
+import { runProgram } from './rollout/programs.ts';
+import { readTemplate, toJsonFile, TOOLKIT } from './toolkit.ts';
+
+export const KIND_CONFIG = 'kind-config.yaml';
+
+export interface GenerateOptions {
+  /** Writes nothing. */
+  check?: boolean | undefined;
+  /** Drops the edits of generated files. The user's own values stay. */
+  force?: boolean | undefined;
+}
+
+/** Paths from the project's root. */
+export interface Generated {
+  /** With `check`: what would be written. */
+  written: string[];
+  /** Files that were left alone since the user has edited them, and that would now be generated differently. */
+  outdated: string[];
+}
+
+/** Writes all that a cluster needs of a system. @throws Error in one line, before it has written anything */
+export function generate(project: Project, { check = false, force = false }: GenerateOptions = {}): Generated {
+  const decided = filesOf(project).map((file) => {
+    const target = path.join(project.root, file.path);
+    const present = existsSync(target) ? readFileSync(target, 'utf8') : undefined;
+    return { ...file, target, decision: decideFile(file, present, force) };
+  });
+  const outdated = decided.filter(({ decision }) => decision.action === 'outdated');
+  const blocking = outdated.find(({ edits }) => edits === 'in-the-way');
+  if (blocking)
+    throw new Error(
+      `${blocking.path} must follow the system, but was edited: move your changes into a file of values, then run \`tradewind generate --force\``,
+    );
+  const written = decided.flatMap(({ decision, ...file }) =>
+    decision.action === 'write' ? [{ ...file, ...decision }] : [],
+  );
+  for (const { target, content } of check ? [] : written) {
+    mkdirSync(path.dirname(target), { recursive: true });
+    writeFileSync(target, content);
+  }
+  return { written: written.map((file) => file.path), outdated: outdated.map((file) => file.path) };
+}
+
+function filesOf(project: Project): GeneratedFile[] {
+  const { system, declared, manifest, values } = project;
+  const service = system.services[0]?.name ?? '';
+  const own = readTemplate('values.yaml', { service, topic: topicOf(service) });
+  const files: (GeneratedFile | false)[] = [
+    ...chartFiles(project),
+    ...imageFiles(project),
+    { path: manifest, edits: 'lost', text: toJsonFile(declared) },
+    { path: 'skaffold.yaml', edits: 'kept', text: skaffoldFile(project) },
+    system.partOf === undefined && { path: KIND_CONFIG, edits: 'kept', text: readTemplate(KIND_CONFIG) },
+    values !== false && { path: values, edits: 'expected', text: own },
+  ];
+  return files.filter((file) => file !== false);
+}
+
+/**
+ * Packs the Tradewind that runs for the project's image. The tarball or the repository that it was installed from is
+ * out of a build's reach.
+ */
+export async function packToolkit({ root, imagePerService }: Project): Promise<void> {
+  if (imagePerService) return;
+  const folder = mkdtempSync(path.join(tmpdir(), 'tradewind-pack-'));
+  try {
+    await runProgram('npm', ['pack', TOOLKIT, '--ignore-scripts', '--loglevel=error'], { cwd: folder });
+    copyFileSync(path.join(folder, readdirSync(folder)[0] ?? ''), path.join(root, TOOLKIT_ARCHIVE));
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}

@@ -1,0 +1,70 @@
+import { z } from 'zod';
+
+const relativePath = z.string().min(1);
+const pattern = relativePath.includes('{{name}}');
+
+/** The default export of `deploy.config.ts`, beside the file of a system. Paths but `root` start at `root`. */
+export const deployOptions = z.strictObject({
+  /** The folder that images are built from, relative to the system's folder. Default: the nearest with a package.json. */
+  root: relativePath.optional(),
+  /** The name of the Helm release. Default: the system's name. */
+  release: z
+    .string()
+    .regex(/^[a-z][a-z0-9-]{0,29}$/)
+    .optional(),
+  chart: relativePath.default('deploy/chart'),
+  manifest: relativePath.default('deploy/manifest.json'),
+  /** The file of your own values; `false` for none. */
+  values: z.union([relativePath, z.literal(false)]).default('deploy/values.yaml'),
+  /** The files and folders that images are made of. */
+  sources: z.array(relativePath).default(['.']),
+  /** Folders among them that only the console, the Jobs and the operator need. */
+  toolSources: z.array(relativePath).default([]),
+  /** A line about each service, for the chart's values and the labels of images. Generated files list services in this order. */
+  descriptions: z.record(z.string(), z.string().regex(/^[^\n"]*$/)).default({}),
+  /** Further defaults of the chart, by service. */
+  defaults: z.record(z.string(), z.record(z.string(), z.unknown())).default({}),
+  /** An image of each service and of the gateway, from a template of your own, in the place of one image for all. */
+  imagePerService: z
+    .strictObject({
+      /** A Dockerfile with `{{name}}` and `{{description}}`. */
+      template: relativePath,
+      dockerfile: pattern,
+      repository: pattern,
+      /** The image of the console, the Jobs and the operator. */
+      tools: z.strictObject({ dockerfile: relativePath, repository: z.string() }),
+    })
+    .optional(),
+  /** Changes skaffold's configuration before it is written. */
+  skaffold: z.custom<(config: SkaffoldConfig) => object>((value) => typeof value === 'function').optional(),
+});
+
+export type DeployOptions = z.input<typeof deployOptions>;
+
+export interface SkaffoldArtifact {
+  image: string;
+  docker: { dockerfile: string };
+}
+
+export interface SkaffoldProfile {
+  name: string;
+  build: { artifacts: SkaffoldArtifact[] };
+  patches: object[];
+}
+
+/** What `tradewind generate` makes of skaffold's configuration. */
+export interface SkaffoldConfig {
+  apiVersion: string;
+  kind: 'Config';
+  metadata: { name: string };
+  build: { tagPolicy: object; local: object; artifacts: SkaffoldArtifact[] };
+  deploy: {
+    kubeContext: string;
+    statusCheckDeadlineSeconds: number;
+    helm: { flags: object; releases: object[] };
+  };
+  portForward: object[];
+  resourceSelector: object;
+  /** One for each service and the gateway, which deploys no other. */
+  profiles: SkaffoldProfile[];
+}

@@ -1,0 +1,6 @@
+import { loadSystem } from '@tradewind/declaration/system/load.ts';
+import { runConsole } from '@tradewind/kubernetes/console/run.ts';
+import { loadOrExit } from './load.ts';
+
+// The console's pod, of the system that the image was built for.
+await runConsole(await loadOrExit('console', () => loadSystem(process.env.TRADEWIND_SYSTEM ?? '')), process.env);

@@ -1,0 +1,22 @@
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import type { Manifest } from '@tradewind/declaration/manifest.ts';
+import { PROJECT_FOLDER, loadOrExit } from './load.ts';
+
+// A pod of a system's image: `main.ts gateway MANIFEST`, or `main.ts service|migrate FILE NAME`. It loads no more than it runs.
+const [, , verb, given = '', name = ''] = process.argv;
+const file = path.resolve(PROJECT_FOLDER, given);
+process.chdir(PROJECT_FOLDER);
+
+if (verb === 'gateway') {
+  const { runGateway } = await import('@tradewind/gateway/run.ts');
+  await runGateway(JSON.parse(readFileSync(file, 'utf8')) as Manifest, process.env);
+} else {
+  const { loadNamedService } = await import('@tradewind/declaration/system/load.ts');
+  const declared = await loadOrExit(name, () => loadNamedService(file, name));
+  const run =
+    verb === 'migrate'
+      ? (await import('@tradewind/service-runner/migrate.ts')).runMigration
+      : (await import('@tradewind/service-runner/run-declared.ts')).runDeclared;
+  await run(declared, process.env);
+}

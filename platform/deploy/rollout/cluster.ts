@@ -1,0 +1,97 @@
+import path from 'node:path';
+import { kubectl, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
+import { KIND_CONFIG } from '../generate.ts';
+import type { Project } from '../project.ts';
+import { runProgram, type ProgramOptions } from './programs.ts';
+
+const STRIMZI = ['oci://quay.io/strimzi-helm/strimzi-kafka-operator', '--version', '1.2.0'];
+/** Strimzi serves every namespace, and leaves NetworkPolicies to the chart: its own would open Kafka to all pods. */
+const STRIMZI_VALUES = ['--set', 'watchAnyNamespace=true,generateNetworkPolicy=false'];
+
+/** A cluster, with its name for kind if it is one of those. */
+export interface TargetCluster extends Cluster {
+  context: string;
+  kind: string | undefined;
+}
+
+export type Say = (line: string) => void;
+
+export async function identifyCluster(cluster: Cluster): Promise<TargetCluster> {
+  const context = cluster.context ?? (await kubectl(cluster, ['config', 'current-context']));
+  return { ...cluster, context, kind: /^kind-(.+)$/.exec(context)?.[1] };
+}
+
+export function helm({ context, namespace }: TargetCluster, args: string[], options?: ProgramOptions): Promise<string> {
+  return runProgram('helm', ['--kube-context', context, '--namespace', namespace, ...args], options);
+}
+
+/** Makes a cluster of kind's, unless it is there. */
+export async function ensureKindCluster({ root }: Project, name: string, say: Say): Promise<void> {
+  if ((await runProgram('kind', ['get', 'clusters'])).split('\n').includes(name)) return;
+  say(`Making the kind cluster ${name}`);
+  await runProgram('kind', ['create', 'cluster', '--name', name, '--config', path.join(root, KIND_CONFIG)]);
+}
+
+/** Which of the operators that the chart can use a cluster has. */
+export async function findOperators(cluster: Cluster): Promise<{ strimzi: boolean; prometheus: boolean }> {
+  const versions = (await kubectl(cluster, ['api-versions'])).split('\n');
+  return {
+    strimzi: versions.includes('kafka.strimzi.io/v1'),
+    prometheus: versions.includes('monitoring.coreos.com/v1'),
+  };
+}
+
+/** Only a cluster of kind's gets it: another is not ours to change. @throws Error in one line */
+export async function installStrimzi(cluster: TargetCluster, say: Say): Promise<void> {
+  if (cluster.kind === undefined)
+    throw new Error(
+      `${cluster.context} has no Strimzi with the API kafka.strimzi.io/v1: install it, or set kafka.enabled to false and name your own Kafka`,
+    );
+  say("Installing Strimzi's operator");
+  const install = ['upgrade', '--install', 'strimzi-cluster-operator', ...STRIMZI, ...STRIMZI_VALUES];
+  await helm({ ...cluster, namespace: 'strimzi' }, [...install, '--create-namespace', '--wait', '--timeout', '10m']);
+}
+
+/** A namespace has one system with servers and a gateway, and any number of its parts. @throws Error in one line */
+export async function checkNamespace({ system, release }: Project, cluster: TargetCluster): Promise<void> {
+  const label = 'jsonpath={.metadata.labels.app\\.kubernetes\\.io/instance}';
+  const owner = await kubectl(cluster, ['get', 'service', 'gateway', '--ignore-not-found', '--output', label]);
+  const place = `the namespace ${cluster.namespace} of ${cluster.context}`;
+  if (system.partOf === undefined && owner !== '' && owner !== release)
+    throw new Error(
+      `${place} has the release ${owner}: choose another with --namespace, or declare ${system.name} as partOf it`,
+    );
+  if (system.partOf !== undefined && owner === '')
+    throw new Error(
+      `${system.name} is part of ${system.partOf}, which is not in ${place}: deploy that first, or name its --namespace`,
+    );
+}
+
+/** A new namespace admits restricted pods only. */
+export async function ensureNamespace(cluster: Cluster): Promise<void> {
+  const { namespace: name } = cluster;
+  if (await kubectl(cluster, ['get', 'namespace', name, '--ignore-not-found', '--output', 'name'])) return;
+  const labels = {
+    'pod-security.kubernetes.io/enforce': 'restricted',
+    'pod-security.kubernetes.io/warn': 'restricted',
+  };
+  const manifest = { apiVersion: 'v1', kind: 'Namespace', metadata: { name, labels } };
+  await kubectl(cluster, ['create', '--filename', '-'], JSON.stringify(manifest));
+}
+
+/** Gives images to the nodes that run pods. */
+export async function loadImages(name: string, images: string[]): Promise<void> {
+  const nodes = (await runProgram('kind', ['get', 'nodes', '--name', name])).split('\n');
+  const workers = nodes.filter((node) => node.includes('-worker'));
+  const only = workers.length > 0 ? ['--nodes', workers.join(',')] : [];
+  await runProgram('kind', ['load', 'docker-image', '--name', name, ...only, ...images]);
+}
+
+/** The pods of a namespace that are not ready, each with its status. */
+export async function findUnreadyPods(cluster: Cluster): Promise<string[]> {
+  const table = await kubectl(cluster, ['get', 'pods', '--no-headers']).catch(() => '');
+  const pods = table.split('\n').map((row) => row.split(/\s+/));
+  return pods
+    .filter(([name, ready = '', status]) => name && !/^(\d+)\/\1$/.test(ready) && status !== 'Completed')
+    .map(([name, , status]) => `${name} (${status})`);
+}

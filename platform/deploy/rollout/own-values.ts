@@ -1,0 +1,22 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { parse } from 'yaml';
+
+/** The value at a path, such as `global.image.registry`, in the last of these files that has it. */
+export type ValueReader = (...path: string[]) => unknown;
+
+/** @throws Error in one line, for a file that is missing or no YAML */
+export function readOwnValues(files: string[]): ValueReader {
+  const documents = files.map(readValues).reverse();
+  const valueAt = (document: unknown, path: string[]) =>
+    path.reduce((value, key) => (value as Record<string, unknown> | null | undefined)?.[key], document);
+  return (...path) => documents.map((document) => valueAt(document, path)).find((value) => value !== undefined);
+}
+
+function readValues(file: string): unknown {
+  if (!existsSync(file)) throw new Error(`there is no file of values ${file}`);
+  try {
+    return parse(readFileSync(file, 'utf8'), { merge: true });
+  } catch (cause) {
+    throw new Error(`${file} is no YAML: ${(cause as Error).message}`, { cause });
+  }
+}

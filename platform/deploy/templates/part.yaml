@@ -1,0 +1,16 @@
+postgres:
+  # -- Whether a Job makes the roles and databases of this release on the system's PostgreSQL. If not, `SERVICE.credentials.postgres` names the Secrets to connect with.
+  enabled: true
+
+rabbitmq:
+  # -- Whether a Job makes the users of this release on the system's RabbitMQ. If not, `SERVICE.credentials.rabbitmq` names the Secrets to connect with.
+  enabled: true
+
+kafka:
+  # -- Whether Strimzi makes the topics and users of this release on the system's Kafka. If not, `SERVICE.credentials.kafka` names the Secrets to connect with.
+  enabled: true
+  # -- Partitions of each topic of this release (docs/partitions.md). Topics that are there keep theirs: choose it before the first installation.
+  partitions: 4
+  # -- Whether its topics, and its users with their passwords, stay when the release is uninstalled.
+  keep: true
+

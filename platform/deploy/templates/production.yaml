@@ -1,0 +1,39 @@
+postgres:
+  # With the patch version, so that all nodes run the same one.
+  image: postgres:17.11
+  storage: { size: 100Gi }
+  sharedBuffers: 1GB
+  maxConnections: 500
+  resources:
+    requests: { cpu: "2", memory: 3Gi }
+    limits: { memory: 4Gi }
+
+rabbitmq:
+  image: rabbitmq:4.2.9-management
+  replicas: 3
+  storage: { size: 20Gi }
+  memoryHighWatermark: 1GiB
+  schedulers: 0
+  resources:
+    requests: { cpu: 500m, memory: 1536Mi }
+    limits: { memory: 2Gi }
+
+kafka:
+  brokers: 3
+  replication: 3
+  minInSyncReplicas: 2
+  # One pod reads a partition, and the number is fixed by the first installation. Take at least the most pods that a service will ever have, and
+  # a number with many divisors, such as 12 or 24 (docs/partitions.md).
+  partitions: 4
+  storage: { size: 200Gi }
+  heap: 2g
+  # Kafka's own defaults, also on top of values-failures.yaml.
+  config: { num.network.threads: null, num.io.threads: null, metadata.max.idle.interval.ms: null }
+  resources:
+    requests: { cpu: "1", memory: 4Gi }
+    limits: { memory: 6Gi }
+  networkPolicyPeers: true
+
+global:
+  # Over zones as far as there are several: other rules for all pods, and for each server and service, are in charts/service.
+  topologySpreadConstraints: [{ topologyKey: topology.kubernetes.io/zone, maxSkew: 1, whenUnsatisfiable: ScheduleAnyway }]

@@ -1,0 +1,166 @@
+resilience:
+  # -- Whether an operator looks after services: their number of pods, and pods that do not answer (docs/operator.md).
+  enabled: false
+  # -- Which services, by name: each has the `spec` of a ResilientService but for `deployment`, and with signals itself the value `replicas: null`.
+  services: {}
+
+# -- The operator's own pods: values of charts/operator.
+# @default -- its user on Kafka and RabbitMQ
+tradewind-operator:
+{{operatorImage}}  kafka: { username: ledger }
+  rabbitmq: { secret: ledger-credentials }
+
+postgres:
+  # -- Whether the chart runs PostgreSQL. If not, `global.postgres` names a server of yours, and `SERVICE.credentials.postgres` the Secrets to connect with.
+  enabled: true
+  # -- The official Debian image, or one with the same programs and user (999).
+  image: postgres:17
+  # -- Storage; without a class, the cluster's default.
+  storage: { size: 2Gi, className: "" }
+  # -- Memory of the server; about 230 MB while the services are idle.
+  resources:
+    requests: { cpu: 250m, memory: 256Mi }
+    limits: { memory: 768Mi }
+  # -- Part of the memory for shared buffers.
+  sharedBuffers: 96MB
+  # -- Connections; each pod of a service opens up to a dozen.
+  maxConnections: 250
+  # -- Whether an exporter in its pod has the server's own metrics, and Prometheus scrapes them. The dashboards need none of them.
+  metrics: false
+  # -- Image of that exporter.
+  exporterImage: prometheuscommunity/postgres-exporter:v0.17.1
+  # -- Labels of the nodes that its pod may run on. This, `tolerations`, `affinity` and `priorityClassName` are those of `global` by default.
+  nodeSelector: {}
+  tolerations: []
+  affinity: {}
+  priorityClassName: ""
+
+rabbitmq:
+  # -- Whether the chart runs RabbitMQ. If not, `global.rabbitmq` names a server of yours, and `SERVICE.credentials.rabbitmq` the Secrets to connect with.
+  enabled: true
+  # -- The official image, or one that takes the same variables.
+  image: rabbitmq:4.2-management
+  # -- One node or three. Three are one cluster, with every queue on each of them.
+  replicas: 1
+  # -- Storage; without a class, the cluster's default.
+  storage: { size: 1Gi, className: "" }
+  # -- Resources of each node.
+  resources:
+    requests: { cpu: 100m, memory: 256Mi }
+    limits: { memory: 640Mi }
+  # -- Memory above which RabbitMQ blocks publishers.
+  memoryHighWatermark: 384MiB
+  # -- Erlang schedulers in each pod; each uses one core at most. 0: one for each core. Fewer cost less at a low load.
+  schedulers: 0
+  # -- Labels of the nodes that its pods may run on. This, `tolerations`, `affinity`, `priorityClassName` and `topologySpreadConstraints` are those of
+  # `global` by default.
+  nodeSelector: {}
+  tolerations: []
+  affinity: {}
+  priorityClassName: ""
+  topologySpreadConstraints: []
+
+kafka:
+  # -- Whether the chart creates a Kafka cluster, which needs Strimzi's operator. If not, `global.kafka` names a cluster of yours with topics and users, and
+  # `SERVICE.credentials.kafka` the Secrets to connect with.
+  enabled: true
+  # -- Version of Kafka; Strimzi's operator must support it.
+  version: 4.3.1
+  # -- Number of nodes, one or three; each is broker and controller.
+  brokers: 1
+  # -- Storage; without a class, the cluster's default.
+  storage: { size: 2Gi, className: "" }
+  # -- Resources of each broker.
+  resources:
+    requests: { cpu: 100m, memory: 512Mi }
+    limits: { memory: 768Mi }
+  # -- Java heap of each broker.
+  heap: 320m
+  # -- Further settings of the brokers, such as `{ num.io.threads: 4 }`. Those that the chart makes itself are refused (for copies, use `replication` and `minInSyncReplicas`), and listeners are Strimzi's. `null` removes a setting.
+  config: {}
+  # -- Labels of the nodes that its pods may run on. This, `tolerations`, `affinity`, `priorityClassName` and `topologySpreadConstraints` are those of
+  # `global` by default.
+  nodeSelector: {}
+  tolerations: []
+  affinity: {}
+  priorityClassName: ""
+  topologySpreadConstraints: []
+  entityOperator:
+    # -- Of each of its two containers, which look after topics and users. Both are Java: without a share of the processor they take minutes to start.
+    resources:
+      requests: { cpu: 100m, memory: 224Mi }
+      limits: { memory: 384Mi }
+  # -- Partitions of each topic: the most pods of one service that can share its reading (docs/partitions.md). Topics that are there keep theirs: choose
+  # it before the first installation.
+  partitions: 4
+  # -- Copies of each record. Topics that are there keep theirs: choose it before the first installation.
+  replication: 1
+  # -- Copies that must exist before a record counts as written.
+  minInSyncReplicas: 1
+  # -- Namespace of Strimzi's operator, which reaches the brokers.
+  operatorNamespace: strimzi
+  # -- Whether Kafka, its topics and its users with their passwords stay when the release is uninstalled, as the volumes of the other servers do.
+  keep: true
+  # -- Whether the listener names its clients. Otherwise Strimzi's operator opens it to every pod in the cluster, despite this chart's own policy,
+  # unless it is told to make no policies (its `generateNetworkPolicy: false`), as `make addons` does.
+  networkPolicyPeers: false
+  # -- Whether brokers have metrics of their own, by Strimzi's reporter, and Prometheus scrapes them. The dashboards need none of them.
+  metrics: false
+
+# It runs if `global.traces.enabled` is set without an endpoint of yours: services then send their traces here, and it sends those that are worth it to the
+# console.
+collector:
+  # -- The collector's contrib distribution, or another with the same components.
+  image: otel/opentelemetry-collector-contrib:0.155.0
+  # -- Share of the traces that are kept, in percent. Kept in any case: those with an error, slow ones, and those that a client asked for, as the console does
+  # for each request that is made there.
+  sharePercent: 5
+  # -- What takes longer is slow.
+  slowMs: 2000
+  # -- How long after its first span a trace is judged. Until then it waits in memory, and the console does not have it.
+  decisionSeconds: 10
+  # -- Further destinations, as the collector has exporters: `otlp_http/tempo: { endpoint: http://tempo.monitoring:4318 }`. Let it reach them by
+  # `network.egress`.
+  exporters: {}
+  # -- Environment variables, as a container has them in Kubernetes, such as a key out of a Secret for `${env:KEY}` in `exporters`.
+  env: []
+  network:
+    # -- Further rules of its NetworkPolicy, as Kubernetes has them.
+    ingress: []
+    # -- Further rules of its NetworkPolicy, as Kubernetes has them.
+    egress: []
+  # -- Its resources. Above 80 % of its memory it refuses spans, which are then lost.
+  resources:
+    requests: { cpu: 50m, memory: 128Mi }
+    limits: { memory: 512Mi }
+  # -- Labels of the nodes that its pod may run on. This, `tolerations`, `affinity` and `priorityClassName` are those of `global` by default.
+  nodeSelector: {}
+  tolerations: []
+  affinity: {}
+  priorityClassName: ""
+
+certificates:
+  # -- Days that the certificates of servers last.
+  serverDays: 825
+  # -- An upgrade replaces certificates that are older than this many days.
+  renewAfterDays: 365
+
+alerts:
+  # -- Whether there is a PrometheusRule, where `global.monitoring.enabled` is too.
+  enabled: true
+  # -- Where docs/alerts.md can be read, such as `https://git.example.org/shop/blob/main/docs/alerts.md`: the `runbook_url` of each alert leads to its section.
+  runbooks: docs/alerts.md
+  # -- So many requests or other events must have failed before anybody is told: a few at night are no reason.
+  minimumFailures: 10
+  # What clients may expect within 30 days. Alerts tell when failures use up what the objective leaves for them too fast.
+  objectives:
+{{objectives}}
+
+dashboards:
+  # -- Whether there is a ConfigMap with each Grafana dashboard, where `global.monitoring.enabled` is too.
+  enabled: true
+  # -- By which Grafana's sidecar finds them; it must also look into this namespace.
+  labels: { grafana_dashboard: "1" }
+  # -- Such as the folder that they go into, by the name that the sidecar is told.
+  annotations: {}
+

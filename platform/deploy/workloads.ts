@@ -1,0 +1,49 @@
+import type { Project } from './project.ts';
+import { fillIn } from './toolkit.ts';
+
+/** The folder of the Dockerfile that all workloads share, and of what that needs. */
+export const IMAGE_FOLDER = 'deploy';
+
+export interface Image {
+  repository: string;
+  /** From the project's root. */
+  dockerfile: string;
+}
+
+/** What runs in pods of a system's own images. */
+export interface Workload {
+  /** Its key in the chart's values. */
+  name: string;
+  /** A `tool` and a `job` hold the whole system. A `job` has pods only while a command runs. */
+  kind: 'gateway' | 'service' | 'tool' | 'job';
+  image: Image;
+}
+
+const TOOLS = { console: 'tool', ledger: 'job', operator: 'job', 'tradewind-operator': 'tool' } as const;
+
+/** The gateway, the services and the tools. A part of another system has only its services. */
+export function workloadsOf(project: Project): Workload[] {
+  const { system, release, imagePerService: own, descriptions } = project;
+  const shared = { repository: release, dockerfile: `${IMAGE_FOLDER}/Dockerfile` };
+  const imageOf = (name: string) =>
+    own ? { repository: fillIn(own.repository, { name }), dockerfile: fillIn(own.dockerfile, { name }) } : shared;
+  const names = system.services.map(({ name }) => name);
+  const ordered = new Set([...Object.keys(descriptions).filter((name) => names.includes(name)), ...names]);
+  const services = [...ordered].map((name): Workload => ({ name, kind: 'service', image: imageOf(name) }));
+  if (system.partOf !== undefined) return services;
+  return [
+    { name: 'gateway', kind: 'gateway', image: imageOf('gateway') },
+    ...services,
+    ...Object.entries(TOOLS).map(([name, kind]) => ({ name, kind, image: own?.tools ?? shared })),
+  ];
+}
+
+/** Whether a workload takes requests of clients: it is the gateway or a service. */
+export function serves({ kind }: Workload): boolean {
+  return kind === 'gateway' || kind === 'service';
+}
+
+/** The images of these workloads, each once. */
+export function imagesOf(workloads: Workload[]): Image[] {
+  return [...new Map(workloads.map(({ image }) => [image.repository, image])).values()];
+}

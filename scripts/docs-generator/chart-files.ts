@@ -1,0 +1,21 @@
+import { readFileSync } from 'node:fs';
+import { customResourceDefinition } from '@tradewind/operator/resource/crd.ts';
+import { withSharedValues, type ValuesSchema } from './chart-values.ts';
+import { dashboards, generalDashboards } from './dashboards.ts';
+import { json } from './json.ts';
+
+const OPERATOR_SCHEMA = 'operator/values.schema.json';
+const schemaOf = (file: string) =>
+  JSON.parse(readFileSync(new URL(`../../charts/${file}`, import.meta.url), 'utf8')) as ValuesSchema;
+
+/** The dashboards, and the operator's resource and schema, by their path below charts/. `tradewind generate` writes the shop's chart. */
+export function chartFiles(): Map<string, string> {
+  const inChart = (chart: string, all: Record<string, object>) =>
+    Object.entries(all).map(([name, each]) => [`${chart}/dashboards/${name}.json`, json(each)] as const);
+  return new Map([
+    ['operator/crds/resilientservices.json', json(customResourceDefinition())],
+    ...inChart('platform', dashboards),
+    ...inChart('system', generalDashboards),
+    [OPERATOR_SCHEMA, json(withSharedValues(schemaOf(OPERATOR_SCHEMA), schemaOf('service/values.schema.json')))],
+  ]);
+}

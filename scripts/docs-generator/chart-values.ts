@@ -1,0 +1,62 @@
+/** As much of the schema of a chart's values as is looked at here. */
+export interface ValuesSchema {
+  properties: Record<string, object>;
+  definitions: Record<string, object>;
+}
+
+/** Values that mean the same in charts/operator as in charts/service. */
+const SHARED = [
+  'command',
+  'args',
+  'minReadySeconds',
+  'network',
+  'env',
+  'envFrom',
+  'volumes',
+  'volumeMounts',
+  'serviceAccount',
+  'nodeSelector',
+  'tolerations',
+  'affinity',
+  'priorityClassName',
+  'topologySpreadConstraints',
+  'spread',
+  'evictAfterSeconds',
+  'podLabels',
+  'podAnnotations',
+  'deploymentAnnotations',
+  'development',
+];
+const SHARED_GLOBALS = [
+  'networkPolicy',
+  'nodeSelector',
+  'tolerations',
+  'affinity',
+  'priorityClassName',
+  'topologySpreadConstraints',
+  'env',
+  'envFrom',
+  'volumes',
+  'volumeMounts',
+];
+
+/**
+ * The schema of the operator's values, with those that it shares taken from the service's.
+ * It accepts unknown keys everywhere, since the chart was released without a schema.
+ */
+export function withSharedValues(operator: ValuesSchema, service: ValuesSchema): ValuesSchema {
+  const pick = (names: string[], { properties }: Pick<ValuesSchema, 'properties'>) =>
+    Object.fromEntries(Object.entries(properties).filter(([name]) => names.includes(name)));
+  const global = { type: 'object', properties: pick(SHARED_GLOBALS, service.properties.global as ValuesSchema) };
+  return allowUnknownKeys({
+    ...operator,
+    properties: { ...operator.properties, ...pick(SHARED, service), global },
+    definitions: service.definitions,
+  });
+}
+
+function allowUnknownKeys(schema: ValuesSchema): ValuesSchema {
+  return JSON.parse(JSON.stringify(schema), (key, value: unknown) =>
+    key === 'additionalProperties' && value === false ? undefined : value,
+  ) as ValuesSchema;
+}

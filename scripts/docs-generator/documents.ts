@@ -1,0 +1,40 @@
+import { readFileSync } from 'node:fs';
+import { asyncApiOf } from '@tradewind/declaration/documents/asyncapi.ts';
+import { messageSchemasOf } from '@tradewind/declaration/documents/message-schemas.ts';
+import { catalogues, problems } from './catalogues.ts';
+import { configurationPage } from './configuration.ts';
+import { errorsPage } from './errors.ts';
+import { featuresPage } from './features.ts';
+import { configurations } from './configurations.ts';
+import type { KeptResults } from '@tradewind/simulator/mutants/results.ts';
+import { mutants } from '@tradewind/shop/simulation/bugs/list.ts';
+import { json } from './json.ts';
+import { plantedBugsPage } from './planted-bugs.ts';
+import { shop } from './shop.ts';
+
+const LICENSE = { name: 'Apache-2.0', url: 'https://www.apache.org/licenses/LICENSE-2.0' };
+
+/** Every generated document, by its path below docs/. */
+export function documents(): Map<string, string> {
+  return new Map([
+    ...[...messageSchemasOf(shop)].map(([name, schema]) => [`schemas/${name}`, json(schema)] as const),
+    ['asyncapi.json', json(asyncApiOf(shop, { title: 'Tradewind messages', version: ownVersion(), license: LICENSE }))],
+    ['errors.md', errorsPage(problems, catalogues)],
+    ['features.md', featuresPage()],
+    ['configuration.md', configurationPage(configurations)],
+    ['planted-bugs.md', plantedBugsPage(mutants, keptResults())],
+  ]);
+}
+
+function keptResults(): KeptResults {
+  return JSON.parse(
+    readFileSync(new URL('../../services/shop/simulation/bugs/results.json', import.meta.url), 'utf8'),
+  ) as KeptResults;
+}
+
+function ownVersion(): string {
+  const { version } = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8')) as {
+    version: string;
+  };
+  return version;
+}

@@ -1,0 +1,31 @@
+import type { DeployOptions } from '@tradewind/deploy/options.ts';
+import { forDevelopment } from './deploy/skaffold.ts';
+
+// The shop's files keep the paths and names that its releases have.
+export default {
+  root: '../..',
+  release: 'tradewind',
+  chart: 'charts/platform',
+  manifest: 'services/shop/manifest.json',
+  values: false,
+  sources: ['package.json', 'package-lock.json', 'packages', 'services', 'platform', 'operator'],
+  toolSources: ['platform', 'operator', 'services/shop'],
+  imagePerService: {
+    template: 'services/shop/deploy/Dockerfile.template',
+    dockerfile: 'services/{{name}}/Dockerfile',
+    repository: 'tradewind/{{name}}',
+    tools: { dockerfile: 'platform/Dockerfile', repository: 'tradewind/platform' },
+  },
+  descriptions: {
+    gateway: 'The one door to the platform',
+    orders: 'Takes orders, and runs the saga of each',
+    customers: 'Customers and their credit',
+    inventory: 'Products and their stock',
+    payments: 'Charges an order once, and refunds it once',
+    notifications: 'Tells customers what became of their orders',
+    'order-history': 'What became of each order, for those who ask',
+  },
+  // orders takes part in every step of an order.
+  defaults: { orders: { resources: { requests: { cpu: '150m' } } } },
+  skaffold: forDevelopment,
+} satisfies DeployOptions;

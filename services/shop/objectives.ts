@@ -1,0 +1,40 @@
+import type { Objective } from '@tradewind/declaration/objective.ts';
+
+const settlement: Objective = {
+  name: 'settlement',
+  description: 'Of 100 orders, so many are confirmed or cancelled in time.',
+  percent: 99,
+  within: {
+    seconds: 10,
+    description: 'What is in time, in seconds after the order was placed.',
+    choices: [0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 30, 60, 300],
+  },
+  alert: 'TradewindSettlementBudgetBurns',
+  summary: 'Orders settle late',
+  measure({ namespace, withinSeconds }) {
+    const settled = `sum(rate(order_settlement_seconds_count{namespace="${namespace}"}[5m]))`;
+    // Prometheus 3 writes the bound 10 as 10.0.
+    const inTime = `sum(rate(order_settlement_seconds_bucket{namespace="${namespace}", le=~"${withinSeconds}([.]0)?"}[5m]))`;
+    return { events: settled, errors: `${settled} - ${inTime}` };
+  },
+};
+
+const readModel: Objective = {
+  name: 'read-model',
+  description: 'For so many percent of the time, readers see all that is older than `withinSeconds`.',
+  percent: 99,
+  within: { seconds: 10, description: 'How old an event may be that readers do not see yet.' },
+  alert: 'TradewindReadModelBudgetBurns',
+  summary: 'Readers see old orders',
+  measuresTime: true,
+  measure({ namespace, withinSeconds }) {
+    const staleness = `max(tradewind_history_staleness_seconds{namespace="${namespace}"})`;
+    return {
+      events: `${staleness} >= bool 0`,
+      errors: `avg_over_time((${staleness} > bool ${withinSeconds})[5m:15s])`,
+    };
+  },
+};
+
+/** What the shop's clients may expect, besides answers of the gateway. */
+export const shopObjectives = [settlement, readModel];
