@@ -53,7 +53,7 @@ export function simulate(program: Command, context: CommandContext): void {
       for (const file of [trace, page]) if (file !== undefined) checkWritable(file);
       const { runCommand } = await import('@tradewind/simulator/run-command.ts'); // it takes a while: not for a line of help
       const { report, lines } = await runCommand({
-        file: given === undefined ? (findSystemFile('.') ?? context.edition.system.file) : resolveSystemFile(given),
+        file: systemFileFor(given, context),
         scenarios: ['platform'],
         seeds: seed === undefined ? { from, count } : { seed, about, trace },
         threads: options.threads ?? Math.min(USUAL_MAX_THREADS, availableParallelism()),
@@ -65,6 +65,10 @@ export function simulate(program: Command, context: CommandContext): void {
       writeResult(context, json, report, () => lines.join('\n'));
       context.exit(report.holds ? 0 : 1);
     });
+}
+
+function systemFileFor(given: string | undefined, { edition }: CommandContext): string {
+  return given === undefined ? (findSystemFile('.') ?? edition.system.file) : resolveSystemFile(given);
 }
 
 /** Before the seeds are played, which may take long. @throws UserError */
