@@ -287,7 +287,6 @@ test('operators count sagas by state, page through those of a state, and read th
     'a b c d e f',
   ]);
   expect(await listed('?countEnded=true')).toMatchObject({
-    flow: { steps: [[{ name: 'hold', service: 'seats', undo: { message: 'Release' } }], [{ timeoutMs: 1_000 }]] },
     counts: { running: 2 },
     ended: { confirmed: 3, cancelled: 1, complete: true },
   });

@@ -4,7 +4,6 @@ import type { SagaState } from '../domain/state.ts';
 import { Journal } from '../journal.ts';
 import type { Sagas } from '../runtime/sagas.ts';
 import type { TimerData } from '../runtime/timer.ts';
-import { flowOf } from './flow.ts';
 import { progressOf, summarise, traceOf, type Moment } from './history.ts';
 import { openStates, type SagaList, type SagaStory, type SagaSummary } from './schemas.ts';
 
@@ -65,7 +64,6 @@ export class SagaInspector {
       name: definition.name,
       service: definition.contract.service,
       idField: definition.id,
-      flow: flowOf(definition),
       counts: { running: 0, completing: 0, compensating: 0, 'compensation-failed': 0, ...countBy(open, 'state') },
       atSteps: countBy(open, 'step'),
       complete: timers.length < MAX_OPEN,

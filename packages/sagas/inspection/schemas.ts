@@ -22,24 +22,11 @@ const summarySchema = z.strictObject({
   traceId,
 });
 
-const declaredStep = z.strictObject({
-  name: z.string(),
-  kind: z.enum(['command', 'event', 'time']),
-  service: z.string().optional(),
-  message: z.string().optional().meta({ description: 'The command that it sends, or the event that it waits for.' }),
-  timeoutMs: z.number().optional(),
-  undo: z.strictObject({ name: z.string(), service: z.string(), message: z.string() }).optional(),
-});
-const stages = z.array(z.array(declaredStep));
-
 export const listSchema = z
   .strictObject({
     name: z.string(),
     service: z.string(),
     idField: z.string(),
-    flow: z.strictObject({ steps: stages, afterwards: stages }).meta({
-      description: 'The steps before and after the confirmation. Those of one list run side by side.',
-    }),
     counts: z.record(z.enum(openStates), count),
     atSteps: z.record(z.string(), count).meta({ description: 'Open sagas, by the first step that they are at.' }),
     complete: z.boolean().meta({ description: 'False where more may be open than are counted.' }),
@@ -82,4 +69,3 @@ export type SagaSummary = z.infer<typeof summarySchema>;
 export type SagaList = z.infer<typeof listSchema>;
 export type SagaStory = z.infer<typeof storySchema>;
 export type StepProgress = z.infer<typeof stepProgress>;
-export type DeclaredStep = z.infer<typeof declaredStep>;
