@@ -1048,9 +1048,9 @@ declare module 'tradewind/declaration/handled-events.ts' {
 }
 
 declare module 'tradewind/declaration/manifest.ts' {
-  import type { Route } from 'tradewind/chassis/http/route.ts';
   import type { Service } from 'tradewind/chassis/service.ts';
   import { type ServiceAccess } from 'tradewind/declaration/access.ts';
+  import { type PublicRoute } from 'tradewind/declaration/public-route.ts';
   import type { DeclaredService } from 'tradewind/declaration/service.ts';
   import type { System } from 'tradewind/declaration/system.ts';
   /** A system as JSON: what the gateway, the charts and tools need to know without loading its code. */
@@ -1071,23 +1071,43 @@ declare module 'tradewind/declaration/manifest.ts' {
       parks: boolean;
     }[];
   }
-  /** A public operation and the service that handles it. */
-  export interface PublicRoute {
-    method: Route['method'];
-    /** As in OpenAPI: `/rooms/{roomId}`. */
-    path: string;
-    service: string;
-    /** No token is needed. If there is one, it must be valid. */
-    tokenOptional?: boolean;
-    /** The service answers a repeated `Idempotency-Key` as it did the first time. */
-    idempotent?: boolean;
-    /** When there are too many requests, those of a lower priority are refused first. Default 0. */
-    priority?: number;
-  }
+  export type { PublicRoute };
   /** @throws CodedError `declaration-invalid` for routes that cannot all be served */
   export function manifestOf({ name, title, version, description, counts, services }: System): Manifest;
   /** A service on simulated ports that is never started: it tells its routes and problems, the hand-written ones too. */
   export function inspect(declared: DeclaredService): Pick<Service, 'name' | 'routes' | 'problems'>;
+}
+
+declare module 'tradewind/declaration/objective.ts' {
+  /** What clients may expect of a system within 30 days. It gets recording rules, alerts and values in the chart. */
+  export interface Objective {
+    /** Lower-case words with hyphens: the label `objective`. */
+    name: string;
+    /** What `percent` means, as a sentence. */
+    description: string;
+    /** The default of the share that must succeed. */
+    percent: number;
+    /** Where what takes too long is a failure. `choices` are the bounds of a histogram. */
+    within?: {
+      seconds: number;
+      description: string;
+      choices?: number[];
+    };
+    /** The name of the alert that tells when its error budget burns. */
+    alert: string;
+    /** How the summary of that alert begins. */
+    summary: string;
+    /** It counts seconds and not events, so no least number of failures applies. */
+    measuresTime?: boolean;
+    /** Two queries of Prometheus over 5 minutes: what could fail a second, and what does. The arguments may be templates of Helm. */
+    measure(given: {
+      namespace: string;
+      withinSeconds: string;
+    }): {
+      events: string;
+      errors: string;
+    };
+  }
 }
 
 declare module 'tradewind/declaration/outline-types.ts' {
@@ -1472,6 +1492,31 @@ declare module 'tradewind/declaration/parts/worker.ts' {
   export {};
 }
 
+declare module 'tradewind/declaration/public-route.ts' {
+  import { type Route } from 'tradewind/chassis/http/route.ts';
+  import type { Service } from 'tradewind/chassis/service.ts';
+  /** A public operation and the service that handles it. */
+  export interface PublicRoute {
+    method: Route['method'];
+    /** As in OpenAPI: `/rooms/{roomId}`. */
+    path: string;
+    service: string;
+    /** No token is needed. If there is one, it must be valid. */
+    tokenOptional?: boolean;
+    /** The service answers a repeated `Idempotency-Key` as it did the first time. */
+    idempotent?: boolean;
+    /** When there are too many requests, those of a lower priority are refused first. Default 0. */
+    priority?: number;
+  }
+  export function toPublicRoute({ service, route }: {
+    service: string;
+    route: Route;
+  }): PublicRoute;
+  /** Where the process of a service tells its public routes, for a gateway whose manifest lacks it. */
+  export const ANNOUNCEMENT_PATH = "/.well-known/tradewind/routes";
+  export function announceRoutes({ name: service, routes }: Pick<Service, 'name' | 'routes'>): Route;
+}
+
 declare module 'tradewind/declaration/routes/post.ts' {
   import type { CommandType } from 'tradewind/messages/contract.ts';
   import type { Part } from 'tradewind/declaration/part.ts';
@@ -1666,6 +1711,7 @@ declare module 'tradewind/declaration/service.ts' {
 
 declare module 'tradewind/declaration/system.ts' {
   import { type Contract } from 'tradewind/messages/contract.ts';
+  import type { Objective } from 'tradewind/declaration/objective.ts';
   import { type DeclaredService } from 'tradewind/declaration/service.ts';
   import type { Workload } from 'tradewind/declaration/workload.ts';
   /** Something that must be true of a whole system. The ledger defines and checks them. */
@@ -1690,6 +1736,12 @@ declare module 'tradewind/declaration/system.ts' {
     counts?: string;
     /** The file whose default export adds pages to the console, relative to the system's file. */
     console?: string;
+    /** The contracts of services that are deployed from elsewhere. Its own services may send them commands, read their events and call them. */
+    external?: readonly Contract[];
+    /** The name of the system whose servers and gateway it uses in a cluster. Its chart then has only its own services. */
+    partOf?: string;
+    /** What its clients may expect besides answers of the gateway. Each gets alerts in a cluster. */
+    objectives?: readonly Objective[];
     /** The services that get several processes with `REPLICAS`. Default: all. */
     replicated?: readonly string[];
   }
