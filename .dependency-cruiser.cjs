@@ -58,7 +58,7 @@ module.exports = {
     forbid('facades-are-only-packed', { pathNot: '^services/shop/released/' }, { path: '^services/shop/released/' }),
     forbid(
       'examples-import-only-tradewind',
-      { path: '^examples/([^/]+)/', pathNot: TESTS },
+      { path: '^examples/([^/]+)/', pathNot: [TESTS, '^examples/insights/'].flat() },
       { pathNot: ['^examples/$1/', '^platform/library/index\\.ts$'] },
     ),
     forbid(

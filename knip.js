@@ -22,7 +22,7 @@ export default {
         'compat/surface/{main,add,planted/main,probes/commander,probes/prom-client}.ts',
         'compat/**/*.test.ts',
       ],
-      ignoreDependencies: ['c8', ...Object.keys(dependencies)],
+      ignoreDependencies: ['c8', '@asyncapi/specs', ...Object.keys(dependencies)],
       ignoreBinaries: ['node', 'helm', 'helm-docs', 'kubeconform', 'make', 'prometheus', 'promtool'],
     },
     'packages/*': { entry: ['**/*.test.ts', 'contract/*.ts', '**/*.contract.ts'], project: '**/*.ts' },
