@@ -15,7 +15,7 @@ import type { ServiceResources } from '@tradewind/service-runner/resources.ts';
 import { runService } from '@tradewind/service-runner/run.ts';
 import type { z } from 'zod';
 import { gatewayConfigOf, toGatewaySettings } from './config.ts';
-import { openDirectory } from './directory/open.ts';
+import { openDirectory } from './directory/system/open.ts';
 import { mountConsoleProxy } from './express/console.ts';
 import { createCors } from './express/cors.ts';
 import { mountDocs } from './express/docs.ts';

@@ -1,4 +1,5 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
+import type { HttpClient } from '@tradewind/chassis/http/client.ts';
 import type { Role } from '@tradewind/chassis/http/route.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { PublicRoute } from '@tradewind/declaration/public-route.ts';
@@ -11,6 +12,14 @@ export interface FoundRoute extends PublicRoute {
 
 /** Tells the routes that it knows now. If it rejects, those that it told last stay. */
 export type RouteSource = () => Promise<FoundRoute[]>;
+
+/** Routes that change while the gateway runs, and the way to the listeners among them. */
+export interface Directory {
+  /** With those of the manifest. */
+  readonly routes: readonly FoundRoute[];
+  /** Takes an origin as the name of a service. Its requests carry no proof with which a listener could call a service. */
+  http: HttpClient;
+}
 
 const INTERVAL_MS = 2_000;
 

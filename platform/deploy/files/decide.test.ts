@@ -21,6 +21,6 @@ test.each<[string, GeneratedFile, string, boolean, string]>([
   ['force spares a file that was never generated', next, 'mine\n', true, 'none'],
   ["force spares the user's values", file('a: 1\n', 'expected'), 'mine\n', true, 'none'],
   ['a derived file is replaced', file('{}\n', 'lost'), 'mine\n', false, 'write'],
-])('%s', (_, generated, present, force, action) => {
+])('%s', (_, ...[generated, present, force, action]) => {
   expect(decideFile(generated, present, force).action).toBe(action);
 });

@@ -1,20 +1,11 @@
 import { readFile } from 'node:fs/promises';
 import { createLook } from '@tradewind/balancer/system/look.ts';
-import type { HttpClient } from '@tradewind/chassis/http/client.ts';
 import { createUndiciHttpClient } from '@tradewind/chassis/http/undici/client.ts';
 import type { PublicRoute } from '@tradewind/declaration/public-route.ts';
 import type { ServiceResources } from '@tradewind/service-runner/resources.ts';
-import { announcedRoutes } from './announced-routes.ts';
-import { parseListenerRoutes } from './listener-routes.ts';
-import { RouteDirectory, type RouteSource } from './route-directory.ts';
-
-/** Routes that change while the gateway runs, and the way to the listeners among them. */
-export interface Directory {
-  /** With those of the manifest. */
-  readonly routes: RouteDirectory['routes'];
-  /** Takes an origin as the name of a service. Its requests carry no proof with which a listener could call a service. */
-  http: HttpClient;
-}
+import { announcedRoutes } from '../announced-routes.ts';
+import { parseListenerRoutes } from '../listener-routes.ts';
+import { RouteDirectory, type Directory, type RouteSource } from '../route-directory.ts';
 
 interface DirectoryConfig {
   ROUTES_FILE?: string | undefined;
