@@ -15,6 +15,7 @@ import { providerErrors } from '@tradewind/payments/provider/port.ts';
 import { policyErrors } from '@tradewind/resilience/errors.ts';
 import { sagaErrors } from '@tradewind/sagas/errors.ts';
 import { startupErrors } from '@tradewind/service-runner/errors.ts';
+import { simulationErrors } from '@tradewind/simulation/runtime/port-operation.ts';
 import { tasksErrors } from '@tradewind/tasks/port.ts';
 import { viewErrors } from '@tradewind/views/errors.ts';
 import { rebuildErrors } from '@tradewind/views/rebuild/errors.ts';
@@ -50,4 +51,5 @@ export const catalogues: ErrorCatalogue<string>[] = [
   readModelErrors,
   providerErrors,
   startupErrors,
+  simulationErrors,
 ];
