@@ -8,6 +8,8 @@ export interface Answer {
   headers: Record<string, string>;
   /** The JSON of the answer; an empty object if it has none. */
   body: ReturnType<typeof JSON.parse>;
+  /** The body as it came. */
+  text: string;
 }
 
 export interface RequestOptions {

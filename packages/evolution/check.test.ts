@@ -3,6 +3,7 @@ import type { Needs, Part } from '@tradewind/declaration/part.ts';
 import { service, type DeclaredService } from '@tradewind/declaration/service.ts';
 import { contract, type Contract, type MessageSpec } from '@tradewind/messages/contract.ts';
 import { versions } from '@tradewind/messages/versions.ts';
+import { saga } from '@tradewind/sagas/saga.ts';
 import { z } from 'zod';
 import { checkContracts } from './check.ts';
 import { recordOf } from './record.ts';
@@ -224,4 +225,34 @@ describe('a repository with one service', () => {
       ['rooms'],
     ]);
   });
+});
+
+test('an upcaster of an event must fill in a field that has a default, and that of a command need not', () => {
+  const lazy = versions(hold).next(hold.extend({ nights: z.int().default(1) }), (old) => old as never);
+  expect(check({ events: { Held: lazy } }).findings).toContainEqual(
+    expect.objectContaining({ code: 'upcaster-fails', field: 'nights' }),
+  );
+  expect(check({ commands: { Hold: lazy } }).verdict).toBe('compatible');
+});
+
+test("a new required field in a saga's input is a break", () => {
+  const rooms = contract('rooms', { commands: { Hold: hold }, events: { Held: hold } });
+  const bookings = contract('bookings');
+  const withInput = (input: typeof hold) =>
+    service(bookings, [saga(bookings, 'booking', { input, id: 'roomId' }).step(rooms.Hold, { done: rooms.Held })]);
+  const { verdict, findings } = checkContracts([withInput(longer as never)], [recordOf(withInput(hold))]);
+  expect(verdict).not.toBe('compatible');
+  expect(findings).toContainEqual(
+    expect.objectContaining({ message: expect.stringContaining('input of booking'), field: 'nights' }),
+  );
+});
+
+test.each<[string, z.ZodType, z.ZodType]>([
+  ['a text in a refinement', z.string().refine((s) => !s.includes(' ')), z.string().refine((s) => !s.includes(','))],
+  ['a preprocessing', z.preprocess((x) => Number(x), z.number()), z.preprocess((x) => Number(x) * 100, z.number())],
+])('a change of %s cannot be judged', (_, before, now) => {
+  const release = (field: z.ZodType) => ({ commands: { Hold: hold.extend({ field }) } });
+  expect(check(release(now), release(before)).findings).toContainEqual(
+    expect.objectContaining({ code: 'schema-unjudged' }),
+  );
 });

@@ -68,7 +68,7 @@ function judgeUpcasters(services: readonly DeclaredService[], everything: Partie
     const parties = byKey.get(keyOfMessage(message));
     if (!parties) return [];
     const common = { message: labelOf(parties.message), services: servicesThat('reads', parties) };
-    return tryUpcasters(message.definition).map((outcome) => ({ ...outcome, ...common }));
+    return tryUpcasters(message.definition, message.kind).map((outcome) => ({ ...outcome, ...common }));
   });
 }
 

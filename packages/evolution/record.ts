@@ -1,5 +1,6 @@
 import { hasOwnQueue, type DeclaredService } from '@tradewind/declaration/service.ts';
 import type { CommandType, EventType } from '@tradewind/messages/contract.ts';
+import { isSaga, type Saga } from '@tradewind/sagas/saga.ts';
 import { z } from 'zod';
 import { isObject, type Json } from './json.ts';
 import { describeSchema, type Schema } from './schema/describe.ts';
@@ -57,11 +58,23 @@ export function recordOf(declared: DeclaredService): ServiceRecord {
   return { format: 1, service, messages: messages.sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1)) };
 }
 
-/** The messages of a service's contract, and those of other contracts that it reads, sends or handles. */
-export function messagesKnownTo({ contract, needs }: DeclaredService): Message[] {
-  const own = [...Object.values(contract.commands), ...Object.values(contract.events)];
+/** The messages of a service's contract, the inputs of its sagas, and those of other contracts that it reads, sends or handles. */
+export function messagesKnownTo({ contract, needs, parts }: DeclaredService): Message[] {
+  const inputs = parts.filter(isSaga).map((saga) => inputOf(contract.service, saga));
+  const own = [...Object.values(contract.commands), ...Object.values(contract.events), ...inputs];
   const all = [...needs.reads, ...needs.sends, ...needs.handles, ...own].filter(({ service }) => service !== ENGINE);
   return [...new Map(all.map((each) => [keyOfMessage(each), each])).values()];
+}
+
+/** A saga stores its input and reads it again, as a service does with an event of its own. */
+function inputOf(service: string, { name, definition: { input } }: Saga): EventType {
+  const type = `input of ${name}`;
+  return Object.assign((data: unknown) => ({ type, data }), {
+    ...input,
+    service,
+    type,
+    definition: { ...input.definition, type },
+  });
 }
 
 /** What identifies a message on the wire. Its name in the code does not. */

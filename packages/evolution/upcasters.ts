@@ -12,7 +12,7 @@ const MAX_SHOWN = 300;
 type Outcome = Omit<Finding, 'message' | 'services'>;
 
 /** Runs each upcaster of a message on samples of the version before it, and parses the results by the version after it. */
-export function tryUpcasters({ versions, upcasters }: MessageDefinition): Outcome[] {
+export function tryUpcasters({ versions, upcasters }: MessageDefinition, kind: 'event' | 'command'): Outcome[] {
   return upcasters.flatMap((upcast, index): Outcome[] => {
     const [from, to, version] = [versions[index], versions[index + 1], index + 2];
     if (!from || !to) return [];
@@ -22,7 +22,9 @@ export function tryUpcasters({ versions, upcasters }: MessageDefinition): Outcom
       return [{ level: 'note', code: 'upcaster-untried', version, detail }];
     }
     for (const sample of samples) {
-      const fault = findFault(() => upcast(JSON.parse(sample) as never), to);
+      // Only the newest version of a command is parsed before it is used. Everything else gets no defaults.
+      const getsDefaults = kind === 'command' && index === upcasters.length - 1;
+      const fault = findFault(() => upcast(JSON.parse(sample) as never), to, getsDefaults);
       if (!fault) continue;
       const detail = `The upcaster ${fault.problem}, given ${sample.length > MAX_SHOWN ? `${sample.slice(0, MAX_SHOWN)}…` : sample}.`;
       const cure = `It must turn everything that version ${version - 1} allows into version ${version}.`;
@@ -47,14 +49,17 @@ function samplesOf(schema: z.ZodType): string[] {
   }
 }
 
-function findFault(upcast: () => unknown, schema: z.ZodType): { problem: string; field?: string } | undefined {
+function findFault(
+  upcast: () => unknown,
+  schema: z.ZodType,
+  getsDefaults: boolean,
+): { problem: string; field?: string } | undefined {
   try {
-    const [issue] = schema.safeParse(upcast()).error?.issues ?? [];
-    if (!issue) return undefined;
-    const field = issue.path
-      .map((step) => (typeof step === 'number' ? '[]' : `.${String(step)}`))
-      .join('')
-      .replace(/^\./, '');
+    const result = upcast();
+    const { data, error } = schema.safeParse(result);
+    const [issue] = error?.issues ?? [];
+    if (!issue) return getsDefaults ? undefined : findDefaulted(data, result, []);
+    const field = toField(issue.path);
     return {
       problem: `returns data ${field ? `whose field ${field}` : 'that'} does not fit (${issue.message})`,
       field,
@@ -62,4 +67,27 @@ function findFault(upcast: () => unknown, schema: z.ZodType): { problem: string;
   } catch (error) {
     return { problem: `throws ${JSON.stringify(String(error))}` };
   }
+}
+
+/** A field that only parsing would have filled in. */
+function findDefaulted(
+  parsed: unknown,
+  given: unknown,
+  path: PropertyKey[],
+): { problem: string; field: string } | undefined {
+  if (given === undefined && parsed !== undefined)
+    return { problem: `leaves out ${toField(path)}, whose default no reader fills in`, field: toField(path) };
+  if (typeof parsed !== 'object' || parsed === null) return undefined;
+  return Object.entries(parsed)
+    .map(([key, value]) =>
+      findDefaulted(value, Object(given)[key], [...path, Array.isArray(parsed) ? Number(key) : key]),
+    )
+    .find(Boolean);
+}
+
+function toField(path: readonly PropertyKey[]): string {
+  return path
+    .map((step) => (typeof step === 'number' ? '[]' : `.${String(step)}`))
+    .join('')
+    .replace(/^\./, '');
 }

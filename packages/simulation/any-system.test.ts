@@ -96,11 +96,39 @@ test('time jumps to the end of the sleep of a visit, and no further', async () =
   expect(seen).toMatchObject({ 'loans.Reminded': 1, 'desk.Returned': 1, 'loans.Lost': 0 });
 });
 
+test('a visit that polls holds up no jump, and one that never ends is named', async () => {
+  const poll = (isDone: (status: string) => boolean): WorkloadDefinition['visits'] => ({
+    async reader({ id, post, get, sleep }) {
+      await post('/loans', { loanId: id });
+      while (!isDone((await get(`/loans/${id}`)).body.status)) await sleep('4s');
+    },
+  });
+  expect((await play({ visits: poll((status) => status === 'ended') })).breaches).toEqual([]);
+  expect((await play({ visits: poll(() => false) })).breaches).toMatchObject([
+    {
+      invariant: 'comes-to-rest',
+      detail: expect.stringMatching(/^the run reaches its limit .*; (reader-1 still sleeps|a user still waits)/),
+    },
+  ]);
+}, 60_000);
+
+test('a story tells each stored event, after its own request', async () => {
+  const { story } = await play({
+    visits: {
+      reader: async ({ post }) => [await post('/returns', { loanId: 'a' }), await post('/returns', { loanId: 'a' })],
+    },
+  });
+  const once = ["POST /returns { loanId: 'a' } → 200", 'a: Returned'];
+  expect(story).toEqual([...once, ...once]);
+});
+
 test('a compensation that keeps failing leaves the system restless, and is named', async () => {
   const { breaches } = await play({ visits: borrow }, [], library({ retracts: false }));
   expect(breaches).toMatchObject([
     { invariant: 'comes-to-rest', detail: expect.stringMatching(/^retract of loan reader-1 has failed/) },
   ]);
+  const ignoring = { visits: borrow, ignore: ['comes-to-rest'], checks: { never: () => false } };
+  expect((await play(ignoring, [], library({ retracts: false }))).breaches).toMatchObject([{ invariant: 'never' }]);
 });
 
 test('a check sees the state of a port, with the settings of the workload, and its sentence is the finding', async () => {

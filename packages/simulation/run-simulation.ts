@@ -84,7 +84,7 @@ async function setUp(simulation: Simulation, driven: DriverRun, clients: Clients
   const areUp = () => simulation.replicas.every((replica) => replica.running?.handler);
   if (!(await runUntil(simulation, areUp, isOver))) return notAtRest('the-set-up-works', [...pendingWork(simulation)]);
   driven.setUp();
-  const isDone = await runUntil(simulation, () => !clients.busy && clients.wakeUps.length === 0, isOver);
+  const isDone = await runUntil(simulation, () => !clients.busy && clients.sleepers.length === 0, isOver);
   const thrown = simulation.breaches.find(({ invariant }) => invariant === 'the-set-up-works');
   return thrown ?? (isDone ? undefined : notAtRest('the-set-up-works', ['the set-up does not end within a minute']));
 }

@@ -150,3 +150,24 @@ test('without a workload, requests are made from the schemas, and an error in th
     `throws at examples/hotel/rooms.ts:${lineOf('rooms.ts', 'Release:')}: Cannot read properties`,
   );
 }, 240_000);
+
+test('an Express router is no use of the real world, and answers a path that it does not have', async () => {
+  const router = "router('/own', () => express.Router().get('/ok', (_, response) => void response.json({}))),";
+  const { holds, seen } = await simulateHotel(
+    [
+      inRooms(
+        "import { aggregate, post, service } from 'tradewind';",
+        "import express from 'express'; import { aggregate, post, router, service } from 'tradewind';",
+      ),
+      inRooms('[room, post(', `[room, ${router} post(`),
+      inWorkload('async setUp({ post }) {', "async setUp({ post, get }) { await get('/own/ok');"),
+      inWorkload(
+        'async guest({ id, post, random, sleep }) {',
+        "async guest({ id, get, post, random, sleep }) { await get('/own/none');",
+      ),
+    ],
+    1,
+  );
+  expect(holds).toBe(true);
+  expect(Object.keys(seen)).toEqual(expect.arrayContaining(['GET /own/{path+} 200', 'GET /own/{path+} 404']));
+}, 120_000);

@@ -93,7 +93,8 @@ function codeOf(definition: Definition, checks: Definition[]): string[] {
   const sides = [definition.in, definition.out].map((side) =>
     z.toJSONSchema(side as z.ZodType, { unrepresentable: 'any' }),
   );
-  return [...own, `transform ${digest(JSON.stringify(sides))}`];
+  const functions = [definition.in, definition.out].map((side) => Object((side as z.ZodType)._zod.def).transform ?? '');
+  return [...own, `transform ${digest(JSON.stringify(sides) + functions.join(''))}`];
 }
 
 function defaultsOf({ _zod }: z.core.$ZodObject, { required = [] }: Schema): string[] {
@@ -102,10 +103,10 @@ function defaultsOf({ _zod }: z.core.$ZodObject, { required = [] }: Schema): str
     .map(([name]) => name);
 }
 
-/** Leaves out the characters that a formatter changes. */
+/** A text in quotes, or a character that a formatter changes. */
+const LAYOUT = /(["'`])((?:\\.|(?!\1)[^\\])*)\1|[\s,;]/g;
+
+/** Leaves out what a formatter changes, but nothing within a text. */
 function digest(source: unknown): string {
-  return createHash('sha256')
-    .update(String(source).replaceAll(/[\s,;'"]/g, ''))
-    .digest('hex')
-    .slice(0, 8);
+  return createHash('sha256').update(String(source).replaceAll(LAYOUT, '$2')).digest('hex').slice(0, 8);
 }

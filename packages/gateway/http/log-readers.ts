@@ -119,7 +119,7 @@ export class LogReaders {
     const failure = this.#failures.get(request.service);
     if (failure && clock.elapsed() < failure.until) return failure.answer;
     const answer = await ask(request, caller);
-    if (answer.status >= 500 && !answer.rest && request.method === 'GET')
+    if (answer.status === 503 && !answer.rest && request.method === 'GET')
       this.#failures.set(request.service, { answer, until: clock.elapsed() + FAILURE_KEPT_MS });
     return answer;
   }

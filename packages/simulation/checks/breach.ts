@@ -7,4 +7,6 @@ export interface Breach {
   /** The key, stream or request that is wrong. */
   subject: string;
   detail: string;
+  /** It was found by a check that may count on the set-up and the visits, so that a smaller plan may break it for lack of them. */
+  needsWorkload?: true;
 }

@@ -9,7 +9,8 @@ import { checkViewOrder } from './view-order.ts';
 /**
  * Checks a simulation after its work. Causes come before what may follow from them: errors, then the ledger's invariants,
  * then the driver's checks.
- * @param restless why it did not come to rest. What is in flight then is no further breach, and the driver is not asked.
+ * @param restless why it did not come to rest. What is in flight then is no further breach, and the driver is not
+ *   asked, unless it ignores that.
  */
 export async function findBreaches(
   simulation: Simulation,
@@ -21,7 +22,9 @@ export async function findBreaches(
     now: Infinity,
     acknowledged: acknowledged && (() => acknowledged),
   });
-  const atRest = restless ? [restless] : [...((await driven?.findBreaches()) ?? []), ...unjudged(ledger)];
+  const isReported = ({ invariant }: Breach) => !system.driver.ignore?.includes(invariant);
+  const checked = async () => [...((await driven?.findBreaches()) ?? []), ...(restless ? [] : unjudged(ledger))];
+  const atRest = restless && isReported(restless) ? [restless] : await checked();
   const breaches = [
     ...simulation.breaches,
     ...checkDeadLetters(simulation),
@@ -29,7 +32,7 @@ export async function findBreaches(
     ...checkViewOrder(simulation),
     ...atRest,
   ];
-  return { breaches: breaches.filter(({ invariant }) => !system.driver.ignore?.includes(invariant)), ledger };
+  return { breaches: breaches.filter(isReported), ledger };
 }
 
 function ledgerBreaches({ invariants }: CheckResult): Breach[] {

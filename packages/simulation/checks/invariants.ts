@@ -4,6 +4,7 @@ import type { Breach } from './breach.ts';
 const INVARIANTS: Record<string, string> = {
   'the-set-up-works': 'the services start, and the set-up succeeds',
   'visits-succeed': 'no visit throws',
+  'checks-succeed': 'no check throws',
   'no-internal-error': 'no request is answered with a status of 500',
   'no-uncaught-error': 'no error goes unhandled',
   'no-dead-letters': 'each command is handled in the end',

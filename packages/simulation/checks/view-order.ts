@@ -1,6 +1,7 @@
 import { foldStep, FAILED, type Row } from '@tradewind/ledger/general/views/interleavings.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { isView, type View } from '@tradewind/views/declared-view.ts';
+import { isSameRow } from '@tradewind/views/rebuild/compare.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 import { shorten } from '../story/format.ts';
 import type { Breach } from './breach.ts';
@@ -44,9 +45,13 @@ function findDependence(view: View, events: Envelope[]): string | undefined {
   });
   const [usual = []] = orders;
   const row = fold(usual);
-  const other = orders.find((order) => fold(order) !== row);
+  const other = orders.find((order) => differ(fold(order), row));
   const describe = (order: Envelope[]) => `${nameEvents(view, order)} give ${describeRow(fold(order))}`;
   return other && `${describe(usual)}, but ${describe(other)}`;
+}
+
+function differ(a: Row, b: Row): boolean {
+  return a === null || b === null || a === FAILED || b === FAILED ? a !== b : !isSameRow(a, b);
 }
 
 function nameEvents({ fold }: View, order: Envelope[]): string {

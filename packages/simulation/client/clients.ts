@@ -11,7 +11,7 @@ export class Clients {
   /** The names of all requests that shrinking may leave out. */
   readonly optional: string[] = [];
   readonly #simulation: Simulation;
-  readonly #sleepers = new Set<{ until: number }>();
+  readonly #sleepers = new Set<{ who: string; until: number }>();
   #inFlight = 0;
 
   constructor(simulation: Simulation) {
@@ -24,9 +24,9 @@ export class Clients {
     return this.#inFlight > this.#sleepers.size || this.gateway.waiting > 0;
   }
 
-  /** When those who sleep wake up, in epoch milliseconds. */
-  get wakeUps(): number[] {
-    return [...this.#sleepers].map(({ until }) => until);
+  /** Those who sleep, and until when, in epoch milliseconds. */
+  get sleepers(): { who: string; until: number }[] {
+    return [...this.#sleepers];
   }
 
   /** @param onError by default, an error is a fault of the client's own code */
@@ -46,9 +46,9 @@ export class Clients {
   }
 
   /** Once nothing else is in flight, time jumps to the end of a long sleep. */
-  async sleep(ms: number): Promise<void> {
+  async sleep(ms: number, who = 'a user'): Promise<void> {
     const { clock } = this.#simulation;
-    const sleeper = { until: clock.now() + ms };
+    const sleeper = { who, until: clock.now() + ms };
     this.#sleepers.add(sleeper);
     await clock.sleep(ms);
     this.#sleepers.delete(sleeper);

@@ -51,10 +51,19 @@ export class GatewayClient {
     const route = who === undefined ? undefined : findRoute(system.manifest, method, path);
     const answer: RequestMoment['answer'] = {};
     const to = route?.service ?? 'gateway';
-    if (who !== undefined) trace.tell(() => ({ kind: 'request', who, service: to, method, path, body, answer }));
+    if (who !== undefined)
+      trace.tell(() => ({
+        kind: 'request',
+        who,
+        service: to,
+        method,
+        path,
+        body: JSON.parse(JSON.stringify(body ?? {})),
+        answer,
+      }));
     this.waiting += 1;
     const reply = await this.#retry(asked).finally(() => (this.waiting -= 1));
-    Object.assign(answer, { status: reply.status, code: reply.status >= 400 ? reply.body['code'] : undefined });
+    Object.assign(answer, { status: reply.status, code: reply.status >= 400 ? Object(reply.body).code : undefined });
     const name = `${method} ${route?.path ?? '(no route)'} ${reply.status}`;
     if (who !== undefined) this.answers.set(name, (this.answers.get(name) ?? 0) + 1);
     return reply;

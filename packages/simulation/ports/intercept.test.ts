@@ -30,3 +30,16 @@ test('methods are found in nested objects, after a spread, and where the adapter
   void send('hello');
   expect([calls, sends]).toEqual([['payments.create'], ['async call']]);
 });
+
+test("an adapter's classes stay classes, what a builder returns is watched too, and plain data can be cloned", () => {
+  class CardError extends Error {}
+  const [bank, calls] = watch({
+    errors: { CardError },
+    account: () => ({ charge: async () => 1 }),
+    limits: { most: 5 },
+  });
+  void bank.account().charge();
+  expect(new CardError() instanceof bank.errors.CardError).toBe(true);
+  expect(structuredClone(bank.limits)).toEqual({ most: 5 });
+  expect(calls).toEqual(['account', 'async account.charge']);
+});

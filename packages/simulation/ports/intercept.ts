@@ -9,21 +9,29 @@ export interface MethodCall {
 
 type Method = (...args: unknown[]) => unknown;
 
+/** How deep within an object a method is looked for. */
+const MAX_DEPTH = 3;
+
 /**
- * Stands before an adapter, and hands each call of its methods to `handle`, those of the objects within it too. Collections,
- * dates and other built-in objects are passed as they are.
+ * Stands before an adapter, and hands each call of its methods to `handle`: also those of the objects within it, and of those
+ * that a method returns at once. Plain data, collections, dates and other built-in objects are passed as they are.
  */
 export function intercept(adapter: unknown, handle: (call: MethodCall) => unknown): unknown {
   const wrap = (value: unknown, owner: unknown, path: string[]): unknown => {
     if (typeof value === 'function') return wrapMethod(value as Method, owner, path);
-    return Object.prototype.toString.call(value) === '[object Object]' ? wrapObject(value as object, path) : value;
+    return hasMethods(value, MAX_DEPTH) ? wrapObject(value as object, path) : value;
   };
   const wrapMethod = (method: Method, owner: unknown, path: string[]): Method => {
     const facts = { method: path.join('.') || 'call', isAsync: method.constructor.name === 'AsyncFunction' };
-    return Object.assign(
-      (...args: unknown[]) => handle({ ...facts, args, invoke: () => method.apply(owner, args) }),
-      Object.fromEntries(Object.entries(method).map(([name, value]) => [name, wrap(value, method, [...path, name])])),
-    );
+    return new Proxy(method, {
+      apply: (_, __, args) =>
+        wrap(handle({ ...facts, args, invoke: () => method.apply(owner, args) }), undefined, path),
+      get(_, name) {
+        const value: unknown = Reflect.get(method, name);
+        const own = Reflect.getOwnPropertyDescriptor(method, name);
+        return own?.enumerable && own.configurable ? wrap(value, method, [...path, String(name)]) : value;
+      },
+    });
   };
   // The proxy's own target is empty, since a proxy may not hide the properties of a frozen one.
   const wrapObject = (target: object, path: string[]): object =>
@@ -47,4 +55,12 @@ export function intercept(adapter: unknown, handle: (call: MethodCall) => unknow
       },
     );
   return wrap(adapter, undefined, []);
+}
+
+function hasMethods(value: unknown, depth: number): boolean {
+  if (typeof value === 'function') return true;
+  if (depth === 0 || Object.prototype.toString.call(value) !== '[object Object]') return false;
+  const prototype: unknown = Object.getPrototypeOf(value);
+  const isInstance = prototype !== null && Object.getPrototypeOf(prototype) !== null;
+  return isInstance || Object.values(value as object).some((each) => hasMethods(each, depth - 1));
 }

@@ -8,6 +8,7 @@ import { createPortCaller } from '../runtime/port-call.ts';
 import { portOperation } from '../runtime/port-operation.ts';
 import type { SimulatedProcess } from '../runtime/process.ts';
 import type { Simulation } from '../runtime/simulation.ts';
+import { firstLineOf, formatValue, shorten } from '../story/format.ts';
 import { intercept, type MethodCall } from './intercept.ts';
 
 /** The simulated adapters of a service's own ports, without faults. Services that have one port outside share its state. */
@@ -25,7 +26,7 @@ export function plainAdapters(
   return simulateOwnPorts(declared, { runtime, settings: simulation.settingsOf(declared.name), durable });
 }
 
-/** A process's adapters of its service's own ports. They end with it, and their calls are delayed and fail. */
+/** A process's adapters of its service's own ports. Their calls are delayed and fail. */
 export function ownAdapters(
   simulation: Simulation,
   process: SimulatedProcess,
@@ -34,8 +35,9 @@ export function ownAdapters(
 ): Map<Port, unknown> {
   const adapters = plainAdapters(simulation, declared, runtime);
   for (const [port, adapter] of adapters) {
-    process.atEnd(() => void closeAdapter(adapter));
     const own = simulation.driven?.adapt?.(port, adapter, process);
+    // A crash closes nothing. Only a driver's adapter is closed then too, as its server notices that the connection is gone.
+    process.atEnd(() => void ((own ?? process.hasStopped) && closeAdapter(adapter).catch(() => undefined)));
     adapters.set(port, own ?? intercept(adapter, createInterceptor(simulation, process, declared, port)));
   }
   return adapters;
@@ -54,22 +56,24 @@ function createInterceptor(
   return ({ method, args, isAsync, invoke }) => {
     if (method === 'close') return invoke();
     const operation = portOperation(target, method, port.errors);
-    const tell = (result: Promise<unknown>): Promise<unknown> => {
-      const moment = { kind: 'call', service, port: port.name, method, args } as const;
+    const given = isTold ? shorten(args.map((each) => formatValue(each)).join(', '), 120) : '';
+    const tell = (given: string, result: Promise<unknown>): Promise<unknown> => {
+      const say = (text: string) =>
+        trace.tell(() => ({ kind: 'call', service, port: port.name, method, args: given, result: text }));
       if (isTold)
         result.then(
-          (value) => trace.tell(() => ({ ...moment, result: { value } })),
-          (error: unknown) => trace.tell(() => ({ ...moment, result: { error } })),
+          (value) => say(value === undefined ? '' : `→ ${formatValue(value, 60)}`),
+          (error: unknown) => say(`throws: ${shorten(firstLineOf(error), 80)}`),
         );
       return result;
     };
     const name = `${port.name}.${method}`;
-    if (isAsync || promising.has(name)) return callPort(operation, () => tell(toPromise(invoke)));
+    if (isAsync || promising.has(name)) return callPort(operation, () => tell(given, toPromise(invoke)));
     const result = invoke();
     if (!(result instanceof Promise)) return result;
     // Only this first call shows that the method is one to delay. It has had its effect, so it cannot be refused.
     promising.add(name);
-    tell(result).catch(() => undefined);
+    tell(given, result).catch(() => undefined);
     return callPort({ ...operation, refusedError: operation.unknownOutcomeError }, () => result);
   };
 }

@@ -4,13 +4,16 @@ import type { Clients } from '../client/clients.ts';
 import type { Operators } from '../client/operators.ts';
 import type { Simulation } from './simulation.ts';
 
-/** All work must end within this virtual time after the last fault, or after the last jump in time. */
+/** All work must end within this virtual time after the last fault, or after everything last only waited for a time. */
 export const LIVENESS_TIMEOUT_MS = 60_000;
 const POLL_INTERVAL_US = 250_000;
 /** A shorter wait is waited out. */
 const LEAST_JUMP_MS = 5_000;
-/** A timer that sets itself again would keep a run going for ever. */
-const MOST_JUMPS = 100;
+/** Short waits that go on for so long, such as those of a visit that polls, no longer hold up a jump. */
+const MOST_POLLING_MS = 10_000;
+/** A timer that sets itself again, or a visit that never ends, would keep a run going for ever. */
+const MOST_JUMPS = 500;
+const MOST_WAITED_MS = 600_000;
 /** A compensation that fails so often will not succeed. */
 const MOST_RESUMPTIONS = 2;
 
@@ -51,11 +54,14 @@ export class Drain {
   readonly #resumptions = new Map<string, number>();
   #isOver: () => boolean;
   #jumps = 0;
+  readonly #begunAt: number;
+  #jumpedAt: number;
 
   constructor(simulation: Simulation, clients: Clients, operators: Operators) {
     this.#simulation = simulation;
     this.#clients = clients;
     this.#operators = operators;
+    this.#begunAt = this.#jumpedAt = simulation.clock.now();
     this.#isOver = timeLimit(simulation, LIVENESS_TIMEOUT_MS);
   }
 
@@ -65,14 +71,18 @@ export class Drain {
     const isAtRest = await runUntil(
       simulation,
       () => this.#look(),
-      () => this.#isOver(),
+      () => this.#isOver() || this.#isEndless(),
     );
     if (isAtRest) return [];
     return [
+      ...(this.#isEndless()
+        ? [`the run reaches its limit of ${MOST_JUMPS} jumps in time, or of 10 minutes between them`]
+        : []),
       ...listTimers(simulation).flatMap((timer) => (timer.for === 'ever' ? [] : timer.what)),
       ...parkedKeysByGroup(simulation).map(({ group, keys }) => `${group} has parked ${keys.join(' ')}`),
       ...pendingWork(simulation),
-      ...(this.#clients.busy || this.#clients.wakeUps.length > 0 ? ['a user still waits'] : []),
+      ...this.#clients.sleepers.map(({ who }) => `${who} still sleeps`),
+      ...(this.#clients.busy ? ['a user still waits for an answer'] : []),
     ];
   }
 
@@ -87,8 +97,11 @@ export class Drain {
     const failed = timers.filter((timer) => timer.for === 'operator');
     for (const timer of failed) this.#resume(timer);
     if (failed.length > 0 || timers.some((timer) => timer.for === 'answer')) return false;
-    const dues = [...timers.flatMap((timer) => (timer.for === 'time' ? timer.dueAt : [])), ...this.#clients.wakeUps];
-    if (dues.length > 0) this.#jumpTo(Math.min(...dues));
+    const dues = [
+      ...timers.flatMap((timer) => (timer.for === 'time' ? timer.dueAt : [])),
+      ...this.#clients.sleepers.map(({ until }) => until),
+    ];
+    if (dues.length > 0) this.#wait(dues);
     return dues.length === 0;
   }
 
@@ -100,14 +113,24 @@ export class Drain {
     if (times < MOST_RESUMPTIONS) this.#operators.resume(saga, id);
   }
 
-  #jumpTo(due: number): void {
+  #isEndless(): boolean {
+    return this.#jumps >= MOST_JUMPS || this.#simulation.clock.now() - this.#begunAt - this.jumpedMs > MOST_WAITED_MS;
+  }
+
+  /** Waits for the first of some instants, or jumps there. A timer that is overdue is work, and the timeout goes on. */
+  #wait(dues: number[]): void {
     const { clock, scheduler, trace } = this.#simulation;
-    const ms = due - clock.now();
-    if (ms < LEAST_JUMP_MS || this.#jumps >= MOST_JUMPS) return;
-    trace.tell(() => ({ kind: 'skip', ms }));
-    scheduler.skip(ms * 1_000);
-    this.#jumps += 1;
-    this.jumpedMs += ms;
+    const waits = dues.map((due) => due - clock.now());
+    if (Math.min(...waits) <= 0) return;
+    const isPolling = clock.now() - this.#jumpedAt > MOST_POLLING_MS;
+    const ms = Math.min(...waits.filter((each) => !isPolling || each >= LEAST_JUMP_MS));
+    if (ms >= LEAST_JUMP_MS && ms < Infinity) {
+      trace.tell(() => ({ kind: 'skip', ms }));
+      scheduler.skip(ms * 1_000);
+      this.#jumps += 1;
+      this.jumpedMs += ms;
+      this.#jumpedAt = clock.now();
+    }
     this.#isOver = timeLimit(this.#simulation, LIVENESS_TIMEOUT_MS);
   }
 }

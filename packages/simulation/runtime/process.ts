@@ -44,6 +44,8 @@ export class SimulatedProcess {
   readonly random: Random;
   /** Delays have their own random stream, so that the process's own draws do not depend on them. */
   readonly delayRandom: Random;
+  /** It ended as it was told to, and did not crash. */
+  hasStopped = false;
   readonly #atEnd = new Set<() => void>();
   #state: 'up' | 'paused' | 'dead' = 'up';
   #pauses = 0;

@@ -70,6 +70,7 @@ export class Supervisor {
             kill();
             if (replica.running !== running) return;
             running.tasks.crash();
+            process.hasStopped = true;
             this.#end(replica, running, downMs);
           }),
     );

@@ -20,7 +20,7 @@ const WHOLE_RUN_MS = 8_000;
 export async function shrinkFurther(
   broken: Plan,
   trial: Trial<Plan>,
-  { invariant }: Breach,
+  { invariant, needsWorkload }: Breach,
   ports: FaultTargets['ports'] = [],
 ): Promise<Plan> {
   let plan = await fewerReplicas(broken, trial);
@@ -38,12 +38,16 @@ export async function shrinkFurther(
   for (let index = plan.faults.length - 1; index >= 0; index -= 1)
     await adopt(variantsOf({ ...plan, faults: plan.faults.toSpliced(index, 1) }, aims().toSpliced(index, 1)));
   await minimise(plan.steps, (steps) => adopt(variantsOf({ ...plan, steps }, aims())));
-  // A visit that lacks its set-up would throw for that reason.
-  if (invariant === 'visits-succeed') return plan;
+  // A visit or a check that lacks its set-up would fail for that reason.
+  if (invariant === 'visits-succeed' || invariant === 'checks-succeed' || (needsWorkload && plan.steps.length === 0))
+    return plan;
   const optional = outcome?.optional ?? [];
-  await minimise(optional, (kept) =>
-    adopt(withOtherTimings({ ...plan, omitted: optional.filter((name) => !kept.includes(name)) })),
-  );
+  await minimise(optional, async (kept) => {
+    const smaller = { ...plan, omitted: optional.filter((name) => !kept.includes(name)) };
+    // A check may fail only because the set-up lacks something: then it does so without any step too.
+    if (needsWorkload && plan.steps.length > 0 && (await trial({ ...smaller, steps: [], faults: [] }))) return false;
+    return adopt(withOtherTimings(smaller));
+  });
   await adopt([{ ...plan, stepTimeoutMs: 10_000 }]);
   return plan;
 }

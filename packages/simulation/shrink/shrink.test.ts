@@ -60,3 +60,10 @@ test('it ends after so many runs, with what breaks so far', async () => {
   expect([runs, tried]).toEqual([3, 3]);
   expect(has(plan, 1)).toBe(true);
 });
+
+test('a check keeps the set-up that it counts on', async () => {
+  const check = { ...breach, needsWorkload: true } as const;
+  const breaks = (plan: Plan) => has(plan, 3) || plan.omitted?.includes('b') === true;
+  const { plan } = await shrink(scenarioWhere(breaks), whole, check, options);
+  expect(plan).toMatchObject({ steps: [{ at: 3 }], omitted: ['a', 'c'] });
+});

@@ -28,6 +28,9 @@ export async function shrink<P extends SeedPlan>(
     return { ...plan, faults: await minimise(plan.faults, (faults) => breaks({ ...plan, faults })) };
   };
   let plan = await fewerFaults(broken);
+  // A check that fails in another way without any step counts on the steps, and would fail for each one that is left out.
+  const idle = breach.needsWorkload && (await trial({ ...plan, steps: [], faults: [] }));
+  if (idle && !idle.breaches.some(({ detail }) => detail === breach.detail)) return { plan, tried };
   plan = { ...plan, steps: await minimise(plan.steps, (steps) => breaks({ ...plan, steps })) };
   plan = await fewerFaults(plan);
   plan = (await scenario.shrinkRest?.(plan, trial, breach)) ?? plan;

@@ -5,7 +5,7 @@ import type { CommandType, DataOf, EventType } from '@tradewind/messages/contrac
 import type { NewEvent } from '@tradewind/messages/envelope.ts';
 import { engine, type SagaEvent } from '@tradewind/sagas/domain/events.ts';
 import { formatValue } from './format.ts';
-import type { CommitMoment } from './moment.ts';
+import type { CommitMoment, RequestMoment } from './moment.ts';
 
 export interface ToldCommit {
   /** The saga or aggregate that it belongs to. */
@@ -14,6 +14,8 @@ export interface ToldCommit {
   answers?: { name: string; from: string };
   /** Its events, each with the fields that the story has not shown yet. */
   happened: string[];
+  /** Whether some are of the service's contract, and not of the runtime. */
+  hasOwnEvents: boolean;
   sends: { name: string; to: string }[];
 }
 
@@ -24,7 +26,9 @@ export class CommitTeller {
   readonly #messages: Decoder<CommandType | EventType>;
   /** By the id of each command. */
   readonly #sent = new Map<string, { name: string; from: string }>();
-  readonly #shown = new Set<string>();
+  readonly #requests: { ids: unknown[]; body: object }[] = [];
+  /** The last value that was told of each field, as JSON, by its saga or aggregate and its name. */
+  readonly #shown = new Map<string, string>();
 
   constructor({ services }: System) {
     this.#messages = new Decoder(
@@ -32,11 +36,8 @@ export class CommitTeller {
     );
   }
 
-  /** Returns the fields of some data that were not shown yet, and notes them as shown. */
-  takeNews(data: unknown): Record<string, unknown> {
-    const news = Object.entries(Object(data)).filter((field) => !this.#shown.has(JSON.stringify(field)));
-    for (const field of news) this.#shown.add(JSON.stringify(field));
-    return Object.fromEntries(news);
+  noteRequest({ path, body }: RequestMoment): void {
+    this.#requests.push({ ids: [...path.split('/').map(decodeIfValid), ...Object.values(body)], body });
   }
 
   tell({ service, events, commands }: CommitMoment): ToldCommit {
@@ -48,7 +49,24 @@ export class CommitTeller {
       return known ? [{ name: known.type, to: known.service }] : [];
     });
     const happened = events.flatMap((event) => this.#describe(event) ?? []);
-    return { about: first?.correlationid ?? '', ...(answers && { answers }), happened, sends };
+    return {
+      about: first?.correlationid ?? '',
+      ...(answers && { answers }),
+      happened,
+      hasOwnEvents: events.some((each) => !engineEvents.find(each)),
+      sends,
+    };
+  }
+
+  /** The fields of an event that are neither in the last request that names its saga or aggregate, nor were last told so. */
+  #takeNews({ data, correlationid: id }: NewEvent): Record<string, unknown> {
+    const asked: Record<string, unknown> = Object(this.#requests.findLast(({ ids }) => ids.includes(id))?.body);
+    const news = Object.entries(Object(data)).filter(([name, value]) => {
+      const [json, before] = [JSON.stringify(value), this.#shown.get(`${id} ${name}`)];
+      this.#shown.set(`${id} ${name}`, json);
+      return value !== id && json !== before && json !== JSON.stringify(asked[name]);
+    });
+    return Object.fromEntries(news);
   }
 
   #describe(event: NewEvent): string | undefined {
@@ -56,8 +74,16 @@ export class CommitTeller {
     if (ofEngine === CommandAnswered) return describeAnswer(event.data as DataOf<typeof CommandAnswered>);
     if (ofEngine) return describeProgress(engineEvents.decode(event) as SagaEvent);
     const name = this.#messages.find(event)?.type ?? event.type;
-    const news = this.takeNews(event.data);
+    const news = this.#takeNews(event);
     return Object.keys(news).length === 0 ? name : `${name} ${formatValue(news)}`;
+  }
+}
+
+function decodeIfValid(segment: string): string {
+  try {
+    return decodeURIComponent(segment);
+  } catch {
+    return segment;
   }
 }
 
@@ -66,12 +92,17 @@ function describeAnswer(answer: DataOf<typeof CommandAnswered>): string {
   return { done: 'nothing to do', accepted: 'no event', events: 'the same answer again' }[answer.outcome];
 }
 
+/** The detail of a rejection is its event, which the story has told. That of a timeout names the step. */
+function describeReason({ reason, detail }: { reason: string; detail?: string | undefined }): string {
+  return reason === 'step-timed-out' && detail ? `${reason}: ${detail}` : reason;
+}
+
 function describeProgress(event: SagaEvent): string | undefined {
   switch (event.type) {
     case 'SagaStepResent':
       return `no answer to ${event.data.step} in time`;
     case 'SagaCompensating':
-      return `the saga is cancelled (${event.data.reason})${event.data.steps.length === 0 ? ' and undoes nothing' : ''}`;
+      return `the saga is cancelled (${describeReason(event.data)})${event.data.steps.length === 0 ? ' and undoes nothing' : ''}`;
     case 'SagaCompensationFailed':
       return `the saga needs an operator: ${event.data.step} failed (${event.data.detail})`;
     case 'SagaResumed':

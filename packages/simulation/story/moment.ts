@@ -9,7 +9,7 @@ export interface RequestMoment {
   service: string;
   method: string;
   path: string;
-  body: object | undefined;
+  body: object;
   /** Filled in when the final answer comes. `code` is that of a problem. */
   answer: { status?: number; code?: unknown };
 }
@@ -28,8 +28,10 @@ export interface CallMoment {
   service: string;
   port: string;
   method: string;
-  args: unknown[];
-  result: { value: unknown } | { error: unknown };
+  /** As text, since the code may change the objects later. */
+  args: string;
+  /** Such as `→ true`; empty for `undefined`. */
+  result: string;
 }
 
 interface FaultMoment {

@@ -9,13 +9,15 @@ export const USERS = 'users';
 
 /** One line of a story, with what a sequence diagram draws for it. */
 export interface StoryLine {
-  /** Virtual time since the run began. */
+  /** Virtual time since the run began, without its jumps. */
   atMs: number;
   kind: Moment['kind'];
   who: string;
   text: string;
   /** It only sends commands, which a later line names with their answers. */
   isMinor?: boolean;
+  /** It tells of a change that is not the same as any other, whatever its text. */
+  isUnique?: boolean;
   /** How often it happened, if more than once. */
   times?: number;
   drawn: ({ from: string; to: string; label: string } | { over: string | undefined; note: string })[];
@@ -38,23 +40,32 @@ export function tellStory(
 ): StoryLine[] {
   const commits = new CommitTeller(system);
   const lines: StoryLine[] = [];
+  let jumpedMs = 0;
   for (const moment of moments) {
+    const atMs = moment.atMs - jumpedMs;
+    if (moment.kind === 'skip') jumpedMs += moment.ms;
     const told = tellMoment(moment, commits, options);
     if (!told) continue;
-    // A second call of a port is often the very point of a story.
-    const recent = lines.slice(told.who === lines.at(-1)?.who || moment.kind === 'error' ? -4 : -2);
-    const same = recent.find(({ who, text }) => who === told.who && text === told.text);
-    const isRepeat = same && (moment.kind !== 'call' || recent.filter(({ text }) => text === told.text).length > 1);
-    if (isRepeat) same.times = (same.times ?? 1) + 1;
-    else lines.push({ atMs: moment.atMs, kind: moment.kind, ...told });
+    const same = findRepeated(lines, told, moment.kind);
+    if (same) same.times = (same.times ?? 1) + 1;
+    else lines.push({ atMs, kind: moment.kind, ...told });
   }
   return lines;
+}
+
+/** The recent line that says the same. Requests and stored events are each told, and nothing moves before a request. */
+function findRepeated(lines: StoryLine[], told: Told, kind: Moment['kind']): StoryLine | undefined {
+  if (told.isUnique) return undefined;
+  const recent = lines.slice(Math.max(lines.findLastIndex((line) => line.isUnique) + 1, lines.length - 4));
+  const same = recent.filter(({ who, text }) => who === told.who && text === told.text);
+  // A second call of a port is often the very point of a story.
+  return kind === 'call' && same.length < 2 ? undefined : same.at(-1);
 }
 
 function tellMoment(moment: Moment, commits: CommitTeller, { withReads, locate }: StoryOptions): Told | undefined {
   switch (moment.kind) {
     case 'request':
-      commits.takeNews(moment.body);
+      commits.noteRequest(moment);
       return withReads || moment.method !== 'GET' ? tellRequest(moment) : undefined;
     case 'commit':
       return tellCommit(moment, commits);
@@ -77,14 +88,14 @@ function toNote(who: string, over: string | undefined, text: string): Told {
 }
 
 function tellRequest({ who, service, method, path, body, answer: { status, code } }: RequestMoment): Told {
-  const sent = Object.keys(body ?? {}).length > 0 ? ` ${formatValue(body, 140)}` : '';
+  const sent = Object.keys(body).length > 0 ? ` ${formatValue(body, 140)}` : '';
   const text = `${method} ${path}${sent} → ${status ?? 'no answer'}${typeof code === 'string' ? ` ${code}` : ''}`;
-  return { who, text, drawn: [{ from: USERS, to: service, label: `${who}: ${text}` }] };
+  return { who, text, isUnique: method !== 'GET', drawn: [{ from: USERS, to: service, label: `${who}: ${text}` }] };
 }
 
 function tellCommit(moment: CommitMoment, commits: CommitTeller): Told | undefined {
   const { service } = moment;
-  const { about, answers, happened, sends } = commits.tell(moment);
+  const { about, answers, happened, sends, hasOwnEvents } = commits.tell(moment);
   if (happened.length + sends.length === 0) return undefined;
   const events = happened.join(', ');
   const outcome = answers ? `${answers.name} → ${events}` : events;
@@ -94,6 +105,7 @@ function tellCommit(moment: CommitMoment, commits: CommitTeller): Told | undefin
   return {
     who: service,
     isMinor: happened.length === 0,
+    isUnique: hasOwnEvents,
     text: `${about}: ${[outcome, sent].filter(Boolean).join('; ')}`,
     drawn: [
       ...(events ? [shown] : []),
@@ -103,8 +115,6 @@ function tellCommit(moment: CommitMoment, commits: CommitTeller): Told | undefin
 }
 
 function tellCall({ service, port, method, args, result }: CallMoment): Told {
-  const call = `${method}(${shorten(args.map((each) => formatValue(each)).join(', '), 120)})`;
-  const returned = 'value' in result && result.value !== undefined ? ` → ${formatValue(result.value, 60)}` : '';
-  const label = call + ('error' in result ? ` throws: ${shorten(firstLineOf(result.error), 80)}` : returned);
+  const label = `${method}(${args}) ${result}`.trimEnd();
   return { who: service, text: `${port}.${label}`, drawn: [{ from: service, to: `${port} (port)`, label }] };
 }

@@ -22,6 +22,9 @@ interface Visit extends Step {
 /** The set-up of a workload that `isGuessed` from schemas may be refused. */
 export type PlayedWorkload = Workload & { isGuessed?: true };
 
+/** A long sleep ends a little late, so that a visit that sleeps as long as a timeout comes before it in some seeds and after it in others. */
+const LONG_SLEEP_MS = 5_000;
+const MOST_LATENESS_MS = 1_000;
 const SET_UP = 'set-up';
 /** Ends a visit at a request that shrinking has left out. */
 const OMITTED = Symbol('omitted');
@@ -78,12 +81,14 @@ class WorkloadRun implements DriverRun<Visit> {
     };
     const breaches: Breach[] = [];
     for (const [says, check] of Object.entries(this.#workload.checks ?? {})) {
-      const verdict = await (async () => check(inspector))().catch((error: unknown) => {
+      try {
+        const verdict = await check(inspector);
+        const detail = verdict && typeof verdict === 'string' ? verdict : `the check returns ${String(verdict)}`;
+        if (verdict !== true) breaches.push({ invariant: says, says, subject: '', detail, needsWorkload: true });
+      } catch (error) {
         this.#simulation.trace.tell(() => ({ kind: 'error', who: 'check', error }));
-        return `the check throws: ${firstLineOf(error)}`;
-      });
-      const detail = verdict && typeof verdict === 'string' ? verdict : `the check returns ${String(verdict)}`;
-      if (verdict !== true) breaches.push({ invariant: says, says, subject: '', detail });
+        breaches.push({ invariant: 'checks-succeed', subject: says, detail: firstLineOf(error), needsWorkload: true });
+      }
     }
     return breaches;
   }
@@ -101,6 +106,7 @@ class WorkloadRun implements DriverRun<Visit> {
 
   #visitorOf(id: string): Visitor {
     let sent = 0;
+    const lateness = seededRandom(`${this.#simulation.plan.seed}:${id}:lateness`);
     const send = async (method: GatewayRequest['method'], path: string, body?: object, options?: RequestOptions) => {
       if (!String(path).startsWith('/')) throw new TypeError(`a path starts with a slash, and this is ${String(path)}`);
       const name = `${id}.${(sent += 1)}`;
@@ -109,8 +115,8 @@ class WorkloadRun implements DriverRun<Visit> {
       const request = { method, path: encodePath(path), who: id, as: callerOf(options), ...key, ...(body && { body }) };
       const { status, headers, body: answered, text } = await this.#clients.gateway.send(request);
       if (id === SET_UP && status >= 400 && !this.#workload.isGuessed)
-        throw new Error(`${method} ${path} is answered with ${status}: ${describeProblem(answered, text)}`);
-      return { status, headers, body: answered };
+        throw new Error(`${method} ${path} is answered with ${status}: ${describeProblem(Object(answered), text)}`);
+      return { status, headers, body: answered, text };
     };
     return {
       id,
@@ -118,7 +124,10 @@ class WorkloadRun implements DriverRun<Visit> {
       get: (path, options) => send('GET', path, undefined, options),
       post: (path, body, options) => send('POST', path, body, options),
       send,
-      sleep: (time) => this.#clients.sleep(typeof time === 'number' ? time : toMilliseconds(time, 'a sleep')),
+      sleep: (time) => {
+        const ms = typeof time === 'number' ? time : toMilliseconds(time, 'a sleep');
+        return this.#clients.sleep(ms < LONG_SLEEP_MS ? ms : ms + between(lateness, 0, MOST_LATENESS_MS), id);
+      },
     };
   }
 
@@ -133,7 +142,7 @@ class WorkloadRun implements DriverRun<Visit> {
 }
 
 /** What the set-up gets for a request that shrinking has left out. */
-const NOT_SENT: Answer = { status: 200, headers: {}, body: {} };
+const NOT_SENT: Answer = { status: 200, headers: {}, body: {}, text: '' };
 
 function callerOf({ customer }: RequestOptions = {}): string {
   return customer === undefined ? OPERATOR : `customer:${customer}`;

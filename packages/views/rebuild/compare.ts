@@ -34,7 +34,8 @@ export async function compareRows(
   return { ...result, equal: result.differing === 0 };
 }
 
-function isSameRow(a: string | undefined, b: string | undefined): boolean {
+/** The keys of a record stand in the order in which its events came, which does not count. */
+export function isSameRow(a: string | undefined, b: string | undefined): boolean {
   return a === b || (a !== undefined && b !== undefined && isDeepStrictEqual(JSON.parse(a), JSON.parse(b)));
 }
 

@@ -1,5 +1,5 @@
 import { sentenceOf } from '@tradewind/simulation/checks/invariants.ts';
-import { firstLineOf, formatSpan, shorten } from '@tradewind/simulation/story/format.ts';
+import { firstLineOf, shorten } from '@tradewind/simulation/story/format.ts';
 import type { StoryLine } from '@tradewind/simulation/story/story.ts';
 import type { Shrunk } from '../threads/messages.ts';
 import { untilBreach } from './trace-of.ts';
@@ -38,7 +38,7 @@ export function formatBreach({ title, lines, finding, replay }: BreachStory, shr
 }
 
 export function formatInstant(ms: number): string {
-  return ms < 100_000 ? `${(ms / 1_000).toFixed(2)} s` : formatSpan(ms);
+  return `${(ms / 1_000).toFixed(2)} s`;
 }
 
 export function withTimes(text: string, { times }: Pick<StoryLine, 'times'>): string {

@@ -13,15 +13,13 @@ export interface LoadedScenario {
  * @throws Error in one line, with file and line where they are known.
  */
 export async function loadScenario(name: ScenarioName, file: string): Promise<LoadedScenario> {
-  try {
-    if (name === 'calls')
-      return { name, scenario: (await import('@tradewind/simulation/calls/run-calls.ts')).callsScenario };
-    const { loadSystemFile } = await import('@tradewind/access/load-system.ts');
-    const { withWorkload } = await import('@tradewind/simulation/system/load.ts');
-    const { platformScenario } = await import('@tradewind/simulation/run-simulation.ts');
-    const system = await withWorkload(await loadSystemFile(file));
-    return { name, system, scenario: platformScenario(system) };
-  } catch (cause) {
+  if (name === 'calls')
+    return { name, scenario: (await import('@tradewind/simulation/calls/run-calls.ts')).callsScenario };
+  const { loadSystemFile } = await import('@tradewind/access/load-system.ts');
+  const { withWorkload } = await import('@tradewind/simulation/system/load.ts');
+  const { platformScenario } = await import('@tradewind/simulation/run-simulation.ts');
+  const system = await withWorkload(await loadSystemFile(file)).catch((cause: unknown) => {
     throw new Error(describeFault(cause), { cause });
-  }
+  });
+  return { name, system, scenario: platformScenario(system) };
 }

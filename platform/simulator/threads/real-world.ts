@@ -54,6 +54,7 @@ export class RealWorld {
     watch('network', 'socket', net.Socket.prototype, ['connect']);
     this.#watchDate();
     syncBuiltinESMExports();
+    replaceImmediates();
   }
 
   /** Runs `work`, and also notes all else that it leaves to the event loop. That slows it down. */
@@ -115,6 +116,17 @@ export class RealWorld {
     const place = frame && `${path.relative('.', fileURLToPath(toUrl(frame.scriptName)))}:${frame.lineNumber}`;
     if (!this.#found.has(`${kind} ${place}`)) this.#found.set(`${kind} ${place}`, { kind, what, place });
   }
+}
+
+/** Libraries such as Express only yield by `setImmediate`. A tick does that too, and comes during a run. */
+function replaceImmediates(): void {
+  const setImmediate = (task: (...args: unknown[]) => void, ...args: unknown[]) => {
+    const immediate = { isCleared: false, ref: () => immediate, unref: () => immediate };
+    process.nextTick(() => immediate.isCleared || task(...args));
+    return immediate;
+  };
+  const clearImmediate = (immediate: unknown) => void Object.assign(Object(immediate), { isCleared: true });
+  Object.assign(globalThis, { setImmediate, clearImmediate });
 }
 
 function toUrl(script: string): string {

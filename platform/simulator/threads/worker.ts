@@ -61,13 +61,18 @@ try {
   post({ type: 'refused', message: (error as Error).message });
 }
 
-async function run({ scenario }: LoadedScenario, plan: SeedPlan, { traced = false } = {}): Promise<SeedOutcome> {
+async function run(
+  { scenario, system }: LoadedScenario,
+  plan: SeedPlan,
+  { traced = false } = {},
+): Promise<SeedOutcome> {
   // A run makes thousands of errors, and only a story reads their stacks.
   Error.stackTraceLimit = traced ? STACK_FRAMES : 0;
   const outcome = await (traced ? world.closely(() => scenario.run(plan, { traced })) : scenario.run(plan));
   // Node.js tells of unhandled rejections only when the event loop turns.
   await setImmediate();
-  for (const error of unhandled.splice(0))
+  const isReported = !system?.driver.ignore?.includes('no-uncaught-error');
+  for (const error of unhandled.splice(0).filter(() => isReported))
     outcome.breaches.unshift({ invariant: 'no-uncaught-error', subject: '', detail: describeFault(error) });
   return outcome;
 }

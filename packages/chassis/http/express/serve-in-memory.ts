@@ -38,12 +38,14 @@ export function serveInMemory(
   clock: Clock,
 ): (raw: RawRequest, admitted: Pick<RouteRequest, 'caller' | 'deadline'>) => Promise<RawResponse> {
   const app = express().disable('x-powered-by').use(path, router);
-  const server = createServer((request, response) =>
+  const server = createServer((request, response) => {
+    // The real server adds the date. This one would read the real clock for it, also in the simulation.
+    response.sendDate = false;
     app(request as Request, response as Response, (error?: unknown) => {
       // A router may pass a request on after it has answered.
       if (!response.writableEnded) (request.socket as Connected)[CALL]?.fallBack(error);
-    }),
-  );
+    });
+  });
   return ({ method, path: target, headers, body }, { caller, deadline }) => {
     const { promise, resolve, reject } = Promise.withResolvers<RawResponse>();
     const fallBack = (error: unknown): void => {
