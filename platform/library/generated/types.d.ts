@@ -1773,6 +1773,8 @@ declare module 'tradewind/declaration/workload.ts' {
     headers: Record<string, string>;
     /** The JSON of the answer; an empty object if it has none. */
     body: ReturnType<typeof JSON.parse>;
+    /** The body as it came. */
+    text: string;
   }
   export interface RequestOptions {
     /** Sends the request as the customer with this id. Default: as an operator. */
@@ -4475,6 +4477,8 @@ declare module 'tradewind/simulation/checks/breach.ts' {
     /** The key, stream or request that is wrong. */
     subject: string;
     detail: string;
+    /** It was found by a check that may count on the set-up and the visits, so that a smaller plan may break it for lack of them. */
+    needsWorkload?: true;
   }
 }
 
@@ -4492,12 +4496,15 @@ declare module 'tradewind/simulation/client/clients.ts' {
     constructor(simulation: Simulation);
     /** Whether somebody waits for an answer. */
     get busy(): boolean;
-    /** When those who sleep wake up, in epoch milliseconds. */
-    get wakeUps(): number[];
+    /** Those who sleep, and until when, in epoch milliseconds. */
+    get sleepers(): {
+      who: string;
+      until: number;
+    }[];
     /** @param onError by default, an error is a fault of the client's own code */
     start(work: () => Promise<unknown>, onError?: (error: unknown) => void): void;
     /** Once nothing else is in flight, time jumps to the end of a long sleep. */
-    sleep(ms: number): Promise<void>;
+    sleep(ms: number, who?: string): Promise<void>;
     /** Whether shrinking has left out the request with this name, which must be the same in each run of a seed. */
     omits(name: string): boolean;
     expectStatus({ status, text }: GatewayReply, wanted: number[], what: string): void;
@@ -4968,6 +4975,8 @@ declare module 'tradewind/simulation/runtime/process.ts' {
     readonly random: Random;
     /** Delays have their own random stream, so that the process's own draws do not depend on them. */
     readonly delayRandom: Random;
+    /** It ended as it was told to, and did not crash. */
+    hasStopped: boolean;
     constructor(machine: Machine, run: number, options: ProcessEnvironment);
     get dead(): boolean;
     get paused(): boolean;
@@ -5137,7 +5146,7 @@ declare module 'tradewind/simulation/story/moment.ts' {
     service: string;
     method: string;
     path: string;
-    body: object | undefined;
+    body: object;
     /** Filled in when the final answer comes. `code` is that of a problem. */
     answer: {
       status?: number;
@@ -5157,12 +5166,10 @@ declare module 'tradewind/simulation/story/moment.ts' {
     service: string;
     port: string;
     method: string;
-    args: unknown[];
-    result: {
-      value: unknown;
-    } | {
-      error: unknown;
-    };
+    /** As text, since the code may change the objects later. */
+    args: string;
+    /** Such as `→ true`; empty for `undefined`. */
+    result: string;
   }
   interface FaultMoment {
     kind: 'fault';
