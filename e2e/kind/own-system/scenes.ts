@@ -31,7 +31,7 @@ export const scenes: Record<string, (stage: Stage) => Promise<string>> = {
 
   async 'line-changed'({ cluster, hotel, call }) {
     const before = await podsByUid(cluster);
-    hotel.write('rooms.ts', `${hotel.read('rooms.ts')}console.log('The rooms have changed.');\n`);
+    hotel.write('rooms.ts', `${hotel.read('rooms.ts')}console.error('The rooms have changed.');\n`);
     const load = await underLoad(call, () => hotel.deploy());
     const replaced = await replacedSince(cluster, before);
     assert.deepEqual(
