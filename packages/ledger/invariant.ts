@@ -13,6 +13,9 @@ import { KeyedRun, type KeyedFold } from './keyed-run.ts';
 
 type Key = string | number;
 
+/** It is conditional so that a literal such as 'open' stays one in the body of a handler. */
+type Step<State, Data> = [State] extends [unknown] ? (state: State, data: Data, event: EventFacts & { key: string }) => State : never;
+
 export interface InvariantDefinition<C extends Contract, State, Name extends string> {
   /** The contracts whose stored events it folds. Those of one service come in order; services come in no set order. */
   from: readonly C[];
@@ -24,9 +27,7 @@ export interface InvariantDefinition<C extends Contract, State, Name extends str
   /** JSON. Each key gets a copy of its own. */
   initial: State;
   /** Gives the state of a key after an event. Other events are skipped. */
-  on: {
-    [N in Name]: (state: NoInfer<State>, data: DataNamed<C, N>, event: EventFacts & { key: string }) => NoInfer<State>;
-  };
+  on: { [N in Name]: Step<NoInfer<State>, DataNamed<C, N>> };
   /** True, or else false or a sentence that says what is wrong. */
   holds(state: NoInfer<State>): boolean | string;
   /** A key is judged once the sagas with which its events correlate have ended, and this, if given, is true as well. */

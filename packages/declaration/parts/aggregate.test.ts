@@ -86,3 +86,14 @@ test('an event that misfits its schema, or on which evolve changes the state in 
   expect((await bed.request(replica, 'POST /accounts/a1/spoil', { caller })).status).toBe(500);
   expect([bed.happened('accounts'), await balance()]).toEqual([['opened'], 10]);
 });
+
+test('a state may have a union of literals, which `evolve` writes without a cast', () => {
+  const doors = contract('doors', { commands: { Open: z.object({ id: z.string() }) }, events: { Opened: z.object({}) } });
+  const door = aggregate(doors, 'door', {
+    id: 'id',
+    initial: { status: 'shut' as 'shut' | 'open' },
+    decide: { Open: (_, { status }) => (status === 'open' ? [] : doors.Opened({})) },
+    evolve: { Opened: (state) => ({ ...state, status: 'open' }) },
+  });
+  expect(service(doors, [door]).parts).toContain(door);
+});
