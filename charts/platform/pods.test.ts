@@ -82,7 +82,11 @@ describeWith('helm', () => {
       volumesOf('Deployment', 'gateway'),
       volumesOf('Deployment', 'orders'),
       volumesOf('Job', 'orders-migration'),
-    ]).toEqual([['company', 'tradewind-routes'], ['tradewind', 'company', 'own'], ['tradewind', 'company', 'own']]);
+    ]).toEqual([
+      ['company', 'tradewind-routes'],
+      ['tradewind', 'company', 'own'],
+      ['tradewind', 'company', 'own'],
+    ]);
     expect(containerOf(manifests)).toMatchObject({
       volumeMounts: [{ name: 'tradewind' }, mount('company'), mount('own')],
       envFrom: [{ configMapRef: { name: 'flags' } }],

@@ -14,7 +14,9 @@ import { KeyedRun, type KeyedFold } from './keyed-run.ts';
 type Key = string | number;
 
 /** It is conditional so that a literal such as 'open' stays one in the body of a handler. */
-type Step<State, Data> = [State] extends [unknown] ? (state: State, data: Data, event: EventFacts & { key: string }) => State : never;
+type Step<State, Data> = [State] extends [unknown]
+  ? (state: State, data: Data, event: EventFacts & { key: string }) => State
+  : never;
 
 export interface InvariantDefinition<C extends Contract, State, Name extends string> {
   /** The contracts whose stored events it folds. Those of one service come in order; services come in no set order. */

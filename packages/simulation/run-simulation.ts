@@ -5,11 +5,12 @@ import { findBreaches } from './checks/find-breaches.ts';
 import { pendingWork } from './checks/pending-work.ts';
 import { Clients } from './client/clients.ts';
 import { Operators } from './client/operators.ts';
-import type { DriverRun } from './driver.ts';
+import type { Driver } from './driver.ts';
 import { injectFault } from './faults/inject-fault.ts';
 import { lastFaultEndsAt } from './plan/faults.ts';
 import { createPlan, type Plan } from './plan/plan.ts';
 import { Drain, LIVENESS_TIMEOUT_MS, runUntil, timeLimit } from './runtime/drain.ts';
+import type { DriverRun } from './runtime/driver-run.ts';
 import { Simulation } from './runtime/simulation.ts';
 import { Supervisor } from './runtime/supervisor.ts';
 import { faultSource } from './runtime/trace.ts';
@@ -38,7 +39,7 @@ export async function runSimulation(
 ): Promise<SeedOutcome> {
   const simulation = new Simulation(plan, system, traced);
   try {
-    return await runPlan(simulation);
+    return await runPlan(simulation, system.driver);
   } catch (error) {
     const detail = error instanceof Error ? (error.stack ?? error.message) : String(error);
     simulation.trace.tell(() => ({ kind: 'error', who: 'simulation', error }));
@@ -50,12 +51,12 @@ export async function runSimulation(
 }
 
 /** Plays workload and faults, waits until nothing is in flight, then checks everything. */
-async function runPlan(simulation: Simulation): Promise<SeedOutcome> {
-  const { clock, system } = simulation;
+async function runPlan(simulation: Simulation, driver: Driver): Promise<SeedOutcome> {
+  const { clock } = simulation;
   const supervisor = new Supervisor(simulation);
   const clients = new Clients(simulation);
   const operators = new Operators(clients);
-  const driven = (simulation.driven = system.driver.begin(simulation, clients));
+  const driven = (simulation.driven = driver.begin(simulation, clients));
   for (const replica of simulation.replicas) supervisor.start(replica);
   const failed = await setUp(simulation, driven, clients);
   if (failed) return { ...resultSoFar(simulation), breaches: [failed] };

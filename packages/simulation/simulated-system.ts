@@ -1,21 +1,17 @@
-import { manifestOf, type Manifest } from '@tradewind/declaration/manifest.ts';
+import { manifestOf } from '@tradewind/declaration/manifest.ts';
 import { defaultsOf, type SettingValues } from '@tradewind/declaration/runtime/create-service.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import type { Workload } from '@tradewind/declaration/workload.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { z } from 'zod';
 import type { Driver } from './driver.ts';
-import { faultTargetsOf, type FaultTargets } from './plan/targets.ts';
+import { faultTargetsOf } from './plan/targets.ts';
+import type { PreparedSystem } from './runtime/simulation.ts';
 import { workloadFromRoutes } from './workload/from-routes.ts';
 import { driverOf } from './workload/visits.ts';
 
-/** A system with all that the simulation derives from it once. */
-export interface SimulatedSystem extends System {
-  manifest: Manifest;
-  targets: FaultTargets;
+export interface SimulatedSystem extends PreparedSystem {
   driver: Driver;
-  /** By service: the defaults, and what the driver sets. */
-  settings: ReadonlyMap<string, SettingValues>;
 }
 
 /** @param given undefined to make requests from the schemas of the routes. @throws CodedError `declaration-invalid` */

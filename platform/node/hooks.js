@@ -14,6 +14,11 @@ const workspaces = new Map(
     readdirSync(path.join(ROOT, group)).map((name) => [`@tradewind/${name}`, folder(group, name)]),
   ),
 );
+const entries = new Map([
+  ['tradewind', 'platform/library/index.ts'],
+  ['tradewind/testing', 'platform/library/testing.ts'],
+  ['tradewind/cli', 'platform/cli/index.ts'],
+]);
 const installed = root.includes('/node_modules/');
 
 /**
@@ -24,9 +29,8 @@ const installed = root.includes('/node_modules/');
  * @param {string | undefined} importer
  */
 function redirect(specifier, importer) {
-  if (specifier === 'tradewind') return `${root}platform/library/index.ts`;
-  if (specifier === 'tradewind/testing') return `${root}platform/library/testing.ts`;
-  if (specifier === 'tradewind/cli') return `${root}platform/cli/index.ts`;
+  const entry = entries.get(specifier);
+  if (entry) return `${root}${entry}`;
   if (/^tradewind\/.+\.ts$/.test(specifier)) return `${root}packages/${specifier.slice('tradewind/'.length)}`;
   if (!installed || !importer?.startsWith(root)) return specifier;
   const [, name = '', file = ''] = /^(@tradewind\/[^/]+)\/(.+)$/.exec(specifier) ?? [];

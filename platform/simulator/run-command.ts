@@ -10,8 +10,16 @@ import { formatEscapes, formatUnrepeatable } from './report/unrepeatable.ts';
 import { simulateSeed, simulateSeeds, type SimulateOptions, type Verdict } from './simulate.ts';
 import type { Examined } from './threads/messages.ts';
 
+interface OneSeed {
+  seed: number;
+  /** The saga or aggregate whose port calls are shown. */
+  about?: string | undefined;
+  /** The file that all port calls are written to. */
+  trace?: string | undefined;
+}
+
 export interface CommandOptions extends SimulateOptions {
-  seeds: { from: number; count: number } | { seed: number; about?: string | undefined; trace?: string | undefined };
+  seeds: { from: number; count: number } | OneSeed;
   /** The file that a breach is drawn in. Default: a temporary one. */
   page?: string | undefined;
   statistics?: boolean | undefined;
@@ -33,24 +41,43 @@ export interface SimulationReport {
 /** Plays what a command asks for, and writes its files. @throws Error in one line if it cannot be played */
 export async function runCommand(options: CommandOptions): Promise<{ report: SimulationReport; lines: string[] }> {
   const { seeds } = options;
-  const {
-    verdict,
-    summary,
-    examined = [],
-  } = await ('seed' in seeds ? simulateSeed(seeds.seed, options) : simulateSeeds(seeds, options));
+  const { verdict, seen, count, before, clean } = await ('seed' in seeds
+    ? playOne(seeds, options)
+    : playMany(seeds, options));
   const { story, breach } = tell(verdict, options);
-  const count = summary?.seeds ?? 1;
   const holds = verdict.type === 'holds';
-  const lines = [
-    ...('seed' in seeds ? describeSeed(examined, seeds) : []),
-    ...(summary && options.statistics ? summary.statistics() : []),
-    ...(summary && holds && !options.statistics ? summary.overview() : []),
-    ...story,
-    ...(holds ? [summary ? `${count} ${count === 1 ? 'seed' : 'seeds'}, no breach` : 'no breach'] : []),
-  ].map(escapeControls);
-  const seen = summary ? Object.fromEntries(summary.seen) : (examined[0]?.outcome.seen ?? {});
   const told = !holds && { story: story.map(escapeControls).join('\n') };
+  const lines = [...before, ...(holds ? [clean] : story)].map(escapeControls);
   return { report: { holds, seeds: count, seen, ...told, ...(breach && { breach }) }, lines };
+}
+
+interface Played extends Pick<SimulationReport, 'seen'> {
+  verdict: Verdict;
+  count: number;
+  /** The lines before the verdict. */
+  before: string[];
+  /** The verdict if it holds. */
+  clean: string;
+}
+
+async function playOne(one: OneSeed, options: CommandOptions): Promise<Played> {
+  const { verdict, examined } = await simulateSeed(one.seed, options);
+  const seen = examined[0]?.outcome.seen ?? {};
+  return { verdict, seen, count: 1, before: describeSeed(examined, one), clean: 'no breach' };
+}
+
+async function playMany(seeds: { from: number; count: number }, options: CommandOptions): Promise<Played> {
+  const { verdict, summary } = await simulateSeeds(seeds, options);
+  const { seeds: count, seen } = summary;
+  const overview = verdict.type === 'holds' ? summary.overview() : [];
+  const before = options.statistics ? summary.statistics() : overview;
+  return {
+    verdict,
+    seen: Object.fromEntries(seen),
+    count,
+    before,
+    clean: `${count} ${count === 1 ? 'seed' : 'seeds'}, no breach`,
+  };
 }
 
 function tell(verdict: Verdict, options: CommandOptions): { story: string[] } & Pick<SimulationReport, 'breach'> {
@@ -80,10 +107,7 @@ function writePage(html: string, seed: number, given: string | undefined): strin
   }
 }
 
-function describeSeed(
-  examined: Examined[],
-  { about, trace }: { about?: string | undefined; trace?: string | undefined },
-) {
+function describeSeed(examined: Examined[], { about, trace }: OneSeed) {
   const list = (all: Record<string, number>) => Object.entries(all).map(([what, times]) => `${what} ${times}`);
   const lines = examined.flatMap(({ outcome }) => outcome.lines ?? []);
   if (trace !== undefined) writeFileSync(trace, `${lines.join('\n')}\n`);

@@ -33,7 +33,7 @@ export function simulate(file: string | URL, options: SimulateInTestOptions = {}
   );
   const args = ['simulate', '--json', ...flags, '--', path.relative('.', system) || '.'];
   // A test runner's flags, such as those for coverage or its own loaders, are not for that process.
-  const { NODE_OPTIONS: _, NODE_TEST_CONTEXT: __, ...env } = process.env;
+  const env = { ...process.env, NODE_OPTIONS: undefined, NODE_TEST_CONTEXT: undefined };
   return new Promise((resolve, reject) => {
     execFile(COMMAND, args, { env, maxBuffer: Infinity }, (error, stdout, stderr) => {
       if (error && error.code !== 1) return reject(new Error(stderr.trim().split('\n').at(-1) || error.message));

@@ -20,14 +20,6 @@ export type Verdict =
   /** A seed went two ways. `breach` is one that it had only once. */
   | { type: 'unrepeatable'; seed: number; differs?: [string, string]; breach?: Breach | undefined };
 
-export interface Simulated {
-  verdict: Verdict;
-  /** Of many seeds. */
-  summary?: SeedSummary;
-  /** Of one seed. */
-  examined?: Examined[];
-}
-
 /** Each thread loads the whole system, which pays only from so many seeds on. */
 const LEAST_SEEDS_A_THREAD = 10;
 
@@ -35,7 +27,7 @@ const LEAST_SEEDS_A_THREAD = 10;
 export async function simulateSeeds(
   seeds: { from: number; count: number },
   options: SimulateOptions,
-): Promise<Simulated> {
+): Promise<{ verdict: Verdict; summary: SeedSummary }> {
   const { progress } = options;
   const threads = Math.min(options.threads, Math.ceil(seeds.count / LEAST_SEEDS_A_THREAD));
   const summary = new SeedSummary(threads);
@@ -66,7 +58,10 @@ export async function simulateSeeds(
 }
 
 /** Plays one seed with its trace, and shrinks its breach. @throws as `simulateSeeds` */
-export function simulateSeed(seed: number, options: SimulateOptions): Promise<Simulated> {
+export function simulateSeed(
+  seed: number,
+  options: SimulateOptions,
+): Promise<{ verdict: Verdict; examined: Examined[] }> {
   return withThreads(1, options, async ([thread]) => {
     if (!thread) throw new RangeError('a seed needs a thread');
     thread.onShrinking = (tried) => options.progress.show(`shrinking seed ${seed}: run ${tried}`);

@@ -88,7 +88,10 @@ test('an event that misfits its schema, or on which evolve changes the state in 
 });
 
 test('a state may have a union of literals, which `evolve` writes without a cast', () => {
-  const doors = contract('doors', { commands: { Open: z.object({ id: z.string() }) }, events: { Opened: z.object({}) } });
+  const doors = contract('doors', {
+    commands: { Open: z.object({ id: z.string() }) },
+    events: { Opened: z.object({}) },
+  });
   const door = aggregate(doors, 'door', {
     id: 'id',
     initial: { status: 'shut' as 'shut' | 'open' },

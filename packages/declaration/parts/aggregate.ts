@@ -19,7 +19,9 @@ type Decisions<C extends Contract, State> = {
 /** TypeScript resolves a conditional type before it checks a function's body, so a literal such as 'open' stays one. */
 type Evolution<State, Data> = [State] extends [unknown] ? (state: State, event: Data) => State : never;
 
-type Evolutions<C extends Contract, State> = { [Name in keyof C['events']]?: Evolution<State, DataOf<C['events'][Name]>> };
+type Evolutions<C extends Contract, State> = {
+  [Name in keyof C['events']]?: Evolution<State, DataOf<C['events'][Name]>>;
+};
 
 type Emitted<D> = { [Name in keyof D]: D[Name] extends (...args: never[]) => infer R ? NamesIn<R> : never }[keyof D];
 

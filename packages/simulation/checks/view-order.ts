@@ -11,16 +11,15 @@ import type { Breach } from './breach.ts';
  * runs, so this does not wait for the race: it folds each row with each of its keys first, and with each last.
  */
 export function* checkViewOrder({ system, durable }: Simulation): Iterable<Breach> {
-  for (const { name: service, parts } of system.services)
-    for (const view of parts.filter(isView)) {
-      const sources = new Set(view.fold.events.map((event) => event.service));
-      const events = [...sources].flatMap((source) => durable.of(source).store.events.map(({ event }) => event));
-      for (const [key, ofRow] of Map.groupBy(events, (event) => keyOf(view, event))) {
-        const detail = key === undefined ? undefined : findDependence(view, ofRow);
-        if (detail)
-          yield { invariant: 'views-ignore-the-order-of-keys', subject: `${service}.${view.name} ${key}`, detail };
-      }
+  const views = system.services.flatMap(({ name, parts }) => parts.filter(isView).map((view) => ({ name, view })));
+  for (const { name, view } of views) {
+    const sources = new Set(view.fold.events.map((event) => event.service));
+    const events = [...sources].flatMap((source) => durable.of(source).store.events.map(({ event }) => event));
+    for (const [key, ofRow] of Map.groupBy(events, (event) => keyOf(view, event))) {
+      const detail = key === undefined ? undefined : findDependence(view, ofRow);
+      if (detail) yield { invariant: 'views-ignore-the-order-of-keys', subject: `${name}.${view.name} ${key}`, detail };
     }
+  }
 }
 
 /** An event whose key cannot be read is parked, which is a breach of its own. */

@@ -67,12 +67,16 @@ function ofProcess(fault: Extract<Fault, { replica: ReplicaId }>, operation: str
     case 'slow':
       return `is ${fault.factor} times slower for ${formatSpan(fault.ms)}`;
     case 'clock-jump':
-      return `has its clock ${formatSpan(Math.abs(fault.byMs))} ${fault.byMs < 0 ? 'behind' : 'ahead'} for ${formatSpan(fault.ms)}`;
+      return `has its clock ${describeSkew(fault.byMs)} for ${formatSpan(fault.ms)}`;
     case 'network-cut':
       return `is cut off from HTTP for ${formatSpan(fault.ms)}`;
     case 'redelivery':
       return 'loses its connection to the work queue, which delivers its commands again';
   }
+}
+
+function describeSkew(ms: number): string {
+  return `${formatSpan(Math.abs(ms))} ${ms < 0 ? 'behind' : 'ahead'}`;
 }
 
 type OfDependency = Exclude<ToldFault, { replica: ReplicaId }>;

@@ -1,9 +1,18 @@
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
-import type { Step } from '../driver.ts';
-import type { SimulatedSystem } from '../simulated-system.ts';
 import { drawFaults, drawPoisonRecords, drawPortFaults, drawRebuilds } from './draw-faults.ts';
 import { oneOf } from './draw.ts';
 import type { Fault } from './faults.ts';
+import type { FaultTargets } from './targets.ts';
+
+/** Something that a user does, at an instant in ms after the set-up. It is data, so that a plan can shrink. */
+export interface Step {
+  at: number;
+}
+
+export interface Planner<S extends Step = Step> {
+  /** What the seed decides. `poisonRecords` that are aimed at its steps replace those that would be drawn. */
+  plan(seed: number): { steps: S[]; poisonRecords?: Fault[] };
+}
 
 /** What a seed decides in advance. Latencies and ids are drawn during the run, from other streams of the same seed. */
 export interface Plan {
@@ -28,7 +37,7 @@ const SAGAS_REPLICATED_PROBABILITY = 0.5;
 /** The service's default, or so short that answers come late and outages outlast all attempts. */
 const STEP_TIMEOUTS_MS = [10_000, 10_000, 1_500, 300];
 
-export function createPlan(seed: number, { targets, driver }: SimulatedSystem): Plan {
+export function createPlan(seed: number, { targets, driver }: { targets: FaultTargets; driver: Planner }): Plan {
   const random = seededRandom(`${seed}:plan`);
   const replicas = Object.fromEntries(
     targets.services.map(({ name, hasSagas }) => [

@@ -1,20 +1,31 @@
 import type { Logger } from '@tradewind/chassis/logger.ts';
+import type { Manifest } from '@tradewind/declaration/manifest.ts';
 import type { SettingValues } from '@tradewind/declaration/runtime/create-service.ts';
 import { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import type { System } from '@tradewind/declaration/system.ts';
 import type { Breach } from '../checks/breach.ts';
-import type { DriverRun } from '../driver.ts';
 import { ActiveFaults } from '../faults/active-faults.ts';
 import type { Fault } from '../plan/faults.ts';
 import type { Plan } from '../plan/plan.ts';
-import type { SimulatedSystem } from '../simulated-system.ts';
+import type { FaultTargets } from '../plan/targets.ts';
 import { createClock } from '../time/process-clock.ts';
 import { Scheduler } from '../time/scheduler.ts';
+import type { DriverOptions, DriverRun } from './driver-run.ts';
 import { SIMULATION_EPOCH_MS, type SimulatedProcess } from './process.ts';
 import { Replica } from './replica.ts';
 import { createTraceLogger } from './trace-logger.ts';
 import { Trace } from './trace.ts';
 import { SimulatedWakeups } from './wakeups.ts';
+
+/** A system with all that the simulation derives from it once. */
+export interface PreparedSystem extends System {
+  manifest: Manifest;
+  targets: FaultTargets;
+  driver: DriverOptions;
+  /** By service: the defaults, and what the driver sets. */
+  settings: ReadonlyMap<string, SettingValues>;
+}
 
 /** One run's whole state, except for the memory of its processes. */
 export class Simulation {
@@ -22,7 +33,7 @@ export class Simulation {
   /** Names the random streams of latencies and ids. */
   readonly seed: number | string;
   readonly scheduler = new Scheduler();
-  readonly system: SimulatedSystem;
+  readonly system: PreparedSystem;
   /** What outlives the processes. */
   readonly durable = new SystemMemory();
   readonly activeFaults: ActiveFaults;
@@ -44,7 +55,7 @@ export class Simulation {
     later: (us, task) => this.scheduler.after(us, task),
   });
 
-  constructor(plan: Plan, system: SimulatedSystem, traced: boolean) {
+  constructor(plan: Plan, system: PreparedSystem, traced: boolean) {
     this.plan = plan;
     this.seed = plan.timing === undefined ? plan.seed : `${plan.seed}.${plan.timing}`;
     this.system = system;

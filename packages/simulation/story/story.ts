@@ -75,12 +75,15 @@ function tellMoment(moment: Moment, commits: CommitTeller, { withReads, locate }
       return toNote('fault', moment.service, moment.text);
     case 'skip':
       return toNote('time', undefined, `${formatSpan(moment.ms)} pass`);
-    case 'error': {
-      const [message, place] = [shorten(firstLineOf(moment.error), 160), locate(moment.error)];
-      const text = `throws${place === undefined ? '' : ` at ${place}`}: ${message}`;
-      return message.includes(PLANTED_BUG) ? undefined : toNote(moment.who, moment.who, text);
-    }
+    case 'error':
+      return tellError(moment.who, moment.error, locate(moment.error));
   }
+}
+
+function tellError(who: string, error: unknown, place: string | undefined): Told | undefined {
+  const message = shorten(firstLineOf(error), 160);
+  const text = `throws${place === undefined ? '' : ` at ${place}`}: ${message}`;
+  return message.includes(PLANTED_BUG) ? undefined : toNote(who, who, text);
 }
 
 function toNote(who: string, over: string | undefined, text: string): Told {

@@ -7,9 +7,11 @@ import { Registry } from 'prom-client';
 import type { Breach } from '../checks/breach.ts';
 import { OPERATOR, type Clients } from '../client/clients.ts';
 import type { GatewayRequest } from '../client/gateway-client.ts';
-import type { Driver, DriverRun, Step } from '../driver.ts';
+import type { Driver } from '../driver.ts';
 import { between, drawInstant, oneOf } from '../plan/draw.ts';
+import type { Step } from '../plan/plan.ts';
 import { plainAdapters } from '../ports/own-ports.ts';
+import type { DriverRun } from '../runtime/driver-run.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 import { firstLineOf } from '../story/format.ts';
 import { choicesOf } from './choices.ts';
@@ -108,7 +110,6 @@ class WorkloadRun implements DriverRun<Visit> {
     let sent = 0;
     const lateness = seededRandom(`${this.#simulation.plan.seed}:${id}:lateness`);
     const send = async (method: GatewayRequest['method'], path: string, body?: object, options?: RequestOptions) => {
-      if (!String(path).startsWith('/')) throw new TypeError(`a path starts with a slash, and this is ${String(path)}`);
       const name = `${id}.${(sent += 1)}`;
       if (this.#clients.omits(name)) return id === SET_UP ? NOT_SENT : Promise.reject(OMITTED);
       const key = method !== 'GET' && { key: options?.key ?? toKey(name) };
@@ -154,6 +155,7 @@ function toKey(name: string): string {
 
 /** Encodes what a client would: spaces and all that is not ASCII. */
 function encodePath(path: string): string {
+  if (!String(path).startsWith('/')) throw new TypeError(`a path starts with a slash, and this is ${String(path)}`);
   return path.toWellFormed().replaceAll(/[^!-~]+/g, encodeURIComponent);
 }
 

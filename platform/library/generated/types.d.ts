@@ -1367,8 +1367,10 @@ declare module 'tradewind/declaration/parts/aggregate.ts' {
       now: number;
     }) => Decided<EventIn<C>>;
   };
+  /** TypeScript resolves a conditional type before it checks a function's body, so a literal such as 'open' stays one. */
+  type Evolution<State, Data> = [State] extends [unknown] ? (state: State, event: Data) => State : never;
   type Evolutions<C extends Contract, State> = {
-    [Name in keyof C['events']]?: (state: State, event: DataOf<C['events'][Name]>) => State;
+    [Name in keyof C['events']]?: Evolution<State, DataOf<C['events'][Name]>>;
   };
   type Emitted<D> = {
     [Name in keyof D]: D[Name] extends (...args: never[]) => infer R ? NamesIn<R> : never;
@@ -2361,6 +2363,10 @@ declare module 'tradewind/ledger/invariant.ts' {
   import type { Contract } from 'tradewind/messages/contract.ts';
   import type { Audit } from 'tradewind/ledger/audit.ts';
   type Key = string | number;
+  /** It is conditional so that a literal such as 'open' stays one in the body of a handler. */
+  type Step<State, Data> = [State] extends [unknown] ? (state: State, data: Data, event: EventFacts & {
+    key: string;
+  }) => State : never;
   export interface InvariantDefinition<C extends Contract, State, Name extends string> {
     /** The contracts whose stored events it folds. Those of one service come in order; services come in no set order. */
     from: readonly C[];
@@ -2370,9 +2376,7 @@ declare module 'tradewind/ledger/invariant.ts' {
     initial: State;
     /** Gives the state of a key after an event. Other events are skipped. */
     on: {
-      [N in Name]: (state: NoInfer<State>, data: DataNamed<C, N>, event: EventFacts & {
-        key: string;
-      }) => NoInfer<State>;
+      [N in Name]: Step<NoInfer<State>, DataNamed<C, N>>;
     };
     /** True, or else false or a sentence that says what is wrong. */
     holds(state: NoInfer<State>): boolean | string;
@@ -4548,55 +4552,18 @@ declare module 'tradewind/simulation/client/gateway-client.ts' {
 }
 
 declare module 'tradewind/simulation/driver.ts' {
-  import type { HttpClient } from 'tradewind/chassis/http/client.ts';
-  import type { Port } from 'tradewind/declaration/part.ts';
-  import type { Breach } from 'tradewind/simulation/checks/breach.ts';
   import type { Clients } from 'tradewind/simulation/client/clients.ts';
-  import type { Fault } from 'tradewind/simulation/plan/faults.ts';
-  import type { SimulatedProcess } from 'tradewind/simulation/runtime/process.ts';
+  import type { Planner, Step } from 'tradewind/simulation/plan/plan.ts';
+  import type { DriverOptions, DriverRun } from 'tradewind/simulation/runtime/driver-run.ts';
   import type { Simulation } from 'tradewind/simulation/runtime/simulation.ts';
-  /** Something that a user does, at an instant in ms after the set-up. It is data, so that a plan can shrink. */
-  export interface Step {
-    at: number;
-  }
   /**
    * Drives a system through a simulation. `workload(…)` compiles to one. A system whose ports or checks need more than a
    * workload can say exports one from the file that its `workload` names.
    */
-  export interface Driver<S extends Step = Step> {
+  export interface Driver<S extends Step = Step> extends Planner<S>, DriverOptions {
     readonly kind: 'driver';
-    /** Values of settings, as the environment would give them. */
-    readonly settings?: Record<string, string> | undefined;
-    /** Names of invariants whose breaches are not reported. */
-    readonly ignore?: readonly string[] | undefined;
-    /** What the seed decides. `poisonRecords` that are aimed at its steps replace those that would be drawn. */
-    plan(seed: number): {
-      steps: S[];
-      poisonRecords?: Fault[];
-    };
     /** Called once for each run, before any process starts. */
     begin(simulation: Simulation, clients: Clients): DriverRun<S>;
-  }
-  /** One run of a driver. Its requests are work of the `Clients`, so that the run waits for them. */
-  export interface DriverRun<S extends Step = Step> {
-    setUp(): void;
-    perform(step: S): void;
-    /** Called at rest, while virtual time passes. */
-    findBreaches(): Promise<Breach[]>;
-    /** Ids that clients were told are accepted, for the ledger. */
-    readonly acknowledged?: ReadonlySet<string>;
-    /** Figures of the run, by what they count. */
-    counts?(): Record<string, number>;
-    /** A process's adapter of a port, with faults of the driver's own; undefined for the usual ones. */
-    adapt?(port: Port, adapter: unknown, process: SimulatedProcess): unknown;
-    /** Wraps a process's client of the other services. */
-    observeHttp?(http: HttpClient): HttpClient;
-    /** What is in flight in the system's own ports. */
-    pendingWork?(): Iterable<string>;
-    /** Ends the claims that a service holds in its own ports, as its server does for a process that it presumes dead. */
-    presumeDead?(service: string): void;
-    /** Mends the cause of a failed compensation, and resumes the saga, in the place of the usual request. */
-    resume?(id: string): void;
   }
 }
 
@@ -4837,9 +4804,19 @@ declare module 'tradewind/simulation/plan/faults.ts' {
 }
 
 declare module 'tradewind/simulation/plan/plan.ts' {
-  import type { Step } from 'tradewind/simulation/driver.ts';
-  import type { SimulatedSystem } from 'tradewind/simulation/simulated-system.ts';
   import type { Fault } from 'tradewind/simulation/plan/faults.ts';
+  import type { FaultTargets } from 'tradewind/simulation/plan/targets.ts';
+  /** Something that a user does, at an instant in ms after the set-up. It is data, so that a plan can shrink. */
+  export interface Step {
+    at: number;
+  }
+  export interface Planner<S extends Step = Step> {
+    /** What the seed decides. `poisonRecords` that are aimed at its steps replace those that would be drawn. */
+    plan(seed: number): {
+      steps: S[];
+      poisonRecords?: Fault[];
+    };
+  }
   /** What a seed decides in advance. Latencies and ids are drawn during the run, from other streams of the same seed. */
   export interface Plan {
     seed: number;
@@ -4856,7 +4833,10 @@ declare module 'tradewind/simulation/plan/plan.ts' {
     /** Only in a plan that was shrunk: it gives the same steps other latencies. */
     timing?: number;
   }
-  export function createPlan(seed: number, { targets, driver }: SimulatedSystem): Plan;
+  export function createPlan(seed: number, { targets, driver }: {
+    targets: FaultTargets;
+    driver: Planner;
+  }): Plan;
 }
 
 declare module 'tradewind/simulation/plan/targets.ts' {
@@ -4902,6 +4882,42 @@ declare module 'tradewind/simulation/plan/targets.ts' {
   export function leadsOutside({ database }: Port): boolean;
   export function databaseOf(service: string, hasStore: boolean): Database;
   export {};
+}
+
+declare module 'tradewind/simulation/runtime/driver-run.ts' {
+  import type { HttpClient } from 'tradewind/chassis/http/client.ts';
+  import type { Port } from 'tradewind/declaration/part.ts';
+  import type { Breach } from 'tradewind/simulation/checks/breach.ts';
+  import type { Step } from 'tradewind/simulation/plan/plan.ts';
+  import type { SimulatedProcess } from 'tradewind/simulation/runtime/process.ts';
+  /** What a driver says of all its runs. */
+  export interface DriverOptions {
+    /** Values of settings, as the environment would give them. */
+    readonly settings?: Record<string, string> | undefined;
+    /** Names of invariants whose breaches are not reported. */
+    readonly ignore?: readonly string[] | undefined;
+  }
+  /** One run of a driver. Its requests are work of the `Clients`, so that the run waits for them. */
+  export interface DriverRun<S extends Step = Step> {
+    setUp(): void;
+    perform(step: S): void;
+    /** Called at rest, while virtual time passes. */
+    findBreaches(): Promise<Breach[]>;
+    /** Ids that clients were told are accepted, for the ledger. */
+    readonly acknowledged?: ReadonlySet<string>;
+    /** Figures of the run, by what they count. */
+    counts?(): Record<string, number>;
+    /** A process's adapter of a port, with faults of the driver's own; undefined for the usual ones. */
+    adapt?(port: Port, adapter: unknown, process: SimulatedProcess): unknown;
+    /** Wraps a process's client of the other services. */
+    observeHttp?(http: HttpClient): HttpClient;
+    /** What is in flight in the system's own ports. */
+    pendingWork?(): Iterable<string>;
+    /** Ends the claims that a service holds in its own ports, as its server does for a process that it presumes dead. */
+    presumeDead?(service: string): void;
+    /** Mends the cause of a failed compensation, and resumes the saga, in the place of the usual request. */
+    resume?(id: string): void;
+  }
 }
 
 declare module 'tradewind/simulation/runtime/port-operation.ts' {
@@ -5022,27 +5038,37 @@ declare module 'tradewind/simulation/runtime/replica.ts' {
 
 declare module 'tradewind/simulation/runtime/simulation.ts' {
   import type { Logger } from 'tradewind/chassis/logger.ts';
+  import type { Manifest } from 'tradewind/declaration/manifest.ts';
   import type { SettingValues } from 'tradewind/declaration/runtime/create-service.ts';
   import { SystemMemory } from 'tradewind/declaration/runtime/memory-ports.ts';
   import type { DeclaredService } from 'tradewind/declaration/service.ts';
+  import type { System } from 'tradewind/declaration/system.ts';
   import type { Breach } from 'tradewind/simulation/checks/breach.ts';
-  import type { DriverRun } from 'tradewind/simulation/driver.ts';
   import { ActiveFaults } from 'tradewind/simulation/faults/active-faults.ts';
   import type { Fault } from 'tradewind/simulation/plan/faults.ts';
   import type { Plan } from 'tradewind/simulation/plan/plan.ts';
-  import type { SimulatedSystem } from 'tradewind/simulation/simulated-system.ts';
+  import type { FaultTargets } from 'tradewind/simulation/plan/targets.ts';
   import { Scheduler } from 'tradewind/simulation/time/scheduler.ts';
+  import type { DriverOptions, DriverRun } from 'tradewind/simulation/runtime/driver-run.ts';
   import { type SimulatedProcess } from 'tradewind/simulation/runtime/process.ts';
   import { Replica } from 'tradewind/simulation/runtime/replica.ts';
   import { Trace } from 'tradewind/simulation/runtime/trace.ts';
   import { SimulatedWakeups } from 'tradewind/simulation/runtime/wakeups.ts';
+  /** A system with all that the simulation derives from it once. */
+  export interface PreparedSystem extends System {
+    manifest: Manifest;
+    targets: FaultTargets;
+    driver: DriverOptions;
+    /** By service: the defaults, and what the driver sets. */
+    settings: ReadonlyMap<string, SettingValues>;
+  }
   /** One run's whole state, except for the memory of its processes. */
   export class Simulation {
     readonly plan: Plan;
     /** Names the random streams of latencies and ids. */
     readonly seed: number | string;
     readonly scheduler: Scheduler;
-    readonly system: SimulatedSystem;
+    readonly system: PreparedSystem;
     /** What outlives the processes. */
     readonly durable: SystemMemory;
     readonly activeFaults: ActiveFaults;
@@ -5060,7 +5086,7 @@ declare module 'tradewind/simulation/runtime/simulation.ts' {
     driven: DriverRun | undefined;
     /** The true time. */
     readonly clock: import("tradewind/chassis/clock.ts").Clock;
-    constructor(plan: Plan, system: SimulatedSystem, traced: boolean);
+    constructor(plan: Plan, system: PreparedSystem, traced: boolean);
     reportUncaught({ name, machine }: SimulatedProcess, error: unknown): void;
     /** The plan's timeout of steps counts unless the driver sets one. */
     settingsOf(service: string): SettingValues;
@@ -5115,25 +5141,6 @@ declare module 'tradewind/simulation/runtime/wakeups.ts' {
     forProcess(process: SimulatedProcess): Wakeup;
     wake(channel: string): void;
   }
-}
-
-declare module 'tradewind/simulation/simulated-system.ts' {
-  import { type Manifest } from 'tradewind/declaration/manifest.ts';
-  import { type SettingValues } from 'tradewind/declaration/runtime/create-service.ts';
-  import type { System } from 'tradewind/declaration/system.ts';
-  import type { Workload } from 'tradewind/declaration/workload.ts';
-  import type { Driver } from 'tradewind/simulation/driver.ts';
-  import { type FaultTargets } from 'tradewind/simulation/plan/targets.ts';
-  /** A system with all that the simulation derives from it once. */
-  export interface SimulatedSystem extends System {
-    manifest: Manifest;
-    targets: FaultTargets;
-    driver: Driver;
-    /** By service: the defaults, and what the driver sets. */
-    settings: ReadonlyMap<string, SettingValues>;
-  }
-  /** @param given undefined to make requests from the schemas of the routes. @throws CodedError `declaration-invalid` */
-  export function toSimulated(system: System, given: Workload | Driver | undefined): SimulatedSystem;
 }
 
 declare module 'tradewind/simulation/story/moment.ts' {

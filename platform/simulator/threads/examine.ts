@@ -23,7 +23,8 @@ export async function examine(loaded: LoadedScenario, examination: Examination):
   const plan = loaded.scenario.createPlan(examination.seed);
   const first = await examination.run(plan, { traced: true });
   const second = await examination.run(plan, { traced: true });
-  const { moments: _, ...outcome } = first;
+  // Moments hold the errors that the user's code threw, which may not be sent to another thread.
+  const outcome = { ...first, moments: [] };
   const examined = { scenario: loaded.name, outcome };
   const differs = findDifference(...([first, second].map((each) => linesOf(loaded, each)) as [string[], string[]]));
   if (differs) return { ...examined, differs };

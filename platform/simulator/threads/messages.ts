@@ -24,7 +24,7 @@ export interface ScenarioResult {
 /** One scenario of a seed, played twice with its trace. */
 export interface Examined {
   scenario: ScenarioName;
-  outcome: Omit<SeedOutcome, 'moments'>;
+  outcome: SeedOutcome;
   /** The first lines of their stories in which the two runs differ. */
   differs?: [string, string];
   /** Of the first breach, if that was asked for. */
