@@ -32,7 +32,13 @@ export const scenes: Record<string, (stage: Stage) => Promise<string>> = {
   async 'line-changed'({ cluster, hotel, call }) {
     const before = await podsByUid(cluster);
     hotel.write('rooms.ts', `${hotel.read('rooms.ts')}console.error('The rooms have changed.');\n`);
-    const load = await underLoad(call, () => hotel.deploy());
+    const old = await readyPodOf(cluster, 'rooms');
+    const load = await underLoad(call, async () => {
+      const deployed = await hotel.deploy();
+      // Helm ends when the new pod is ready, which is before the old one drains.
+      await kubectl(cluster, ['wait', '--for=delete', `pod/${old.metadata.name}`, '--timeout=120s']);
+      return deployed;
+    });
     const replaced = await replacedSince(cluster, before);
     assert.deepEqual(
       { images: load.result.images.length, replaced, failures: load.failures },
