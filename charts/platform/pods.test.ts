@@ -91,7 +91,9 @@ describeWith('helm', () => {
       volumeMounts: [{ name: 'tradewind' }, mount('company'), mount('own')],
       envFrom: [{ configMapRef: { name: 'flags' } }],
     });
-    expect(containerOf(manifests, 'Deployment', 'gateway')).toMatchObject({ volumeMounts: [mount('company')] });
+    expect(containerOf(manifests, 'Deployment', 'gateway')).toMatchObject({
+      volumeMounts: [mount('company'), { name: 'tradewind-routes' }],
+    });
   });
 
   test('labels and annotations reach pods and Deployment, and no selector', () => {
