@@ -12,7 +12,8 @@ export function readCharts(tree: Tree): Part {
   const schemas: Record<string, DirectedSchema> = {};
   for (const folder of tree.find('charts/*/Chart.yaml').map((file) => path.dirname(file))) {
     const chart = path.basename(folder);
-    const values = parse(tree.read(`${folder}/values.yaml`), { merge: true }) as JsonObject;
+    // A library chart has no values.
+    const values = (parse(tree.read(`${folder}/values.yaml`), { merge: true }) ?? {}) as JsonObject;
     facts[chart] = {};
     for (const [name, value] of Object.entries(values)) Object.assign(facts, describeValue(`${chart} ${name}`, value));
     markOverrides(facts, chart, parse(tree.read(`${folder}/Chart.yaml`)) as ChartFile);

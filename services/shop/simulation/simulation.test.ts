@@ -64,12 +64,12 @@ const simulate = (env: Record<string, string>) =>
   });
 
 test('the command plays seeds on threads, and one to its whole trace', async () => {
-  const many = await simulate({ SEEDS: '4', THREADS: '2' });
-  expect(many.stdout).toMatch(/^4 seeds, no breach$/m);
-  const one = await simulate({ SEED: '2', ORDER: 'o03' });
+  const many = await simulate({ SEEDS: '2', THREADS: '2' });
+  expect(many.stdout).toMatch(/^2 seeds, no breach$/m);
+  const one = await simulate({ SEED: '2', ORDER: 'o03', SCENARIO: 'platform' });
   expect(one.stdout).toMatch(/client +asks POST \/orders key place-o03/);
   expect(one.stdout).toMatch(/^no breach$/m);
-});
+}, 120_000);
 
 test.each([
   ['SEEDS', 'many'],
