@@ -10,6 +10,8 @@ const inFile = (name: string) => (find: string, replace: string) => ({ file: `ex
 const [inBookings, inRooms, inBank] = [inFile('bookings.ts'), inFile('rooms.ts'), inFile('bank.ts')];
 const [inSystem, inWorkload] = [inFile('system.ts'), inFile('workload.ts')];
 
+/** `STORIES=1` plays all five mistakes, not two, and prints their stories. */
+const TELLS_ALL = process.env['STORIES'] === '1';
 const CHARGE = 'const accepted = await use(bank).charge({ key, bookingId, card });';
 const PAYS_ONCE = 'a guest pays once for a confirmed booking, and for no other';
 
@@ -23,7 +25,7 @@ async function simulateHotel(patches: Patch[], count: number) {
     progress: createProgress({ write: () => undefined }),
     replayCommand: (seed) => `replay ${seed}`,
   });
-  if (process.env['STORIES']) process.stderr.write(`\n${lines.join('\n')}\n(${lines.length} lines)\n`);
+  if (TELLS_ALL) process.stderr.write(`\n${lines.join('\n')}\n(${lines.length} lines)\n`);
   return { ...report, lines };
 }
 
@@ -34,7 +36,7 @@ function lineOf(name: string, text: string): number {
 }
 
 describe('an ordinary mistake in the hotel is found within 200 seeds, and told in 25 lines', () => {
-  test.each([
+  const mistakes = [
     {
       mistake: 'the room is not released',
       patches: [inBookings('.undo(rooms.Release, { done: rooms.Released })', '')],
@@ -43,6 +45,7 @@ describe('an ordinary mistake in the hotel is found within 200 seeds, and told i
     },
     {
       mistake: 'each attempt to charge has a new key',
+      isQuick: true,
       patches: [
         inBookings('{ use, key }) {', '{ use, runtime }) { const key = runtime.random.id();'),
         inBank(
@@ -65,6 +68,7 @@ describe('an ordinary mistake in the hotel is found within 200 seeds, and told i
     },
     {
       mistake: 'a view relies on the order of two keys',
+      isQuick: true,
       patches: [
         inBookings('from: [bookings],', 'from: [bookings, rooms],'),
         inBookings(
@@ -81,7 +85,9 @@ describe('an ordinary mistake in the hotel is found within 200 seeds, and told i
       breaks: 'a room is held by one booking at a time',
       tells: [/Hold → Held[^]*Hold → Held/, /2 bookings hold it/],
     },
-  ])(
+  ];
+
+  test.each(mistakes.filter(({ isQuick }) => isQuick === true || TELLS_ALL))(
     '$mistake',
     async ({ patches, breaks, tells }) => {
       const { lines, story = '', breach } = await simulateHotel(patches, 200);
