@@ -2,6 +2,8 @@ const { globSync, readFileSync } = process.getBuiltinModule('node:fs');
 const { dirname } = process.getBuiltinModule('node:path');
 
 const TESTS = '\\.(test|contract)\\.ts$|/contract/';
+/** The project that `tradewind new` writes. It is a user's code, and no part of the workspace that keeps it. */
+const TEMPLATE = '^platform/starter/template/';
 const WORKSPACE = '^((?:packages|services|platform)/[^/]+|operator)/';
 
 const forbid = (name, from, to) => ({ name, severity: 'error', from, to });
@@ -32,7 +34,7 @@ module.exports = {
     ...forbidCirclesOfWorkspaces(),
     forbid(
       'workspaces-are-imported-by-name',
-      { path: WORKSPACE },
+      { path: WORKSPACE, pathNot: TEMPLATE },
       { path: WORKSPACE, pathNot: '^$1/', dependencyTypes: ['local'] },
     ),
     forbid('packages-know-no-platform', { path: '^packages/' }, { path: '^(platform|operator)/' }),
@@ -60,6 +62,11 @@ module.exports = {
       'examples-import-only-tradewind',
       { path: '^examples/([^/]+)/', pathNot: [TESTS, '^examples/insights/'].flat() },
       { pathNot: ['^examples/$1/', '^platform/library/index\\.ts$'] },
+    ),
+    forbid(
+      'template-imports-only-tradewind',
+      { path: TEMPLATE },
+      { pathNot: [TEMPLATE, '^platform/library/(index|testing)\\.ts$'], dependencyTypesNot: ['core'] },
     ),
     forbid(
       'operator-uses-packages-only',
