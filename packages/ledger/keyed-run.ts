@@ -1,3 +1,4 @@
+import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import type { EventFacts } from '@tradewind/declaration/handled-events.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
@@ -82,7 +83,7 @@ export class KeyedRun implements AuditRun {
       const chosen = typeof key === 'string' ? [(data as Record<string, unknown>)[key]] : (key(data, facts) ?? []);
       return new Set([chosen].flat().map(toKey));
     } catch (error) {
-      this.#breaches.add(facts.stream, `the key of ${facts.type} failed: ${messageOf(error)}`);
+      this.#breaches.add(facts.stream, `the key of ${facts.type} failed: ${errorMessage(error)}`);
       return [];
     }
   }
@@ -94,7 +95,7 @@ export class KeyedRun implements AuditRun {
     try {
       state = handle(before.state, data, facts);
     } catch (error) {
-      return this.#entries.set(facts.key, { problem: `the handler of ${facts.type} failed: ${messageOf(error)}` });
+      return this.#entries.set(facts.key, { problem: `the handler of ${facts.type} failed: ${errorMessage(error)}` });
     }
     const found = (this.#checked += 1) <= STATES_CHECKED || state === undefined ? findNonJson(state) : undefined;
     if (found)
@@ -119,7 +120,7 @@ export class KeyedRun implements AuditRun {
       const problem = 'state' in entry ? this.#findProblem(entry.state) : entry.problem;
       if (problem !== undefined) this.#breaches.add(key, problem);
     } catch (error) {
-      this.#breaches.add(key, `"settled" failed: ${messageOf(error)}`);
+      this.#breaches.add(key, `"settled" failed: ${errorMessage(error)}`);
     }
     return 'ended';
   }
@@ -132,7 +133,7 @@ export class KeyedRun implements AuditRun {
         ? verdict
         : `its state is ${JSON.stringify(state)}`.slice(0, MAX_DETAIL);
     } catch (error) {
-      return `"holds" failed: ${messageOf(error)}`;
+      return `"holds" failed: ${errorMessage(error)}`;
     }
   }
 }
@@ -140,8 +141,4 @@ export class KeyedRun implements AuditRun {
 function toKey(value: unknown): string {
   if (typeof value === 'string' || typeof value === 'number') return String(value);
   throw new TypeError('a key must be text or a number');
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -1,3 +1,4 @@
+import { errorStack } from '@tradewind/chassis/error-message.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import { nameOf } from '@tradewind/messages/contract.ts';
 import type { Breach } from './checks/breach.ts';
@@ -41,7 +42,7 @@ export async function runSimulation(
   try {
     return await runPlan(simulation, system.driver);
   } catch (error) {
-    const detail = error instanceof Error ? (error.stack ?? error.message) : String(error);
+    const detail = errorStack(error);
     simulation.trace.tell(() => ({ kind: 'error', who: 'simulation', error }));
     return {
       ...resultSoFar(simulation),

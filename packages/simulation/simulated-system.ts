@@ -1,3 +1,4 @@
+import { createRouter } from '@tradewind/chassis/http/router.ts';
 import { manifestOf } from '@tradewind/declaration/manifest.ts';
 import { defaultsOf, type SettingValues } from '@tradewind/declaration/runtime/create-service.ts';
 import type { System } from '@tradewind/declaration/system.ts';
@@ -19,7 +20,8 @@ export function toSimulated(system: System, given: Workload | Driver | undefined
   const manifest = manifestOf(system);
   const driver = given?.kind === 'driver' ? given : driverOf(given ?? workloadFromRoutes(system));
   const settings = readSettings(system, driver.settings ?? {});
-  return { ...system, manifest, targets: faultTargetsOf(system, manifest), driver, settings };
+  const findRoute = createRouter(manifest.routes);
+  return { ...system, manifest, findRoute, targets: faultTargetsOf(system, manifest), driver, settings };
 }
 
 function readSettings({ services }: System, given: Record<string, string>): Map<string, SettingValues> {

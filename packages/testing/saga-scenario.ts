@@ -1,7 +1,7 @@
 import { CommandAnswered } from '@tradewind/declaration/commands/engine-events.ts';
 import type { CommandType, DataOf, EventType, Named } from '@tradewind/messages/contract.ts';
 import { toMilliseconds, type Duration } from '@tradewind/messages/duration.ts';
-import { outcomeOf, pendingSteps, underway, type SagaState } from '@tradewind/sagas/domain/state.ts';
+import { cancellationOf, outcomeOf, stepsAt, type SagaState } from '@tradewind/sagas/domain/state.ts';
 import { answersTo, eventsReadBy } from '@tradewind/sagas/needs.ts';
 import type { Saga } from '@tradewind/sagas/saga.ts';
 import { apply, beginRun, deliver, pass, start, type SagaRun, type SentCommand } from './saga-run.ts';
@@ -121,7 +121,7 @@ export class SagaScenario<Input = unknown> {
 
   /** The saga waits for exactly the steps with these names, in any order. */
   thenWaitsFor(...steps: string[]): this {
-    const isSame = stepsOf(this.#moment.run.state).sort().join() === [...steps].sort().join();
+    const isSame = stepsAt(this.#moment.run.state).sort().join() === [...steps].sort().join();
     return this.#expect(isSame, 'waits for other steps', `waiting for ${steps.join(' and ') || 'nothing'}`);
   }
 
@@ -146,7 +146,7 @@ export class SagaScenario<Input = unknown> {
   #findSent(name: string, { step }: WhichStep, fits: (sent: SentCommand) => boolean): SentCommand | undefined {
     const { run, story } = this.#moment;
     const candidates = run.sent.filter((each) => fits(each) && (step ?? each.step.name) === each.step.name);
-    const awaited = stepsOf(run.state).filter((each) => candidates.some((sent) => sent.step.name === each));
+    const awaited = stepsAt(run.state).filter((each) => candidates.some((sent) => sent.step.name === each));
     if (awaited.length > 1) story.fail(`waits for ${name} in ${awaited.join(' and ')}: add { step: '${awaited[0]}' }`);
     return candidates.findLast((each) => awaited.length === 0 || each.step.name === awaited[0]);
   }
@@ -172,17 +172,9 @@ function uncausedEvents({ definition: { steps, triggers } }: SagaRun): EventType
   return [...keyed.flatMap(answersTo), ...triggers.map(({ event }) => event)];
 }
 
-function stepsOf(state: SagaState): string[] {
-  return pendingSteps(underway(state) ?? state).map(({ step }) => step);
-}
-
-function cancellationOf(state: SagaState) {
-  return (state.status === 'ended' ? state : underway(state))?.cancellation;
-}
-
 function describe(state: SagaState): string {
   const { reason, detail } = cancellationOf(state) ?? {};
-  const steps = stepsOf(state);
+  const steps = stepsAt(state);
   const outcome = reason === undefined ? outcomeOf(state) : `cancelled for ${reason}${detail ? ` (${detail})` : ''}`;
   return [state.status, outcome, steps.length > 0 && `waiting for ${steps.join(' and ')}`].filter(Boolean).join(', ');
 }

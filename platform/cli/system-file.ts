@@ -34,6 +34,11 @@ export function resolveSystemFile(given: string): string {
   return found;
 }
 
+/** The file that a command's argument names, or else that of the current folder, if it has one. @throws UserError */
+export function chooseSystemFile(given: string | undefined): string | undefined {
+  return given === undefined ? findSystemFile('.') : resolveSystemFile(given);
+}
+
 /** The file of the system that a platform runs. Where the platform does not tell it, that of the current folder counts. */
 export function systemFileOf(
   running: { system?: string; systemName?: string } | undefined,

@@ -1,3 +1,4 @@
+import { errorStack } from '@tradewind/chassis/error-message.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 import type { LogRecord } from '../port.ts';
 import type { RecordLocation } from './port.ts';
@@ -40,8 +41,7 @@ function failureCode(error: unknown): string {
 
 /** Message and stack, without NUL, which PostgreSQL refuses. */
 function failureReason(error: unknown): string {
-  const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
-  return text.replaceAll('\0', '\uFFFD').slice(0, MAX_REASON_LENGTH);
+  return errorStack(error).replaceAll('\0', '\uFFFD').slice(0, MAX_REASON_LENGTH);
 }
 
 /** Skip a dropped record, park it behind another of its key, or handle it. */

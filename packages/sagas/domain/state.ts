@@ -66,6 +66,16 @@ export function outcomeOf(state: SagaState): 'confirmed' | 'cancelled' | undefin
   return status === 'completing' ? 'confirmed' : status === 'compensating' ? 'cancelled' : undefined;
 }
 
+/** Why a saga was cancelled, if it was. */
+export function cancellationOf(state: SagaState): Cancellation | undefined {
+  return (state.status === 'ended' ? state : underway(state))?.cancellation;
+}
+
+/** The names of the steps that a saga is at, also while it waits for an operator. */
+export function stepsAt(state: SagaState): string[] {
+  return pendingSteps(underway(state) ?? state).map(({ step }) => step);
+}
+
 export function isDone({ done }: Underway, step: string): boolean {
   return done.some((each) => each.step === step);
 }

@@ -1,6 +1,6 @@
 import { traceFields } from '@tradewind/chassis/log-fields.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
-import { isDone, pendingSteps, underway, type SagaState, type Underway } from '../domain/state.ts';
+import { cancellationOf, isDone, stepsAt, underway, type SagaState, type Underway } from '../domain/state.ts';
 import type { SagaSummary, StepProgress } from './schemas.ts';
 
 /** One event in the stream of a saga, and the state that it leaves. */
@@ -21,14 +21,13 @@ export function summarise(id: string, history: readonly Moment[]): SagaSummary |
   const [first, last] = [history[0], history.at(-1)];
   if (!first || !last || last.after.status === 'absent') return undefined;
   const saga = last.after;
-  const { cancellation } = saga.status === 'compensation-failed' ? saga.halted : saga;
   return {
     id,
     state: saga.status === 'ended' ? saga.outcome : saga.status,
-    steps: pendingSteps(underway(saga) ?? saga).map(({ step }) => step),
+    steps: stepsAt(saga),
     startedAt: first.envelope.time,
     updatedAt: last.envelope.time,
-    ...cancellation,
+    ...cancellationOf(saga),
     ...(saga.status === 'compensation-failed' && {
       failure: { step: saga.step, detail: saga.detail, since: failedSince(history) },
     }),

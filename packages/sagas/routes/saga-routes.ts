@@ -17,7 +17,7 @@ import type { StoredResponse } from '@tradewind/event-store/port.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { z } from 'zod';
 import type { SagaDefinition } from '../definition.ts';
-import { outcomeOf, pendingSteps, underway, type SagaState } from '../domain/state.ts';
+import { cancellationOf, outcomeOf, stepsAt, type SagaState } from '../domain/state.ts';
 import type { InputOptions, Sagas } from '../runtime/sagas.ts';
 import { sagaProblems } from './problems.ts';
 
@@ -109,14 +109,12 @@ function createReadRoute(context: PartContext, sagas: Sagas, route: RouteSpec): 
       const id = param.read(params);
       const state = await sagas.load(id);
       checkVisible(sagas, state, caller, route);
-      const { cancellation } = state.status === 'ended' ? state : (underway(state) ?? {});
-      const steps = pendingSteps(underway(state) ?? state).map(({ step }) => step);
       const body = {
         id,
         status: state.status,
         outcome: outcomeOf(state),
-        ...cancellation,
-        steps,
+        ...cancellationOf(state),
+        steps: stepsAt(state),
         input: sagas.inputOf(state),
       };
       return { status: 200, body };

@@ -1,3 +1,4 @@
+import { errorStack } from '@tradewind/chassis/error-message.ts';
 import type { Breach } from '../checks/breach.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 import { clientSource } from '../runtime/trace.ts';
@@ -36,7 +37,7 @@ export class Clients {
       this.report({
         invariant: 'client',
         subject: 'the client itself',
-        detail: error instanceof Error ? (error.stack ?? error.message) : String(error),
+        detail: errorStack(error),
       });
     this.#simulation.scheduler.after(0, () => {
       void (async () => work())()

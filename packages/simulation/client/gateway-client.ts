@@ -1,12 +1,12 @@
 import { CodedError } from '@tradewind/messages/errors.ts';
 import type { HttpResponse } from '@tradewind/chassis/http/client.ts';
+import { splitTarget } from '@tradewind/chassis/http/router.ts';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import { sendToAny } from '../ports/http.ts';
 import { chance } from '../plan/draw.ts';
 import { clientSource } from '../runtime/trace.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 import type { RequestMoment } from '../story/moment.ts';
-import { findRoute } from './find-route.ts';
 
 export interface GatewayRequest {
   method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
@@ -48,7 +48,8 @@ export class GatewayClient {
   async send(asked: GatewayRequest): Promise<GatewayReply> {
     const { who, method, path, body } = asked;
     const { trace, system } = this.#simulation;
-    const route = who === undefined ? undefined : findRoute(system.manifest, method, path);
+    const match = system.findRoute(method, splitTarget(path).path);
+    const route = match.type === 'found' ? match.entry : undefined;
     const answer: RequestMoment['answer'] = {};
     const to = route?.service ?? 'gateway';
     if (who !== undefined)

@@ -1,5 +1,7 @@
+import { errorStack } from '@tradewind/chassis/error-message.ts';
+import type { RouteMatch } from '@tradewind/chassis/http/router.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
-import type { Manifest } from '@tradewind/declaration/manifest.ts';
+import type { Manifest, PublicRoute } from '@tradewind/declaration/manifest.ts';
 import type { SettingValues } from '@tradewind/declaration/runtime/create-service.ts';
 import { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
@@ -21,6 +23,8 @@ import { SimulatedWakeups } from './wakeups.ts';
 /** A system with all that the simulation derives from it once. */
 export interface PreparedSystem extends System {
   manifest: Manifest;
+  /** Finds a public route as the gateway does. */
+  findRoute(method: string, path: string): RouteMatch<PublicRoute>;
   targets: FaultTargets;
   driver: DriverOptions;
   /** By service: the defaults, and what the driver sets. */
@@ -72,7 +76,7 @@ export class Simulation {
     this.breaches.push({
       invariant: 'no-uncaught-error',
       subject: name,
-      detail: error instanceof Error ? (error.stack ?? error.message) : String(error),
+      detail: errorStack(error),
     });
   }
 

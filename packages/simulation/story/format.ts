@@ -1,4 +1,5 @@
 import { inspect } from 'node:util';
+import { errorMessage } from '@tradewind/chassis/error-message.ts';
 
 const UNITS = [
   [86_400_000, 'd'],
@@ -24,6 +25,5 @@ export function shorten(text: string, most: number): string {
 
 /** The first line of a text, or of an error's message. */
 export function firstLineOf(cause: unknown): string {
-  const text = cause instanceof Error ? cause.message : String(cause);
-  return text.trim().split('\n')[0] ?? '';
+  return errorMessage(cause).trim().split('\n')[0] ?? '';
 }

@@ -1,3 +1,4 @@
+import { errorStack } from '@tradewind/chassis/error-message.ts';
 import { handledEvents, type EventFacts } from '@tradewind/declaration/handled-events.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';
@@ -87,8 +88,7 @@ function upcast(subject: string, decode: () => unknown): unknown {
 }
 
 function foldFailed(subject: string, error: unknown): Error {
-  const reason = error instanceof Error ? (error.stack ?? error.message) : String(error);
-  return viewErrors.error('view-fold-failed', `${subject}: ${reason}`, { cause: error });
+  return viewErrors.error('view-fold-failed', `${subject}: ${errorStack(error)}`, { cause: error });
 }
 
 function toJson(result: unknown): unknown {

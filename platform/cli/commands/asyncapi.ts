@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { addCommand } from '../command-help.ts';
-import { findSystemFile, resolveSystemFile } from '../system-file.ts';
+import { chooseSystemFile } from '../system-file.ts';
 import type { CommandContext } from '../terminal.ts';
 
 /** `tradewind asyncapi`: prints the AsyncAPI document of a system, which need not run. */
@@ -13,7 +13,7 @@ export function asyncApi(program: Command, context: CommandContext): void {
     examples: ['asyncapi', 'asyncapi hotel/system.ts | jq .channels'],
     exits: { 0: 'printed' },
   }).action(async (given: string | undefined) => {
-    const own = given === undefined ? findSystemFile('.') : resolveSystemFile(given);
+    const own = chooseSystemFile(given);
     // They take a while: not for a line of help.
     const { asyncApiOf } = await import('@tradewind/declaration/documents/asyncapi.ts');
     const { loadSystemFile } = await import('@tradewind/access/load-system.ts');

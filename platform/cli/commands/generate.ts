@@ -2,7 +2,7 @@ import type { Generated } from '@tradewind/deploy/generate.ts';
 import type { Project } from '@tradewind/deploy/project.ts';
 import type { Command } from 'commander';
 import { addCommand } from '../command-help.ts';
-import { findSystemFile, resolveSystemFile } from '../system-file.ts';
+import { chooseSystemFile } from '../system-file.ts';
 import { UserError, writeResult, type CommandContext } from '../terminal.ts';
 
 interface Options {
@@ -37,7 +37,7 @@ export function generate(program: Command, context: CommandContext): void {
 
 /** @throws UserError */
 export async function loadOwnProject(given: string | undefined): Promise<Project> {
-  const file = given === undefined ? findSystemFile('.') : resolveSystemFile(given);
+  const file = chooseSystemFile(given);
   if (!file) throw new UserError('this folder has no system.ts that imports tradewind: name the file of the system');
   // It takes a while: not for a line of help.
   return (await import('@tradewind/deploy/project.ts')).loadProject(file);

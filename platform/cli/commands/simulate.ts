@@ -5,7 +5,7 @@ import { createProgress } from '@tradewind/client/progress.ts';
 import { Option, type Command } from 'commander';
 import { addCommand } from '../command-help.ts';
 import { shellQuote } from '../completion/shell-quote.ts';
-import { findSystemFile, resolveSystemFile } from '../system-file.ts';
+import { chooseSystemFile, findSystemFile } from '../system-file.ts';
 import { UserError, writeResult, type CommandContext } from '../terminal.ts';
 import { wholeNumberParser } from '../whole-number.ts';
 
@@ -53,7 +53,7 @@ export function simulate(program: Command, context: CommandContext): void {
       for (const file of [trace, page]) if (file !== undefined) checkWritable(file);
       const { runCommand } = await import('@tradewind/simulator/run-command.ts'); // it takes a while: not for a line of help
       const { report, lines } = await runCommand({
-        file: systemFileFor(given, context),
+        file: chooseSystemFile(given) ?? context.edition.system.file,
         scenarios: ['platform'],
         seeds: seed === undefined ? { from, count } : { seed, about, trace },
         threads: options.threads ?? Math.min(USUAL_MAX_THREADS, availableParallelism()),
@@ -65,10 +65,6 @@ export function simulate(program: Command, context: CommandContext): void {
       writeResult(context, json, report, () => lines.join('\n'));
       context.exit(report.holds ? 0 : 1);
     });
-}
-
-function systemFileFor(given: string | undefined, { edition }: CommandContext): string {
-  return given === undefined ? (findSystemFile('.') ?? edition.system.file) : resolveSystemFile(given);
 }
 
 /** Before the seeds are played, which may take long. @throws UserError */

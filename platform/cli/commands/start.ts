@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { Option, type Command } from 'commander';
 import { addCommand } from '../command-help.ts';
-import { findSystemFile, resolveSystemFile } from '../system-file.ts';
+import { chooseSystemFile } from '../system-file.ts';
 import { UserError, writeResult, type CommandContext } from '../terminal.ts';
 import { wholeNumberParser } from '../whole-number.ts';
 
@@ -30,7 +30,7 @@ export function start(program: Command, context: CommandContext): void {
       if (topology !== 'embedded')
         throw new UserError(`start knows no topology but embedded; \`demo --topology ${topology}\` plays orders there`);
       const told = once(context.interrupted(), 'abort');
-      const own = given === undefined ? findSystemFile('.') : resolveSystemFile(given);
+      const own = chooseSystemFile(given);
       // They take a while: not for a line of help.
       const { formatWelcome } = await import('@tradewind/embedded/welcome.ts');
       const serve = watch

@@ -381,6 +381,51 @@ declare module 'tradewind/chassis/http/route.ts' {
   export function defineRoute<P extends z.ZodType, Q extends z.ZodType, B extends z.ZodType>(definition: Route<P, Q, B>): Route;
 }
 
+declare module 'tradewind/chassis/http/router.ts' {
+  import type { RawResponse } from 'tradewind/chassis/http/raw.ts';
+  /**
+   * An operation by method and path template, as in OpenAPI: `/orders/{orderId}`. A last parameter with a plus is a tail,
+   * which stands for one or more segments: `/reports/{path+}`.
+   */
+  export interface RoutePattern {
+    method: string;
+    path: string;
+  }
+  export type RouteMatch<T> = {
+    type: 'found';
+    entry: T;
+    params: Record<string, string>;
+  }
+  /** The path exists, but not with this method. */
+   | {
+    type: 'method';
+    allow: string[];
+  } | {
+    type: 'none';
+  };
+  /**
+   * Finds the operation of a request. Paths match exactly: no trailing slash, no empty or dot segment, no encoded
+   * literal; a parameter is percent-decoded and has no slash. So gateway and services always read a path in the same way.
+   * If several templates match, the most literal one wins, whatever the method (OpenAPI 3.1, path templating).
+   * Templates with a tail come last, the longest first. HEAD counts as GET.
+   * @returns a function of method and path, without the query string
+   */
+  export function createRouter<T extends RoutePattern>(entries: readonly T[]): (method: string, path: string) => RouteMatch<T>;
+  export function hasTail({ path }: Pick<RoutePattern, 'path'>): boolean;
+  /** Path and query string of a request target, without the question mark. */
+  export function splitTarget(target: string): {
+    path: string;
+    query: string;
+  };
+  /**
+   * Answers a request that has no route: OPTIONS with the methods of the resource, any other with a problem.
+   * @throws Problem `route-unknown` · `method-not-allowed`
+   */
+  export function answerUnrouted<T>(match: Exclude<RouteMatch<T>, {
+    type: 'found';
+  }>, method: string): Promise<RawResponse>;
+}
+
 declare module 'tradewind/chassis/http/validation.ts' {
   import type { z } from 'zod';
   import { Problem } from 'tradewind/chassis/http/problem.ts';
@@ -4032,6 +4077,10 @@ declare module 'tradewind/sagas/domain/state.ts' {
   export function underway(saga: SagaState): Underway | undefined;
   /** The outcome of a saga, as soon as it is decided. */
   export function outcomeOf(state: SagaState): 'confirmed' | 'cancelled' | undefined;
+  /** Why a saga was cancelled, if it was. */
+  export function cancellationOf(state: SagaState): Cancellation | undefined;
+  /** The names of the steps that a saga is at, also while it waits for an operator. */
+  export function stepsAt(state: SagaState): string[];
   export function isDone({ done }: Underway, step: string): boolean;
   /** Never throws; an event that does not follow from `saga` changes nothing. */
   export function evolve(saga: SagaState, event: SagaEvent): SagaState;
@@ -5037,8 +5086,9 @@ declare module 'tradewind/simulation/runtime/replica.ts' {
 }
 
 declare module 'tradewind/simulation/runtime/simulation.ts' {
+  import type { RouteMatch } from 'tradewind/chassis/http/router.ts';
   import type { Logger } from 'tradewind/chassis/logger.ts';
-  import type { Manifest } from 'tradewind/declaration/manifest.ts';
+  import type { Manifest, PublicRoute } from 'tradewind/declaration/manifest.ts';
   import type { SettingValues } from 'tradewind/declaration/runtime/create-service.ts';
   import { SystemMemory } from 'tradewind/declaration/runtime/memory-ports.ts';
   import type { DeclaredService } from 'tradewind/declaration/service.ts';
@@ -5057,6 +5107,8 @@ declare module 'tradewind/simulation/runtime/simulation.ts' {
   /** A system with all that the simulation derives from it once. */
   export interface PreparedSystem extends System {
     manifest: Manifest;
+    /** Finds a public route as the gateway does. */
+    findRoute(method: string, path: string): RouteMatch<PublicRoute>;
     targets: FaultTargets;
     driver: DriverOptions;
     /** By service: the defaults, and what the driver sets. */
