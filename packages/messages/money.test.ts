@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { money } from './money.ts';
+import { MAX_AMOUNT, money } from './money.ts';
 
 test('money is a whole number of minor units with an ISO 4217 code', () => {
   expect(money.parse({ amount: 1999, currency: 'EUR' })).toEqual({ amount: 1999, currency: 'EUR' });
@@ -9,7 +9,7 @@ test('money is a whole number of minor units with an ISO 4217 code', () => {
 test.each([
   ['a fraction', { amount: 19.99, currency: 'EUR' }],
   ['a negative amount', { amount: -1, currency: 'EUR' }],
-  ['an amount beyond the largest', { amount: 9_000_000_001, currency: 'EUR' }],
+  ['an amount beyond the largest', { amount: MAX_AMOUNT + 1, currency: 'EUR' }],
   ['infinity', { amount: Number.POSITIVE_INFINITY, currency: 'EUR' }],
   ['text', { amount: '1999', currency: 'EUR' }],
   ['a currency in small letters', { amount: 1, currency: 'eur' }],
@@ -19,8 +19,7 @@ test.each([
   expect(money.safeParse(value).success).toBe(false);
 });
 
-test('a million of the largest amounts add up exactly', () => {
-  const largest = 9_000_000_000;
-  expect(money.safeParse({ amount: largest, currency: 'EUR' }).success).toBe(true);
-  expect(Number.isSafeInteger(largest * 1_000_000)).toBe(true);
+test('ten trillion rupiah are money, and nine such amounts add up exactly', () => {
+  expect(money.safeParse({ amount: 10_000_000_000_000_00, currency: 'IDR' }).success).toBe(true);
+  expect(Number.isSafeInteger(MAX_AMOUNT * 9)).toBe(true);
 });

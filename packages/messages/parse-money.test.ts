@@ -16,11 +16,13 @@ test.each([
   ['1200', 'JPY', 1_200],
   ['12.0', 'JPY', 12],
   ['1.234', 'KWD', 1_234],
+  ['10000000000000', 'IDR', MAX_AMOUNT],
+  ['1000000000000000', 'VND', MAX_AMOUNT],
 ])('%s %s is %d minor units', (text, currency, amount) => {
   expect(parseMoney(text, currency)).toEqual({ amount, currency });
 });
 
-test.each(['', '.5', '12.', '-1', '+1', '1,50', '1e3', '12.005', ' 12', 'NaN', '99999999999', '1.00000'])(
+test.each(['', '.5', '12.', '-1', '+1', '1,50', '1e3', '12.005', ' 12', 'NaN', '10000000000000.01', '1.00000'])(
   '%j is no amount',
   (text) => {
     expect(parseMoney(text, 'EUR')).toBeUndefined();
@@ -37,8 +39,12 @@ test.each([
 
 test('a formatted amount is parsed as the same amount', () => {
   fc.assert(
-    fc.property(fc.nat(MAX_AMOUNT), fc.constantFrom('EUR', 'JPY', 'KWD', 'CLF'), (amount, currency) => {
-      expect(parseMoney(formatMoney({ amount, currency }).slice(4), currency)).toEqual({ amount, currency });
-    }),
+    fc.property(
+      fc.integer({ min: 0, max: MAX_AMOUNT }),
+      fc.constantFrom('EUR', 'JPY', 'KWD', 'CLF'),
+      (amount, currency) => {
+        expect(parseMoney(formatMoney({ amount, currency }).slice(4), currency)).toEqual({ amount, currency });
+      },
+    ),
   );
 });

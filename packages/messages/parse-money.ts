@@ -10,7 +10,7 @@ const GROUPED = /^[1-9]\d{0,2}\.\d{3}$/;
  *   `1.250` is refused for currencies with fewer than three decimals, since in many countries it means 1250.
  */
 export function parseMoney(text: string, currency: string): Money | undefined {
-  const [, whole, part = ''] = /^(\d{1,12})(?:\.(\d{1,4}))?$/.exec(text) ?? [];
+  const [, whole, part = ''] = /^(\d{1,16})(?:\.(\d{1,4}))?$/.exec(text) ?? [];
   const decimals = minorUnitDigits(currency);
   if (decimals < 3 && GROUPED.test(text)) return undefined;
   const spare = part.slice(decimals);

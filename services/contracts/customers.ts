@@ -18,6 +18,10 @@ export const customers = contract('customers', {
       schema: z.strictObject({ customerId, name: z.string().min(1).max(200), creditLimit: money }),
       summary: 'A customer exists, with a credit limit.',
     },
+    RevolvingCreditGranted: {
+      schema: z.strictObject({ customerId }),
+      summary: 'The credit of this customer is free again as soon as an order is paid.',
+    },
     CreditLimitChanged: {
       type: 'tradewind.customer.credit-limit-changed',
       schema: z.strictObject({ customerId, creditLimit: money }),
@@ -47,6 +51,10 @@ export const customers = contract('customers', {
       type: 'tradewind.credit.used',
       schema: forOrder,
       summary: 'Reserved credit was turned into used credit.',
+    },
+    CreditRepaid: {
+      schema: forOrder,
+      summary: "The order's payment has freed the credit that it used. Only for a customer with revolving credit.",
     },
   },
 });

@@ -1,4 +1,5 @@
 import { customers } from '@tradewind/contracts/customers.ts';
+import { switches } from '@tradewind/contracts/switches.ts';
 import { part } from '@tradewind/declaration/parts/custom.ts';
 import { handler } from '@tradewind/declaration/parts/handler.ts';
 import { service } from '@tradewind/declaration/service.ts';
@@ -7,9 +8,11 @@ import { customerRoutes } from './http/customer-routes.ts';
 import { problems } from './http/problems.ts';
 
 const accounts = part({
-  create({ store, runtime }) {
+  uses: [switches],
+  create({ store, runtime, use }) {
     const all = new Customers(store, runtime);
-    return { value: all, routes: customerRoutes({ customers: all, store, ...runtime }), problems };
+    const routes = customerRoutes({ customers: all, store, switched: use(switches), ...runtime });
+    return { value: all, routes, problems };
   },
 });
 

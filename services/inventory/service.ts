@@ -1,4 +1,5 @@
 import { inventory } from '@tradewind/contracts/inventory.ts';
+import { switches } from '@tradewind/contracts/switches.ts';
 import { part } from '@tradewind/declaration/parts/custom.ts';
 import { handler } from '@tradewind/declaration/parts/handler.ts';
 import { settings } from '@tradewind/declaration/parts/settings.ts';
@@ -12,11 +13,15 @@ import { migrate } from './postgres/migrate.ts';
 import { Stock } from './stock.ts';
 
 const products = part({
+  uses: [switches],
   storeMigration: migrate,
   sends: [inventory.CatalogueChanged],
-  create({ store, runtime }) {
+  create({ store, runtime, use }) {
     const stock = new Stock(store, runtime);
-    const routes = [...productQueryRoutes(store), ...productCommandRoutes({ stock, store, ...runtime })];
+    const routes = [
+      ...productQueryRoutes(store),
+      ...productCommandRoutes({ stock, store, switched: use(switches), ...runtime }),
+    ];
     return { value: stock, routes, problems };
   },
 });

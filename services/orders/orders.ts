@@ -10,6 +10,7 @@ import { Refusal } from '@tradewind/messages/decider.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
 import type { OrderEvent } from '@tradewind/contracts/catalogue.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
+import { largestAmount, switches } from '@tradewind/contracts/switches.ts';
 import { order, type Order, type OrderCommand } from './domain/order.ts';
 import { MessageFactory } from './messaging/message-factory.ts';
 import { createOrderMetrics } from './messaging/order-metrics.ts';
@@ -21,6 +22,8 @@ interface Parts {
   store: EventStore;
   clock: Clock;
   random: Random;
+  /** In minor units. */
+  largestTotal: number;
   /** Called with events after their commit. */
   count(events: OrderEvent[]): void;
 }
@@ -56,7 +59,7 @@ export class Orders {
     createResponse: CreateResponse,
   ): Promise<LoadedOrder> {
     const before: LoadedOrder = { stream: streamName.order(data.orderId), version: 0, state: order.initial };
-    const events = order.decide({ type: 'PlaceOrder', data }, before.state);
+    const events = order.decide({ type: 'PlaceOrder', data, largestTotal: this.#parts.largestTotal }, before.state);
     const after = this.#orders.evolve(before, events);
     const response = createResponse(after, true);
     const messages = new MessageFactory(this.#parts, data.orderId, cause);
@@ -126,7 +129,13 @@ export class Orders {
 
 /** The orders of a process, which its routes and its saga share. */
 export const allOrders = part({
-  create: ({ store, runtime }) => ({
-    value: new Orders({ store, ...runtime, count: createOrderMetrics(runtime.metrics) }),
+  uses: [switches],
+  create: ({ store, runtime, use }) => ({
+    value: new Orders({
+      store,
+      ...runtime,
+      largestTotal: largestAmount(use(switches)),
+      count: createOrderMetrics(runtime.metrics),
+    }),
   }),
 });

@@ -1,5 +1,6 @@
 import { inventory } from '@tradewind/contracts/inventory.ts';
 import { orders } from '@tradewind/contracts/orders.ts';
+import { switches } from '@tradewind/contracts/switches.ts';
 import { part } from '@tradewind/declaration/parts/custom.ts';
 import { service } from '@tradewind/declaration/service.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
@@ -30,7 +31,7 @@ const prices = part({
 });
 
 const api = part({
-  uses: [ordersSettings, prices, allOrders, orderSaga],
+  uses: [ordersSettings, switches, prices, allOrders, orderSaga],
   create(context) {
     const { store, runtime, use } = context;
     const { CUSTOMER_ORDER_IDS: customerOrderIds, ORDER_LOCATION: orderLocation } = use(ordersSettings);
@@ -39,7 +40,7 @@ const api = part({
     const ofSagas = [...sagaRoutes(use(orderSaga)), ...operatorRoutes(context, use(orderSaga))];
     return {
       problems: { ...problems, ...sagaProblems },
-      routes: [...orderRoutes(parts), ...streamRoutes({ store }), ...ofSagas],
+      routes: [...orderRoutes({ ...parts, switched: use(switches) }), ...streamRoutes({ store }), ...ofSagas],
     };
   },
 });

@@ -3,7 +3,10 @@ import { Refusal, type Decider } from '@tradewind/messages/decider.ts';
 import type { Money } from '@tradewind/messages/money.ts';
 
 export type CustomerCommand =
-  | { type: 'RegisterCustomer'; data: { customerId: string; name: string; creditLimit: Money } }
+  | {
+      type: 'RegisterCustomer';
+      data: { customerId: string; name: string; creditLimit: Money; revolving?: boolean | undefined };
+    }
   | { type: 'ChangeCreditLimit'; data: { customerId: string; creditLimit: Money } }
   | CommandOf<'ReserveCredit' | 'ReleaseCredit' | 'UseCredit'>;
 
@@ -17,7 +20,16 @@ type CreditRejectionReason = EventOf<'CreditRejected'>['data']['reason'];
  */
 export type Customer = { barred: string[] } & (
   | { status: 'absent' }
-  | { status: 'registered'; name: string; currency: string; limit: number; reserved: CreditReservation[]; used: number }
+  | {
+      status: 'registered';
+      name: string;
+      currency: string;
+      limit: number;
+      reserved: CreditReservation[];
+      used: number;
+      /** A paid order frees its credit. */
+      revolving?: true;
+    }
 );
 interface CreditReservation {
   orderId: string;
@@ -40,7 +52,7 @@ function decide(command: CustomerCommand, state: Customer): CustomerEvent[] {
   switch (command.type) {
     case 'RegisterCustomer':
       if (state.status === 'registered') throw new Refusal('customer-exists', 'This customer is registered already.');
-      return [{ type: 'CustomerRegistered', data: command.data }];
+      return register(command.data);
     case 'ChangeCreditLimit':
       if (state.status === 'absent') throw new Refusal('customer-unknown', 'There is no such customer.');
       return changeLimit(command.data, state);
@@ -51,6 +63,16 @@ function decide(command: CustomerCommand, state: Customer): CustomerEvent[] {
     case 'UseCredit':
       return use(command.data, state);
   }
+}
+
+function register({
+  revolving,
+  ...data
+}: Extract<CustomerCommand, { type: 'RegisterCustomer' }>['data']): CustomerEvent[] {
+  const registered: CustomerEvent = { type: 'CustomerRegistered', data };
+  return revolving
+    ? [registered, { type: 'RevolvingCreditGranted', data: { customerId: data.customerId } }]
+    : [registered];
 }
 
 function changeLimit(data: { customerId: string; creditLimit: Money }, state: RegisteredCustomer): CustomerEvent[] {
@@ -83,12 +105,13 @@ function release(credit: CreditRequest, state: Customer): CustomerEvent[] {
   return [{ type: 'CreditReleased', data: { customerId, orderId, amount: { amount, currency } } }];
 }
 
+/** The saga uses credit only after the payment was taken, so revolving credit is repaid in the same commit. */
 function use({ orderId, customerId }: CreditRequest, state: Customer): CustomerEvent[] {
   const open = findReservation(orderId, state);
   if (!open || state.status === 'absent') return [];
-  return [
-    { type: 'CreditUsed', data: { customerId, orderId, amount: { amount: open.amount, currency: state.currency } } },
-  ];
+  const data = { customerId, orderId, amount: { amount: open.amount, currency: state.currency } };
+  const used: CustomerEvent = { type: 'CreditUsed', data };
+  return state.revolving ? [used, { type: 'CreditRepaid', data }] : [used];
 }
 
 function evolve(state: Customer, event: CustomerEvent): Customer {
@@ -113,9 +136,11 @@ function evolve(state: Customer, event: CustomerEvent): Customer {
 
 function evolveCredit(
   state: RegisteredCustomer,
-  event: EventOf<'CreditLimitChanged' | 'CreditReserved' | 'CreditUsed'>,
+  event: Exclude<CustomerEvent, EventOf<'CustomerRegistered' | 'CreditRejected' | 'CreditReleased'>>,
 ): Customer {
   switch (event.type) {
+    case 'RevolvingCreditGranted':
+      return { ...state, revolving: true };
     case 'CreditLimitChanged':
       return { ...state, limit: event.data.creditLimit.amount };
     case 'CreditReserved':
@@ -125,6 +150,8 @@ function evolveCredit(
       };
     case 'CreditUsed':
       return withoutReservation(event.data.orderId, { ...state, used: state.used + event.data.amount.amount });
+    case 'CreditRepaid':
+      return { ...state, used: state.used - event.data.amount.amount };
   }
 }
 

@@ -14,7 +14,7 @@ import type { Random } from '@tradewind/chassis/random.ts';
 import { IdempotentResponses } from '@tradewind/event-store/idempotent-responses.ts';
 import type { AppendEffects, EventStore } from '@tradewind/event-store/port.ts';
 import { customerId } from '@tradewind/contracts/ids.ts';
-import { money } from '@tradewind/messages/money.ts';
+import { assertCorrectionsOn, requestMoney, type Switches } from '@tradewind/contracts/switches.ts';
 import { z } from 'zod';
 import type { Customers, LoadedCustomer } from '../customers.ts';
 import type { CustomerCommand } from '../domain/customer.ts';
@@ -25,16 +25,23 @@ interface Parts {
   store: EventStore;
   clock: Clock;
   random: Random;
+  switched: Switches;
 }
 
-const newCustomerSchema = z
-  .strictObject({
-    customerId: customerId.optional().meta({ description: 'Left out, one is made.' }),
-    name,
-    creditLimit: money,
-  })
-  .meta({ id: 'NewCustomer' });
-const creditLimitChangeSchema = z.strictObject({ creditLimit: money }).meta({ id: 'CreditLimitChange' });
+const newCustomerSchema = (switched: Switches) =>
+  z
+    .strictObject({
+      customerId: customerId.optional().meta({ description: 'Left out, one is made.' }),
+      name,
+      creditLimit: requestMoney(switched),
+      revolving: z.boolean().optional().meta({
+        description:
+          'A paid order frees its credit, so that the limit holds only for open orders. Needs `CORRECTIONS=true`.',
+      }),
+    })
+    .meta({ id: 'NewCustomer' });
+const creditLimitChangeSchema = (switched: Switches) =>
+  z.strictObject({ creditLimit: requestMoney(switched) }).meta({ id: 'CreditLimitChange' });
 const params = z.strictObject({ customerId });
 const customerFound = { description: 'The customer.', schema: customerSchema };
 
@@ -42,7 +49,7 @@ export function customerRoutes(parts: Parts): Route[] {
   return [register(parts), get(parts), changeLimit(parts)];
 }
 
-function register({ customers, store, clock, random }: Parts): Route {
+function register({ customers, store, clock, random, switched }: Parts): Route {
   const answers = new IdempotentResponses(store);
   return defineRoute({
     method: 'POST',
@@ -53,12 +60,13 @@ function register({ customers, store, clock, random }: Parts): Route {
     audience: 'public',
     roles: ['operator'],
     idempotent: true,
-    body: newCustomerSchema,
+    body: newCustomerSchema(switched),
     responses: { 201: { ...customerFound, headers: { location: 'Where the customer is.' } } },
-    problems: ['customer-exists'],
+    problems: ['customer-exists', 'corrections-off'],
     async handle(request) {
       const { body } = request;
       return answers.respondOnce(requireIdempotencyKey(request), clock.now(), async (keep) => {
+        if (body.revolving) assertCorrectionsOn(switched, 'Revolving credit');
         const id = body.customerId ?? random.id();
         const created = (after: LoadedCustomer): RouteResponse => ({
           status: 201,
@@ -97,7 +105,7 @@ function get({ customers }: Parts): Route {
   });
 }
 
-function changeLimit({ customers }: Parts): Route {
+function changeLimit({ customers, switched }: Parts): Route {
   return defineRoute({
     method: 'PUT',
     path: '/customers/{customerId}/credit-limit',
@@ -108,7 +116,7 @@ function changeLimit({ customers }: Parts): Route {
     roles: ['operator'],
     conditional: true,
     params,
-    body: creditLimitChangeSchema,
+    body: creditLimitChangeSchema(switched),
     responses: { 200: customerFound },
     problems: ['customer-unknown', 'credit-limit-too-low', 'currency-mismatch'],
     async handle(request) {

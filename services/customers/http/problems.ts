@@ -1,4 +1,5 @@
 import type { ProblemKinds } from '@tradewind/chassis/http/problem.ts';
+import { switchProblems } from '@tradewind/contracts/switches.ts';
 
 export const problems: ProblemKinds = {
   'customer-unknown': { status: 404, title: 'No such customer', help: 'Register the customer first.' },
@@ -17,4 +18,5 @@ export const problems: ProblemKinds = {
     title: "The customer's credit is in another currency",
     help: "Send the limit in the customer's currency, which never changes.",
   },
+  ...switchProblems,
 };

@@ -15,6 +15,7 @@ export const customerSchema = z
     available: money,
     reserved: money,
     used: money,
+    revolving: z.boolean().optional().meta({ description: 'Present and true if a paid order frees its credit.' }),
     version,
   })
   .meta({ id: 'Customer' });
@@ -31,6 +32,7 @@ export function toCustomerBody(customerId: string, { state, version }: LoadedCus
     available: amount(availableCredit(state)),
     reserved: amount(reservedCredit(state)),
     used: amount(state.used),
+    ...(state.revolving && { revolving: true }),
     version,
   };
 }

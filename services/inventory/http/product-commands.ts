@@ -8,7 +8,7 @@ import { IdempotentResponses } from '@tradewind/event-store/idempotent-responses
 import type { AppendEffects, EventStore } from '@tradewind/event-store/port.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
 import { MAX_STOCK_RECEIPT, productId } from '@tradewind/contracts/ids.ts';
-import { money } from '@tradewind/messages/money.ts';
+import { requestMoney, type Switches } from '@tradewind/contracts/switches.ts';
 import { z } from 'zod';
 import type { ProductCommand } from '../domain/product.ts';
 import { catalogueChangedMessage } from '../messaging/catalogue-changed.ts';
@@ -21,16 +21,18 @@ interface Parts {
   store: EventStore;
   clock: Clock;
   random: Random;
+  switched: Switches;
 }
 type Answers = IdempotentResponses;
 
-const newProductSchema = z
-  .strictObject({
-    productId: productId.optional().meta({ description: 'Left out, one is made.' }),
-    name,
-    price: money,
-  })
-  .meta({ id: 'NewProduct' });
+const newProductSchema = ({ switched }: Parts) =>
+  z
+    .strictObject({
+      productId: productId.optional().meta({ description: 'Left out, one is made.' }),
+      name,
+      price: requestMoney(switched),
+    })
+    .meta({ id: 'NewProduct' });
 const stockReceiptSchema = z.strictObject({ quantity: z.int().min(1).max(MAX_STOCK_RECEIPT) }).meta({ id: 'Delivery' });
 
 /** For operators: register products, and receive stock. */
@@ -49,7 +51,7 @@ function register(parts: Parts, answers: Answers): Route {
     audience: 'public',
     roles: ['operator'],
     idempotent: true,
-    body: newProductSchema,
+    body: newProductSchema(parts),
     responses: {
       201: { description: 'The product.', schema: productSchema, headers: { location: 'Where the product is.' } },
     },

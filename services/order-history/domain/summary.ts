@@ -44,6 +44,7 @@ const summaries: Summaries = {
   CreditReleased: ({ amount }) =>
     isZero(amount) ? 'No credit to release; a late reservation is barred' : `Credit of ${formatMoney(amount)} released`,
   CreditUsed: ({ amount }) => `Credit of ${formatMoney(amount)} used`,
+  CreditRepaid: ({ amount }) => `Credit of ${formatMoney(amount)} is free again, since the order is paid`,
   StockReserved: ({ lines }) => `Stock reserved: ${count(units(lines), 'unit')} of ${count(lines.length, 'product')}`,
   StockRejected: ({ reason, productIds }) =>
     `Stock rejected: ${REASON_TEXTS[reason]}${productIds.length ? ` (${productIds.join(', ')})` : ''}`,

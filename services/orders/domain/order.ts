@@ -1,6 +1,7 @@
 import { Refusal, type Decider } from '@tradewind/messages/decider.ts';
+import { describeLimit } from '@tradewind/contracts/amounts.ts';
 import type { EventOf, OrderEvent } from '@tradewind/contracts/catalogue.ts';
-import type { Money } from '@tradewind/messages/money.ts';
+import { MAX_AMOUNT, type Money } from '@tradewind/messages/money.ts';
 
 /** Why an order will not be fulfilled. */
 export type CancelReason = EventOf<'OrderCancelled'>['data']['reason'];
@@ -8,7 +9,7 @@ export type CancelReason = EventOf<'OrderCancelled'>['data']['reason'];
 type NewOrderData = Omit<EventOf<'OrderPlaced'>['data'], 'total'>;
 
 export type OrderCommand =
-  | { type: 'PlaceOrder'; data: NewOrderData }
+  | { type: 'PlaceOrder'; data: NewOrderData; largestTotal?: number }
   | { type: 'ConfirmOrder' }
   | { type: 'CancelOrder'; reason: CancelReason; detail?: string };
 
@@ -25,8 +26,6 @@ export type Order =
   | (OrderSummary & { status: 'cancelled'; reason: CancelReason });
 
 export const MAX_LINES = 15;
-/** In minor units: the largest amount that a message may have. */
-const MAX_TOTAL = 9_000_000_000;
 
 /**
  * @throws Refusal `order-exists` · `order-unknown` · `order-already-confirmed` · `order-already-cancelled` ·
@@ -35,7 +34,7 @@ const MAX_TOTAL = 9_000_000_000;
 function decide(command: OrderCommand, order: Order): OrderEvent[] {
   if (command.type === 'PlaceOrder')
     return order.status === 'absent'
-      ? [placed(command.data)]
+      ? [placed(command.data, command.largestTotal)]
       : refuse('order-exists', `Order ${order.orderId} has been placed.`);
   switch (order.status) {
     case 'absent':
@@ -69,7 +68,7 @@ function evolve(order: Order, event: OrderEvent): Order {
 /** An order: placed once, then confirmed or cancelled, never both. */
 export const order: Decider<OrderCommand, OrderEvent, Order> = { decide, evolve, initial: { status: 'absent' } };
 
-function placed(data: NewOrderData): OrderEvent {
+function placed(data: NewOrderData, largestTotal = MAX_AMOUNT): OrderEvent {
   const { lines } = data;
   const [first] = lines;
   if (!first || lines.length > MAX_LINES)
@@ -84,7 +83,8 @@ function placed(data: NewOrderData): OrderEvent {
       `Product ${first.productId} is sold in ${currency}, ${other.productId} in ${other.unitPrice.currency}.`,
     );
   const amount = lines.reduce((sum, line) => sum + line.quantity * line.unitPrice.amount, 0);
-  if (amount > MAX_TOTAL) return refuse('order-too-large', `The total is over ${MAX_TOTAL} minor units.`);
+  if (amount > largestTotal)
+    return refuse('order-too-large', `The total must be at most ${describeLimit(largestTotal, currency)}.`);
   return { type: 'OrderPlaced', data: { ...data, total: { amount, currency } } };
 }
 

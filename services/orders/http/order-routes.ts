@@ -13,7 +13,7 @@ import type { Random } from '@tradewind/chassis/random.ts';
 import { IdempotentResponses } from '@tradewind/event-store/idempotent-responses.ts';
 import type { StoredResponse, EventStore } from '@tradewind/event-store/port.ts';
 import { customerId, orderId, productId, quantity } from '@tradewind/contracts/ids.ts';
-import { money } from '@tradewind/messages/money.ts';
+import { requestMoney, type Switches } from '@tradewind/contracts/switches.ts';
 import { z } from 'zod';
 import { MAX_LINES } from '../domain/order.ts';
 import type { LoadedOrder, Orders } from '../orders.ts';
@@ -29,20 +29,22 @@ interface Parts {
   random: Random;
   customerOrderIds: CustomerOrderIds;
   orderLocation: OrderLocation;
+  switched: Switches;
 }
 
-const newOrderLineSchema = z
-  .strictObject({
-    productId,
-    quantity,
-    unitPrice: money.optional().meta({
-      description:
-        "Left out, the product's price of now. Only an operator may name another, as of an order of the past.",
-    }),
-  })
-  .meta({ id: 'NewOrderLine' });
+const newOrderLineSchema = (switched: Switches) =>
+  z
+    .strictObject({
+      productId,
+      quantity,
+      unitPrice: requestMoney(switched).optional().meta({
+        description:
+          "Left out, the product's price of now. Only an operator may name another, as of an order of the past.",
+      }),
+    })
+    .meta({ id: 'NewOrderLine' });
 
-const newOrderSchema = (rule: CustomerOrderIds) =>
+const newOrderSchema = ({ customerOrderIds: rule, switched }: Parts) =>
   z
     .strictObject({
       orderId: orderId.optional().meta({ description: orderIdDescriptions[rule] }),
@@ -53,7 +55,7 @@ const newOrderSchema = (rule: CustomerOrderIds) =>
         .string()
         .regex(/^[A-Za-z0-9][A-Za-z0-9_.:-]{0,63}$/)
         .meta({ description: 'Such as `card-visa`.' }),
-      lines: z.array(newOrderLineSchema).min(1).max(MAX_LINES),
+      lines: z.array(newOrderLineSchema(switched)).min(1).max(MAX_LINES),
     })
     .meta({ id: 'NewOrder' });
 
@@ -75,7 +77,7 @@ function place(parts: Parts, answers: IdempotentResponses): Route {
     audience: 'public',
     roles: ['customer', 'operator'],
     idempotent: true,
-    body: newOrderSchema(parts.customerOrderIds),
+    body: newOrderSchema(parts),
     responses: {
       202: {
         description: 'Placed; credit, stock and payment are being secured.',

@@ -49,7 +49,7 @@ export const problems: ProblemKinds = {
   'order-too-large': {
     status: 422,
     title: 'The total is larger than an order may be',
-    help: 'Split it into several orders.',
+    help: 'Split it into several orders, or run the platform with `LARGE_AMOUNTS=true`.',
   },
   'saga-not-parked': {
     status: 409,

@@ -24,6 +24,7 @@ interface Customer {
   available: Money;
   reserved: Money;
   used: Money;
+  revolving?: boolean;
   version: number;
 }
 
@@ -53,6 +54,7 @@ function register(parent: Command, context: CommandContext): void {
     .requiredOption('--name <name>', 'what they are called')
     .requiredOption('--credit-limit <amount>', 'what they may have ordered and not paid back, such as 5000.00')
     .addOption(currencyOption())
+    .option('--revolving', 'a paid order frees its credit; the platform must run with CORRECTIONS=true')
     .option('--id <id>', 'id; left out, one is made')
     .addOption(
       new Option(
@@ -67,6 +69,7 @@ function register(parent: Command, context: CommandContext): void {
           name: string;
           creditLimit: string;
           currency: string;
+          revolving?: true;
           id?: string;
           subject?: string;
           key?: string;
@@ -74,11 +77,12 @@ function register(parent: Command, context: CommandContext): void {
         },
         command: Command,
       ) => {
-        const { name, subject, key = randomUUID(), json } = options;
+        const { name, subject, revolving, key = randomUUID(), json } = options;
         const id = subject === undefined ? options.id : subjectToId(subject);
         const body = {
           name,
           creditLimit: parseAmount(options.creditLimit, options.currency),
+          ...(revolving && { revolving }),
           ...(id !== undefined && { customerId: id }),
         };
         return withApi(
@@ -133,12 +137,12 @@ function creditLimit(parent: Command, context: CommandContext): void {
 }
 
 function print(context: CommandContext, json: true | undefined, customer: Customer): void {
-  const { customerId, name, creditLimit, available, reserved, used } = customer;
+  const { customerId, name, creditLimit, available, reserved, used, revolving } = customer;
   writeResult(context, json, customer, () =>
     formatFields({
       customer: readableId(customerId),
       name,
-      'credit limit': formatGroupedMoney(creditLimit),
+      'credit limit': `${formatGroupedMoney(creditLimit)}${revolving ? ', revolving' : ''}`,
       available: formatGroupedMoney(available),
       reserved: formatGroupedMoney(reserved),
       used: formatGroupedMoney(used),

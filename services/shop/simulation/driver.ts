@@ -23,6 +23,7 @@ import { drawCatalogue, drawPoisonedOrders, drawSteps, type Catalogue, type Work
 /** The shop needs more than a workload: its provider calls back, and its read model is written by hand. */
 const driver: Driver<WorkloadStep> = {
   kind: 'driver',
+  settings: { CORRECTIONS: 'true', LARGE_AMOUNTS: 'true' },
   plan(seed) {
     const steps = drawSteps(seededRandom(`${seed}:steps`), catalogueOf(seed));
     return { steps, poisonRecords: drawPoisonedOrders(seededRandom(`${seed}:poison-records`), steps) };

@@ -40,11 +40,14 @@ export class SimulatedUsers {
         });
         if (stock > 0) await this.#receiveStock(productId, `s-${productId}`, stock);
       });
-    for (const { customerId, creditLimit } of customers.filter(({ customerId }) => !this.#clients.omits(customerId)))
+    for (const { customerId, creditLimit, revolving } of customers.filter(
+      ({ customerId }) => !this.#clients.omits(customerId),
+    ))
       this.#clients.start(() =>
         this.#create('/customers', `c-${customerId}`, {
           customerId,
           name: customerId,
+          revolving,
           creditLimit: { amount: creditLimit, currency: CURRENCY },
         }),
       );

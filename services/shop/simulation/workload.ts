@@ -5,7 +5,7 @@ import type { Fault } from '@tradewind/simulation/plan/faults.ts';
 
 export interface Catalogue {
   products: { productId: string; price: number; stock: number }[];
-  customers: { customerId: string; creditLimit: number }[];
+  customers: { customerId: string; creditLimit: number; revolving: boolean }[];
 }
 
 /** What a user does, at an instant in ms after the set-up. */
@@ -53,6 +53,7 @@ export function drawCatalogue(random: Random): Catalogue {
     customers: Array.from({ length: 5 }, (_, n) => ({
       customerId: `c${n}`,
       creditLimit: chance(random, 0.25) ? between(random, 500, 4_000) : 1_000_000,
+      revolving: chance(random, 0.4),
     })),
   };
 }

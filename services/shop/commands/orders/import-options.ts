@@ -1,5 +1,6 @@
 import { InvalidArgumentError, Option, wholeNumberParser, type Command } from '@tradewind/cli/index.ts';
-import { MAX_AMOUNT, type Money } from '@tradewind/messages/money.ts';
+import { RELEASED_MAX_AMOUNT } from '@tradewind/contracts/amounts.ts';
+import type { Money } from '@tradewind/messages/money.ts';
 import { parseMoney } from '@tradewind/messages/parse-money.ts';
 import { MAX_LINES } from '@tradewind/orders/domain/order.ts';
 import { DEFAULT_CURRENCY, parseAmount, parseCurrency } from '../amount.ts';
@@ -113,7 +114,7 @@ export function addReplayOptions(command: Command): Command {
 
 /** The credit of customers that are registered, in any currency. @throws UserError where it is no amount */
 export function limitIn({ creditLimit, currency = DEFAULT_CURRENCY }: ImportOptions): (currency: string) => Money {
-  if (creditLimit === undefined) return (each) => ({ amount: MAX_AMOUNT, currency: each });
+  if (creditLimit === undefined) return (each) => ({ amount: RELEASED_MAX_AMOUNT, currency: each });
   parseAmount(creditLimit, currency);
   const whole = creditLimit.replace(/\.\d*$/, ''); // for currencies with fewer decimals
   return (each) => parseMoney(creditLimit, each) ?? parseAmount(whole, each);

@@ -7,6 +7,7 @@ interface Credit {
   limit: number;
   reserved: number;
   used: number;
+  revolving?: true;
   /** Of the customer's first event. */
   currency?: string;
   /** Credit that is reserved, and neither released nor used yet, by the order's stream. It is changed in place. */
@@ -34,16 +35,19 @@ export const creditAddsUp = invariant('credit limit = available + reserved + use
   on: {
     CustomerRegistered: (credit, { creditLimit }) => setLimit(credit, creditLimit),
     CreditLimitChanged: (credit, { creditLimit }) => setLimit(credit, creditLimit),
+    RevolvingCreditGranted: (credit) => ({ ...credit, revolving: true }),
     CreditReserved: (credit, data) => reserve(credit, data),
     CreditReleased: (credit, data, { type }) => close(credit, data, type),
     CreditUsed: (credit, data, { type }) => ({ ...close(credit, data, type), used: credit.used + data.amount.amount }),
+    CreditRepaid: (credit, data) => repay(credit, data),
   },
   always: true,
   holds({ limit, reserved, used, problem }) {
     const available = limit - reserved - used;
     return (
       problem ??
-      (available >= 0 || `available ${available}, reserved ${reserved}, used ${used}: nothing may be negative`)
+      ((available >= 0 && used >= 0) ||
+        `available ${available}, reserved ${reserved}, used ${used}: nothing may be negative`)
     );
   },
 });
@@ -54,6 +58,8 @@ function setLimit(credit: Credit, limit: Money): Credit {
 
 function reserve(credit: Credit, { orderId, amount }: OrderCredit): Credit {
   const order = streamName.order(orderId);
+  if (credit.revolving && credit.used > 0)
+    return { ...credit, problem: `revolving credit of ${credit.used} is still used, though its orders are paid` };
   if (order in credit.open) return { ...credit, problem: `credit for order ${orderId} was reserved twice` };
   credit.open[order] = amount.amount;
   return { ...inCurrency(credit, amount), reserved: credit.reserved + amount.amount };
@@ -66,6 +72,11 @@ function close(credit: Credit, { orderId, amount }: OrderCredit, type: string): 
     return { ...credit, problem: `${type} of ${amount.amount} for order ${orderId}, but ${open ?? 0} was reserved` };
   Reflect.deleteProperty(credit.open, order);
   return { ...inCurrency(credit, amount), reserved: credit.reserved - open };
+}
+
+function repay(credit: Credit, { orderId, amount }: OrderCredit): Credit {
+  if (!credit.revolving) return { ...credit, problem: `order ${orderId} has freed credit that does not revolve` };
+  return { ...inCurrency(credit, amount), used: credit.used - amount.amount };
 }
 
 function inCurrency(credit: Credit, { currency }: Money): Credit {

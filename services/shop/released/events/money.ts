@@ -1,1 +1,2 @@
-export { MAX_AMOUNT, money, type Money } from '@tradewind/messages/money.ts';
+export { RELEASED_MAX_AMOUNT as MAX_AMOUNT } from '@tradewind/contracts/amounts.ts';
+export { money, type Money } from '@tradewind/messages/money.ts';

@@ -65,7 +65,7 @@ test.each<[Partial<Fields>, string]>([
   [{ quantity: '10001' }, 'quantity "10001"'],
   [{ unitPrice: '-1' }, 'unitPrice "-1" is below 0; take a discount off the prices'],
   [{ unitPrice: 'free' }, 'unitPrice "free" is not an amount in EUR such as 1250.00'],
-  [{ unitPrice: '90000000.01' }, 'unitPrice "90000000.01"'],
+  [{ unitPrice: '10000000000000.01' }, 'unitPrice "10000000000000.01"'],
   [{ unitPrice: '\u001b[31m1\u009b' }, 'unitPrice "\\u001b[31m1\\u009b"'],
   [{ currency: 'points' }, 'currency "points" is no ISO 4217 code'],
   [{ currency: 'EUR', unitPrice: '$1' }, 'an amount is in USD where EUR is expected'],

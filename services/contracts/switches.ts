@@ -1,0 +1,54 @@
+import { Problem, type ProblemKinds } from '@tradewind/chassis/http/problem.ts';
+import { settings } from '@tradewind/declaration/parts/settings.ts';
+import { MAX_AMOUNT, money, type Money } from '@tradewind/messages/money.ts';
+import { z } from 'zod';
+import { describeLimit, RELEASED_MAX_AMOUNT } from './amounts.ts';
+
+const off = z.enum(['true', 'false']).default('false');
+const shape = {
+  CORRECTIONS: off.describe(
+    'Allows [refunds, changes of products, write-offs and revolving credit](corrections.md). Release 0.2.0 cannot read their events: set it when none of its processes runs, and you will not go back to it',
+  ),
+  LARGE_AMOUNTS: off.describe(
+    'Allows amounts of up to 10^15 minor units in the place of 9,000,000,000. Release 0.2.0 refuses them in messages: set it when none of its processes runs, and you will not go back to it',
+  ),
+};
+
+/**
+ * Allows requests whose messages release 0.2.0 cannot read. Only routes look at these settings: every process reads and
+ * handles such messages, so the services may be switched one at a time, and back.
+ */
+export const switches = settings(shape);
+export type Switches = z.output<z.ZodObject<typeof shape>>;
+
+export const switchProblems: ProblemKinds = {
+  'corrections-off': {
+    status: 409,
+    title: 'Corrections are not switched on',
+    help: 'Run customers, inventory and orders with `CORRECTIONS=true`, once no process of release 0.2.0 is left.',
+  },
+};
+
+/** @param what the subject of the message, such as `A refund`. @throws Problem `corrections-off` */
+export function assertCorrectionsOn({ CORRECTIONS }: Switches, what: string): void {
+  if (CORRECTIONS === 'true') return;
+  throw new Problem(
+    'corrections-off',
+    `${what} needs a platform that runs with CORRECTIONS=true. After that you cannot go back to release 0.2.0.`,
+  );
+}
+
+/** The largest amount that a request may have or lead to, in minor units. */
+export function largestAmount({ LARGE_AMOUNTS }: Switches): number {
+  return LARGE_AMOUNTS === 'true' ? MAX_AMOUNT : RELEASED_MAX_AMOUNT;
+}
+
+/** `money` for a request. */
+export function requestMoney(switched: Switches) {
+  const largest = largestAmount(switched);
+  // `money` itself refuses what is above every limit.
+  return money.refine(({ amount }) => amount <= largest || amount > MAX_AMOUNT, {
+    path: ['amount'],
+    error: ({ input }) => `must be at most ${describeLimit(largest, (input as Money).currency)}`,
+  });
+}
