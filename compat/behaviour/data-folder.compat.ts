@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { verifyLedger } from '@tradewind/shop/demo/crash/verify-ledger.ts';
 import { waitUntil } from '../../test/wait-until.ts';
-import { releases } from '../releases.ts';
+import { releases, type Release } from '../releases.ts';
 import { header, Shop, type Order } from './clients/shop.ts';
 import { GROUPS, listDeadLetters, POISONED_QUEUE, publishPoison, waitForParked } from './harness/poison.ts';
 import { say } from './harness/progress.ts';
@@ -19,7 +19,19 @@ type Written = Awaited<ReturnType<typeof writeDataFolder>>;
 const withId = (orderId: string) => ({ orderId, customerId: Shop.customerId });
 const outcomeOf = ({ status, reason }: Order) => reason ?? status;
 
-test.concurrent.each(releases)("a data folder of $version opens on today's and settles", async (release) => {
+/**
+ * The releases run side by side, each for a test that waits for it. With `test.concurrent`, jest would refuse every
+ * dynamic import from the moment when the first of them ends.
+ */
+const runs = new Map<Release, Promise<void>>();
+
+test.each(releases)("a data folder of $version opens on today's and settles", async (release) => {
+  if (runs.size === 0) for (const each of releases) runs.set(each, upgradeDataFolder(each));
+  await Promise.allSettled(runs.values());
+  await runs.get(release);
+});
+
+async function upgradeDataFolder(release: Release): Promise<void> {
   say(`${release.version} writes a data folder`);
   const written = await writeDataFolder(await versionOf(release));
   say(`The data folder of ${release.version} opens on today's`);
@@ -39,7 +51,7 @@ test.concurrent.each(releases)("a data folder of $version opens on today's and s
   } finally {
     await running.stop();
   }
-});
+}
 
 /** Runs a release until it has unfinished work of each kind, and kills it. @returns what the release showed */
 async function writeDataFolder(version: Version) {
