@@ -89,7 +89,14 @@ export const admissionConfig = {
   TRUSTED_PROXIES: trustedProxies
     .default([])
     .describe(
-      'Addresses of proxies in front of the gateway whose `X-Forwarded-For` tells the client, separated by commas: `10.0.0.0/8`, `loopback`, `uniquelocal`. It counts for the rate limit of anonymous callers and for `BALANCING=ip-hash`',
+      'Addresses of proxies in front of the gateway whose `CLIENT_ADDRESS_HEADER` tells the client, separated by commas: `10.0.0.0/8`, `loopback`, `uniquelocal`. It counts for the rate limit of anonymous callers and for `BALANCING=ip-hash`',
+    ),
+  CLIENT_ADDRESS_HEADER: z
+    .string()
+    .regex(/^[\w-]+$/, 'must be the name of one header, such as Forwarded')
+    .default('X-Forwarded-For')
+    .describe(
+      'Header in which the trusted proxies name the client: `X-Forwarded-For`, `Forwarded` (RFC 7239), or one with a single address, such as `X-Real-IP`. The proxies must write it, or a client could',
     ),
   DEADLINE_MS: count.default(10_000).describe('Deadline of each request, from its arrival'),
   RATE_PER_SECOND: count.default(2_000).describe('Requests per second of one caller'),
@@ -143,6 +150,7 @@ export function toGatewaySettings(config: AdmissionConfig): Omit<GatewaySettings
     timeoutMs: config.DEADLINE_MS,
     maxInFlight: config.IN_FLIGHT,
     proxies: config.TRUSTED_PROXIES,
+    clientHeader: config.CLIENT_ADDRESS_HEADER.toLowerCase(),
     rate: { perSecond: config.RATE_PER_SECOND, burst: config.RATE_BURST },
   };
 }

@@ -18,7 +18,7 @@ import type { Directory, FoundRoute } from './directory/route-directory.ts';
 import { createAdmission } from './http/admission.ts';
 import { describeCalls } from './http/calls.ts';
 import { createPublicDocument, type PublicApi } from './http/openapi.ts';
-import { createClientAddress } from './http/client-address.ts';
+import { clientNetwork, createClientAddress } from './http/client-address.ts';
 import { toServiceHeaders } from './http/headers.ts';
 import { isLogRoute, LogReaders } from './http/log-readers.ts';
 import { Places } from './http/places.ts';
@@ -45,8 +45,10 @@ export interface GatewaySettings {
   maxInFlight: number;
   /** In bytes. */
   bodyLimit: number;
-  /** Proxies whose `X-Forwarded-For` is trusted, as in `createClientAddress`. */
+  /** Proxies whose headers are trusted, as in `createClientAddress`. */
   proxies: string[];
+  /** The header in which those proxies name the client, in lower case. */
+  clientHeader: string;
 }
 
 const DEFAULTS: GatewaySettings = {
@@ -55,6 +57,7 @@ const DEFAULTS: GatewaySettings = {
   maxInFlight: 1_000,
   bodyLimit: 100 * 1024,
   proxies: [],
+  clientHeader: 'x-forwarded-for',
 };
 
 const LOG_INTERVAL_MS = 1_000;
@@ -70,14 +73,14 @@ export function gateway(
   runtime: ServiceRuntime,
   settings: Partial<GatewaySettings> = {},
 ): Service & { handler: Handler } {
-  const { timeoutMs, rate, maxInFlight, bodyLimit, proxies } = { ...DEFAULTS, ...settings };
+  const { timeoutMs, rate, maxInFlight, bodyLimit, proxies, clientHeader } = { ...DEFAULTS, ...settings };
   const { services } = manifest;
   const correlators = new Map(services.map(({ name, correlatedBy }) => [name, correlatedBy]));
   const { clock } = runtime;
   const limiter = new RateLimiter({ clock, rate, ...(sharedRate && { shared: sharedRate }) });
   const admit = createAdmission({ tokens, limiter, rate, bodyLimit });
   const places = new Places(maxInFlight);
-  const clientAddress = createClientAddress(proxies);
+  const clientAddress = createClientAddress(proxies, clientHeader);
   const document = createPublicDocument({ http, clock, api: publicApiOf(manifest, directory) });
   const readiness = createReadinessCheck(
     services.map(({ name }) => name),
@@ -100,7 +103,7 @@ export function gateway(
     const leave = readsLog ? () => undefined : places.enter(entry.priority);
     let rest: RawResponse['rest'];
     try {
-      const client = clientAddress(raw);
+      const client = clientNetwork(clientAddress(raw));
       const caller = await admit(entry, raw, { client, limits });
       const headers = toServiceHeaders(raw.headers, caller, trace);
       const request = toServiceRequest(entry, raw, { headers, deadline, client });

@@ -7,7 +7,6 @@ import type { PublicRoute } from '@tradewind/declaration/manifest.ts';
 import type { RateLimiter } from '@tradewind/resilience/rate-limiter.ts';
 import type { Rate } from '@tradewind/resilience/token-buckets.ts';
 import { authenticate } from './authenticate.ts';
-import { clientNetwork } from './client-address.ts';
 import { isLogRoute } from './log-readers.ts';
 import { createRateLimitHeaders } from './rate-limit-headers.ts';
 
@@ -37,7 +36,7 @@ export function createAdmission({ tokens, limiter, rate, bodyLimit }: AdmissionO
     const caller = await authenticate(headers['authorization'], tokens);
     if (caller.role === 'anonymous' && !entry.tokenOptional)
       throw new Problem('token-missing', 'This needs a bearer token.');
-    const state = await limiter.take(encodeCaller(caller) ?? `anonymous:${clientNetwork(client)}`);
+    const state = await limiter.take(encodeCaller(caller) ?? `anonymous:${client}`);
     Object.assign(limits, describeLimit(state));
     if (state.status === 'limited')
       throw new Problem('rate-limited', 'You sent too many requests.', {

@@ -5,22 +5,40 @@ import proxyaddr from 'proxy-addr';
 type ClientAddress = (request: Pick<RawRequest, 'headers' | 'remote'>) => string;
 
 /**
- * Finds a client's address: that of its connection, or the one that trusted proxies name in `X-Forwarded-For`. What the
- * client itself writes there is ignored.
+ * Finds a client's address: that of its connection, or the one that trusted proxies name in a header. What the client
+ * itself writes there is ignored.
  * @param proxies addresses, ranges such as `10.0.0.0/8`, or `loopback`, `linklocal`, `uniquelocal`
- * @throws TypeError for anything else
+ * @param header in lower case. Only one header is read, since a proxy passes the others on as the client wrote them.
+ * @throws TypeError for anything else in `proxies`
  */
-export function createClientAddress(proxies: string[]): ClientAddress {
+export function createClientAddress(proxies: string[], header = 'x-forwarded-for'): ClientAddress {
   const isTrusted = proxyaddr.compile(proxies);
   return ({ headers, remote = '' }) => {
-    const { 'x-forwarded-for': forwardedFor } = headers;
-    if (remote === '' || forwardedFor === undefined) return remote;
-    const forwarded = forwardedFor.split(',').map((hop) => hop.trim());
+    const named = headers[header];
+    if (remote === '' || named === undefined || !isTrusted(remote, 0)) return remote;
+    const hops = named.split(',').filter((hop) => hop.trim() !== '');
+    let client = remote;
     // From the nearest hop on, the first one that is no trusted proxy is the client.
-    const hops = [remote, ...forwarded.filter((hop) => hop !== '').reverse()];
-    const client = hops.findIndex((hop, at) => !isTrusted(hop, at));
-    return (client < 0 ? hops.at(-1) : hops[client]) ?? remote;
+    for (const hop of hops.reverse()) {
+      client = addressOf(header === 'forwarded' ? forwardedFor(hop) : hop);
+      if (!isTrusted(client, 0)) break;
+    }
+    return client;
   };
+}
+
+/** The parameter `for` of one element of `Forwarded` (RFC 7239). */
+function forwardedFor(element: string): string {
+  return /(?:^|;)\s*for=([^;]*)/i.exec(element)?.[1] ?? 'unknown';
+}
+
+/** One spelling for each address: without quotes, brackets, port and zone, and with IPv6 in its shortest form. */
+function addressOf(hop: string): string {
+  const node = hop.trim().replace(/^"(.*)"$/, '$1');
+  const host = (/^\[([^\]]*)\]/.exec(node)?.[1] ?? node).replace(/%.*/, '');
+  // Without brackets, the last group of IPv6 is taken for a port only where the address would be invalid with it.
+  const address = ipaddr.IPv6.isValid(host) ? host : host.replace(/:[\w.-]*$/, '');
+  return ipaddr.IPv6.isValid(address) ? ipaddr.process(address).toString() : address;
 }
 
 /** What one client has to itself: an IPv4 address, or the first 64 bits of one of IPv6. */
