@@ -8,6 +8,7 @@ import { overload } from './balancing/overload.ts';
 import { pair } from './balancing/pair.ts';
 import { policies } from './balancing/policies.ts';
 import { restarted } from './balancing/restarted.ts';
+import { broken } from './balancing/broken.ts';
 import { slow } from './balancing/slow.ts';
 import { spread } from './balancing/spread.ts';
 import { storm } from './balancing/storm.ts';
@@ -35,6 +36,7 @@ export const benchmarks: Record<string, Benchmark> = {
   'balancing/policies': policies,
   'balancing/restarted': restarted,
   'balancing/slow': slow,
+  'balancing/broken': broken,
   'balancing/spread': spread,
   'balancing/storm': storm,
   'balancing/throughput': throughput,

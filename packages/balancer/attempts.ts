@@ -7,7 +7,7 @@ import type { Verdict } from '@tradewind/resilience/retry.ts';
 import type { RetryBudget } from '@tradewind/resilience/retry-budget.ts';
 import type { Attempt, AttemptEnd, Balancer } from './balancer.ts';
 import { isActive } from './eligible.ts';
-import { isRefusal } from './refusal.ts';
+import { isInternalError, isRefusal, isServerError } from './refusal.ts';
 
 /** How one attempt ended, and what may follow. */
 export class Attempted {
@@ -59,7 +59,10 @@ export class Attempts {
   #running: { attempt: Attempt; ended: Promise<Attempted> } | undefined;
   /** Some attempt may have had its effect. */
   #mayHaveArrived = false;
+  /** The refusal or error after which the request went elsewhere. The caller gets it if no other answer comes. */
   #refusal: HttpResponse | undefined;
+  /** Origins that answered with a server error. */
+  #erring: string[] | undefined;
   #paused = false;
 
   constructor(request: HttpRequest, options: AttemptsOptions) {
@@ -129,7 +132,7 @@ export class Attempts {
     return http.send({ ...this.#request, service: origin, deadline, signal }).then(
       (response) => {
         this.#forget(attempt);
-        attempt.end(isRefusal(response) ? 'refused' : 'answered');
+        this.#count(attempt, response);
         if (response.headers['connection'] === 'close') balancer.doubt(origin);
         if (response.rest) destroyOnAbort(response.rest, [signal, outer]);
         return this.#judgeResponse(response);
@@ -147,7 +150,26 @@ export class Attempts {
     if (this.#running?.attempt === attempt) this.#running = undefined;
   }
 
+  /** A good answer proves that the errors of other endpoints were their own, and not the request's. */
+  #count(attempt: Attempt, response: HttpResponse): void {
+    const end = isServerError(response) ? 'server-error' : isRefusal(response) ? 'refused' : 'answered';
+    attempt.end(end);
+    if (end === 'server-error') (this.#erring ??= []).push(attempt.origin);
+    if (end !== 'answered' || !this.#erring) return;
+    for (const origin of this.#erring.splice(0)) if (origin !== attempt.origin) this.#options.balancer.blame(origin);
+  }
+
+  /** One other endpoint is asked, also one that stands by: a request that fails twice would fail everywhere. */
+  #judgeInternalError(response: HttpResponse): Attempted {
+    this.#mayHaveArrived = true;
+    const isOpen = this.#repeatable && !response.rest && !this.#refusal;
+    if (!isOpen || !this.#isAnotherActive()) return new Attempted({ response });
+    this.#refusal = response;
+    return new Attempted({ response }, 'repeatable');
+  }
+
   #judgeResponse(response: HttpResponse): Attempted {
+    if (isInternalError(response)) return this.#judgeInternalError(response);
     // Once is enough, unless an earlier attempt left open what became of it.
     const isOpen = isRefusal(response) && !response.rest && (!this.#refusal || this.#mayHaveArrived);
     if (!isOpen || !this.#repeatable || !this.#isAnotherActive({ standby: false })) return new Attempted({ response });

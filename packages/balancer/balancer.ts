@@ -1,5 +1,5 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
-import { defaultEligibilityPolicy, eligible, type EligibilityPolicy } from './eligible.ts';
+import { defaultEligibilityPolicy, eligible, isActive, type EligibilityPolicy } from './eligible.ts';
 import {
   newEndpoint,
   room,
@@ -11,16 +11,21 @@ import {
 } from './endpoint.ts';
 import { defaultHealthPolicy, neverAway, observe, warmth, type HealthEvent, type HealthPolicy } from './health.ts';
 import { latencyMs, observeAtLeast, observeLatency, speeds, unknownLatency } from './latency.ts';
+import { addOwnError, isOutlier } from './outliers.ts';
 import { FEW_WAITING, LivelyTime, seemsHung } from './silence.ts';
 import type { Candidate, Strategy } from './strategies/strategy.ts';
 
 /** Whoever had so long and did not answer has failed. With less, the caller came too late. */
 const FAIR_MS = 200;
+/** So many answers without an error end the probation of a former outlier. */
+const PROBATION = 20;
 
 export type AttemptEnd =
   | Extract<HealthEvent, 'answered' | 'timed-out' | 'unreachable'>
   /** Answered that it cannot do it now: that was quick, whatever the load. */
   | 'refused'
+  /** Answered with a server error. Its latency says nothing either. */
+  | 'server-error'
   /** Nobody waits for its answer any more. */
   | 'given-up';
 
@@ -112,10 +117,22 @@ export class Balancer {
     endpoint.health = observe(before, event, now, this.#policy);
     if (endpoint.health.status === before.status) return;
     this.#options.onChange?.(endpoint);
-    if (endpoint.health.status === 'ejected')
-      tellWaiting(endpoint, endpoint.health.cause === 'unreachable' ? 'idle' : 'failing');
     // A replica that returns is measured anew: the latency of its outage would keep requests away from it for minutes.
-    else endpoint.latency = unknownLatency;
+    if (endpoint.health.status === 'active') endpoint.latency = unknownLatency;
+    // An outlier does answer, so the requests that it has stay with it.
+    else if (event !== 'outlier') tellWaiting(endpoint, event === 'unreachable' ? 'idle' : 'failing');
+  }
+
+  /** Notes that an endpoint answered a request with a server error, and that another one answered it without. */
+  blame(origin: string): void {
+    const endpoint = this.#endpoints.get(origin);
+    const peers = this.#all.filter((each) => each !== endpoint && isActive(each));
+    if (endpoint?.health.status !== 'active' || peers.length === 0) return;
+    endpoint.suspicion = addOwnError(endpoint.suspicion, endpoint, this.#all);
+    if (endpoint.probation === 0 && !isOutlier(endpoint.suspicion, endpoint, peers)) return;
+    endpoint.suspicion = undefined;
+    endpoint.probation = PROBATION;
+    this.observe(origin, 'outlier');
   }
 
   /**
@@ -152,7 +169,15 @@ export class Balancer {
       if (event === 'answered' || event === 'timed-out') endpoint.latency = observeLatency(latency, now - begun, now);
       if (event === 'given-up') endpoint.latency = observeAtLeast(latency, now - begun, now);
     }
-    if (event !== 'given-up') this.observe(endpoint.origin, event === 'refused' ? 'answered' : event);
+    if (event === 'timed-out' || event === 'unreachable') this.observe(endpoint.origin, event);
+    else if (event !== 'given-up') this.#count(endpoint, event === 'server-error');
+  }
+
+  #count(endpoint: KnownEndpoint, isError: boolean): void {
+    const { answers, errors } = endpoint.tally;
+    endpoint.tally = { answers: answers + 1, errors: errors + Number(isError) };
+    if (!isError && endpoint.probation > 0 && endpoint.health.status === 'active') endpoint.probation -= 1;
+    this.observe(endpoint.origin, 'answered');
   }
 
   #pick(key: string, tried: ReadonlySet<string>): KnownEndpoint | undefined {

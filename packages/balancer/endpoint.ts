@@ -1,5 +1,6 @@
 import { neverAway, type Health } from './health.ts';
 import { unknownLatency, type Latency } from './latency.ts';
+import { noAnswers, type Suspicion, type Tally } from './outliers.ts';
 
 export interface Endpoint {
   /** Where it listens, such as `http://10.0.0.7:8080`. */
@@ -40,6 +41,10 @@ export interface KnownEndpoint extends EndpointStatus {
   answeredAt: number;
   /** Told when it hangs or is ejected: one for each request in flight. */
   waiting: Set<(how: Stuck) => void>;
+  tally: Tally;
+  suspicion: Suspicion | undefined;
+  /** After an ejection as an outlier, one own error ejects it again until it has given so many answers without an error. */
+  probation: number;
 }
 
 export function newEndpoint({ origin, weight = 1, tier = 0 }: Endpoint): KnownEndpoint {
@@ -56,6 +61,9 @@ export function newEndpoint({ origin, weight = 1, tier = 0 }: Endpoint): KnownEn
     heardAt: 0,
     answeredAt: -Infinity,
     waiting: new Set(),
+    tally: noAnswers,
+    suspicion: undefined,
+    probation: 0,
   };
 }
 

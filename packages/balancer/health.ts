@@ -14,7 +14,7 @@ export type Health =
     }
   | { status: 'ejected'; cause: EjectionCause; until: number; passedProbes: number; ejections: number };
 
-export type EjectionCause = 'unreachable' | 'failing' | 'unready';
+export type EjectionCause = 'unreachable' | 'failing' | 'unready' | 'outlier';
 
 export type HealthEvent =
   /** A request was answered, whatever the answer says. */
@@ -23,6 +23,8 @@ export type HealthEvent =
   | 'timed-out'
   /** The connection was refused, or broke. */
   | 'unreachable'
+  /** It answers with errors far more often than another replica. */
+  | 'outlier'
   | 'probe-passed'
   | 'probe-failed'
   /** An answer, to a request or a probe, that says that the replica is about to stop. */
@@ -79,7 +81,8 @@ function whileActive(health: Active, event: HealthEvent, now: number, policy: He
     case 'probe-passed':
       return { ...health, failedProbes: 0, draining: false, ejections: ejectionsLately(health, now, policy) };
     case 'unreachable':
-      return eject(health, 'unreachable', now, policy);
+    case 'outlier':
+      return eject(health, event, now, policy);
     case 'timed-out':
       if (health.failures + 1 >= policy.maxFailures) return eject(health, 'failing', now, policy);
       return { ...health, failures: health.failures + 1 };

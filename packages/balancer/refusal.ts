@@ -7,14 +7,28 @@ const REFUSALS = [429, 502, 503, 504];
  * Whether a replica answers that it cannot do this now: another one may. A problem of the service's own, such as
  * `read-model-behind`, says nothing about its replica.
  */
-export function isRefusal({ status, headers, body }: HttpResponse): boolean {
-  if (!REFUSALS.includes(status)) return false;
-  if (headers['content-type'] !== 'application/problem+json') return true;
-  const code = /"code":"([^"]+)"/.exec(body.toString())?.[1];
+export function isRefusal(response: HttpResponse): boolean {
+  if (!REFUSALS.includes(response.status)) return false;
+  const code = problemCode(response);
   return code === undefined || Object.hasOwn(generalProblems, code);
 }
 
 /** A refusal of which a client's rate is not the cause. */
 export function isFailure(response: HttpResponse): boolean {
   return response.status !== 429 && isRefusal(response);
+}
+
+/** Whether a replica answers with a server error that is no refusal, such as 500: the request may have had its effect. */
+export function isInternalError({ status }: HttpResponse): boolean {
+  return status >= 500 && !REFUSALS.includes(status);
+}
+
+/** Whether an answer may show a broken replica. One that sheds load is not broken, and its ejection would overload the others. */
+export function isServerError(response: HttpResponse): boolean {
+  return isInternalError(response) || (isFailure(response) && problemCode(response) !== 'overloaded');
+}
+
+function problemCode({ headers, body }: HttpResponse): string | undefined {
+  if (headers['content-type'] !== 'application/problem+json') return undefined;
+  return /"code":"([^"]+)"/.exec(body.toString())?.[1];
 }

@@ -13,7 +13,7 @@ import { CodedError } from '@tradewind/messages/errors.ts';
 import { Attempted, Attempts, reads } from './attempts.ts';
 import type { Balancer } from './balancer.ts';
 import type { EndpointStatus } from './endpoint.ts';
-import { isFailure } from './refusal.ts';
+import { isFailure, isInternalError } from './refusal.ts';
 
 /** Requests to one service at a time; `adaptive` follows its latency. */
 export type InFlightLimit = number | 'adaptive';
@@ -140,7 +140,9 @@ export class ServiceCalls {
 
 function isAnswer(outcome: Outcome): boolean {
   const result = Attempted.of(outcome)?.result;
-  return result !== undefined && 'response' in result && !isFailure(result.response);
+  return (
+    result !== undefined && 'response' in result && !isFailure(result.response) && !isInternalError(result.response)
+  );
 }
 
 /** No answer, or one that says that there is none. */

@@ -22,6 +22,7 @@ import { createHostMatcher } from './host-matcher.ts';
 import { listenHost, processConfig, type ProcessConfig } from './config.ts';
 import { SharedPort } from './active-passive/shared-port.ts';
 import { standBy } from './active-passive/stand-by.ts';
+import { withInjectedErrors } from './injected-errors.ts';
 import { listener } from './listener.ts';
 import { limitLoad, type LimitedHandler } from './load-limit.ts';
 import { exitWithError } from './exit-with-error.ts';
@@ -173,7 +174,7 @@ function createComponents<M extends RunnableService>({
         limited = service.handler
           ? undefined
           : limitLoad(verifyCallers(createServiceHandler(service, runtime), proof, runtime), clock);
-        handler = service.handler ?? limited?.handler ?? handler;
+        handler = withInjectedErrors(service.handler ?? limited?.handler ?? handler);
       },
       async stop() {
         await service?.stop().finally(() => resources.close());

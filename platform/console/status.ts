@@ -56,7 +56,7 @@ export interface ReplicaStatus {
   /** Whether all callers send it requests; not while one has ejected it. */
   active: boolean;
 }
-export type ReplicaCondition = 'running' | 'hung' | 'slow' | 'down';
+export type ReplicaCondition = 'running' | 'hung' | 'slow' | 'failing' | 'down';
 
 export interface GatewayStatus {
   name: string;
@@ -67,7 +67,7 @@ export interface GatewayStatus {
 }
 
 /** What the page can do to a replica, to see the others take over. */
-export const replicaActions = ['kill', 'hang', 'slow', 'revive'] as const;
+export const replicaActions = ['kill', 'hang', 'slow', 'fail', 'revive'] as const;
 export type ReplicaAction = (typeof replicaActions)[number];
 
 /** One line of the ledger's verdict. */

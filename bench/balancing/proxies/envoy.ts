@@ -108,7 +108,7 @@ function connectionManager(log: string | undefined, limited: boolean): object {
     timeout: '10s',
     hash_policy: [{ header: { header_name: 'x-forwarded-for' } }],
     retry_policy: {
-      retry_on: 'connect-failure,refused-stream,reset,gateway-error',
+      retry_on: 'connect-failure,refused-stream,reset,5xx',
       num_retries: 3,
       per_try_timeout: '0.5s',
       retry_back_off: { base_interval: '0.001s', max_interval: '0.01s' },

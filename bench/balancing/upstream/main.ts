@@ -21,6 +21,7 @@ const server = createServer({ keepAliveTimeout: 65_000 }, (request, response) =>
   seen.push(performance.timeOrigin + performance.now());
   if (behaviour.mode === 'silent') return;
   if (behaviour.mode === 'failing') return void answer(response, 503);
+  if (behaviour.mode === 'broken') return void answer(response, 500);
   if (busy < behaviour.workers) work(response);
   else queue.push(() => work(response));
 });

@@ -9,8 +9,8 @@ export interface Behaviour {
   workers: number;
   /** How long each takes; 0 answers at once. */
   serviceMs: number;
-  /** `failing` answers 503, `silent` not at all, `unready` only says so to probes. */
-  mode?: 'well' | 'failing' | 'silent' | 'unready';
+  /** `failing` answers 503, `broken` 500, `silent` not at all, `unready` only says so to probes. */
+  mode?: 'well' | 'failing' | 'broken' | 'silent' | 'unready';
 }
 
 export type UpstreamCommand = 'seen' | Partial<Behaviour>;

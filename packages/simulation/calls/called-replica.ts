@@ -17,7 +17,7 @@ export class CalledReplica implements Host, Machine {
   networkCuts = 0;
   running: Host['running'];
   /** How many faults of these kinds are in force. */
-  #faults = { fails: 0, breaks: 0, drains: 0 };
+  #faults = { fails: 0, errs: 0, breaks: 0, drains: 0 };
   #runs = 0;
   readonly #environment: ProcessEnvironment;
 
@@ -53,6 +53,7 @@ export class CalledReplica implements Host, Machine {
         this.slowness += fault.factor;
         return () => void (this.slowness -= fault.factor);
       case 'fails':
+      case 'errs':
       case 'breaks':
         this.#faults[fault.kind] += 1;
         return () => void (this.#faults[fault.kind] -= 1);
@@ -89,6 +90,7 @@ export class CalledReplica implements Host, Machine {
   #handler({ clock, delayRandom }: SimulatedProcess): Handler {
     return async () => {
       if (this.#faults.breaks > 0) throw new Error('its connections break');
+      if (this.#faults.errs > 0) return { status: 500, headers: {}, body: '' };
       if (this.#faults.fails === 0) await clock.sleep((0.5 + delayRandom.next()) * WORK_MS * this.slowness);
       return { status: this.#faults.fails > 0 ? 503 : 200, headers: {}, body: '' };
     };

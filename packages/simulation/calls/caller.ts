@@ -5,7 +5,7 @@ import { defaultBreakerLimits } from '@tradewind/resilience/circuit-breaker.ts';
 import type { Breach } from '../checks/breach.ts';
 import { CallWatch } from '../checks/calls/call-watch.ts';
 import { openBreakerProbesOnly } from '../checks/calls/breaker-rule.ts';
-import { endsInTime, withinBulkhead } from '../checks/calls/rules.ts';
+import { endsInTime, outliersAreEjected, withinBulkhead } from '../checks/calls/rules.ts';
 import { createServiceView } from '../checks/calls/service-view.ts';
 import { sendFrom } from '../network/exchange.ts';
 import { SIMULATION_EPOCH_MS, type SimulatedProcess } from '../runtime/process.ts';
@@ -29,7 +29,12 @@ export function openCaller(process: SimulatedProcess, { replicas, plan, report }
   const endpoints = origins.map((origin) => ({ origin }));
   const view = createServiceView(origins, {
     silentMs: SILENT_MS,
-    more: [withinBulkhead(plan.limit), openBreakerProbesOnly({ ...defaultBreakerLimits, ...BREAKER }), endsInTime()],
+    more: (seen) => [
+      withinBulkhead(plan.limit),
+      openBreakerProbesOnly({ ...defaultBreakerLimits, ...BREAKER }),
+      endsInTime(),
+      outliersAreEjected(seen),
+    ],
   });
   const now = () => SIMULATION_EPOCH_MS + environment.scheduler.now / 1_000;
   const watch = new CallWatch({ caller: process.machine.name, now, viewOf: () => view, report });

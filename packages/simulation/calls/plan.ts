@@ -19,8 +19,8 @@ export interface CallBurst {
 export type CallFault = { at: number; replicas: number[]; ms: number } & (
   | { kind: 'dies' | 'hangs' | 'drains' | 'cut-off' }
   | { kind: 'slows'; factor: number }
-  /** It answers that it cannot, or its connections break. */
-  | { kind: 'fails' | 'breaks' }
+  /** It answers that it cannot (503), answers with an error (500), or its connections break. It passes its probes. */
+  | { kind: 'fails' | 'errs' | 'breaks' }
 );
 
 /** What a seed decides in advance for callers and replicas of one service. */
@@ -83,6 +83,7 @@ const FAULT_WEIGHTS: Record<CallFault['kind'], number> = {
   'cut-off': 3,
   slows: 3,
   fails: 3,
+  errs: 4,
   breaks: 3,
 };
 

@@ -51,10 +51,21 @@ function faultyHttp(simulation: Simulation, process: SimulatedProcess): HttpClie
     send: (request) =>
       callPort(
         operations.send,
-        () => sendFrom(process, simulation.replicas, request),
+        () => sendFrom(process, simulation.replicas, request).then((answer) => noteError(simulation, request, answer)),
         () => `${request.service} ${request.method} ${request.path} ${request.headers['idempotency-key'] ?? ''}`,
       ),
   };
+}
+
+/** The balancer hides a replica's 500 behind the answer of another replica, so the breach is noted here. */
+function noteError({ breaches }: Simulation, { path }: HttpRequest, answer: HttpResponse): HttpResponse {
+  if (answer.status === 500)
+    breaches.push({
+      invariant: 'no-internal-error',
+      subject: path,
+      detail: `500: ${answer.body.toString().slice(0, 300)}`,
+    });
+  return answer;
 }
 
 /** Probes are no port calls: there are so many that few crashes would hit anything else. */

@@ -4,6 +4,7 @@ import { closeSync, fstatSync, openSync, readSync, renameSync, statSync } from '
 import { setTimeout as sleep } from 'node:timers/promises';
 import { backoffMs, deathsInARow } from './backoff.ts';
 import { readHolder } from '@tradewind/service-runner/active-passive/holder.ts';
+import type { ErrorInjection } from '@tradewind/service-runner/injected-errors.ts';
 import type { ReplicaAction, ReplicaCondition } from '@tradewind/console/status.ts';
 
 const STOP_WITHIN_MS = 30_000;
@@ -46,7 +47,7 @@ export class ServiceProcess {
   #wake = new AbortController();
   /** Its last start failed in a way that no other would. */
   #gaveUp = false;
-  #fault: 'hung' | 'slow' | undefined;
+  #fault: 'hung' | 'slow' | 'failing' | undefined;
   #slowing: NodeJS.Timeout[] = [];
 
   constructor(options: ServiceProcessOptions) {
@@ -112,6 +113,12 @@ export class ServiceProcess {
     if (action === 'kill') this.kill();
     if (action === 'slow' && this.#process) this.#slowDown();
     if (action === 'hang' && this.kill('SIGSTOP')) this.#fault = 'hung';
+    if (action === 'fail' && this.#tell('answer-with-errors')) this.#fault = 'failing';
+  }
+
+  /** @returns whether there was a process. */
+  #tell(message: ErrorInjection): boolean {
+    return this.#process?.connected === true && this.#process.send(message, () => undefined);
   }
 
   /** It runs for a tenth of the time. */
@@ -127,7 +134,8 @@ export class ServiceProcess {
 
   #endFault(): void {
     for (const timer of this.#slowing.splice(0)) clearTimeout(timer); // ends an interval too
-    if (this.#fault) this.kill('SIGCONT');
+    if (this.#fault === 'failing') this.#tell('answer-as-usual');
+    else if (this.#fault) this.kill('SIGCONT');
     this.#fault = undefined;
   }
 
@@ -155,7 +163,7 @@ export class ServiceProcess {
     const file = openLogFile(this.log);
     const begun = Date.now();
     const { env, program } = this.#options;
-    // Nothing is sent on the channel: it closes when this process dies, and then the child stops.
+    // The channel closes when this process dies, and then the child stops.
     const child = spawn(process.execPath, [...process.execArgv, '--max-semi-space-size=6', ...program], {
       // In a group of its own: Ctrl-C in a terminal goes to this process, which stops them in order.
       env: { NODE_COMPILE_CACHE: process.env['NODE_COMPILE_CACHE'], ...env },

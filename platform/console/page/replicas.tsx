@@ -16,6 +16,7 @@ const ACTIONS: [ReplicaAction, string][] = [
   ['kill', 'Kill'],
   ['hang', 'Hang'],
   ['slow', 'Slow down'],
+  ['fail', 'Answer 500'],
   ['revive', 'Revive'],
 ];
 /** What is done to a replica shows at once; where there is none to see, one may come with a restart. */
@@ -70,7 +71,7 @@ function Gateways({ gateways, controllable }: { gateways: GatewayStatus[]; contr
               <span class={`badge ${serves ? 'good' : 'quiet'}`}>{serves ? 'active' : 'passive'}</span>
             </p>
             <p class="quiet">restarted {formatCount(restarts)}×</p>
-            {controllable && <Actions name={name} />}
+            {controllable && <Actions name={name} without="fail" />}
           </li>
         ))}
       </ul>
@@ -150,10 +151,10 @@ function Condition({ condition }: { condition: ReplicaCondition }) {
   return <span class={`badge ${condition === 'running' ? 'good' : 'bad'}`}>{condition}</span>;
 }
 
-function Actions({ name }: { name: string }) {
+function Actions({ name, without }: { name: string; without?: ReplicaAction }) {
   return (
     <p class="actions">
-      {ACTIONS.map(([action, label]) => (
+      {ACTIONS.filter(([action]) => action !== without).map(([action, label]) => (
         <button
           key={action}
           type="button"

@@ -76,6 +76,9 @@ test('replicas share the requests; one is killed and one hangs, and no request f
   await answered(60);
   await waitUntil('the hung one is ejected', async () => (await find('order-history-3'))?.active === false);
   await control('order-history-3', 'revive');
+  await control('orders-3', 'fail');
+  await waitUntil('the one that answers 500 is ejected', async () => (await find('orders-3'))?.active === false);
+  await control('orders-3', 'revive');
   await waitUntil('all get requests again', async () =>
     (await replicas()).every(({ active, condition }) => active && condition === 'running'),
   );

@@ -54,7 +54,7 @@ export function openBreakerProbesOnly({ probes, openMs, ...limits }: BreakerRule
       return count > probes ? `is one of ${count} within ${openMs} ms of an open breaker` : undefined;
     },
     returned(call, end, now) {
-      if (end === 'answered') {
+      if (end === 'answered' || end === 'error') {
         successes.add(now);
         succeeded += 1;
         failures = new Recent();

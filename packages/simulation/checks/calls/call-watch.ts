@@ -63,7 +63,7 @@ export class CallWatch {
     this.#check(call, (rule, now) => rule.called?.(call, now));
     try {
       const answer = await http.send({ ...request, headers: { ...request.headers, [CALL_HEADER]: String(id) } });
-      this.#return(call, UNAVAILABLE.has(answer.status) ? 'unavailable' : 'answered');
+      this.#return(call, UNAVAILABLE.has(answer.status) ? 'unavailable' : answer.status === 500 ? 'error' : 'answered');
       return answer;
     } catch (error) {
       this.#return(call, wasNotMade(error) ? 'not-made' : 'failed');
@@ -90,7 +90,7 @@ export class CallWatch {
     endpoints.asked(request.service, now());
     try {
       const answer = await http.send(request);
-      if (attempt) attempt.end = 'answered';
+      if (attempt) Object.assign(attempt, { end: 'answered', status: answer.status });
       endpoints.answered(request.service, { well: answer.status < 500, now: now() });
       return answer;
     } catch (error) {

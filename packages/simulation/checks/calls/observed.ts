@@ -16,13 +16,15 @@ export interface ObservedAttempt {
   readonly origin: string;
   /** What its sender was told; undefined while it waits. */
   end: AttemptEnd | undefined;
+  /** Of its answer, if it got one. */
+  status?: number;
 }
 
 /** `refused`: it has certainly not arrived; `given-up`: its sender closed the connection. */
 export type AttemptEnd = 'answered' | 'refused' | 'broken' | 'silent' | 'given-up';
 
-/** How a call ended for the one who made it. `unavailable`: by an answer that says so; `not-made`: a policy refused it. */
-export type CallEnd = 'answered' | 'unavailable' | 'failed' | 'not-made';
+/** How a call ended for the one who made it. `unavailable`: by an answer that says so; `error`: by a status of 500; `not-made`: a policy refused it. */
+export type CallEnd = 'answered' | 'unavailable' | 'error' | 'failed' | 'not-made';
 
 /** Keeps one invariant of the calls from one process to one service. What a method returns is a breach. */
 export interface CallRule {

@@ -89,6 +89,47 @@ export function healthyGetsIt(endpoints: SeenEndpoints, budget: { left(): number
   };
 }
 
+/** A call that one replica answers with 500 goes to another one, if it may be repeated. */
+export function errorsGoElsewhere(endpoints: SeenEndpoints, budget: { left(): number }): CallRule {
+  return {
+    invariant: 'errors-go-elsewhere',
+    returned({ repeatable, attempts, deadline }, end, now) {
+      if (end !== 'error' || !repeatable || attempts.length > 1 || budget.left() < 1 || now >= deadline)
+        return undefined;
+      const [well] = endpoints.well(now);
+      return well && `ended with the error of ${attempts[0]?.origin}, though ${well} is well`;
+    },
+  };
+}
+
+/** So many errors in a row are far more than the balancer needs to tell an outlier. */
+const MANY_ERRORS = 40;
+
+/** A replica that fails each call, which another one then answers, is soon left out. */
+export function outliersAreEjected(endpoints: SeenEndpoints): CallRule {
+  const inARow = new Map<string, number>();
+  /** By origin: when its row of errors last grew past `MANY_ERRORS`. */
+  const provenAt = new Map<string, number>();
+  return {
+    invariant: 'outliers-are-ejected',
+    returned({ attempts }, end, now) {
+      for (const { origin, status } of attempts) {
+        if (status === 200) inARow.delete(origin);
+        if (status !== 500 || end !== 'answered') continue;
+        inARow.set(origin, (inARow.get(origin) ?? 0) + 1);
+        if (inARow.get(origin) === MANY_ERRORS) provenAt.set(origin, now);
+      }
+      return undefined;
+    },
+    sent({ attempts }, { origin }, now) {
+      const isProven = now - (provenAt.get(origin) ?? -Infinity) < 100;
+      return isProven && attempts.length === 1 && endpoints.well(now).length / endpoints.size >= FEW
+        ? `was sent to ${origin}, which has failed ${MANY_ERRORS} calls in a row that others answered`
+        : undefined;
+    },
+  };
+}
+
 /** Timers are of whole milliseconds. */
 const LATE_MS = 5;
 

@@ -114,6 +114,24 @@ export const callBugs: Mutant[] = [
     ],
   },
   {
+    name: 'error-taken-for-final',
+    description: 'a read that one replica answers with 500 is not sent to another',
+    scenario,
+    patches: [
+      {
+        file: attempts,
+        find: 'if (isInternalError(response)) return this.#judgeInternalError(response);',
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'any-answer-is-health',
+    description: 'a replica that answers each request with 500 keeps its share',
+    scenario,
+    patches: [{ file: 'packages/balancer/balancer.ts', find: "this.observe(origin, 'outlier');", replace: '' }],
+  },
+  {
     name: 'silence-overlooked',
     description: 'a replica that hangs gets requests for as long as it has not failed any',
     scenario,

@@ -1,0 +1,70 @@
+/** Counts the answers of one replica. */
+export interface Tally {
+  answers: number;
+  /** Answers that were server errors, whatever their cause. */
+  errors: number;
+}
+
+/**
+ * The evidence against one replica. An error is the replica's own if another replica then answered the same request
+ * without one. A request that fails everywhere, or a database that is down for all, therefore counts against no replica.
+ */
+export interface Suspicion {
+  ownErrors: number;
+  /** The tally of each replica, by origin, just before the first of these errors. Only later answers are compared. */
+  since: ReadonlyMap<string, Tally>;
+}
+
+interface Counted {
+  origin: string;
+  tally: Tally;
+}
+
+/** Evidence is dropped after so many answers of the suspect, so that old successes do not hide new errors. */
+const WINDOW = 200;
+/** An outlier fails at least so many times as often as a peer. */
+const FAR_MORE = 3;
+/** Two replicas that are alike exceed this G statistic in about two of a billion comparisons. */
+const SIGNIFICANT = 36;
+
+export const noAnswers: Tally = { answers: 0, errors: 0 };
+
+/** Adds an own error to the evidence against `suspect`, whose tally already counts that error. */
+export function addOwnError(suspicion: Suspicion | undefined, suspect: Counted, all: readonly Counted[]): Suspicion {
+  if (suspicion && tallySince(suspicion, suspect).answers <= WINDOW)
+    return { ...suspicion, ownErrors: suspicion.ownErrors + 1 };
+  const { answers, errors } = suspect.tally;
+  const since = new Map(all.map(({ origin, tally }) => [origin, tally]));
+  return { ownErrors: 1, since: since.set(suspect.origin, { answers: answers - 1, errors: errors - 1 }) };
+}
+
+/** Whether the suspect's own errors are far more frequent than all errors of some peer, beyond what chance explains. */
+export function isOutlier(suspicion: Suspicion, suspect: Counted, peers: readonly Counted[]): boolean {
+  const { ownErrors } = suspicion;
+  // Errors that were answered before the evidence began can be proven after it.
+  const own = { answers: Math.max(ownErrors, tallySince(suspicion, suspect).answers), errors: ownErrors };
+  return peers.some((peer) => {
+    const other = tallySince(suspicion, peer);
+    return other.answers > 0 && errorRate(own) >= FAR_MORE * errorRate(other) && gStatistic(own, other) > SIGNIFICANT;
+  });
+}
+
+function tallySince({ since }: Suspicion, { origin, tally }: Counted): Tally {
+  const before = since.get(origin) ?? noAnswers;
+  return { answers: tally.answers - before.answers, errors: tally.errors - before.errors };
+}
+
+function errorRate({ answers, errors }: Tally): number {
+  return errors / answers;
+}
+
+/** The G-test's measure of how much better two error rates explain two tallies than one shared rate does. */
+function gStatistic(one: Tally, other: Tally): number {
+  const both = { answers: one.answers + other.answers, errors: one.errors + other.errors };
+  return 2 * (logLikelihood(one) + logLikelihood(other) - logLikelihood(both));
+}
+
+function logLikelihood({ answers, errors }: Tally): number {
+  const term = (count: number) => (count > 0 ? count * Math.log(count / answers) : 0);
+  return term(errors) + term(answers - errors);
+}
