@@ -73,6 +73,27 @@ describeWith('helm', () => {
     expect(policyOf(narrow, 'orders').egress).toContainEqual({ ports, to: peers });
   });
 
+  test("a collector that OpenTelemetry's variables name can be reached, and HTTP's settings arrive", () => {
+    const manifests = renderManifests(
+      [],
+      ...valueArguments({
+        'global.env': [{ name: ENDPOINT, value: 'http://$(NODE_IP):4317' }],
+        'orders.env': [{ name: 'OTEL_EXPORTER_OTLP_TRACES_ENDPOINT', value: 'https://otlp.example.org/v1/traces' }],
+        'payments.network.egress': [{ ports: [{ port: 1, protocol: 'TCP' }] }],
+        'gateway.settings.KEEP_ALIVE_TIMEOUT_MS': 620_000,
+        'orders.settings.IDEMPOTENCY_KEYS_KEPT': '7d',
+      }),
+    );
+    const toPort = (port: number) => ({ ports: [{ port, protocol: 'TCP' }] });
+    expect(policyOf(manifests, 'customers').egress).toContainEqual(toPort(4317));
+    expect(policyOf(manifests, 'orders').egress).toContainEqual(toPort(443));
+    for (const name of ['orders', 'payments'])
+      expect(policyOf(manifests, name).egress).not.toContainEqual(toPort(4317));
+    const envOf = (name: string) => podOf(findManifest(manifests, 'Deployment', name))!.spec.containers[0]!.env;
+    expect(envOf('gateway')).toContainEqual({ name: 'KEEP_ALIVE_TIMEOUT_MS', value: '620000' });
+    expect(envOf('orders')).toContainEqual({ name: 'IDEMPOTENCY_KEYS_KEPT', value: '7d' });
+  });
+
   test.each([
     ['global.traces.endpoint=http://alloy:4318', 'unless global.traces.enabled is true'],
     ['collector.exporters.debug.verbosity=basic', 'there is a collector only if'],

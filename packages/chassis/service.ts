@@ -24,6 +24,8 @@ export interface Service {
   problems: ProblemKinds;
   /** The parameter of its paths whose value the logs of a request show as `correlation_id`. */
   correlatedBy?: string | undefined;
+  /** How long it keeps idempotency keys, as its OpenAPI document says. Default `24h`. */
+  keysKept?: string;
   /** Subscribes and starts background work. Rejects if a port does not answer. */
   start(): Promise<void>;
   /** Accepts no new work, finishes what is in progress, and releases leases. */

@@ -1,7 +1,6 @@
 import { Histogram, type HistogramConfiguration, type LabelValues, type Registry } from 'prom-client';
+import { isSampled } from './http/trace-context.ts';
 import { traceFields } from './log-fields.ts';
-
-const SAMPLED = /-[0-9a-f][13579bdf]$/;
 
 /** A histogram that shows a recorded trace for each of its buckets, as an exemplar: to scrapers that ask for OpenMetrics. */
 export class TracedHistogram<Label extends string> {
@@ -28,15 +27,14 @@ export class TracedHistogram<Label extends string> {
   labels(labels: LabelValues<Label>): (value: number, traceparent?: string) => void {
     const child = this.#histogram.labels(labels);
     return (value, traceparent) => {
-      if (traceparent !== undefined && SAMPLED.test(traceparent)) this.observe(labels, value, traceparent);
+      if (isSampled(traceparent)) this.observe(labels, value, traceparent);
       else child.observe(value);
     };
   }
 
   /** @param traceparent of what took that long */
   observe(labels: LabelValues<Label>, value: number, traceparent: string | undefined): void {
-    const recorded = traceparent !== undefined && SAMPLED.test(traceparent);
-    const { trace_id } = traceFields(recorded ? traceparent : undefined);
+    const { trace_id } = traceFields(isSampled(traceparent) ? traceparent : undefined);
     this.#histogram.observe({
       labels,
       value,

@@ -6,6 +6,8 @@ export interface SpanStart {
   kind?: 'internal' | 'server' | 'client' | 'producer' | 'consumer';
   /** `traceparent` of what led to it. Without one, it begins a trace. */
   parent?: string | undefined;
+  /** The `tracestate` that came with `parent`. Samplers and collectors read it. */
+  tracestate?: string | undefined;
   /** `traceparent` of whatever else it follows from. */
   links?: string[];
   attributes?: SpanAttributes;

@@ -1,3 +1,4 @@
+import { pruningConfig } from '@tradewind/event-store/pruning.ts';
 import { nameOf, type Contract } from '@tradewind/messages/contract.ts';
 import { findRepeated, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { commandExchange } from '@tradewind/messages/names.ts';
@@ -54,7 +55,8 @@ export function service<C extends Contract, P extends Part>(
   if (foreign) refuseDeclaration(`the consumer group ${foreign.name} of ${name} must start with "${name}."`);
   const stray = needs.queues.find((queue) => !queue.name.startsWith(`${name}.`));
   if (stray) refuseDeclaration(`the queue ${stray.name} of ${name} must start with "${name}."`);
-  const settings = Object.assign({}, ...parts.filter(isSettings).map(({ shape }) => shape)) as z.ZodRawShape;
+  const shapes = parts.filter(isSettings).map(({ shape }) => shape);
+  const settings = Object.assign({}, needs.store && pruningConfig, ...shapes) as z.ZodRawShape;
   return { ...options, kind: 'service', name, contract, parts, needs, ports: parts.filter(isPort), settings };
 }
 

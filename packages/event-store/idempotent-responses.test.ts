@@ -1,6 +1,6 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
-import type { RouteResponse } from '@tradewind/chassis/http/route.ts';
+import type { IdempotencyKey, RouteResponse } from '@tradewind/chassis/http/route.ts';
 import { VirtualClock } from '../../test/virtual-clock.ts';
 import { IdempotentResponses } from './idempotent-responses.ts';
 import { newEvent, expectStream } from './contract/harness.ts';
@@ -20,7 +20,7 @@ beforeEach(() => {
 });
 
 /** Appends one event, taking its time. */
-function place(once: IdempotentResponses, given = key): Promise<RouteResponse> {
+function place(once: IdempotentResponses, given: IdempotencyKey = key): Promise<RouteResponse> {
   return once.respondOnce(given, clock.now(), async (keep) => {
     worked += 1;
     const mine = worked;
@@ -98,6 +98,27 @@ test('keys of another scope, and other keys, are others', async () => {
     place(once, { ...key, key: 'k2' }),
   ]);
   expect(worked).toBe(3);
+});
+
+const quoted = { ...key, alias: '"k"' };
+/** What a release up to 0.2.0 makes of the header `"k"`. */
+const quotedAsReleased = { ...key, key: '"k"' };
+
+test.each([
+  ['bare, then quoted', key, quoted],
+  ['quoted, then bare', quoted, key],
+  ['quoted, before and after an upgrade', quotedAsReleased, quoted],
+  ['quoted, before and after a rollback', quoted, quotedAsReleased],
+])('a key that is sent %s has one effect', async (_, first, second) => {
+  const answers = await Promise.all([first, second].map((each) => place(new IdempotentResponses(store), each)));
+  expect(answers.map(({ body }) => body)).toEqual([{ id: 1 }, { id: 1 }]);
+  await expectStream(store, 's', [1]);
+});
+
+test('where a release has answered both spellings, each still gets its own answer', async () => {
+  const once = new IdempotentResponses(store);
+  for (const each of [key, quotedAsReleased]) await place(once, each);
+  expect([(await place(once, key)).body, (await place(once, quoted)).body]).toEqual([{ id: 1 }, { id: 2 }]);
 });
 
 test('work that fails leaves the key free', async () => {

@@ -44,8 +44,10 @@ export class IdempotentResponses {
     });
   }
 
-  async #findResponse({ scope, key, fingerprint }: IdempotencyKey): Promise<RouteResponse | undefined> {
-    const answer = await this.#store.findResponse(scope, key);
+  async #findResponse({ scope, key, alias, fingerprint }: IdempotencyKey): Promise<RouteResponse | undefined> {
+    // An earlier release may have given alias and key a response each.
+    const ofAlias = alias === undefined ? undefined : await this.#store.findResponse(scope, alias);
+    const answer = ofAlias ?? (await this.#store.findResponse(scope, key));
     if (!answer) return undefined;
     if (answer.fingerprint !== fingerprint)
       throw new Problem('idempotency-key-reused', 'This Idempotency-Key belongs to another request.');

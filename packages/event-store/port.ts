@@ -72,7 +72,7 @@ export interface AppendEffects {
   inbox?: { consumer: string; messageId: string };
   /** Commands and notifications to send after the commit, in this order. */
   tasks?: OutgoingTask[];
-  /** Response to keep under the request's idempotency key for 24 h: a second one fails with `key-used`. */
+  /** Response to keep under the request's idempotency key until it is pruned: a second one fails with `key-used`. */
   response?: StoredResponse;
   /** Timers to set (a timer replaces one of the same id) and to clear. */
   timers?: { set?: Timer[]; clear?: string[] };
@@ -122,6 +122,8 @@ export interface OutgoingTask {
 export interface StoredResponse {
   scope: string;
   key: string;
+  /** A second key to keep it under. Both must be free. What `findResponse` gives has none. */
+  alias?: string;
   /** Hash of the request. */
   fingerprint: string;
   status: number;

@@ -1,6 +1,9 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
+import { DEFAULT_KEYS_KEPT } from '@tradewind/chassis/http/idempotency.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { Stoppable } from '@tradewind/chassis/service.ts';
+import { readDuration, toMilliseconds } from '@tradewind/messages/duration.ts';
+import { z } from 'zod';
 import type { EventStore } from './port.ts';
 
 export interface PruningSettings {
@@ -14,9 +17,23 @@ export interface PruningSettings {
 
 const HOUR_MS = 3_600_000;
 const DEFAULTS: PruningSettings = {
-  responseRetentionMs: 24 * HOUR_MS,
+  responseRetentionMs: toMilliseconds(DEFAULT_KEYS_KEPT, 'the default'),
   inboxRetentionMs: 7 * 24 * HOUR_MS,
   intervalMs: HOUR_MS / 6,
+};
+
+/** Settings of every service that has an event store. */
+export const pruningConfig = {
+  IDEMPOTENCY_KEYS_KEPT: z
+    .string()
+    .refine((text) => {
+      const ms = readDuration(text) ?? 0;
+      return ms >= HOUR_MS / 60 && ms <= 3_650 * 24 * HOUR_MS;
+    }, 'must be a time from 1m to 3650d, such as 36h or 7d')
+    .default(DEFAULT_KEYS_KEPT)
+    .describe(
+      'How long the answer to a request is kept under its `Idempotency-Key`, from `1m` to `3650d`. After that, the same key has a second effect',
+    ),
 };
 
 /** Deletes old inbox rows and responses at an interval. Several replicas may do so at once. */

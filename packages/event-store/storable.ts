@@ -1,4 +1,4 @@
-import type { AppendEffects, StreamWrite } from './port.ts';
+import type { AppendEffects, StoredResponse, StreamWrite } from './port.ts';
 import { storeErrors } from './port.ts';
 
 /** Below the log's own limit, which leaves room for what its adapter adds: every stored event can be published. */
@@ -42,7 +42,7 @@ function namesOf({ inbox, response, tasks = [], timers = {}, levels = [] }: Appe
   const { set = [], clear = [] } = timers;
   return [
     ...(inbox ? [inbox.consumer, inbox.messageId] : []),
-    ...(response ? [response.scope, response.key, response.fingerprint] : []),
+    ...(response ? [response.scope, response.key, response.alias ?? response.key, response.fingerprint] : []),
     ...tasks.flatMap(({ exchange, routingKey }) => [exchange, routingKey]),
     ...set.map((timer) => timer.id),
     ...clear,
@@ -65,4 +65,11 @@ function stringify(value: unknown, what: string): string {
 
 function invalid(detail: string): Error {
   return storeErrors.error('event-invalid', detail);
+}
+
+/** The rows of a response: one for its key, and one for its alias. */
+export function rowsOf(response: StoredResponse | undefined): StoredResponse[] {
+  if (response?.alias === undefined) return response ? [response] : [];
+  const { alias, ...row } = response;
+  return [row, { ...row, key: alias }];
 }

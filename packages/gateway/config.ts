@@ -98,6 +98,7 @@ export const admissionConfig = {
     .describe(
       'Header in which the trusted proxies name the client: `X-Forwarded-For`, `Forwarded` (RFC 7239), or one with a single address, such as `X-Real-IP`. The proxies must write it, or a client could',
     ),
+  KEEP_ALIVE_TIMEOUT_MS: processConfig.KEEP_ALIVE_TIMEOUT_MS,
   DEADLINE_MS: count.default(10_000).describe('Deadline of each request, from its arrival'),
   RATE_PER_SECOND: count.default(2_000).describe('Requests per second of one caller'),
   RATE_BURST: count.default(4_000).describe('Burst of requests that one caller may send'),

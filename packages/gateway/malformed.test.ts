@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { createServer } from 'node:http';
+import { createServer, type ServerResponse } from 'node:http';
 import { connect, type AddressInfo } from 'node:net';
 import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
 import { listen, type ListeningServer } from '@tradewind/chassis/http/express/listen.ts';
@@ -14,13 +14,14 @@ import { gateway } from './service.ts';
 /** What reached the service behind the gateway: method, path and length of the body. */
 let reached: string[] = [];
 let headers: Record<string, unknown> = {};
+let respond: (response: ServerResponse) => void;
 const service = createServer((request, response) => {
   let length = 0;
   request.on('data', (chunk: Buffer) => (length += chunk.length));
   request.on('end', () => {
     reached.push(`${request.method} ${request.url} ${length}`);
     headers = request.headers;
-    response.end('{}');
+    respond(response);
   });
 });
 const http = createUndiciHttpClient({
@@ -41,6 +42,7 @@ beforeAll(async () => {
 });
 beforeEach(() => {
   reached = [];
+  respond = (response) => response.end('{}');
 });
 afterAll(async () => {
   await front.stop();
@@ -84,6 +86,8 @@ test.each([
   ['a space before the colon', post('Content-Length : 2\r\n', '{}')],
   ['no host', get().replace('Host: shop\r\n', '')],
   ['two hosts', get('Host: other\r\n')],
+  ['a user in the target', get('', 'http://me@shop/orders/o-1')],
+  ['chunks in HTTP/1.0', chunked('0\r\n\r\n').replace('1.1', '1.0')],
   ['the preface of HTTP/2', 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'],
 ])('%s is refused with 400, and what follows it is no request', async (_, bytes) => {
   expect(await send(`${bytes}${get()}`)).toMatch(/^HTTP\/1\.1 400 /);
@@ -95,8 +99,8 @@ test.each([
   ['a tunnel', 405, get('', 'elsewhere:443', 'CONNECT')],
   ['TRACE', 405, get('', '/orders', 'TRACE')],
   ['an expectation that nobody knows', 417, get('Expect: more\r\n')],
-  ['the absolute form with another host', 404, get('', 'http://elsewhere/orders/o-1')],
-  ['an asterisk', 404, get('', '*', 'OPTIONS')],
+  ['an asterisk as the target of a GET', 404, get('', '*')],
+  ['a coding before chunked', 501, post('Transfer-Encoding: gzip, chunked\r\n', '0\r\n\r\n')],
   ['an encoded path', 404, get('', '/%6frders')],
   ['an encoded slash', 404, get('', '/products/..%2forders')],
   ['dot segments', 404, get('', '/products/../orders')],
@@ -108,6 +112,9 @@ test.each([
 test.each([
   ['1,500 small headers', get(Array.from({ length: 1_500 }, (_, n) => `a${n}: \r\n`).join(''))],
   ['the absolute form', get('', 'http://shop/orders/o-1')],
+  ['the absolute form with another host', get('', 'http://elsewhere.invalid:8080/orders/o-1')],
+  ['HTTP/1.0 without a host', get().replace('1.1', '1.0').replace('Host: shop\r\n', '')],
+  ['an empty line before the request', `\r\n${get()}`],
   ['a wish to upgrade', get('Upgrade: websocket\r\n').replace('close', 'upgrade, close')],
   ['a forged identity and address', get('X-Caller: operator:mallory\r\nX-Forwarded-For: 10.0.0.1\r\n')],
 ])('%s is harmless', async (_, bytes) => {
@@ -127,4 +134,51 @@ test('HEAD has no body, and pipelined requests get their answers in order', asyn
 test('a client that does not end its headers is cut off', async () => {
   expect(await send('GET /orders HTTP/1.1\r\nHost: shop\r\n')).toMatch(/^HTTP\/1\.1 408 .*"code":"request-too-slow"/s);
   expect(reached).toEqual([]);
+});
+
+test('OPTIONS * is answered by the server itself', async () => {
+  expect(await send(get('', '*', 'OPTIONS'))).toMatch(/^HTTP\/1\.1 204 /);
+  expect(reached).toEqual([]);
+});
+
+test('the gateway answers Expect: 100-continue itself, and the service gets the whole body', async () => {
+  const answer = await send(post('Expect: 100-continue\r\nContent-Length: 2\r\n', '{}'));
+  expect(answer).toMatch(/^HTTP\/1\.1 100 Continue\r\n\r\nHTTP\/1\.1 200 /);
+  expect(reached).toEqual(['POST /orders 2']);
+  expect(headers).not.toHaveProperty('expect');
+});
+
+test("nothing of a service's interim responses is in the final one", async () => {
+  respond = (response) => {
+    response.writeProcessing();
+    response.writeEarlyHints({
+      link: '</a.css>; rel=preload',
+      'content-type': 'text/event-stream',
+      'set-cookie': 'a=1',
+    });
+    response.writeHead(201).end('done');
+  };
+  const answer = await send(get());
+  expect(answer).toMatch(/^HTTP\/1\.1 201 .*content-length: 4\r\n.*\r\ndone$/s);
+  expect(answer).not.toMatch(/a\.css|event-stream|cookie/);
+});
+
+test('a 100 that nobody asked for is a broken answer, and is not taken for the final one', async () => {
+  respond = (response) => {
+    response.writeContinue();
+    response.end('{}');
+  };
+  expect(await send(get())).toMatch(/^HTTP\/1\.1 50[234] /);
+});
+
+test('each cookie keeps a line of its own, and other repeated headers are joined', async () => {
+  const cookies = ['a=1; Expires=Wed, 21 Oct 2026 07:28:00 GMT', 'b=2; HttpOnly'];
+  respond = (response) => response.setHeader('set-cookie', cookies).setHeader('vary', ['accept', 'prefer']).end();
+  const lines = (await send(get())).split('\r\n').filter((line) => /^(set-cookie|vary):/.test(line));
+  expect(lines).toEqual([...cookies.map((cookie) => `set-cookie: ${cookie}`), 'vary: accept, prefer']);
+});
+
+test("what is meant for the service's own connection stays there, and a 204 has no length", async () => {
+  respond = (response) => response.writeHead(204, { connection: 'x-hop', 'x-hop': '1', 'content-length': '0' }).end();
+  expect(await send(get())).toMatch(/^HTTP\/1\.1 204 (?!.*(x-hop|content-length))/is);
 });

@@ -12,7 +12,7 @@ import type { SharedRateLimit } from '@tradewind/resilience/rate-limiter.ts';
 import type { Rate } from '@tradewind/resilience/token-buckets.ts';
 import { requireSetting } from '@tradewind/service-runner/config.ts';
 import type { ServiceResources } from '@tradewind/service-runner/resources.ts';
-import { runService } from '@tradewind/service-runner/run.ts';
+import { runService, type RunOptions } from '@tradewind/service-runner/run.ts';
 import type { z } from 'zod';
 import { gatewayConfigOf, toGatewaySettings } from './config.ts';
 import { openDirectory } from './directory/system/open.ts';
@@ -24,7 +24,11 @@ import { gateway, type GatewayManifest } from './service.ts';
 type Settings = z.infer<ReturnType<typeof gatewayConfigOf>>;
 
 /** Runs the gateway of a system as this process, as `runService` does. */
-export function runGateway(manifest: GatewayManifest, env: Record<string, string | undefined>): Promise<void> {
+export function runGateway(
+  manifest: GatewayManifest,
+  env: Record<string, string | undefined>,
+  options?: RunOptions,
+): Promise<void> {
   return runService(
     {
       name: 'gateway',
@@ -49,6 +53,7 @@ export function runGateway(manifest: GatewayManifest, env: Record<string, string
       middleware: (settings) => createCors(settings.CORS_ORIGINS ?? []),
     },
     env,
+    options,
   );
 }
 

@@ -328,7 +328,7 @@ test.each([
   ['GET', '/%6frders'],
   ['GET', '/orders;a=b'],
   ['GET', '*'],
-  ['GET', 'http://inventory/products'],
+  ['GET', 'http://inventory/metrics'],
   ['GET', '/metrics'],
   ['POST', '/orders/o-1/resume'],
   ['GET', '/health/live/x'],

@@ -1,4 +1,5 @@
 import { configErrors, count, readConfig } from '@tradewind/chassis/config.ts';
+import { KEEP_ALIVE_TIMEOUT_MS } from '@tradewind/chassis/http/express/listen.ts';
 import { parseAddresses } from '@tradewind/balancer/discovery/address.ts';
 import { strategyNames } from '@tradewind/balancer/strategies/strategy.ts';
 import { PARTITIONS } from '@tradewind/messages/names.ts';
@@ -63,6 +64,13 @@ export const processConfig = {
     .default(10)
     .describe(
       'Time between two samples of `nodejs_eventloop_lag_*`, 1 or more. An idle service reports this much lag. At 100, an idle service takes about a quarter less CPU',
+    ),
+  KEEP_ALIVE_TIMEOUT_MS: milliseconds
+    .min(1_000, 'must be from 1000 to 86400000 milliseconds')
+    .max(86_400_000, 'must be from 1000 to 86400000 milliseconds')
+    .default(KEEP_ALIVE_TIMEOUT_MS)
+    .describe(
+      "How long an idle connection to `PORT` stays open, from 1 s to a day. It must be longer than a proxy in front keeps one: 620000 behind Google Cloud's load balancers",
     ),
   DRAIN_MS: milliseconds
     .default(0)

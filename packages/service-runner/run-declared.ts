@@ -16,13 +16,17 @@ import { openStorage } from './open-storage.ts';
 import { openTasks } from './open-tasks.ts';
 import { openPeers } from './peers.ts';
 import type { ServiceResources } from './resources.ts';
-import { runService } from './run.ts';
+import { runService, type RunOptions } from './run.ts';
 
 /** `configOf` has the variables of each port that the service needs, and no other port is opened. */
 type Config = ProcessConfig & PeersConfig & LogConfig & TopicsConfig & TasksConfig & SettingValues;
 
 /** Runs a declared service as this process, as `runService` does. */
-export function runDeclared(declared: DeclaredService, env: Record<string, string | undefined>): Promise<void> {
+export function runDeclared(
+  declared: DeclaredService,
+  env: Record<string, string | undefined>,
+  options?: RunOptions,
+): Promise<void> {
   return runService(
     {
       name: declared.name,
@@ -34,6 +38,7 @@ export function runDeclared(declared: DeclaredService, env: Record<string, strin
       },
     },
     env,
+    options,
   );
 }
 

@@ -15,7 +15,7 @@ import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { runUntilSignal } from '@tradewind/chassis/system/run.ts';
-import { openTracer } from '@tradewind/tracing/open-tracer.ts';
+import { openTracer, type TracerOptions } from '@tradewind/tracing/open-tracer.ts';
 import { collectDefaultMetrics, Registry } from 'prom-client';
 import { z } from 'zod';
 import { createHostMatcher } from './host-matcher.ts';
@@ -49,6 +49,9 @@ export interface ServiceDefinition<Config extends Schema, M extends RunnableServ
   middleware?: (config: z.infer<Config>) => ListenOptions['middleware'];
 }
 
+/** What the program that starts a process may ask of it, apart from its variables. */
+export type RunOptions = Pick<TracerOptions, 'collect'>;
+
 /**
  * Runs one service as this process, until SIGTERM or SIGINT, or until the parent process closes its channel. If the start
  * fails, one line on standard error says why: exit code 2 if a restart would not help, otherwise 1.
@@ -56,6 +59,7 @@ export interface ServiceDefinition<Config extends Schema, M extends RunnableServ
 export async function runService<Config extends Schema, M extends RunnableService>(
   definition: ServiceDefinition<Config, M>,
   env: Record<string, string | undefined>,
+  options: RunOptions = {},
 ): Promise<void> {
   try {
     const config = readConfig(definition.config, env);
@@ -64,7 +68,14 @@ export async function runService<Config extends Schema, M extends RunnableServic
     const logger = systemLogger({ service: definition.name, level: settings.LOG_LEVEL });
     const metrics = new Registry();
     collectDefaultMetrics({ register: metrics, eventLoopMonitoringPrecision: settings.EVENT_LOOP_SAMPLE_MS });
-    const { tracer, close: closeTracer } = await openTracer({ service: definition.name, env, clock, logger, metrics });
+    const { tracer, close: closeTracer } = await openTracer({
+      service: definition.name,
+      env,
+      clock,
+      logger,
+      metrics,
+      ...options,
+    });
     const runtime = { clock, random, logger, metrics, tracer };
     const components = createComponents({
       name: definition.name,
@@ -137,6 +148,7 @@ function createComponents<M extends RunnableService>({
         host,
         port,
         clock,
+        keepAliveTimeoutMs: settings.KEEP_ALIVE_TIMEOUT_MS,
         ...(service && front(service)),
         ...(shared && { bind: (server) => shared.take(server) }),
       });

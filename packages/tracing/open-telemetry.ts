@@ -9,7 +9,9 @@ import {
   type SpanContext,
   type Tracer as SdkTracer,
 } from '@opentelemetry/api';
+import { TraceState } from '@opentelemetry/core';
 import type { ReadableSpan } from '@opentelemetry/sdk-trace';
+import { isSampled, parseTraceparent, RANDOM_TRACE_ID } from '@tradewind/chassis/http/trace-context.ts';
 import { hideCredentials } from '@tradewind/chassis/private-texts.ts';
 import { UnrecordedSpan, type Span, type SpanEnd, type SpanStart, type Tracer } from '@tradewind/chassis/tracer.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
@@ -24,7 +26,6 @@ export interface OpenTelemetryTracerOptions {
   collect?: ((span: FinishedSpan) => void) | undefined;
 }
 
-const TRACEPARENT = /^00-([0-9a-f]{32})-([0-9a-f]{16})-([0-9a-f]{2})$/;
 const KINDS = {
   internal: SpanKind.INTERNAL,
   server: SpanKind.SERVER,
@@ -42,25 +43,25 @@ export class OpenTelemetryTracer implements Tracer {
   }
 
   mayRecord(parent: string | undefined): boolean {
-    return !this.#options.obeysParent || parent === undefined || parent.endsWith('1');
+    return !this.#options.obeysParent || isSampled(parent) !== false;
   }
 
-  start(name: string, { kind = 'internal', parent, links = [], attributes = {} }: SpanStart = {}): Span {
+  start(name: string, { kind = 'internal', parent, tracestate, links = [], attributes = {} }: SpanStart = {}): Span {
     if (!this.mayRecord(parent)) return new UnrecordedSpan(parent);
-    const above = parseTraceparent(parent);
+    const above = toSpanContext(parent, tracestate);
     const span = this.#options.tracer.startSpan(
       name,
       {
         kind: KINDS[kind],
         attributes,
         links: links.flatMap((each) => {
-          const context = parseTraceparent(each);
+          const context = toSpanContext(each);
           return context ? [{ context }] : [];
         }),
       },
       above ? trace.setSpanContext(ROOT_CONTEXT, above) : ROOT_CONTEXT,
     );
-    const traceparent = formatTraceparent(span.spanContext());
+    const traceparent = formatTraceparent(span.spanContext(), above);
     return span.isRecording()
       ? { traceparent, end: (end = {}) => this.#end(span, kind, end) }
       : new UnrecordedSpan(traceparent);
@@ -78,15 +79,15 @@ export class OpenTelemetryTracer implements Tracer {
   }
 }
 
-function parseTraceparent(text: string | undefined): SpanContext | undefined {
-  const [, traceId, spanId, flags = ''] = TRACEPARENT.exec(text ?? '') ?? [];
-  return traceId === undefined || spanId === undefined
-    ? undefined
-    : { traceId, spanId, traceFlags: parseInt(flags, 16) & TraceFlags.SAMPLED, isRemote: true };
+function toSpanContext(traceparent: string | undefined, tracestate?: string): SpanContext | undefined {
+  const [, traceId, spanId, flags = ''] = parseTraceparent(traceparent)?.split('-') ?? [];
+  if (traceId === undefined || spanId === undefined) return undefined;
+  const state = tracestate !== undefined && { traceState: new TraceState(tracestate) };
+  return { traceId, spanId, traceFlags: parseInt(flags, 16), isRemote: true, ...state };
 }
 
-function formatTraceparent({ traceId, spanId, traceFlags }: SpanContext): string {
-  return `00-${traceId}-${spanId}-0${traceFlags & TraceFlags.SAMPLED}`;
+function formatTraceparent({ traceId, spanId, traceFlags }: SpanContext, parent: SpanContext | undefined): string {
+  return `00-${traceId}-${spanId}-0${(traceFlags & TraceFlags.SAMPLED) | ((parent?.traceFlags ?? 0) & RANDOM_TRACE_ID)}`;
 }
 
 function describeError(error: unknown): { type: string; message?: string } {

@@ -60,6 +60,24 @@ test('what the caller does not sample is not recorded, and goes on as it came', 
   expect([span.traceparent, tracer.mayRecord(unsampled), spans]).toEqual([unsampled, false, []]);
 });
 
+test.each([
+  ['00', '03', 1, '03'],
+  ['00', '02', 0, '02'],
+  ['00', '0b', 1, '03'],
+  ['00', '11', 1, '01'],
+  ['00', '10', 0, '10'],
+  ['cc', '01-later', 1, '01'],
+])(
+  'a parent of version %s with the flags %s has %i spans, and goes on with %s',
+  async (version, flags, count, next) => {
+    const { tracer, spans } = await open('orders');
+    const span = tracer.start('POST /orders', { parent: `${version}-${TRACE}-b7ad6b7169203331-${flags}` });
+    span.end();
+    expect(spans.map(({ traceId }) => traceId)).toEqual(Array.from({ length: count }, () => TRACE));
+    expect(span.traceparent).toMatch(new RegExp(`^00-${TRACE}-[0-9a-f]{16}-${next}$`));
+  },
+);
+
 test('an error is told by its code, or its name, with its message', async () => {
   const { tracer, spans } = await open('orders');
   const errors = errorCatalogue('shop', { 'out-of-tea': { title: 'No tea', canRetry: false } });

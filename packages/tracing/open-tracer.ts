@@ -14,8 +14,8 @@ export interface TracerOptions {
   /** Shows spans that no collector got. */
   metrics?: Registry;
   /**
-   * For a process that has several services, and shows their spans itself: it gets each one that is recorded. Unless the
-   * environment says otherwise, those of a few requests are.
+   * For a platform whose services share their variables, and whose console shows their spans: it gets each one that is
+   * recorded. Unless the environment says otherwise, those of a few requests are.
    */
   collect?: (span: FinishedSpan) => void;
 }

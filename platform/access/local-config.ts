@@ -46,8 +46,3 @@ export function pickVariables(env: Environment, wanted: (name: string) => boolea
     Object.entries(env).flatMap(([name, value]) => (value && wanted(name) ? [[name, value]] : [])),
   );
 }
-
-/** The variables of OpenTelemetry. */
-export function telemetryOf(env: Environment): Record<string, string> {
-  return pickVariables(env, (name) => name.startsWith('OTEL_'));
-}

@@ -1,4 +1,5 @@
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
+import { DEFAULT_KEYS_KEPT } from '@tradewind/chassis/http/idempotency.ts';
 import type { ClientReply, ClientRequest } from '@tradewind/client/client.ts';
 import { INTERRUPTED, UncertainOutcome } from './terminal.ts';
 
@@ -52,6 +53,6 @@ export class ChangeOutcome {
   #advice(): string {
     return this.#key === undefined
       ? 'look before you run it again'
-      : `run the same command with --key ${this.#key} to learn it, and nothing is done twice`;
+      : `run the same command with --key ${this.#key} to learn it, and nothing is done twice while the key is kept (${DEFAULT_KEYS_KEPT} by default)`;
   }
 }

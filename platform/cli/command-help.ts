@@ -1,3 +1,4 @@
+import { DEFAULT_KEYS_KEPT } from '@tradewind/chassis/http/idempotency.ts';
 import { Option, type Command } from 'commander';
 import { UNCERTAIN } from './terminal.ts';
 
@@ -39,7 +40,10 @@ export function addCommand(
 
 /** The idempotency key of a command that changes something. @param without what becomes of it where it is left out */
 export function idempotencyKeyOption(without: string): Option {
-  return new Option('--key <key>', `idempotency key; left out, ${without}`);
+  return new Option(
+    '--key <key>',
+    `idempotency key; left out, ${without}. A key is forgotten after ${DEFAULT_KEYS_KEPT}, or the service's IDEMPOTENCY_KEYS_KEPT, and then acts again`,
+  );
 }
 
 /** A command that only holds others. */

@@ -45,6 +45,7 @@ test('a token for a customer or an operator is one that the platform accepts', a
 });
 
 test.each<[string, string[], RegExp]>([
+  ['a word that would steer the terminal', ['a\u202eb\u2028'], /'a\\u202eb\\u2028'/],
   ['a token for nobody', ['token'], /--customer ID or --role operator/],
   ['a token for both', ['token', '--customer', 'c-1', '--role', 'operator'], /cannot be used with/],
   ['a role that there is not', ['token', '--role', 'admin'], /admin/],

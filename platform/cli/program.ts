@@ -23,6 +23,7 @@ import { runTests } from './commands/test.ts';
 import { token } from './commands/token.ts';
 import type { Edition } from './edition.ts';
 import type { ExtensionDefinition } from './extension.ts';
+import { guardTerminal } from './guard-terminal.ts';
 import { MeantSystem, toUsersFault } from './meant-system.ts';
 import { namesOf } from './system-names.ts';
 import { topologies } from './target.ts';
@@ -63,9 +64,10 @@ const { version: VERSION } = JSON.parse(readFileSync(new URL('./package.json', i
 export async function runProgram(
   edition: Edition,
   args: string[],
-  terminal: Terminal,
+  given: Terminal,
   ends: (code: number) => void = () => undefined,
 ): Promise<number> {
+  const terminal = guardTerminal(given);
   let code = 0;
   const exit = (value: number): void => {
     code = value;

@@ -1,10 +1,11 @@
+import { escapeControls } from '@tradewind/access/escape-controls.ts';
 import stringWidth from 'string-width';
 
 const NUMERIC = /^([A-Z]{3} )?[\d,.]+\+?$/;
 
 /** Rows in columns as wide as they need to be, under their heads; a column of figures stands at its right edge. */
 export function formatTable(heads: string[], rows: string[][]): string {
-  const all = [heads, ...rows.map((row) => row.map(onOneLine))];
+  const all = [heads, ...rows].map((row) => row.map(onOneLine));
   const widths = heads.map((_, column) => Math.max(...all.map((row) => stringWidth(row[column] ?? ''))));
   const figures = heads.map((_, column) => rows.every((row) => NUMERIC.test(row[column] ?? '')));
   const aligned = (cell: string, column: number) => {
@@ -21,7 +22,7 @@ export function formatFields(entries: Record<string, string | undefined>): strin
   return given.map(([name, value]) => `${name.padEnd(width)}  ${onOneLine(value)}`).join('\n');
 }
 
-/** Names come from customers: a line break or an escape sequence in one is not for the terminal. */
+/** Names come from customers: none may break its line, or reorder the cells after it. */
 function onOneLine(text: string): string {
-  return text.replaceAll(/\p{Cc}+/gu, ' ');
+  return escapeControls(text.replaceAll(/\p{Cc}+/gu, ' '));
 }

@@ -1,8 +1,8 @@
 /** What progress is shown on: a terminal, or anything that text is written to. */
 export interface Screen {
   write(text: string): unknown;
-  isTTY?: boolean;
-  columns?: number;
+  isTTY?: boolean | undefined;
+  columns?: number | undefined;
 }
 
 /** One line that is rewritten on a terminal, ten times a second at most; elsewhere a line every few seconds, and the last. */
@@ -15,7 +15,8 @@ export interface Progress {
 
 const REWRITTEN_EVERY_MS = 100;
 const EVERY_MS = 3_000;
-const CLEAR = '\r\u001b[K';
+/** What a line that is rewritten begins with. */
+export const CLEAR_LINE = '\r\u001b[K';
 
 export function createProgress(out: Screen): Progress {
   let shown = out.isTTY ? 0 : Date.now();
@@ -27,13 +28,13 @@ export function createProgress(out: Screen): Progress {
       if (last === written || Date.now() - shown < (out.isTTY ? REWRITTEN_EVERY_MS : EVERY_MS)) return;
       shown = Date.now();
       written = last;
-      out.write(out.isTTY ? `${CLEAR}${last}` : `${last}\n`);
+      out.write(out.isTTY ? `${CLEAR_LINE}${last}` : `${last}\n`);
     },
     say(text) {
-      out.write(out.isTTY ? `${CLEAR}${text}\n${last}` : `${text}\n`);
+      out.write(out.isTTY ? `${CLEAR_LINE}${text}\n${last}` : `${text}\n`);
     },
     end() {
-      if (out.isTTY && last) out.write(`${CLEAR}${last}\n`);
+      if (out.isTTY && last) out.write(`${CLEAR_LINE}${last}\n`);
       else if (last !== written) out.write(`${last}\n`);
       last = written = '';
     },

@@ -2,7 +2,7 @@ import path from 'node:path';
 import { requireDatabaseUrl } from '@tradewind/access/brokers.ts';
 import { createLedgerCheck, toLedgerReport } from '@tradewind/access/ledger-check.ts';
 import { recordVerdicts } from '@tradewind/access/ledger-metrics.ts';
-import { telemetryOf, type Environment } from '@tradewind/access/local-config.ts';
+import type { Environment } from '@tradewind/access/local-config.ts';
 import type { RunningServices } from '@tradewind/access/platform.ts';
 import { readStatus } from '@tradewind/access/read-status.ts';
 import { writeScrapeTargets } from '@tradewind/access/scrape-targets.ts';
@@ -94,7 +94,7 @@ async function start(
   const tracers = await openTracers(registries, {
     clock,
     logger,
-    env: telemetryOf(env),
+    env,
     collect: (span) => traces.add(span),
   });
   closing.push(() => tracers.close());
@@ -133,6 +133,7 @@ async function start(
     ...services.map((each) => toComponent(each, composer.origins, { port: 0 })),
     toComponent(front, composer.origins, {
       port,
+      keepAliveTimeoutMs: admission.KEEP_ALIVE_TIMEOUT_MS,
       mounts(app) {
         mountMetrics(app, [...services, front], brokers.metrics);
         mountDocs(app);
@@ -183,7 +184,7 @@ async function allEnded<T>(promises: Promise<T>[]): Promise<T[]> {
 function toComponent(
   { service, handler }: ComposedService,
   origins: Map<string, string>,
-  options: Pick<ListenOptions, 'port' | 'mounts' | 'middleware'>,
+  options: Omit<ListenOptions, 'clock'>,
 ): LifecycleComponent {
   let server: ListeningServer | undefined;
   return {

@@ -1,3 +1,4 @@
+import { pruningConfig } from '@tradewind/event-store/pruning.ts';
 import {
   databaseConfig,
   logConfig,
@@ -10,6 +11,7 @@ import { z } from 'zod';
 const SHARED = {
   'Every service': processConfig,
   'A database': databaseConfig,
+  'An event store': pruningConfig,
   'The log': { ...logConfig, ...topicsConfig },
   'The work queue': tasksConfig,
 };

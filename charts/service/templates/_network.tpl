@@ -34,6 +34,20 @@
 {{- end -}}
 {{- end }}
 
+{{/* Port of a collector that `env` or `global.env` names by OpenTelemetry's variables, unless rules of yours say where pods may go. */}}
+{{- define "service.collectorPort" -}}
+{{- $given := dict -}}
+{{- if not (include "service.tracesTo" .) }}{{ range .Values.global.env }}{{ $_ := set $given .name .value }}{{ end }}{{ end -}}
+{{- range .Values.global.env }}{{ if eq .name "OTEL_EXPORTER_OTLP_TRACES_ENDPOINT" }}{{ $_ := set $given .name .value }}{{ end }}{{ end -}}
+{{- range .Values.env }}{{ $_ := set $given .name .value }}{{ end -}}
+{{- $url := get $given "OTEL_EXPORTER_OTLP_TRACES_ENDPOINT" | default (get $given "OTEL_EXPORTER_OTLP_ENDPOINT") | toString -}}
+{{- if and (eq .Values.workload "Deployment") (not (or .Values.network.egress .Values.global.networkPolicy.egress)) -}}
+{{- with regexFind "^https?://[^/?#]+" $url -}}
+{{ include "service.portOf" (dict "host" . "scheme" (splitList ":" . | first)) }}
+{{- end -}}
+{{- end -}}
+{{- end }}
+
 {{/* Who gets in, as rules of a NetworkPolicy. */}}
 {{- define "service.ingressRules" -}}
 {{- with .Values.callers }}

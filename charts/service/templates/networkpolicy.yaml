@@ -41,6 +41,12 @@ spec:
       to: {{- toYaml . | nindent 8 }}
       {{- end }}
     {{- end }}
+    {{- with include "service.collectorPort" . }}
+    - ports: [{ port: {{ . }}, protocol: TCP }]
+      {{- with $.Values.global.traces.peers }}
+      to: {{- toYaml . | nindent 8 }}
+      {{- end }}
+    {{- end }}
     {{- if include "service.getsTraces" . }}
     - to: [{ {{- include "service.peer" (include "service.name" .) -}} }]
       ports: [{ port: 4318, protocol: TCP }]

@@ -47,7 +47,7 @@ export function createBaseHandler(
     const observe = requestCame();
     const { operation, correlationId, headers, respond } = route(raw);
     const given = readTraceContext(raw.headers, random);
-    const span = startServerSpan(tracer, raw, { route: operation?.path, parent: given.traceparent });
+    const span = startServerSpan(tracer, raw, { route: operation?.path, ...given });
     const trace = { ...given, traceparent: span.traceparent ?? newTraceparent(random) };
     const answer = await respond(trace, begun).catch((error: unknown) =>
       problemOf(error, raw, { ...trace, correlationId }),
@@ -66,7 +66,8 @@ export function createBaseHandler(
         'request',
       );
     if (headers) Object.assign(answer.headers, headers);
-    return finalizeResponse(answer, trace, raw.method === 'HEAD');
+    const response = finalizeResponse(answer, trace, raw.method === 'HEAD');
+    return answer.cookies ? { ...response, cookies: answer.cookies } : response;
   };
 }
 
@@ -94,6 +95,7 @@ function finalizeResponse(
   };
   if (status === 204 || status === 304) {
     rest?.destroy(); // there must be nothing
+    if (status === 204) delete all['content-length']; // RFC 9110, 8.6
     return { status, headers: all, body: '' };
   }
   if (rest) return { status, headers: all, body, rest };

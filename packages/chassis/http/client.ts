@@ -36,6 +36,8 @@ export interface HttpRequest {
 export interface HttpResponse {
   status: number;
   headers: Record<string, string>;
+  /** The values of `Set-Cookie`, which cannot be joined as those of other headers are (RFC 9110, 5.3). */
+  cookies?: string[];
   body: Buffer;
   /** What follows `body` of a large or endless answer. */
   rest?: Readable;

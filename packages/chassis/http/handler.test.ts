@@ -274,12 +274,35 @@ test('invalid fields are named by JSON pointer, in a short response whatever was
   expect(huge.body.length).toBeLessThan(3_000);
 });
 
-test.each([undefined, '', 'two words', 'é', 'x'.repeat(129)])('an idempotent route refuses the key %j', async (key) => {
-  const headers: Record<string, string> = { ...operator };
-  delete headers['idempotency-key'];
-  if (key !== undefined) headers['idempotency-key'] = key;
-  const answer = await shop().send('POST', '/items', headers, item);
-  expect(answer).toMatchObject({ status: 400, json: { code: 'idempotency-key-missing' } });
+test.each([undefined, '', 'two words', 'é', 'x'.repeat(129), `"${'x'.repeat(129)}"`, 'a, b', '"a", "b"'])(
+  'an idempotent route refuses the key %j',
+  async (key) => {
+    const headers: Record<string, string> = { ...operator };
+    delete headers['idempotency-key'];
+    if (key !== undefined) headers['idempotency-key'] = key;
+    const answer = await shop().send('POST', '/items', headers, item);
+    expect(answer).toMatchObject({ status: 400, json: { code: 'idempotency-key-missing' } });
+  },
+);
+
+test.each<[string, { key: string; alias?: string }]>([
+  ['q1', { key: 'q1' }],
+  ['"q1"', { key: 'q1', alias: '"q1"' }],
+  ['"q1";v=2', { key: 'q1', alias: '"q1";v=2' }],
+  [String.raw`"a\"b\\c"`, { key: String.raw`a"b\c`, alias: String.raw`"a\"b\\c"` }],
+  ['"two words"', { key: 'two words' }],
+  [`"${'x'.repeat(128)}"`, { key: 'x'.repeat(128) }],
+  ['"q1', { key: '"q1' }],
+  ['""', { key: '""' }],
+  [String.raw`"\"q1\""`, { key: String.raw`"\"q1\""` }],
+])('the Idempotency-Key %s is %j', async (header, spellings) => {
+  const { send, requests } = shop();
+  await send('POST', '/items', { ...operator, 'idempotency-key': header }, item);
+  expect(requests[0]?.idempotency).toEqual({
+    ...spellings,
+    scope: expect.any(String),
+    fingerprint: expect.any(String),
+  });
 });
 
 test('a key is scoped by caller and operation, and its fingerprint tells bodies apart but not the order of fields', async () => {

@@ -7,7 +7,7 @@ import type { Handler, RawResponse } from './raw.ts';
 import { answerUnrouted, createRouter, splitTarget } from './router.ts';
 import { defineRoute, type RouteResponse, type Route } from './route.ts';
 
-type ServedService = Pick<Service, 'name' | 'routes' | 'problems' | 'correlatedBy'>;
+type ServedService = Pick<Service, 'name' | 'routes' | 'problems' | 'correlatedBy' | 'keysKept'>;
 
 export interface HandlerSettings {
   /** Deadline of requests without `x-deadline`, in ms from their arrival. */

@@ -4,7 +4,12 @@ import { Problem } from './problem.ts';
 import type { RawRequest } from './raw.ts';
 import type { Caller, IdempotencyKey, Route, RouteRequest } from './route.ts';
 
-const KEY = /^[\x21-\x7e]{1,128}$/;
+const BARE_KEY = /^[\x21-\x7e]{1,128}$/;
+/** A String of RFC 9651, as the IETF's draft writes a key. Its parameters, which the draft gives no meaning, are ignored. */
+const QUOTED_KEY = /^"((?:[\x20\x21\x23-\x5b\x5d-\x7e]|\\["\\]){1,128})"(?:; *[a-z*][a-z0-9_.*-]*(?:=[^\s,;]+)?)*$/;
+
+/** How long the response to a request is kept under its key, unless a setting says otherwise. */
+export const DEFAULT_KEYS_KEPT = '24h';
 
 /**
  * The key with its scope (caller and operation) and a fingerprint of method, path and body. The order of the body's
@@ -12,12 +17,24 @@ const KEY = /^[\x21-\x7e]{1,128}$/;
  * @throws Problem `idempotency-key-missing`
  */
 export function readIdempotencyKey(route: Route, caller: Caller, raw: RawRequest, body: unknown): IdempotencyKey {
-  const key = raw.headers['idempotency-key'];
-  if (key === undefined || !KEY.test(key))
-    throw new Problem('idempotency-key-missing', 'Send an Idempotency-Key of 1 to 128 visible ASCII characters.');
+  const spellings = parseKey(raw.headers['idempotency-key'] ?? '');
+  if (!spellings)
+    throw new Problem(
+      'idempotency-key-missing',
+      'Send one Idempotency-Key of 1 to 128 visible ASCII characters, bare or in double quotes.',
+    );
   const content = `${raw.method} ${raw.path}\n${canonicalJson(body)}`;
   const fingerprint = createHash('sha256').update(content).digest('base64url');
-  return { scope: `${encodeCaller(caller) ?? 'anonymous'} ${route.operationId}`, key, fingerprint };
+  return { scope: `${encodeCaller(caller) ?? 'anonymous'} ${route.operationId}`, ...spellings, fingerprint };
+}
+
+function parseKey(header: string): Pick<IdempotencyKey, 'key' | 'alias'> | undefined {
+  const key = QUOTED_KEY.exec(header)?.[1]?.replaceAll(/\\(.)/g, '$1');
+  const fitsBare = BARE_KEY.test(header);
+  if (key === undefined) return fitsBare ? { key: header } : undefined;
+  // Without its outer quotes, such a key could be taken for the alias of another.
+  if (key.startsWith('"')) return { key: fitsBare ? header : JSON.stringify(key) };
+  return fitsBare ? { key, alias: header } : { key };
 }
 
 /** The key of a request to a route with `idempotent: true`. @throws Problem `idempotency-key-missing` on any other route */

@@ -1,5 +1,6 @@
 import type { z } from 'zod';
 import type { Service } from '../service.ts';
+import { DEFAULT_KEYS_KEPT } from './idempotency.ts';
 import { Components } from './openapi/components.ts';
 import type {
   JsonSchema,
@@ -11,27 +12,29 @@ import type {
 } from './openapi/document.ts';
 import { conditionParameters, describeConditionalGet } from './openapi/preconditions.ts';
 import { problemResponses, problemSchema } from './openapi/problems.ts';
-import type { ProblemKinds } from './problem.ts';
 import type { ResponseSpec, Route } from './route.ts';
 
-const idempotencyKey: Parameter = {
-  name: 'Idempotency-Key',
-  in: 'header',
-  required: true,
-  description:
-    'One key per intended effect; the same request under the same key gets the first answer again, for 24 h.',
-  schema: { type: 'string', minLength: 1, maxLength: 128, pattern: '^[!-~]+$' },
-};
+type DescribedService = Pick<Service, 'routes' | 'problems' | 'keysKept'>;
+
+function describeIdempotencyKey(kept = DEFAULT_KEYS_KEPT): Parameter {
+  return {
+    name: 'Idempotency-Key',
+    in: 'header',
+    required: true,
+    description: `One key per intended effect; \`k\` and \`"k"\` are the same key. For ${kept}, the same request under the same key gets the first answer again. After that it has a second effect.`,
+    schema: { type: 'string', minLength: 1, maxLength: 128, pattern: '^[!-~]+$' },
+  };
+}
 
 /** Generates a service's OpenAPI 3.1 document from its routes and the zod schemas that validate their requests. */
-export function generateOpenApi(service: Pick<Service, 'routes' | 'problems'>, info: OpenApiInfo): OpenApiDocument {
+export function generateOpenApi(service: DescribedService, info: OpenApiInfo): OpenApiDocument {
   const components = new Components();
   components.add('Problem', problemSchema);
   const paths: OpenApiDocument['paths'] = {};
   for (const route of service.routes)
     paths[route.path] = {
       ...paths[route.path],
-      [route.method.toLowerCase()]: describeOperation(route, service.problems, components),
+      [route.method.toLowerCase()]: describeOperation(route, service, components),
     };
   return {
     openapi: '3.1.0',
@@ -45,7 +48,7 @@ export function generateOpenApi(service: Pick<Service, 'routes' | 'problems'>, i
   };
 }
 
-function describeOperation(route: Route, problems: ProblemKinds, components: Components): Operation {
+function describeOperation(route: Route, { problems, keysKept }: DescribedService, components: Components): Operation {
   const { operationId, summary, tag, audience, roles, body } = route;
   return {
     operationId,
@@ -56,7 +59,7 @@ function describeOperation(route: Route, problems: ProblemKinds, components: Com
       ...(roles.length === 0 || roles.includes('anonymous') ? [{}] : []),
       ...(roles.length ? [{ bearer: [] }] : []),
     ],
-    parameters: describeParameters(route, components),
+    parameters: describeParameters(route, components, keysKept),
     ...(body
       ? {
           requestBody: {
@@ -69,7 +72,7 @@ function describeOperation(route: Route, problems: ProblemKinds, components: Com
   };
 }
 
-function describeParameters(route: Route, components: Components): Parameter[] {
+function describeParameters(route: Route, components: Components, keysKept: string | undefined): Parameter[] {
   const names = [...route.path.matchAll(/\{(\w+\+?)\}/g)].map((found) => found[1] ?? '');
   const known = route.params ? propertiesOf(route.params, components).properties : {};
   return [
@@ -80,7 +83,7 @@ function describeParameters(route: Route, components: Components): Parameter[] {
       ...splitDescription(known[name] ?? { type: 'string' }),
     })),
     ...(route.query ? describeQuery(route.query, components) : []),
-    ...(route.idempotent ? [idempotencyKey] : []),
+    ...(route.idempotent ? [describeIdempotencyKey(keysKept)] : []),
     ...conditionParameters(route),
   ];
 }

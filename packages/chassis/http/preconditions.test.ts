@@ -102,7 +102,7 @@ test('a GET with If-Match gets that body or 412', async () => {
   expect((await send('GET', '/page', { 'if-match': tag })).status).toBe(200);
   expect((await send('GET', '/page', { 'if-match': tag, 'if-none-match': tag })).status).toBe(304);
   expect((await send('GET', '/page', { 'if-match': '"other"', 'if-none-match': tag })).status).toBe(412);
-  expect((await send('GET', '/page', { 'if-match': `W/${tag}` })).status).toBe(412);
+  expect((await send('GET', '/page', { 'if-match': `W/${tag}` })).status).toBe(200);
 });
 
 test.each<[string, (tag: string) => Record<string, string>, number]>([
@@ -111,7 +111,8 @@ test.each<[string, (tag: string) => Record<string, string>, number]>([
   ['a list with it', (tag) => ({ 'if-match': `"x", ${tag}` }), 204],
   ['the version alone, as earlier releases tagged it', () => ({ 'if-match': '"3"' }), 204],
   ['any version', () => ({ 'if-match': '*' }), 204],
-  ['a weak tag', (tag) => ({ 'if-match': `W/${tag}` }), 412],
+  ['any version, said twice', () => ({ 'if-match': '*, *' }), 204],
+  ['a later version that begins alike', () => ({ 'if-match': '"33.x"' }), 412],
   ['an earlier version', () => ({ 'if-match': '"2"' }), 412],
   ['no tag at all', () => ({ 'if-match': '3' }), 412],
   ['none yet', () => ({ 'if-none-match': '*' }), 412],
@@ -121,6 +122,33 @@ test.each<[string, (tag: string) => Record<string, string>, number]>([
   const answer = await send('PUT', '/page', condition(await tagOf('/page')));
   expect(answer.status).toBe(status);
   expect(page.text).toBe(status === 204 ? 'edited' : 'hello');
+});
+
+test.each<[string, (tag: string) => string]>([
+  ['NGINX', (tag) => `W/${tag}`],
+  ['Apache', (tag) => tag.replace(/"$/, '-gzip"')],
+  ['Apache with Brotli', (tag) => tag.replace(/"$/, '-br"')],
+  ['Jetty', (tag) => tag.replace(/"$/, '--gzip"')],
+  ['two proxies', (tag) => `W/${tag.replace(/"$/, '-zstd"')}`],
+])('a tag works as it comes from %s, until the resource changes', async (_, compress) => {
+  const tag = compress(await tagOf('/page'));
+  const list = `"other", ${tag}`;
+  expect(await send('GET', '/page', { 'if-none-match': list })).toMatchObject({
+    status: 304,
+    headers: { etag: tag.replace('W/', '') },
+  });
+  expect((await send('PUT', '/page', { 'if-match': list })).status).toBe(204);
+  expect((await send('GET', '/page', { 'if-none-match': list })).status).toBe(200);
+  expect((await send('PUT', '/page', { 'if-match': list })).body).toContain('has changed');
+});
+
+test.each([
+  [{ 'if-match': '3.abc' }, 'with its double quotes'],
+  [{ 'if-match': '' }, 'a proxy may have removed it'],
+  [{ 'if-match': 'W/"3-1a2b"' }, 'names no version'],
+  [{ 'if-none-match': '*' }, 'If-None-Match rules out'],
+])('the refusal of %j names its cause', async (headers, cause) => {
+  expect(await send('PUT', '/page', headers)).toMatchObject({ status: 412, body: expect.stringContaining(cause) });
 });
 
 test('a write that cannot check If-Match refuses it rather than ignore it', async () => {

@@ -5,13 +5,16 @@ import type { RawRequest, RawResponse } from './raw.ts';
 /** Throws Problem `precondition-failed` if the request does not allow a write that is decided on this version. */
 export type VersionCheck = (version: number) => void;
 
-interface EntityTag {
-  weak: boolean;
-  opaque: string;
-}
+/** The tags of a condition, without their quotes and their `W/`. `*` matches any tag. */
+type TagCondition = '*' | string[] | undefined;
 
-/** `*` matches any tag. */
-type TagCondition = '*' | EntityTag[] | undefined;
+/**
+ * What a proxy appends to the tag of a body that it compresses, such as Apache's `-gzip`. Others, such as NGINX, make the
+ * tag weak. A tag is compared without either, also in `If-Match`, where RFC 9110 compares strongly: ours name a version
+ * and a body before any coding, and no route serves ranges of bytes.
+ */
+const CODING_SUFFIX = /^(?:(?:--?|[;+])(?:gzip|br|zstd|deflate))*$/;
+const VERSION = /^(\d+)(?:$|\.|(?:--?|[;+])(?:gzip|br|zstd|deflate)$)/;
 
 /** They describe a body, which a 304 does not have. */
 const CONTENT_HEADERS = ['content-type', 'content-length'];
@@ -32,12 +35,15 @@ export function applyPreconditions({ method, headers }: RawRequest, response: Ra
 
 function answerRead(conditions: Record<string, string>, { headers, ...rest }: RawResponse, tag: string): RawResponse {
   const [wanted, had] = [parseCondition(conditions['if-match']), parseCondition(conditions['if-none-match'])];
-  if (Array.isArray(wanted) && !wanted.some(({ weak, opaque }) => !weak && opaque === tag)) throw failed();
+  const isCurrent = (given: string) => given.startsWith(tag) && CODING_SUFFIX.test(given.slice(tag.length));
+  if (Array.isArray(wanted) && !wanted.some(isCurrent)) throw wanted.length > 0 ? changed() : noEntityTag();
   // A client may cache it, but must revalidate it each time.
   const cached = { 'cache-control': 'private, no-cache', ...headers };
-  if (had !== '*' && !had?.some(({ opaque }) => opaque === tag)) return { ...rest, headers: cached };
+  const matched = had === '*' ? tag : had?.find(isCurrent);
+  if (matched === undefined) return { ...rest, headers: cached };
   const kept = Object.entries(cached).filter(([name]) => !CONTENT_HEADERS.includes(name));
-  return { status: 304, headers: Object.fromEntries(kept), body: '' };
+  // A cache finds the response to renew by this tag, and no proxy appends its suffix to a 304.
+  return { status: 304, headers: { ...Object.fromEntries(kept), etag: `"${matched}"` }, body: '' };
 }
 
 /**
@@ -55,11 +61,26 @@ export function readVersionCheck(
   return {
     checkVersion(version) {
       if (version === 0) return;
-      const isCurrent = ({ opaque }: EntityTag) => opaque.split('.')[0] === String(version);
-      if (Array.isArray(wanted) && !wanted.some((tag) => !tag.weak && isCurrent(tag))) throw failed();
-      if (unwanted === '*' || unwanted?.some(isCurrent)) throw failed();
+      if (Array.isArray(wanted)) requireVersion(wanted, version);
+      if (unwanted === '*' || (unwanted && versionsOf(unwanted).includes(version)))
+        throw new Problem('precondition-failed', 'The resource exists in a version that If-None-Match rules out.');
     },
   };
+}
+
+function requireVersion(tags: string[], version: number): void {
+  if (tags.length === 0) throw noEntityTag();
+  const versions = versionsOf(tags);
+  if (versions.length === 0)
+    throw new Problem(
+      'precondition-failed',
+      'The tag in If-Match names no version. Send the ETag of this resource, not that of a list or one that a proxy made.',
+    );
+  if (!versions.includes(version)) throw changed();
+}
+
+function versionsOf(tags: string[]): number[] {
+  return tags.flatMap((tag) => VERSION.exec(tag)?.[1] ?? []).map(Number);
 }
 
 function createEntityTag({ headers, body }: RawResponse): string {
@@ -74,14 +95,18 @@ function createEntityTag({ headers, body }: RawResponse): string {
 /** Malformed tags are left out, and so match nothing. */
 function parseCondition(header: string | undefined): TagCondition {
   if (header === undefined) return undefined;
-  if (header.trim() === '*') return '*';
-  return [...header.matchAll(/(W\/)?"([^"]*)"/g)].map(([, weak, opaque = '']) => ({
-    weak: weak !== undefined,
-    opaque,
-  }));
+  if (/^\s*\*[\s,*]*$/.test(header)) return '*';
+  return [...header.matchAll(/"([^"]*)"/g)].map(([, tag = '']) => tag);
 }
 
-function failed(): Problem {
+function noEntityTag(): Problem {
+  return new Problem(
+    'precondition-failed',
+    'If-Match has no entity tag. Send the ETag with its double quotes; if you got none, a proxy may have removed it.',
+  );
+}
+
+function changed(): Problem {
   return new Problem(
     'precondition-failed',
     'The resource has changed: its version does not meet the condition of the request.',

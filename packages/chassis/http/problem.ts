@@ -47,7 +47,7 @@ export const generalProblems: ProblemKinds = {
   'idempotency-key-missing': {
     status: 400,
     title: 'The Idempotency-Key header is missing or malformed',
-    help: 'Send 1 to 128 visible ASCII characters, one key per intended effect.',
+    help: 'Send 1 to 128 visible ASCII characters, bare or in double quotes, one key per intended effect.',
   },
   'idempotency-key-reused': {
     status: 422,
@@ -83,6 +83,11 @@ export const generalProblems: ProblemKinds = {
     title: 'The request is not HTTP/1.1',
     help: 'Check the proxies between you and the server: no HTTP client sends this.',
   },
+  'transfer-coding-unsupported': {
+    status: 501,
+    title: 'The body has a transfer coding other than chunked',
+    help: 'Send it with `Content-Length`, or with `Transfer-Encoding: chunked` alone.',
+  },
   'media-type-unsupported': {
     status: 415,
     title: 'The body is not application/json',
@@ -92,7 +97,7 @@ export const generalProblems: ProblemKinds = {
   'precondition-failed': {
     status: 412,
     title: 'The resource does not meet the condition of the request',
-    help: 'It has changed since you read it. Read it again, and send its new `ETag`.',
+    help: 'Usually it has changed since you read it; `detail` names any other cause. Read it again, and send its new `ETag`.',
   },
   'rate-limited': { status: 429, title: 'Too many requests', help: 'Wait as long as Retry-After says.' },
   'store-unavailable': {

@@ -17,6 +17,8 @@ export interface RawRequest {
 export interface RawResponse {
   status: number;
   headers: Record<string, string>;
+  /** The values of `Set-Cookie`, which cannot be joined as those of other headers are (RFC 9110, 5.3). */
+  cookies?: string[];
   body: Buffer | string;
   /** What follows `body` of a large or endless answer. Whoever gets the response reads or destroys it. */
   rest?: Readable;

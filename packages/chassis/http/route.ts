@@ -33,12 +33,17 @@ export interface RouteRequest<Params = unknown, Query = unknown, Body = unknown>
   /** Becomes the causation id of the events and messages that this request leads to. */
   requestId: string;
   traceparent?: string;
+  /** Send it on with `traceparent` when you call another system. */
+  tracestate?: string;
 }
 
 /** A key is unique within its scope, which is caller and operation. `fingerprint` identifies the request. */
 export interface IdempotencyKey {
   scope: string;
+  /** Without the quotes that the header may have. */
   key: string;
+  /** The header as it came, if it had quotes. Releases up to 0.2.0 store and look for that. */
+  alias?: string;
   fingerprint: string;
 }
 

@@ -28,7 +28,7 @@ test.each([
 ])('a request %s to %s has the span %s', (method, route, name, told) => {
   const { tracer, spans } = recorder();
   const raw = { method, path: '/orders/o-1/cancel', headers: {}, body: Buffer.alloc(0) };
-  const span = startServerSpan(tracer, raw, { route, parent });
+  const span = startServerSpan(tracer, raw, { route, traceparent: parent });
   expect(span.traceparent).toBe(own);
   span.end(503);
   expect(spans).toEqual([

@@ -2,6 +2,7 @@ import { endWith, UnrecordedSpan, type Span, type Tracer } from '../tracer.ts';
 import type { HttpClient, HttpRequest } from './client.ts';
 import type { RawRequest } from './raw.ts';
 import { splitTarget } from './router.ts';
+import type { TraceContext } from './trace-context.ts';
 
 /** Other methods are anybody's invention, and have no span name of their own. */
 const METHODS = new Set(['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS', 'TRACE', 'CONNECT']);
@@ -14,7 +15,7 @@ export interface ServerSpan extends Pick<Span, 'traceparent'> {
 export function startServerSpan(
   tracer: Tracer,
   { method, path }: RawRequest,
-  { route, parent }: { route: string | undefined; parent: string | undefined },
+  { route, traceparent: parent, tracestate }: Partial<TraceContext> & { route: string | undefined },
 ): ServerSpan {
   if (!tracer.mayRecord(parent)) return new UnrecordedSpan(parent);
   const known = METHODS.has(method);
@@ -22,6 +23,7 @@ export function startServerSpan(
   const span = tracer.start(route === undefined ? name : `${name} ${route}`, {
     kind: 'server',
     parent,
+    tracestate,
     attributes: {
       'http.request.method': known ? method : '_OTHER',
       'http.route': route,
@@ -52,6 +54,7 @@ function startClientSpan(tracer: Tracer, { service: origin, method, path, header
   return tracer.start(method, {
     kind: 'client',
     parent: headers['traceparent'],
+    tracestate: headers['tracestate'],
     attributes: {
       'http.request.method': method,
       'url.full': origin + splitTarget(path).path,

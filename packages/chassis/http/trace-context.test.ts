@@ -10,6 +10,10 @@ const read = (traceparent: string, tracestate?: string) =>
 test.each([
   [`00-${IDS}-01`, `00-${IDS}-01`],
   [`00-${IDS}-00`, `00-${IDS}-00`],
+  [`00-${IDS}-03`, `00-${IDS}-03`],
+  [`00-${IDS}-02`, `00-${IDS}-02`],
+  [`00-${IDS}-09`, `00-${IDS}-01`],
+  [`00-${IDS}-ff`, `00-${IDS}-03`],
   [`01-${IDS}-01`, `00-${IDS}-01`],
   [`cc-${IDS}-fe`, `00-${IDS}-00`],
   [`cc-${IDS}-03-what-comes`, `00-${IDS}-01`],
@@ -22,6 +26,9 @@ test.each([
   `00-${IDS}-01-more`,
   `00-${IDS}-01, 00-${IDS}-01`,
   `ff-${IDS}-01`,
+  `00-${IDS}-1`,
+  `00-${IDS}-0B`,
+  `01-${IDS}-01-more, 01-${IDS}-01`,
   `01-${IDS}-01more`,
   `00-${IDS.toUpperCase()}-01`,
   `00-${'0'.repeat(32)}-b7ad6b7169203331-01`,
@@ -45,3 +52,7 @@ test.each(['', ' , ', 'Congo=1', 'a=b=c', 'a', '=1', 'a=', `a=${'x'.repeat(257)}
     expect(read(`00-${IDS}-01`, tracestate)).toEqual({ requestId: expect.any(String), traceparent: `00-${IDS}-01` });
   },
 );
+
+test('of a key that a tracestate has twice, the newest value stays', () => {
+  expect(read(`00-${IDS}-01`, 'congo=new, rojo=1, congo=old').tracestate).toBe('congo=new,rojo=1');
+});

@@ -6,6 +6,7 @@ import { SystemTestBed, type Replica } from '../../../test/system-test-bed.ts';
 import { post } from '../routes/post.ts';
 import { get } from '../routes/route.ts';
 import { decodeWrite } from '../routes/write-token.ts';
+import { readSettings } from '../runtime/create-service.ts';
 import { service } from '../service.ts';
 import { aggregate } from './aggregate.ts';
 
@@ -61,6 +62,27 @@ test('a command answers with its events and names its write; a repeated key has 
   expect(decodeWrite(String(first.body.after))).toEqual({ service: 'accounts', stream: 'account-a1', version: 2 });
   expect(await pay(3, { key: 'k' })).toEqual(first);
   expect(await balance()).toBe(7);
+});
+
+test('a key is kept for as long as the setting says, and OpenAPI tells that time', async () => {
+  const documentOf = async (to: Replica) => JSON.stringify((await bed.request(to, 'GET /openapi.json')).body);
+  expect(await documentOf(replica)).toContain('For 24h,');
+  await replica.stop();
+  replica = await bed.start(declared, { settings: readSettings(declared, { IDEMPOTENCY_KEYS_KEPT: '15m' }) });
+  expect(await documentOf(replica)).toContain('For 15m,');
+  const balances = [];
+  for (const minutes of [0, 14, 7]) {
+    await bed.clock.sleep(minutes * 60_000);
+    await pay(3, { key: 'k' });
+    balances.push(await balance());
+  }
+  expect(balances).toEqual([7, 7, 4]);
+});
+
+test.each(['7', '30s', '0d', '4000d', 'week'])('keys cannot be kept for "%s"', (time) => {
+  expect(() => readSettings(declared, { IDEMPOTENCY_KEYS_KEPT: time })).toThrow(
+    'IDEMPOTENCY_KEYS_KEPT: must be a time',
+  );
 });
 
 test('a refusal is a 409 under its own code, also when two replicas race', async () => {

@@ -4,13 +4,14 @@ import { storeUnreadyReasons, type Service, type ServiceRuntime, type Stoppable 
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import type { Outbox } from '@tradewind/event-store/outbox.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
-import { startPruning } from '@tradewind/event-store/pruning.ts';
+import { startPruning, type PruningSettings } from '@tradewind/event-store/pruning.ts';
 import { startRelay, type RelayOptions } from '@tradewind/event-store/relay/relay.ts';
 import { measureConsumers } from '@tradewind/log/metrics.ts';
 import type { ParkingLot } from '@tradewind/log/parking/port.ts';
 import { PartitionWatch } from '@tradewind/log/partition-watch.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { readDuration } from '@tradewind/messages/duration.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import { registerQueueMetrics } from '@tradewind/tasks/metrics.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
@@ -55,7 +56,11 @@ export function createService(
   runtime: ServiceRuntime,
   settings: SettingValues = readSettings(declared, {}),
 ): Service {
-  const parts = createParts(declared, ports, runtime, { ...defaultsOf(declared), ...settings });
+  const values = { ...defaultsOf(declared), ...settings };
+  const keysKept = String(values['IDEMPOTENCY_KEYS_KEPT']);
+  const responseRetentionMs = readDuration(keysKept);
+  const pruning = responseRetentionMs === undefined ? {} : { responseRetentionMs };
+  const parts = createParts(declared, ports, runtime, values);
   const created = [...parts, createFeed(declared, ports.log)];
   const { store, tasks } = ports;
   const { queues } = taskTopologyOf(declared);
@@ -65,11 +70,12 @@ export function createService(
   return {
     name: declared.name,
     correlatedBy: declared.correlatedBy,
+    ...(declared.needs.store && { keysKept }),
     routes: created.flatMap(({ routes = [] }) => routes),
     problems: Object.assign({}, ...created.map(({ problems }) => problems)) as Service['problems'],
     async start() {
       await declareBrokers(declared, ports);
-      running.push(...startWorkers(declared, ports, { ...runtime, ...(partsOf && { partsOf }) }));
+      running.push(...startWorkers(declared, ports, { ...runtime, ...(partsOf && { partsOf }) }, pruning));
       for (const each of created) running.push(...((await each.start?.()) ?? []));
     },
     async stop() {
@@ -95,6 +101,7 @@ function startWorkers(
   declared: DeclaredService,
   ports: ServicePorts,
   options: ServiceRuntime & Pick<RelayOptions, 'partsOf'>,
+  pruning: Partial<PruningSettings>,
 ): Stoppable[] {
   const { name, needs } = declared;
   const { log, tasks, wakeup } = ports;
@@ -107,7 +114,7 @@ function startWorkers(
   if (!store || !tasks) return [watch];
   const pinnedLog = { features: log.features, publish: watch.publish };
   const relay = startRelay({ outbox: store, log: pinnedLog, tasks, wakeup, name, ...options });
-  return [watch, startPruning({ store, ...options }), relay];
+  return [watch, startPruning({ store, ...options }, pruning), relay];
 }
 
 /** The values of the settings that have a default. */

@@ -44,6 +44,21 @@ export function appendEffects(open: OpenStore): void {
       await expectStream(store, 't', []);
     });
 
+    test('an answer with an alias takes both keys, or neither if one is used', async () => {
+      const { store } = fixture;
+      const append = (stream: string, key: string, alias?: string) => {
+        const response = { ...storedResponse(key, { body: stream }), ...(alias && { alias }) };
+        return outcome(store.append([{ stream, expected: 0, events: [newEvent(1)] }], { response }));
+      };
+      expect(await append('first', 'a', '"a"')).toBe('ok');
+      const later = [append('s-1', 'a'), append('s-2', '"a"'), append('s-3', 'a', 'b'), append('s-4', 'c', '"a"')];
+      expect(await Promise.all(later)).toEqual(later.map(() => 'key-used'));
+      expect(await append('first', 'd', '"d"')).toBe('stream-conflict');
+      for (const key of ['a', '"a"'])
+        expect(await store.findResponse('POST /things', key)).toEqual(storedResponse(key, { body: 'first' }));
+      for (const key of ['b', 'c', 'd', '"d"']) expect(await store.findResponse('POST /things', key)).toBeUndefined();
+    });
+
     test('an answer may be empty', async () => {
       await fixture.store.append([], { response: storedResponse('k', { body: null, headers: {} }) });
       expect(await fixture.store.findResponse('POST /things', 'k')).toMatchObject({ body: null, headers: {} });
@@ -55,7 +70,7 @@ export function appendEffects(open: OpenStore): void {
         Array.from({ length: 24 }, (_, n) =>
           outcome(
             stores[n % 2]!.append([{ stream: `s-${n}`, expected: 0, events: [newEvent(n)] }], {
-              response: storedResponse('k', { body: n }),
+              response: { ...storedResponse('k', { body: n }), ...(n % 3 === 0 && { alias: '"k"' }) },
             }),
           ),
         ),

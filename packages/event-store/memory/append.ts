@@ -9,7 +9,7 @@ import {
   type Timer,
   type Version,
 } from '../port.ts';
-import { checkNames, storableJson, storableMessageJson } from '../storable.ts';
+import { checkNames, rowsOf, storableJson, storableMessageJson } from '../storable.ts';
 import type { DurableState } from './durable.ts';
 import { deepFreeze } from './deep-freeze.ts';
 import { changeLevels } from './levels.ts';
@@ -18,7 +18,7 @@ import { changeLevels } from './levels.ts';
 interface CopiedAppend {
   writes: { stream: string; expected: Version | 'any'; events: NewEvent[] }[];
   inbox?: string;
-  answer?: StoredResponse;
+  answers: StoredResponse[];
   tasks: OutgoingTask[];
   clear: string[];
   set: Timer[];
@@ -39,7 +39,7 @@ export function append(
     durable.outbox.tasks.set(durable.position, { row: { id: durable.position, lane: 'tasks', ...task }, at: now });
   }
   if (copied.inbox) durable.inbox.set(copied.inbox, now);
-  if (copied.answer) durable.responses.set(responseKey(copied.answer.scope, copied.answer.key), copied.answer);
+  for (const answer of copied.answers) durable.responses.set(responseKey(answer.scope, answer.key), answer);
   for (const id of copied.clear) durable.timers.delete(id);
   for (const timer of copied.set) durable.timers.set(timer.id, timer);
   for (const level of levels) durable.levels.set(level.name, level);
@@ -60,7 +60,7 @@ function copy(writes: StreamWrite[], effects: AppendEffects): CopiedAppend {
       events: events.map((event): NewEvent => JSON.parse(storableMessageJson(event, event.type))),
     })),
     ...(inbox && { inbox: JSON.stringify([inbox.consumer, inbox.messageId]) }),
-    ...(response && { answer: deepFreeze<StoredResponse>(JSON.parse(storableJson(response, 'answer'))) }),
+    answers: rowsOf(response).map((row) => deepFreeze<StoredResponse>(JSON.parse(storableJson(row, 'answer')))),
     tasks: tasks.map((task) => deepFreeze<OutgoingTask>(JSON.parse(storableMessageJson(task, task.envelope.type)))),
     clear: timers?.clear ?? [],
     set: (timers?.set ?? []).map((timer) => deepFreeze<Timer>(JSON.parse(storableJson(timer, 'timer')))),
@@ -68,9 +68,10 @@ function copy(writes: StreamWrite[], effects: AppendEffects): CopiedAppend {
   };
 }
 
-function check(durable: DurableState, { writes, inbox, answer }: CopiedAppend): void {
+function check(durable: DurableState, { writes, inbox, answers }: CopiedAppend): void {
   if (inbox && durable.inbox.has(inbox)) throw storeErrors.error('already-handled');
-  if (answer && durable.responses.has(responseKey(answer.scope, answer.key))) throw storeErrors.error('key-used');
+  if (answers.some(({ scope, key }) => durable.responses.has(responseKey(scope, key))))
+    throw storeErrors.error('key-used');
   const conflicts = writes.filter(({ stream, expected }) => expected !== 'any' && expected !== durable.version(stream));
   if (conflicts.length > 0)
     throw storeErrors.error(

@@ -1,5 +1,5 @@
 import type { AppendEffects, LevelChange, StreamWrite } from '../port.ts';
-import { checkNames, storableJson, storableMessageJson } from '../storable.ts';
+import { checkNames, rowsOf, storableJson, storableMessageJson } from '../storable.ts';
 
 /** An append with its parts as JSON, ready for a group. */
 export interface PreparedAppend {
@@ -10,7 +10,8 @@ export interface PreparedAppend {
   /** Versions that the streams are known to have reached: see stream-heads.ts. */
   heads: Map<string, number>;
   inbox?: string;
-  response?: string;
+  /** The response, once for each of its keys. */
+  responses: string[];
   tasks: string[];
   timers: string[];
   levels: PreparedLevelChange[];
@@ -38,7 +39,7 @@ export function prepareAppend(writes: StreamWrite[], effects: AppendEffects): Pr
       envelopes: events.map((event) => storableMessageJson(event, event.type)),
     })),
     ...(inbox && { inbox: JSON.stringify({ consumer: inbox.consumer, id: inbox.messageId }) }),
-    ...(response && { response: storableJson(response, 'answer') }),
+    responses: rowsOf(response).map((row) => storableJson(row, 'answer')),
     tasks: tasks.map((task) => storableMessageJson(task, task.envelope.type)),
     timers: [...clear.map((id) => JSON.stringify({ id })), ...set.map((timer) => storableJson(timer, 'timer'))],
     levels: levels.map(prepareLevelChange),
@@ -57,7 +58,7 @@ function prepareLevelChange({ expected, ...change }: LevelChange): PreparedLevel
 function keysOf(writes: StreamWrite[], { inbox, response, timers, levels = [] }: AppendEffects): string[] {
   const keys = writes.map((write) => `stream ${write.stream}`);
   if (inbox) keys.push(`inbox ${JSON.stringify([inbox.consumer, inbox.messageId])}`);
-  if (response) keys.push(`answer ${JSON.stringify([response.scope, response.key])}`);
+  for (const { scope, key } of rowsOf(response)) keys.push(`answer ${JSON.stringify([scope, key])}`);
   const { set = [], clear = [] } = timers ?? {};
   const checked = levels.filter(({ expected }) => expected !== 'any');
   return [
@@ -81,7 +82,7 @@ export function createGroupParameters(group: PreparedAppend[], now: number): unk
     writes.flatMap((write, at) => write.envelopes.map(() => at + 1)),
     writes.flatMap((write) => write.envelopes.map((_, place) => place + 1)),
     list(withOwner(group, (append) => (append.inbox === undefined ? [] : [append.inbox]))),
-    list(withOwner(group, (append) => (append.response === undefined ? [] : [append.response]))),
+    list(withOwner(group, (append) => append.responses)),
     list(withOwner(group, (append) => append.timers)),
     list(withOwner(group, (append) => append.tasks)),
     now,

@@ -23,7 +23,8 @@ export class SingleAppendStatements {
 
   /** @returns undefined if the shape of the append is not supported. */
   build(append: PreparedAppend, now: number): SingleAppend | undefined {
-    const { writes, inbox, response, tasks, levels } = append;
+    const { writes, inbox, tasks, levels } = append;
+    const [response] = append.responses;
     const counts = writes.map((write) => write.envelopes.length);
     if (!isSupported(append)) return undefined;
     const values: unknown[] = [lockKeys(namesToLock(append))];
@@ -50,10 +51,10 @@ export class SingleAppendStatements {
   }
 }
 
-function isSupported({ writes, timers, levels }: PreparedAppend): boolean {
+function isSupported({ writes, responses, timers, levels }: PreparedAppend): boolean {
   const counts = writes.map((write) => (write.expected === null ? 0 : write.envelopes.length));
   const isSmall = counts.length > 0 && !counts.includes(0) && total(counts) <= MAX_EVENTS;
-  return isSmall && timers.length === 0 && levels.every(({ isPlain }) => isPlain);
+  return isSmall && responses.length <= 1 && timers.length === 0 && levels.every(({ isPlain }) => isPlain);
 }
 
 function total(counts: number[]): number {

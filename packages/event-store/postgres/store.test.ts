@@ -58,7 +58,7 @@ test('a relay that stands by does not lock the lease of the one that leads', asy
 test('a store that had events before partitions were pinned keeps its keys on four', async () => {
   await admin.query(`
     drop table pinned_partitions;
-    delete from event_store_migrations where name like '003%';
+    delete from event_store_migrations where name >= '003';
     insert into events (stream, version, envelope) values ('earlier-1', 1, '{}')`);
   await migrate(database.url);
   expect(await stores[0]!.pinPartitions(12)).toBe(4);

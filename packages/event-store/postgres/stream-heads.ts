@@ -18,8 +18,8 @@ export function shareHeads(from: PreparedAppend, to: PreparedAppend): void {
  * Streams only grow: an append that expects a version below the known head conflicts, and the server need not be asked.
  * It is asked if the append has a response to keep, since a used idempotency key takes precedence.
  */
-export function findConflict({ writes, heads, response }: PreparedAppend): string | undefined {
-  if (response !== undefined) return undefined;
+export function findConflict({ writes, heads, responses }: PreparedAppend): string | undefined {
+  if (responses.length > 0) return undefined;
   const conflicts = writes.filter(({ stream, expected }) => expected !== null && expected < (heads.get(stream) ?? 0));
   if (conflicts.length === 0) return undefined;
   return conflicts.map(({ stream, expected }) => `${stream} is past version ${expected}`).join('; ');

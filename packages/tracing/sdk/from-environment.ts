@@ -19,7 +19,7 @@ import { summarizeProblems } from './summarize-problems.ts';
 
 interface SdkOptions {
   service: string;
-  /** The process has other services, so no variable can name this one. */
+  /** Other services have the same variables, so none of them can name this one. */
   shared: boolean;
   settings: TracingSettings;
   clock: Clock;
@@ -38,7 +38,7 @@ export function startSdk({ service, shared, settings, clock, logger, metrics }: 
 } {
   const name = { 'service.name': service };
   diag.disable(); // the SDK of another service may have set it
-  const sdk = startWithMetrics({
+  const sdk = startWith(settings.variables, {
     ...(!settings.diagnoses && { logLevel: 'warn' }),
     baseResource: defaultResource().merge(resourceFromAttributes(name)),
     ...(shared && { resourceAttributes: name }),
@@ -66,11 +66,15 @@ export function startSdk({ service, shared, settings, clock, logger, metrics }: 
   };
 }
 
-/** Starts the SDK so that it measures itself, which only a variable of the process can ask for. */
-function startWithMetrics(options: Parameters<typeof startNodeSdk>[0]): ReturnType<typeof startNodeSdk> {
+/** Starts the SDK with these variables in the place of the process's own, and so that it measures itself. */
+function startWith(
+  variables: Record<string, string>,
+  options: Parameters<typeof startNodeSdk>[0],
+): ReturnType<typeof startNodeSdk> {
   /* eslint-disable no-restricted-properties -- the SDK reads no other place */
   const { env } = process;
-  process.env = { ...env, OTEL_NODE_EXPERIMENTAL_SDK_METRICS: 'true' };
+  const others = Object.entries(env).filter(([name]) => !name.startsWith('OTEL_'));
+  process.env = { ...Object.fromEntries(others), ...variables, OTEL_NODE_EXPERIMENTAL_SDK_METRICS: 'true' };
   try {
     return startNodeSdk(options);
   } finally {

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { escapeControls } from '@tradewind/access/escape-controls.ts';
+import { escapeControlsInLines } from '@tradewind/access/escape-controls.ts';
 import { createRouter, splitTarget } from '@tradewind/chassis/http/router.ts';
 import type { ClientReply, ClientRequest } from '@tradewind/client/client.ts';
 import { InvalidArgumentError, type Command } from 'commander';
@@ -80,5 +80,5 @@ function print({ out }: CommandContext, { json }: Options, reply: ClientReply): 
 /** JSON stays JSON, and no character of an answer steers the terminal. */
 function toText(body: unknown): string {
   const text = typeof body === 'string' ? body.replace(/\r?\n$/, '') : JSON.stringify(body, null, 2);
-  return text.replaceAll(/[^\t\r\n]+|\r(?!\n)/g, escapeControls);
+  return escapeControlsInLines(text);
 }

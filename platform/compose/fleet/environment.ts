@@ -1,9 +1,10 @@
-import { pickVariables, telemetryOf, type Environment } from '@tradewind/access/local-config.ts';
+import { pickVariables, type Environment } from '@tradewind/access/local-config.ts';
 import { tokenIdentity } from '@tradewind/access/token-identity.ts';
 import { accessOf, type ServiceAccess } from '@tradewind/declaration/access.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { admissionConfig } from '@tradewind/gateway/config.ts';
 import { peerVariable, topicsConfig } from '@tradewind/service-runner/config.ts';
+import { tracingVariables } from './traces.ts';
 
 /** The servers that the services use, and how each service reaches them. */
 export type ServerConnections =
@@ -50,7 +51,7 @@ export function serviceEnvironment(
     ADMIN_PORT: String(adminPort),
     LOG_LEVEL: all.logLevel,
     CALLERS_SECRET: all.secret,
-    ...telemetryOf(env),
+    ...tracingVariables(env),
     ...Object.fromEntries(
       Object.entries(databases).map(([variable, name]) => [variable, databaseUrl(all.servers, name, service)]),
     ),

@@ -9,7 +9,7 @@ import { bundle } from '@tradewind/console/bundle.ts';
 import { mountConsole } from '@tradewind/console/mount.ts';
 import { TraceStore } from '@tradewind/console/traces/store.ts';
 import { openBrokers } from '@tradewind/access/brokers.ts';
-import { pickVariables, type Environment, type Replicas } from '@tradewind/access/local-config.ts';
+import type { Environment, Replicas } from '@tradewind/access/local-config.ts';
 import type { RunningServices } from '@tradewind/access/platform.ts';
 import { openStatusReader } from '@tradewind/access/status-reader.ts';
 import { manifestOf } from '@tradewind/declaration/manifest.ts';
@@ -24,6 +24,7 @@ import { toLedgerReport } from '@tradewind/access/ledger-check.ts';
 import { recordVerdicts } from '@tradewind/access/ledger-metrics.ts';
 import { Registry } from 'prom-client';
 import { ServiceProcess } from './service-process.ts';
+import { readSpans } from './span-channel.ts';
 import { readReplicas } from './replicas.ts';
 import { serviceEnvironment, type ServerConnections } from './environment.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
@@ -44,10 +45,7 @@ export interface FleetOptions {
   port: number;
   replicas?: Replicas;
   logLevel?: string;
-  /**
-   * Settings of the services and the gateway, and the variables of OpenTelemetry. Where those ask for traces and name no
-   * collector, the console is it.
-   */
+  /** Settings of the services and the gateway, and the variables of OpenTelemetry. */
   env?: Environment;
   say(line: string): void;
 }
@@ -88,6 +86,7 @@ export async function startFleet(options: FleetOptions): Promise<Fleet> {
     const status = () => observer.status();
     const replicas = () => readReplicas(system, services);
     const files = await bundle(system.console, noteImport);
+    const traces = new TraceStore();
     const console = await listen(notFoundHandler, {
       port: 0,
       clock,
@@ -105,14 +104,14 @@ export async function startFleet(options: FleetOptions): Promise<Fleet> {
           },
           ledger: async () => toLedgerReport(await checkLedger()),
           token: operator,
-          traces: new TraceStore(),
+          traces,
         }),
     });
     closing.push(() => console.stop());
     const jwksFile = path.join(folder, 'jwks.json');
     writeFileSync(jwksFile, JSON.stringify(issuer.jwks));
     writeFileSync(path.join(folder, MANIFEST), JSON.stringify(manifest));
-    services = await createProcesses(options, { jwksFile, console: console.url });
+    services = await createProcesses(options, { jwksFile, console: console.url }, traces);
     closing.push(() => stopAll(services));
     origin = services.find(({ service }) => service === 'gateway')?.url ?? '';
     await startAll(services);
@@ -147,6 +146,7 @@ const notFoundHandler = () => Promise.resolve({ status: 404, headers: {}, body: 
 async function createProcesses(
   { system, servers, folder, port, replicas = {}, logLevel = 'info', env = {}, say }: FleetOptions,
   places: { jwksFile: string; console: string },
+  traces: TraceStore,
 ): Promise<ServiceProcess[]> {
   const logs = path.join(folder, 'logs');
   mkdirSync(logs, { recursive: true, mode: 0o700 });
@@ -175,6 +175,7 @@ async function createProcesses(
         service,
         name,
         say,
+        onMessage: (message) => readSpans(message).forEach((span) => traces.add(span)),
         program: [path.join(import.meta.dirname, 'main.ts'), service, ...sourceOf(service, system, folder)],
         url: localOrigin(at.port),
         admin: localOrigin(at.adminPort),
@@ -185,7 +186,7 @@ async function createProcesses(
           logLevel,
           secret,
           system,
-          env: withCollector(env, places.console),
+          env,
           gatewayHolder,
           ...places,
         }),
@@ -199,20 +200,6 @@ function sourceOf(service: string, { file, serviceFiles }: LoadedSystem, folder:
   if (service === 'gateway') return ['manifest', path.join(folder, MANIFEST)];
   const own = serviceFiles.get(service);
   return own === undefined ? ['system', file] : ['service', own];
-}
-
-/** Traces that are asked for go to the console if no collector is named: a twentieth, so that it keeps up under load. */
-function withCollector(env: Environment, console: string): Environment {
-  const { OTEL_TRACES_EXPORTER: exporter, OTEL_EXPORTER_OTLP_ENDPOINT: collector } = env;
-  if (exporter !== 'otlp' || collector) return env;
-  return {
-    OTEL_EXPORTER_OTLP_TRACES_ENDPOINT: `${console}/v1/traces`,
-    OTEL_EXPORTER_OTLP_TRACES_PROTOCOL: 'http/json',
-    OTEL_BSP_SCHEDULE_DELAY: '500', // somebody may be looking
-    OTEL_TRACES_SAMPLER: 'parentbased_traceidratio',
-    OTEL_TRACES_SAMPLER_ARG: '0.05',
-    ...pickVariables(env, () => true),
-  };
 }
 
 function localOrigin(port: number): string {

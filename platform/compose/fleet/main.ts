@@ -3,13 +3,18 @@ import { describeFault } from '@tradewind/access/describe-fault.ts';
 import { acceptUserModules } from '@tradewind/access/user-modules.ts';
 import type { Manifest } from '@tradewind/declaration/manifest.ts';
 import { loadNamedService } from '@tradewind/declaration/system/load.ts';
+import { readTracingSettings } from '@tradewind/tracing/settings.ts';
+import { sendSpansToParent } from './span-channel.ts';
 
 // A process of the fleet: `main.ts NAME manifest|service|system FILE`. It loads no more than it runs.
 const [, , name = '', kind, file = ''] = process.argv;
+// Unless traces are asked for, no process loads the SDK.
+const tracing = readTracingSettings(process.env);
+const options = tracing.exports || tracing.samples ? { collect: sendSpansToParent() } : {};
 
 if (kind === 'manifest') {
   const { runGateway } = await import('@tradewind/gateway/run.ts');
-  await runGateway(JSON.parse(readFileSync(file, 'utf8')) as Manifest, process.env);
+  await runGateway(JSON.parse(readFileSync(file, 'utf8')) as Manifest, process.env, options);
 } else {
   const { runDeclared } = await import('@tradewind/service-runner/run-declared.ts');
   acceptUserModules();
@@ -17,5 +22,5 @@ if (kind === 'manifest') {
     process.stderr.write(`${name}: ${describeFault(error)}\n`);
     process.exit(2);
   });
-  await runDeclared(declared, process.env);
+  await runDeclared(declared, process.env, options);
 }

@@ -30,6 +30,8 @@ export interface ServiceProcessOptions {
   /** File that says which of several processes has the port of `url`. */
   portHolder?: string;
   say(line: string): void;
+  /** Gets what the process sends on its channel. */
+  onMessage?(message: unknown): void;
 }
 
 /** A service as a process that is started again whenever it dies, until it is told to stop. */
@@ -173,6 +175,7 @@ export class ServiceProcess {
     closeSync(file);
     this.#process = child;
     child.once('error', () => undefined);
+    child.on('message', (message) => this.#options.onMessage?.(message));
     child.once('exit', (code, signal) => void this.#died(code, signal, Date.now() - begun));
   }
 

@@ -127,6 +127,8 @@ declare module 'tradewind/chassis/http/client.ts' {
   export interface HttpResponse {
     status: number;
     headers: Record<string, string>;
+    /** The values of `Set-Cookie`, which cannot be joined as those of other headers are (RFC 9110, 5.3). */
+    cookies?: string[];
     body: Buffer;
     /** What follows `body` of a large or endless answer. */
     rest?: Readable;
@@ -187,6 +189,8 @@ declare module 'tradewind/chassis/http/fields.ts' {
 declare module 'tradewind/chassis/http/idempotency.ts' {
   import type { RawRequest } from 'tradewind/chassis/http/raw.ts';
   import type { Caller, IdempotencyKey, Route, RouteRequest } from 'tradewind/chassis/http/route.ts';
+  /** How long the response to a request is kept under its key, unless a setting says otherwise. */
+  export const DEFAULT_KEYS_KEPT = "24h";
   /**
    * The key with its scope (caller and operation) and a fingerprint of method, path and body. The order of the body's
    * fields does not matter.
@@ -278,6 +282,8 @@ declare module 'tradewind/chassis/http/raw.ts' {
   export interface RawResponse {
     status: number;
     headers: Record<string, string>;
+    /** The values of `Set-Cookie`, which cannot be joined as those of other headers are (RFC 9110, 5.3). */
+    cookies?: string[];
     body: Buffer | string;
     /** What follows `body` of a large or endless answer. Whoever gets the response reads or destroys it. */
     rest?: Readable;
@@ -327,11 +333,16 @@ declare module 'tradewind/chassis/http/route.ts' {
     /** Becomes the causation id of the events and messages that this request leads to. */
     requestId: string;
     traceparent?: string;
+    /** Send it on with `traceparent` when you call another system. */
+    tracestate?: string;
   }
   /** A key is unique within its scope, which is caller and operation. `fingerprint` identifies the request. */
   export interface IdempotencyKey {
     scope: string;
+    /** Without the quotes that the header may have. */
     key: string;
+    /** The header as it came, if it had quotes. Releases up to 0.2.0 store and look for that. */
+    alias?: string;
     fingerprint: string;
   }
   export interface RouteResponse {
@@ -675,6 +686,8 @@ declare module 'tradewind/chassis/service.ts' {
     problems: ProblemKinds;
     /** The parameter of its paths whose value the logs of a request show as `correlation_id`. */
     correlatedBy?: string | undefined;
+    /** How long it keeps idempotency keys, as its OpenAPI document says. Default `24h`. */
+    keysKept?: string;
     /** Subscribes and starts background work. Rejects if a port does not answer. */
     start(): Promise<void>;
     /** Accepts no new work, finishes what is in progress, and releases leases. */
@@ -753,6 +766,8 @@ declare module 'tradewind/chassis/tracer.ts' {
     kind?: 'internal' | 'server' | 'client' | 'producer' | 'consumer';
     /** `traceparent` of what led to it. Without one, it begins a trace. */
     parent?: string | undefined;
+    /** The `tracestate` that came with `parent`. Samplers and collectors read it. */
+    tracestate?: string | undefined;
     /** `traceparent` of whatever else it follows from. */
     links?: string[];
     attributes?: SpanAttributes;
@@ -2125,7 +2140,7 @@ declare module 'tradewind/event-store/port.ts' {
     };
     /** Commands and notifications to send after the commit, in this order. */
     tasks?: OutgoingTask[];
-    /** Response to keep under the request's idempotency key for 24 h: a second one fails with `key-used`. */
+    /** Response to keep under the request's idempotency key until it is pruned: a second one fails with `key-used`. */
     response?: StoredResponse;
     /** Timers to set (a timer replaces one of the same id) and to clear. */
     timers?: {
@@ -2173,6 +2188,8 @@ declare module 'tradewind/event-store/port.ts' {
   export interface StoredResponse {
     scope: string;
     key: string;
+    /** A second key to keep it under. Both must be free. What `findResponse` gives has none. */
+    alias?: string;
     /** Hash of the request. */
     fingerprint: string;
     status: number;
@@ -3426,8 +3443,8 @@ declare module 'tradewind/messages/id.ts' {
 
 declare module 'tradewind/messages/money.ts' {
   import { z } from 'zod';
-  /** Largest amount of a field: sums of a million of them stay exact. */
-  export const MAX_AMOUNT = 9000000000;
+  /** The largest amount of a field, such as IDR 10 trillion. Every reader of JSON keeps it exact, and so does a sum of nine. */
+  export const MAX_AMOUNT = 1000000000000000;
   /** Minor units, such as cents, with an ISO 4217 code. */
   export const money: z.ZodObject<{
     amount: z.ZodInt;
@@ -3796,8 +3813,8 @@ declare module 'tradewind/platform/client/progress.ts' {
   /** What progress is shown on: a terminal, or anything that text is written to. */
   export interface Screen {
     write(text: string): unknown;
-    isTTY?: boolean;
-    columns?: number;
+    isTTY?: boolean | undefined;
+    columns?: number | undefined;
   }
   /** One line that is rewritten on a terminal, ten times a second at most; elsewhere a line every few seconds, and the last. */
   export interface Progress {
@@ -3806,6 +3823,8 @@ declare module 'tradewind/platform/client/progress.ts' {
     say(text: string): void;
     end(): void;
   }
+  /** What a line that is rewritten begins with. */
+  export const CLEAR_LINE = "\r\u001B[K";
   export function createProgress(out: Screen): Progress;
   /** `[████····] 1,000/2,000` */
   export function progressBar(done: number, of: number): string;

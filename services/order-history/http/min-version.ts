@@ -15,8 +15,13 @@ const entityTag = z
 
 const HINT = "must be a version of 1 or more, or an order's ETag";
 
+/** A proxy that compresses a body may append the coding to its tag, as Apache does. */
+function withoutCoding(given: unknown): unknown {
+  return typeof given === 'string' ? given.replace(/(?<=\.[\w-]{22})--?(gzip|br|zstd|deflate)(?="?$)/, '') : given;
+}
+
 /** The query parameter `minVersion`: a version of an order, or an entity tag that names one. */
-export const minVersion = z.union([version, entityTag], HINT).meta({
+export const minVersion = z.preprocess(withoutCoding, z.union([version, entityTag], HINT)).meta({
   description:
     "Wait until the view shows at least this version of the order's stream: the `version` in the answer to a change, or the order's `ETag`, with or without its quotes.",
 });

@@ -166,7 +166,7 @@ test("an order's ETag is a minVersion in each of its forms", async () => {
   await publish(store('o1', 'placed'));
   const { etag } = await get('/orders/o1');
   const bare = etag.slice(1, -1);
-  for (const form of [etag, bare, `W/${etag}`, `W/${bare}`, '"1"', 'W/"1"', '1'])
+  for (const form of [etag, bare, `W/${etag}`, `W/${bare}`, `"${bare}-gzip"`, '"1"', 'W/"1"', '1'])
     for (const path of ['/orders/o1', '/orders/o1/events']) {
       const status = async (tag: string) => (await get(`${path}?minVersion=${encodeURIComponent(tag)}`)).status;
       expect([form, await status(form), await status(form.replace('1', '2'))]).toEqual([form, 200, 503]);

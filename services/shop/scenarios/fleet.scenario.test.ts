@@ -1,6 +1,10 @@
 import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import path from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { RetryingClient } from '@tradewind/client/client.ts';
@@ -21,11 +25,22 @@ let folder: string;
 let drops: (() => Promise<void>)[];
 const said: string[] = [];
 
+/** What a collector got: the path and type of each request, and its body. */
+const exported: { how: string; body: Buffer }[] = [];
+const collector = createServer((request, response) => {
+  const how = `${request.url} ${request.headers['content-type']}`;
+  void buffer(request)
+    .then((body) => exported.push({ how, body }))
+    .catch(() => undefined) // A process that is killed breaks off.
+    .finally(() => response.end());
+});
+
 beforeAll(async () => {
   folder = mkdtempSync('/var/tmp/tradewind-test-');
   const made = await Promise.all(embeddedDatabasesOf(shop).map(async (name) => ({ name, ...(await testDatabase()) })));
   drops = made.map(({ drop }) => drop);
   const databases = Object.fromEntries(made.map(({ name, url }) => [name, url]));
+  await once(collector.listen(0, '127.0.0.1'), 'listening');
   fleet = await startFleet({
     system: shop,
     servers: { type: 'postgres', url: (name) => databases[name] ?? '' },
@@ -33,7 +48,15 @@ beforeAll(async () => {
     folder,
     port: 0,
     logLevel: 'warn',
-    env: { OTEL_TRACES_EXPORTER: 'otlp' },
+    env: {
+      OTEL_TRACES_EXPORTER: 'otlp',
+      OTEL_EXPORTER_OTLP_TRACES_ENDPOINT: `http://127.0.0.1:${(collector.address() as AddressInfo).port}/spans`,
+      OTEL_EXPORTER_OTLP_PROTOCOL: 'http/protobuf',
+      OTEL_BSP_SCHEDULE_DELAY: '200',
+      OTEL_SERVICE_NAME: 'all-alike',
+      KEEP_ALIVE_TIMEOUT_MS: '620000',
+      IDEMPOTENCY_KEYS_KEPT: '7d',
+    },
     say: (line) => said.push(line),
   });
   const token = fleet.token({ operator: 'tester' });
@@ -42,6 +65,7 @@ beforeAll(async () => {
 afterAll(async () => {
   await client.close();
   await fleet.stop();
+  collector.close();
   await Promise.all(drops.map((drop) => drop()));
   rmSync(folder, { recursive: true });
 });
@@ -123,7 +147,7 @@ test('each process sends its part of a trace to the console', async () => {
     authorization: `Bearer ${await fleet.token({ operator: 'tester' })}`,
     'content-type': 'application/json',
     'idempotency-key': randomUUID(),
-    traceparent: '00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01',
+    traceparent: '00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-03',
   };
   const answer = await fetch(`${fleet.origin}/orders`, { method: 'POST', headers, body: JSON.stringify(body) });
   const { orderId } = (await answer.json()) as { orderId: string };
@@ -133,6 +157,23 @@ test('each process sends its part of a trace to the console', async () => {
   };
   await waitUntil('all seven have sent theirs', async () => (await services()).length === serviceNames.length);
   expect(await services()).toEqual([...serviceNames].sort());
+});
+
+test("a collector gets every trace, as OpenTelemetry's variables say", async () => {
+  const answers = await Promise.all(Array.from({ length: 40 }, () => fetch(`${fleet.origin}/products`)));
+  const traceIds = answers.map(({ headers }) => Buffer.from(headers.get('traceparent')!.slice(3, 35), 'hex'));
+  await waitUntil('the collector has all', async () =>
+    traceIds.every((id) => exported.some(({ body }) => body.includes(id))),
+  );
+  expect(new Set(exported.map(({ how }) => how))).toEqual(new Set(['/spans application/x-protobuf']));
+});
+
+test('the gateway keeps idle connections, and services keep keys, for as long as the settings say', async () => {
+  const answer = await fetch(`${fleet.origin}/openapi.json`);
+  expect(answer.headers.get('keep-alive')).toBe('timeout=620');
+  expect(new Set((await answer.text()).match(/For \w+, the same request/g))).toEqual(
+    new Set(['For 7d, the same request']),
+  );
 });
 
 test("whoever finds a service's own port is nobody there", async () => {

@@ -173,11 +173,13 @@ test('pages of the list hold every order once, newest first', async () => {
   expect(seen).toEqual(placed.reverse());
 });
 
-test('one key is one order, however often and however much at once it is sent', async () => {
+test('one key is one order, however often and however much at once it is sent, bare or quoted', async () => {
   const { customerId, productIds } = await running.createShop();
   const key = randomUUID();
   const body = { customerId, paymentMethod: 'card-ok', lines: one(productIds) };
-  const answers = await Promise.all(Array.from({ length: 20 }, () => running.placeOrder(body, { key })));
+  const answers = await Promise.all(
+    Array.from({ length: 20 }, (_, n) => running.placeOrder(body, { key: n % 2 ? key : `"${key}"` })),
+  );
   expect(new Set(answers.map(({ status, text }) => `${status} ${text}`)).size).toBe(1);
   expect(answers.filter(({ headers }) => headers['idempotent-replay'] === undefined)).toHaveLength(1);
   const { orderId } = answers[0]!.body;

@@ -139,6 +139,20 @@ test('what is not HTTP is refused with a problem', async () => {
   });
 });
 
+test('pages get the host and the path of a target in the absolute form', async () => {
+  const mounts: ListenOptions['mounts'] = (app) =>
+    void app.get('/page', ({ host, originalUrl }, response) => void response.send(`${host} ${originalUrl}`));
+  const request = 'GET http://shop:81/page?a HTTP/1.1\r\nHost: proxy\r\nConnection: close\r\n\r\n';
+  expect(await serving(keep, (_, port) => raw(port, request), { mounts })).toMatch(/\r\nshop:81 \/page\?a$/);
+});
+
+test.each([
+  [{}, 'timeout=65'],
+  [{ keepAliveTimeoutMs: 620_000 }, 'timeout=620'],
+])('with %j, an idle connection is kept for %s', async (more, told) => {
+  expect(await serving(keep, async (url) => (await fetch(url)).headers.get('keep-alive'), more)).toBe(told);
+});
+
 test('while it drains, it accepts new connections, and closes each after its response', async () => {
   const server = await listen(keep, options);
   server.drain();

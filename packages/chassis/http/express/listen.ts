@@ -7,7 +7,7 @@ import type { Stoppable } from '../../service.ts';
 import { isTooLarge } from '../node/body.ts';
 import { refuseTunnel, respondToClientError } from '../node/client-error.ts';
 import { exchange } from '../node/exchange.ts';
-import { chain, type Middleware } from '../node/middleware.ts';
+import { acceptHead, chain, type Middleware } from '../node/middleware.ts';
 import type { Handler } from '../raw.ts';
 
 export interface ListenOptions {
@@ -20,6 +20,8 @@ export interface ListenOptions {
   bodyLimit?: number;
   /** How long a client may take to send the headers of a request, in ms. Default 10 s. */
   headersTimeoutMs?: number;
+  /** How long an idle connection stays open, in ms. Default 65 s. */
+  keepAliveTimeoutMs?: number;
   /** How long `stop` waits for requests in flight, in ms. Default 10 s. */
   graceMs?: number;
   /** Adds pages to an Express app, in front of middleware and handler. Express is loaded only for them. */
@@ -46,9 +48,11 @@ export const listenErrors = errorCatalogue('listen', {
   'port-refused': { title: 'The process must not listen on this port or address', canRetry: false },
 });
 
+/** Longer than the 60 s for which many proxies keep an idle connection, so that they close it first. */
+export const KEEP_ALIVE_TIMEOUT_MS = 65_000;
+
 const SERVER_OPTIONS = {
   requestTimeout: 30_000,
-  keepAliveTimeout: 65_000,
   // By default Node keeps the first `authorization` or `content-type` and drops others. Joined, they are refused as
   // invalid.
   joinDuplicateHeaders: true,
@@ -61,17 +65,20 @@ const SERVER_OPTIONS = {
  */
 export async function listen(handler: Handler, options: ListenOptions): Promise<ListeningServer> {
   const { host = '127.0.0.1', bodyLimit = 100 * 1024, graceMs = 10_000, headersTimeoutMs = 10_000 } = options;
-  const { clock, mounts, middleware = [] } = options;
+  const { clock, mounts, middleware = [], keepAliveTimeoutMs: keepAliveTimeout = KEEP_ALIVE_TIMEOUT_MS } = options;
   let [draining, stopping] = [false, false];
   const settings = { handler, bodyLimit, closing: () => draining || stopping };
   const pages = mounts ? [(await import('./pages.ts')).createPages(mounts)] : [];
-  const answer = chain([...pages, ...middleware], (request, response) => void exchange(request, response, settings));
+  const answer = chain(
+    [acceptHead, ...pages, ...middleware],
+    (request, response) => void exchange(request, response, settings),
+  );
   const timing = { headersTimeout: headersTimeoutMs, connectionsCheckingInterval: headersTimeoutMs / 2 };
   // A response that began before `stop` did not announce the close, so its connection is closed once it is idle.
   const closeIfStopping = (): void => {
     if (stopping) setImmediate(() => server.closeIdleConnections());
   };
-  const server = createServer({ ...SERVER_OPTIONS, ...timing }, (request, response) => {
+  const server = createServer({ ...SERVER_OPTIONS, ...timing, keepAliveTimeout }, (request, response) => {
     if (draining) response.setHeader('connection', 'close');
     response.on('close', closeIfStopping);
     answer(request, response);

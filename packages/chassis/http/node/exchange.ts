@@ -4,7 +4,6 @@ import { Problem } from '../problem.ts';
 import type { Handler, RawResponse } from '../raw.ts';
 import { readBody } from './body.ts';
 import { sendResponse } from './send.ts';
-import { toOriginForm } from './target.ts';
 
 export interface ExchangeOptions {
   handler: Handler;
@@ -21,8 +20,6 @@ export async function exchange(
   { handler, bodyLimit, closing }: ExchangeOptions,
 ): Promise<void> {
   try {
-    // Servers that read different hosts out of one request can be played off against each other (RFC 9112, 3.2).
-    if (request.headers.host?.includes(',')) throw new Problem('malformed-http', 'The request names two hosts.');
     const read = readBody(request, bodyLimit);
     const body = read instanceof Promise ? await read : read;
     if (body === 'gone') return;
@@ -55,7 +52,7 @@ function callHandler(
   const remote = request.socket.remoteAddress?.replace(/^::ffff:(?=\d+\.)/, '');
   return handler({
     method,
-    path: toOriginForm(url, headers.host),
+    path: url,
     headers: toPlainHeaders(headers),
     body,
     signal: left.signal,

@@ -12,6 +12,7 @@ const ONE_WRITE_BYTES = 8 * 1024;
 export function sendResponse(response: ServerResponse, answer: RawResponse, last: boolean, patienceMs = 60_000): void {
   const { status, body, rest } = answer;
   if (response.destroyed || response.headersSent) return void rest?.destroy();
+  if (answer.cookies) response.setHeader('set-cookie', answer.cookies);
   response.writeHead(status, toHeaders(response, answer, last));
   if (rest) {
     response.setTimeout(patienceMs, () => response.destroy());

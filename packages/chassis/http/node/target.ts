@@ -1,12 +1,38 @@
-const ABSOLUTE = /^https?:\/\/([^/?#]+)(.*)$/i;
+import type { IncomingMessage } from 'node:http';
+import { Problem } from '../problem.ts';
+
+const ABSOLUTE = /^https?:\/\/([^/?#]*)(.*)$/i;
+/** A name or an address, with or without a port. A comma is what joins two `Host` headers. */
+const AUTHORITY = /^(\[[\w:.%-]+\]|[\w.~%!$&'()*+;=-]+)(:\d*)?$/;
+
+type RequestHead = Pick<IncomingMessage, 'url' | 'headers' | 'httpVersion'>;
 
 /**
- * Path and query of a request target. A server must accept the absolute form (RFC 9112, 3.2.2), in which a client sends
- * the same host as in `Host`. With another one, the target stays as it is, and no route has it.
+ * Checks what Node.js leaves unchecked of a request's head, and gives the request a target in the origin form. The host
+ * of a target in the absolute form replaces the `Host` header (RFC 9112, 3.2.2).
+ * @throws Problem `malformed-http` · `transfer-coding-unsupported`
  */
-export function toOriginForm(target: string, host: string | undefined): string {
-  if (target.startsWith('/')) return target;
-  const [, authority, rest = ''] = ABSOLUTE.exec(target) ?? [];
-  if (authority === undefined || authority.toLowerCase() !== host?.toLowerCase()) return target;
-  return rest.startsWith('/') ? rest : `/${rest}`;
+export function normalizeHead(request: RequestHead): void {
+  const { url = '/', headers } = request;
+  // Servers that read different hosts out of one request can be played off against each other (RFC 9112, 3.2).
+  if (headers.host && !AUTHORITY.test(headers.host))
+    throw new Problem('malformed-http', 'The Host header must name one host.');
+  checkTransferCoding(request);
+  if (url.startsWith('/')) return;
+  const [, authority, rest = ''] = ABSOLUTE.exec(url) ?? [];
+  if (authority === undefined) return;
+  if (!AUTHORITY.test(authority))
+    throw new Problem('malformed-http', 'The request target must name a host, and no user or password.');
+  headers.host = authority;
+  request.url = rest.startsWith('/') ? rest : `/${rest}`;
+}
+
+/** Node.js decodes `chunked` only, and would hand on a body that still has another coding (RFC 9112, 6.1). */
+function checkTransferCoding({ headers: { 'transfer-encoding': codings }, httpVersion }: RequestHead): void {
+  if (codings === undefined) return;
+  if (httpVersion === '1.0') throw new Problem('malformed-http', 'HTTP/1.0 has no Transfer-Encoding.');
+  if (!/(^|[\s,])chunked$/i.test(codings))
+    throw new Problem('malformed-http', 'The last transfer coding must be chunked.');
+  if (!/^[\s,]*chunked$/i.test(codings))
+    throw new Problem('transfer-coding-unsupported', 'The only transfer coding here is chunked.');
 }

@@ -11,7 +11,7 @@ const optionalHeader = (name: string, description: string): Parameter => ({
 
 const ifMatch = optionalHeader(
   'If-Match',
-  'The `ETag` that you read. If the resource has changed since, nothing happens, and you get 412.',
+  'The `ETag` that you read, also as a compressing proxy has changed it. If the resource has changed since, nothing happens, and you get 412.',
 );
 const ifNoneMatch = optionalHeader(
   'If-None-Match',

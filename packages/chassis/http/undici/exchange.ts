@@ -17,6 +17,7 @@ export class HttpExchange implements Dispatcher.DispatchHandler {
   #size = 0;
   #status = 0;
   #headers: Record<string, string> = {};
+  #cookies: string[] | undefined;
   #controller: Controller | undefined;
   #rest: Readable | undefined;
   #failure: Error | undefined;
@@ -49,12 +50,15 @@ export class HttpExchange implements Dispatcher.DispatchHandler {
   }
 
   onResponseStart(_: Controller, status: number, headers: Record<string, string | string[] | undefined>): void {
+    if (status < 200) return; // The headers of an interim response are not those of the final one (RFC 9110, 15.2).
     this.#status = status;
     for (const name in headers) {
       const value = headers[name];
-      if (value !== undefined) this.#headers[name] = typeof value === 'string' ? value : value.join(', ');
+      if (value === undefined) continue;
+      if (name === 'set-cookie') this.#cookies = [value].flat();
+      else this.#headers[name] = typeof value === 'string' ? value : value.join(', ');
     }
-    if (this.#headers['content-type']?.startsWith('text/event-stream')) this.#continueInPieces();
+    if (/^text\/event-stream/i.test(this.#headers['content-type'] ?? '')) this.#continueInPieces();
   }
 
   onResponseData(controller: Controller, chunk: Buffer): void {
@@ -105,7 +109,7 @@ export class HttpExchange implements Dispatcher.DispatchHandler {
     const [first, ...more] = this.#chunks;
     this.#chunks = [];
     const body = first && more.length === 0 ? first : Buffer.concat(first ? [first, ...more] : []);
-    return { status: this.#status, headers: this.#headers, body };
+    return { status: this.#status, headers: this.#headers, body, ...(this.#cookies && { cookies: this.#cookies }) };
   }
 
   #abandon(error: Error): void {

@@ -1,0 +1,39 @@
+import { escapeControlsInLines } from '@tradewind/access/escape-controls.ts';
+import { CLEAR_LINE } from '@tradewind/client/progress.ts';
+import type { Terminal } from './terminal.ts';
+
+/** Text in one of the six plain colours, which ends on its line. */
+// eslint-disable-next-line no-control-regex -- a colour is an escape sequence
+const COLOURED = /(\u001b\[3[1-6]m)([^\u001b\n]*)(\u001b\[39m)/;
+
+/**
+ * A terminal that no text can steer, whichever command writes it: names, reasons and keys come from anybody. Only the
+ * colours of a terminal that shows them, and the rewriting of a line of progress, pass.
+ */
+export function guardTerminal(terminal: Terminal): Terminal {
+  const { screen, colour } = terminal;
+  const escape = colour ? escapeBetweenColours : escapeControlsInLines;
+  return {
+    ...terminal,
+    out: (text) => terminal.out(escape(text)),
+    err: (text) => terminal.err(escape(text)),
+    screen: {
+      isTTY: screen.isTTY,
+      get columns() {
+        return screen.columns;
+      },
+      write(text) {
+        const clear = text.startsWith(CLEAR_LINE) ? CLEAR_LINE : '';
+        return screen.write(clear + escape(text.slice(clear.length)));
+      },
+    },
+  };
+}
+
+/** `split` gives plain text, the start of a colour, coloured text and the end of the colour in turn. */
+function escapeBetweenColours(text: string): string {
+  return text
+    .split(COLOURED)
+    .map((piece, at) => (at % 2 === 0 ? escapeControlsInLines(piece) : piece))
+    .join('');
+}

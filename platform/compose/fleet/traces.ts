@@ -1,0 +1,22 @@
+import { pickVariables, type Environment } from '@tradewind/access/local-config.ts';
+import { readTelemetryVariables } from '@tradewind/tracing/settings.ts';
+
+/** The variables of Node.js by which a process trusts the certificate of a collector. */
+const TRUST = ['NODE_EXTRA_CA_CERTS', 'NODE_USE_SYSTEM_CA'];
+
+/**
+ * The variables by which a process of the fleet traces: those that one process of all services would have. The exception
+ * is `OTEL_TRACES_EXPORTER=otlp` with no word about a collector. That asks for the console alone, which gets a twentieth
+ * of the traces, so that it keeps up under load.
+ */
+export function tracingVariables(env: Environment): Record<string, string> {
+  const given = { ...pickVariables(env, (name) => TRUST.includes(name)), ...readTelemetryVariables(env) };
+  const describesCollector = Object.keys(given).some((name) => /^OTEL_EXPORTER_OTLP_(?!METRICS_|LOGS_)/.test(name));
+  if (given['OTEL_TRACES_EXPORTER'] !== 'otlp' || describesCollector) return given;
+  return {
+    OTEL_TRACES_SAMPLER: 'parentbased_traceidratio',
+    OTEL_TRACES_SAMPLER_ARG: '0.05',
+    ...given,
+    OTEL_TRACES_EXPORTER: 'none',
+  };
+}
