@@ -45,6 +45,11 @@ export class Customers {
     return this.#customers.loadOne(streamName.customer(customerId), true);
   }
 
+  /** As `load`, in the order of the ids. */
+  loadAll(customerIds: string[]): Promise<LoadedCustomer[]> {
+    return this.#customers.load(customerIds.map(streamName.customer), true);
+  }
+
   /** @returns the customer after the change. @throws Refusal */
   async change(
     command: CustomerCommand,

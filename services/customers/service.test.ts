@@ -28,6 +28,21 @@ const ada = async () => (await platform.request('GET', '/customers/ada')).body;
 const story = async (customer = 'ada') =>
   (await platform.events(streamName.customer(customer))).map((event) => event.type);
 
+test('an operator lists all customers page by page, and a customer may not', async () => {
+  for (const customerId of ['cy', 'ada', 'bo'])
+    await platform.request('POST', '/customers', {
+      key: customerId,
+      body: { customerId, name: 'N', creditLimit: eur(1) },
+    });
+  const first = await platform.request('GET', '/customers?limit=2');
+  expect(first.body).toMatchObject({ items: [{ customerId: 'ada', available: eur(1) }, { customerId: 'bo' }] });
+  const { nextCursor } = first.body as { nextCursor: string };
+  expect((await platform.request('GET', `/customers?limit=2&cursor=${nextCursor}`)).body).toEqual({
+    items: [expect.objectContaining({ customerId: 'cy' })],
+  });
+  expect(await platform.request('GET', '/customers', { caller: 'customer:ada' })).toMatchObject({ status: 403 });
+});
+
 test('a customer is registered once under a key, and answered alike each time', async () => {
   const [first, second] = await Promise.all([register(100), register(100)]);
   expect(first).toMatchObject({

@@ -13,6 +13,7 @@ const releasedRoutes: PublicRoute[] = [
   { method: 'GET', path: '/orders/{orderId}', service: 'order-history', priority: 1 },
   { method: 'GET', path: '/orders/{orderId}/events', service: 'order-history' },
   { method: 'POST', path: '/customers', service: 'customers', idempotent: true },
+  { method: 'GET', path: '/customers', service: 'customers' },
   { method: 'GET', path: '/customers/{customerId}', service: 'customers' },
   { method: 'PUT', path: '/customers/{customerId}/credit-limit', service: 'customers' },
   { method: 'POST', path: '/products', service: 'inventory', idempotent: true },

@@ -18,6 +18,7 @@ import { assertCorrectionsOn, requestMoney, type Switches } from '@tradewind/con
 import { z } from 'zod';
 import type { Customers, LoadedCustomer } from '../customers.ts';
 import type { CustomerCommand } from '../domain/customer.ts';
+import { listRoute } from './list-route.ts';
 import { customerSchema, toCustomerBody } from './views.ts';
 
 interface Parts {
@@ -46,7 +47,7 @@ const params = z.strictObject({ customerId });
 const customerFound = { description: 'The customer.', schema: customerSchema };
 
 export function customerRoutes(parts: Parts): Route[] {
-  return [register(parts), get(parts), changeLimit(parts)];
+  return [register(parts), get(parts), changeLimit(parts), listRoute(parts)];
 }
 
 function register({ customers, store, clock, random, switched }: Parts): Route {

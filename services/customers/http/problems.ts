@@ -1,7 +1,9 @@
+import { cursorProblems } from '@tradewind/chassis/http/cursor.ts';
 import type { ProblemKinds } from '@tradewind/chassis/http/problem.ts';
 import { switchProblems } from '@tradewind/contracts/switches.ts';
 
 export const problems: ProblemKinds = {
+  ...cursorProblems,
   'customer-unknown': { status: 404, title: 'No such customer', help: 'Register the customer first.' },
   'customer-exists': {
     status: 409,

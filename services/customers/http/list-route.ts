@@ -1,0 +1,49 @@
+import { createCursorCodec } from '@tradewind/chassis/http/cursor.ts';
+import { cursor } from '@tradewind/chassis/http/fields.ts';
+import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
+import { streamName } from '@tradewind/contracts/ids.ts';
+import type { EventStore } from '@tradewind/event-store/port.ts';
+import { id } from '@tradewind/messages/id.ts';
+import { z } from 'zod';
+import type { Customers } from '../customers.ts';
+import { customerSchema, toCustomerBody } from './views.ts';
+
+const PREFIX = streamName.customer('');
+
+/** The id of the last customer on a page. */
+const customerCursor = createCursorCodec<string>({
+  write: streamName.customer,
+  read: (text) => (text.startsWith(PREFIX) ? id.safeParse(text.slice(PREFIX.length)).data : undefined),
+});
+
+const pageSchema = z
+  .strictObject({
+    items: z.array(customerSchema),
+    nextCursor: z.string().optional().meta({ description: 'For the next page; absent on the last.' }),
+  })
+  .meta({ id: 'CustomerPage' });
+
+export function listRoute({ customers, store }: { customers: Customers; store: EventStore }): Route {
+  return defineRoute({
+    method: 'GET',
+    path: '/customers',
+    operationId: 'listCustomers',
+    summary: 'All customers by id, page by page.',
+    tag: 'Customers',
+    audience: 'public',
+    roles: ['operator'],
+    query: z.strictObject({ cursor: cursor.optional(), limit: z.coerce.number().int().min(1).max(100).default(50) }),
+    responses: { 200: { description: 'One page.', schema: pageSchema } },
+    problems: ['cursor-invalid'],
+    async handle({ query: { cursor, limit } }) {
+      const after = streamName.customer(cursor === undefined ? '' : customerCursor.decode(cursor));
+      const ids = (await store.listStreams(PREFIX, after, limit)).map(({ stream }) => stream.slice(PREFIX.length));
+      // An order of an unknown customer leaves a stream that has only its rejection.
+      const items = (await customers.loadAll(ids)).flatMap((each) =>
+        each.state.status === 'absent' ? [] : [toCustomerBody(each.stream.slice(PREFIX.length), each)],
+      );
+      const last = ids[limit - 1];
+      return { status: 200, body: { items, ...(last !== undefined && { nextCursor: customerCursor.encode(last) }) } };
+    },
+  });
+}
