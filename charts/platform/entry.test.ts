@@ -95,6 +95,27 @@ describeWith('helm', () => {
     });
   });
 
+  test('with a path prefix, Ingress and HTTPRoute take what begins with it, and the gateway is told of it', () => {
+    const manifests = renderManifests(
+      [],
+      ...valueArguments({
+        'gateway.pathPrefix': '/shop/',
+        'gateway.ingress.enabled': true,
+        'gateway.httpRoute': { enabled: true, parentRefs: [{ name: 'public' }] },
+      }),
+    );
+    expect(findManifest(manifests, 'Ingress', 'gateway').spec).toEqual({
+      rules: [{ http: { paths: [{ ...paths[0], path: '/shop' }] } }],
+    });
+    expect(findManifest(manifests, 'HTTPRoute', 'gateway').spec).toMatchObject({
+      rules: [{ matches: [{ path: { type: 'PathPrefix', value: '/shop' } }], backendRefs: [{ name: 'gateway' }] }],
+    });
+    expect(JSON.stringify(findManifest(manifests, 'Deployment', 'gateway'))).toContain(
+      '{"name":"PATH_PREFIX","value":"/shop"}',
+    );
+    expect(runHelm('template', [], '--set', 'orders.pathPrefix=/shop').complaint).toContain('for the gateway alone');
+  });
+
   test('a load balancer has the HTTP port alone, and the Service that others in the cluster ask stays as it is', () => {
     const annotations = { 'service.beta.kubernetes.io/aws-load-balancer-scheme': 'internal' };
     const manifests = renderManifests(

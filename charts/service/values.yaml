@@ -100,6 +100,10 @@ service:
   # -- Addresses of clients that the load balancer lets in, such as `10.0.0.0/8`; empty: all.
   loadBalancerSourceRanges: []
 
+# -- For the gateway: the path under which clients reach it, such as `/shop`. It sets `PATH_PREFIX`, goes before `ingress.path`, and is what the rules of
+# `httpRoute` match unless they have `matches`. The controller need not rewrite paths.
+pathPrefix: ""
+
 ingress:
   # -- Whether there is an Ingress to its HTTP port.
   enabled: false

@@ -6,7 +6,8 @@ const orders = { placed: 0, confirmed: 0, cancelled: 0 };
 const sales: Record<string, number> = {};
 const seen = new Set<string>(); // The log may have an event twice.
 
-const url = new URL('/log/orders?limit=500', process.argv[2] ?? 'http://127.0.0.1:8080');
+const gateway = (process.argv[2] ?? 'http://127.0.0.1:8080').replace(/\/$/, '');
+const url = new URL(`${gateway}/log/orders?limit=500`);
 for (const name of Object.keys(orders)) url.searchParams.append('type', `tradewind.order.${name}`);
 
 for (let more = true; more;) {

@@ -9,6 +9,7 @@ import {
 } from '@tradewind/service-runner/config.ts';
 import { z } from 'zod';
 import { isProxyList } from './http/client-address.ts';
+import { parsePathPrefix } from './http/path-prefix.ts';
 import type { GatewaySettings } from './service.ts';
 
 /** Origins as browsers send them. Mobile apps have schemes of their own, such as `capacitor://localhost`. */
@@ -35,6 +36,11 @@ const trustedProxies = z
       .filter((each) => each !== ''),
   )
   .refine(isProxyList, 'must be addresses or ranges such as 10.0.0.0/8, separated by commas');
+
+const pathPrefix = z
+  .string()
+  .transform(parsePathPrefix)
+  .pipe(z.string('must be a path such as /shop, of at most 200 characters'));
 
 const identityConfig = {
   TOKENS_JWKS_URL: z.url('must be a URL').optional().describe("URL of the token issuer's keys (JSON Web Key Set)"),
@@ -99,6 +105,11 @@ export const admissionConfig = {
       'Header in which the trusted proxies name the client: `X-Forwarded-For`, `Forwarded` (RFC 7239), or one with a single address, such as `X-Real-IP`. The proxies must write it, or a client could',
     ),
   KEEP_ALIVE_TIMEOUT_MS: processConfig.KEEP_ALIVE_TIMEOUT_MS,
+  PATH_PREFIX: pathPrefix
+    .optional()
+    .describe(
+      'Path under which clients reach the gateway, such as `/shop`, whether a proxy removes it or not. `X-Forwarded-Prefix` from `TRUSTED_PROXIES` goes before it. See [under a path prefix](patterns/gateway.md#under-a-path-prefix)',
+    ),
   DEADLINE_MS: count.default(10_000).describe('Deadline of each request, from its arrival'),
   RATE_PER_SECOND: count.default(2_000).describe('Requests per second of one caller'),
   RATE_BURST: count.default(4_000).describe('Burst of requests that one caller may send'),
@@ -152,6 +163,7 @@ export function toGatewaySettings(config: AdmissionConfig): Omit<GatewaySettings
     maxInFlight: config.IN_FLIGHT,
     proxies: config.TRUSTED_PROXIES,
     clientHeader: config.CLIENT_ADDRESS_HEADER.toLowerCase(),
+    pathPrefix: config.PATH_PREFIX ?? '',
     rate: { perSecond: config.RATE_PER_SECOND, burst: config.RATE_BURST },
   };
 }

@@ -16,7 +16,7 @@ import { runService, type RunOptions } from '@tradewind/service-runner/run.ts';
 import type { z } from 'zod';
 import { gatewayConfigOf, toGatewaySettings } from './config.ts';
 import { openDirectory } from './directory/system/open.ts';
-import { mountConsoleProxy } from './express/console.ts';
+import { mountConsoleProxy, mountConsoleRedirect } from './express/console.ts';
 import { createCors } from './express/cors.ts';
 import { mountDocs } from './express/docs.ts';
 import { gateway, type GatewayManifest } from './service.ts';
@@ -44,12 +44,17 @@ export function runGateway(
         };
         return gateway(manifest, ports, resources.runtime, limits);
       },
-      mounts: (settings) => (app) => {
-        mountDocs(app);
-        // The console gives everyone an operator's token, so it is not served if callers need tokens of an identity
-        // provider.
-        if (settings.CONSOLE_URL && !acceptsPlatformTokens(settings)) mountConsoleProxy(app, settings.CONSOLE_URL);
-      },
+      rewrite: ({ prefix }) => prefix.strip,
+      mounts:
+        (settings, { prefix }) =>
+        (app) => {
+          mountDocs(app, prefix);
+          // The console gives everyone an operator's token, so it is not served if callers need tokens of an identity
+          // provider.
+          if (!settings.CONSOLE_URL || acceptsPlatformTokens(settings)) return;
+          mountConsoleRedirect(app, prefix);
+          mountConsoleProxy(app, settings.CONSOLE_URL);
+        },
       middleware: (settings) => createCors(settings.CORS_ORIGINS ?? []),
     },
     env,

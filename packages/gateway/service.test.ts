@@ -19,6 +19,7 @@ import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import { z } from 'zod';
+import { mountConsoleRedirect } from './express/console.ts';
 import { mountDocs } from './express/docs.ts';
 import { sampleManifest } from './contract/sample-manifest.ts';
 import { gateway, type GatewayManifest, type GatewaySettings } from './service.ts';
@@ -33,6 +34,12 @@ const services = new Map<string, ListeningServer>();
 const http = createUndiciHttpClient({ resolve: (service) => services.get(service)?.url, clock });
 let reached: (RouteRequest & { operation: string })[] = [];
 
+const LINKS = {
+  location: '/orders/7?minVersion=1',
+  'content-location': '//elsewhere.test/7',
+  link: '</orders?cursor=a,b>; rel="next"; title="</b>", <https://elsewhere.test/>; rel="help", <7>; rel="item"',
+};
+
 /** A route that says what reached it. */
 function recording(definition: Pick<Route, 'method' | 'path' | 'operationId'> & Partial<Route>): Route {
   return defineRoute({
@@ -46,6 +53,7 @@ function recording(definition: Pick<Route, 'method' | 'path' | 'operationId'> & 
     handle: async (request) => {
       reached.push({ ...request, operation: definition.operationId });
       if (request.headers['prefer'] === 'hang') await clock.sleep(request.deadline - clock.now() + 100);
+      if (request.headers['prefer'] === 'links') return { status: 200, headers: LINKS, body: {} };
       return { status: 200, headers: { etag: '"7"', connection: 'keep-alive' }, body: { did: definition.operationId } };
     },
   });
@@ -110,7 +118,16 @@ async function standing<T>(
     world(),
     settings,
   );
-  const server = await listen(withHealth(service.handler, service), { port: 0, clock, mounts: mountDocs });
+  const { prefix } = service;
+  const server = await listen(withHealth(service.handler, service), {
+    port: 0,
+    clock,
+    rewrite: prefix.strip,
+    mounts(app) {
+      mountDocs(app, prefix);
+      mountConsoleRedirect(app, prefix);
+    },
+  });
   try {
     return await use(server.url, server.port);
   } finally {
@@ -454,6 +471,53 @@ test('the pages at /docs are served whole, with a policy that keeps other script
     for (const each of parts) expect([each, (await get(url + each)).status]).toEqual([each, 200]);
     expect(page.text).not.toMatch(/<script>|https?:/);
   });
+});
+
+const SAYS_SHOP = { 'x-forwarded-prefix': '/shop/' };
+const TRUSTING = { proxies: ['loopback'] };
+
+test.each<[string, Partial<GatewaySettings>, Record<string, string>, string, string]>([
+  ['no prefix', {}, {}, '', ''],
+  ['a trusted proxy that names its prefix', TRUSTING, SAYS_SHOP, '', '/shop'],
+  ['two proxies that each name a part', TRUSTING, { 'x-forwarded-prefix': '/eu, /shop' }, '', '/eu/shop'],
+  ['a prefix from an untrusted sender', { proxies: ['10.0.0.0/8'] }, SAYS_SHOP, '', ''],
+  ['a proxy that removes the prefix in silence', { pathPrefix: '/shop' }, {}, '', '/shop'],
+  ['a proxy that passes the prefix on', { pathPrefix: '/api/v1.0' }, {}, '/api/v1.0', '/api/v1.0'],
+  ['both a header and a setting', { ...TRUSTING, pathPrefix: '/store' }, SAYS_SHOP, '', '/shop'],
+  ['a prefix that a route begins with', { pathPrefix: '/orders' }, {}, '', '/orders'],
+  ['a prefix that is a part of a segment', { pathPrefix: '/order' }, {}, '', '/order'],
+])('with %s, links, redirects and documents lead where the client is', async (_, settings, said, sent, prefix) => {
+  await standing(async (origin) => {
+    const [url, init] = [origin + sent, { headers: said, redirect: 'manual' } as const];
+    const { headers } = await get(`${url}/orders/7`, { headers: { ...said, ...customer, prefer: 'links' } });
+    expect(Object.keys(LINKS).map((name) => headers.get(name))).toEqual([
+      prefix + LINKS.location,
+      LINKS['content-location'],
+      `<${prefix}${LINKS.link.slice(1)}`,
+    ]);
+    expect((await get(url, init)).headers.get('location')).toBe(`${prefix}/console`);
+    expect((await get(`${url}/openapi.json`, init)).json['servers']).toEqual(prefix ? [{ url: prefix }] : undefined);
+    expect((await get(`${url}/docs/`, init)).text).toContain(`src="${prefix}/docs/start.js"`);
+    expect((await get(`${url}/docs/start.js`, init)).text).toContain(`'${prefix}/openapi.json'`);
+  }, settings);
+});
+
+test('a forwarded prefix that is no plain path is ignored', async () => {
+  await standing(async (url) => {
+    for (const odd of [
+      '//elsewhere.test',
+      '/\\elsewhere.test',
+      'shop',
+      '/a/../b',
+      '/%2E%2e',
+      '/"><b>',
+      '/a?b',
+      '/a, b',
+    ]) {
+      const { headers } = await get(url, { headers: { 'x-forwarded-prefix': odd }, redirect: 'manual' });
+      expect([odd, headers.get('location')]).toEqual([odd, '/console']);
+    }
+  }, TRUSTING);
 });
 
 test('ready says which services answer', async () => {

@@ -17,10 +17,11 @@ import type { Rate } from '@tradewind/resilience/token-buckets.ts';
 import type { Directory, FoundRoute } from './directory/route-directory.ts';
 import { createAdmission } from './http/admission.ts';
 import { describeCalls } from './http/calls.ts';
-import { createPublicDocument, type PublicApi } from './http/openapi.ts';
 import { clientNetwork, createClientAddress } from './http/client-address.ts';
+import { createPublicDocument, withServer, type PublicApi } from './http/openapi.ts';
 import { toServiceHeaders } from './http/headers.ts';
 import { isLogRoute, LogReaders } from './http/log-readers.ts';
+import { createPathPrefix, prefixLinks, type PathPrefix } from './http/path-prefix.ts';
 import { Places } from './http/places.ts';
 import { createReadinessCheck } from './http/readiness.ts';
 
@@ -49,6 +50,8 @@ export interface GatewaySettings {
   proxies: string[];
   /** The header in which those proxies name the client, in lower case. */
   clientHeader: string;
+  /** The path under which clients reach the gateway, such as `/shop`; empty for none. */
+  pathPrefix?: string;
 }
 
 const DEFAULTS: GatewaySettings = {
@@ -72,7 +75,7 @@ export function gateway(
   { http, tokens, sharedRate, directory }: GatewayPorts,
   runtime: ServiceRuntime,
   settings: Partial<GatewaySettings> = {},
-): Service & { handler: Handler } {
+): Service & { handler: Handler; prefix: PathPrefix } {
   const { timeoutMs, rate, maxInFlight, bodyLimit, proxies, clientHeader } = { ...DEFAULTS, ...settings };
   const { services } = manifest;
   const correlators = new Map(services.map(({ name, correlatedBy }) => [name, correlatedBy]));
@@ -87,7 +90,9 @@ export function gateway(
     http,
     clock,
   );
-  const find = createChangingRouter(() => directory?.routes ?? manifest.routes);
+  const routes = () => directory?.routes ?? manifest.routes;
+  const find = createChangingRouter(routes);
+  const prefix = createPathPrefix({ configured: settings.pathPrefix ?? '', proxies, routes, logger: runtime.logger });
   registerKeyMetrics(tokens, runtime.metrics);
   const ask = createAsk(http, runtime);
   const askListener = createAskListener(directory?.http ?? http, runtime);
@@ -113,7 +118,7 @@ export function gateway(
           ? logReaders.read(request, caller)
           : ask(request, caller));
       rest = answer.rest;
-      return { ...answer, headers: endToEndHeaders(answer.headers) };
+      return { ...answer, headers: prefixLinks(endToEndHeaders(answer.headers), prefix.of(raw)) };
     } finally {
       if (rest && !rest.closed) rest.once('close', leave);
       else leave();
@@ -135,7 +140,7 @@ export function gateway(
           ? forward(operation, raw, { trace, deadline: now + timeoutMs, limits })
           : operation.path === '/calls'
             ? describeCalls(raw, tokens, { metrics: runtime.metrics, id: (id ??= runtime.random.id()) })
-            : document().then((body) => applyPreconditions(raw, jsonResponse(body))),
+            : document().then((body) => applyPreconditions(raw, jsonResponse(withServer(body, prefix.of(raw))))),
     };
   });
 
@@ -149,6 +154,7 @@ export function gateway(
     routes: [],
     problems: {},
     handler,
+    prefix,
     start: () => Promise.resolve(),
     stop: () => Promise.resolve(),
     interruptWaits: () => logReaders.interruptWaits(),

@@ -43,6 +43,8 @@ export interface ServiceDefinition<Config extends Schema, M extends RunnableServ
   config: Config;
   /** Opens the adapters that the settings name, and creates the service. */
   open(config: z.infer<Config>, resources: ServiceResources): Promise<M>;
+  /** Changes the target of each request first. */
+  rewrite?: (service: M) => ListenOptions['rewrite'];
   /** Pages by Express that answer before the service does. */
   mounts?: (config: z.infer<Config>, service: M) => ListenOptions['mounts'];
   /** In front of the service, but not of those pages. */
@@ -83,6 +85,7 @@ export async function runService<Config extends Schema, M extends RunnableServic
       runtime,
       open: (resources) => definition.open(config, resources),
       front: (service) => ({
+        rewrite: definition.rewrite?.(service),
         mounts: definition.mounts?.(config, service),
         middleware: definition.middleware?.(config),
       }),
@@ -101,7 +104,7 @@ interface ComponentsOptions<M> {
   runtime: ServiceRuntime;
   open(resources: ServiceResources): Promise<M>;
   /** What answers before the service does. */
-  front(service: M): Pick<ListenOptions, 'mounts' | 'middleware'>;
+  front(service: M): Pick<ListenOptions, 'rewrite' | 'mounts' | 'middleware'>;
 }
 
 /** The admin port answers from start to end. The HTTP port opens once the service has started, and serves while it drains. */

@@ -28,6 +28,7 @@ import { manifestOf } from '@tradewind/declaration/manifest.ts';
 import { outlineOf } from '@tradewind/declaration/outline.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { admissionConfig, toGatewaySettings } from '@tradewind/gateway/config.ts';
+import { mountConsoleRedirect } from '@tradewind/gateway/express/console.ts';
 import { createCors } from '@tradewind/gateway/express/cors.ts';
 import { mountDocs } from '@tradewind/gateway/express/docs.ts';
 import { gateway } from '@tradewind/gateway/service.ts';
@@ -134,9 +135,11 @@ async function start(
     toComponent(front, composer.origins, {
       port,
       keepAliveTimeoutMs: admission.KEEP_ALIVE_TIMEOUT_MS,
+      rewrite: door.prefix.strip,
       mounts(app) {
         mountMetrics(app, [...services, front], brokers.metrics);
-        mountDocs(app);
+        mountDocs(app, door.prefix);
+        mountConsoleRedirect(app, door.prefix);
         mountConsole(app, files, {
           system: outlineOf(system, manifest),
           brokers: () => Promise.resolve(brokers),

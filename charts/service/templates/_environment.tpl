@@ -22,10 +22,18 @@
 {{- $plain = merge $plain (dict "ROUTES_FILE" "/etc/tradewind-routes/routes.json" "ROUTES_PODS" (printf "gateway-routes.%s.svc.%s.:8080" .Release.Namespace .Values.global.clusterDomain)) -}}
 {{- $_ := set $plain "ROUTES_SERVICE_URL" (include "service.addressOf" (list . "{name}")) -}}
 {{- end -}}
+{{- with include "service.pathPrefix" . }}{{ $_ := set $plain "PATH_PREFIX" . }}{{ end -}}
 {{- if has "gateway" .Values.callers }}{{ $_ := set $plain "CALLERS_EXEMPT" "gateway-pods" }}{{ end -}}
 {{- range $name, $value := .Values.settings }}{{ $_ := set $plain $name (include "service.text" $value) }}{{ end -}}
 {{- range $name, $value := $plain }}{{ if or (hasKey $.Values.secrets $name) (eq $value "") }}{{ $_ := unset $plain $name }}{{ end }}{{ end -}}
 {{ toJson $plain }}
+{{- end }}
+
+{{/* The path under which clients reach the gateway, without a slash at its end. */}}
+{{- define "service.pathPrefix" -}}
+{{- $prefix := .Values.pathPrefix | default "" | trimSuffix "/" -}}
+{{- if and $prefix (ne (include "service.name" .) "gateway") }}{{ fail (printf "%s: pathPrefix is for the gateway alone" (include "service.name" .)) }}{{ end -}}
+{{ $prefix }}
 {{- end }}
 
 {{/* Where it sends traces, if it does. Commands send none. */}}

@@ -1,6 +1,8 @@
 {{- if and (eq .Values.workload "Deployment") .Values.httpRoute.enabled }}
 {{- $route := .Values.httpRoute }}
 {{- $backends := list (dict "name" (include "service.name" .) "port" 8080) }}
+{{- $matches := dict }}
+{{- with include "service.pathPrefix" . }}{{ $matches = dict "matches" (list (dict "path" (dict "type" "PathPrefix" "value" .))) }}{{ end }}
 {{- if not $route.parentRefs }}{{ fail (printf "%s: httpRoute.parentRefs names no Gateway" (include "service.name" .)) }}{{ end }}
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
@@ -19,6 +21,7 @@ spec:
     {{- range $route.rules | default (list dict) }}
     {{- $redirects := false }}
     {{- range .filters }}{{ if eq .type "RequestRedirect" }}{{ $redirects = true }}{{ end }}{{ end }}
-    - {{ ternary . (merge dict . (dict "backendRefs" $backends)) (or $redirects (hasKey . "backendRefs")) | toYaml | nindent 6 | trim }}
+    {{- $rule := merge dict . $matches }}
+    - {{ ternary $rule (merge dict $rule (dict "backendRefs" $backends)) (or $redirects (hasKey . "backendRefs")) | toYaml | nindent 6 | trim }}
     {{- end }}
 {{- end }}

@@ -1,5 +1,7 @@
 {{- if and (eq .Values.workload "Deployment") .Values.ingress.enabled }}
 {{- $ingress := .Values.ingress }}
+{{- $prefix := include "service.pathPrefix" . }}
+{{- $path := ternary $prefix (print $prefix $ingress.path) (and (ne $prefix "") (eq $ingress.path "/")) }}
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:
@@ -19,7 +21,7 @@ spec:
     {{- range $ingress.hosts | default (list "") }}
     - http:
         paths:
-          - path: {{ $ingress.path }}
+          - path: {{ $path }}
             pathType: {{ $ingress.pathType }}
             backend: { service: { name: {{ include "service.name" $ }}, port: { name: http } } }
       {{- with . }}

@@ -1,7 +1,9 @@
+import { readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Express, NextFunction, Request, Response } from 'express';
+import type { PathPrefix } from '../http/path-prefix.ts';
 
 /** Allows scripts and styles of this server only. The style sheet has its images inline. */
 const POLICY =
@@ -15,13 +17,30 @@ const HEADERS = {
 /** The files of Swagger UI that the page needs. */
 const ASSETS = ['swagger-ui.css', 'swagger-ui-bundle.js', 'favicon-32x32.png'];
 
+const OWN_FILES = { '/docs': 'index.html', '/docs/start.js': 'start.js' };
+
 /** Serves Swagger UI for `/openapi.json` under `/docs`. */
-export function mountDocs(app: Express): void {
+export function mountDocs(app: Express, prefix?: PathPrefix): void {
   const require = createRequire(import.meta.url);
   const swagger = path.dirname(require.resolve('swagger-ui-dist/package.json'));
-  app.get('/docs', serveFile(fileURLToPath(new URL('./docs/index.html', import.meta.url))));
-  app.get('/docs/start.js', serveFile(fileURLToPath(new URL('./docs/start.js', import.meta.url))));
+  for (const [route, name] of Object.entries(OWN_FILES)) {
+    const place = fileURLToPath(new URL(`./docs/${name}`, import.meta.url));
+    app.get(route, serveWithPrefix(place, prefix), serveFile(place));
+  }
   for (const name of ASSETS) app.get(`/docs/assets/${name}`, serveFile(path.join(swagger, name)));
+}
+
+/** Under a path prefix, serves the file with that prefix before each path that it names. */
+function serveWithPrefix(place: string, prefix: PathPrefix | undefined) {
+  return async ({ headers, socket }: Request, response: Response, next: NextFunction): Promise<void> => {
+    const found = prefix?.of({ headers, remote: socket.remoteAddress });
+    if (!found) return next();
+    const text = (await readFile(place, 'utf8')).replaceAll(/(?<=["'])(?=\/(docs\/|openapi\.json))/g, found);
+    response
+      .set({ ...HEADERS, 'cache-control': 'no-store' })
+      .type(path.extname(place))
+      .send(text);
+  };
 }
 
 function serveFile(place: string) {

@@ -63,6 +63,11 @@ export function createPublicDocument({
   };
 }
 
+/** Names the path prefix as the server of a document in JSON. Without one, OpenAPI's default server, `/`, is right. */
+export function withServer(document: string, prefix: string): string {
+  return prefix === '' ? document : `${document.slice(0, -1)},"servers":${JSON.stringify([{ url: prefix }])}}`;
+}
+
 async function fetchDocument(
   http: HttpClient,
   service: string,

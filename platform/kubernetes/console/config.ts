@@ -6,7 +6,7 @@ import { identityConfig } from '../token-issuer.ts';
 export const config = z.object({
   ...processConfig,
   ...identityConfig,
-  GATEWAY_URL: z.url('must be a URL'),
+  GATEWAY_URL: z.url('must be a URL').transform((url) => url.replace(/\/$/, '')),
   TRACES_PORT: port
     .optional()
     .describe('Port that takes traces from a collector, by OTLP over HTTP as JSON. Without it, the console shows none'),

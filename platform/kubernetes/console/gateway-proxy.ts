@@ -8,13 +8,15 @@ import type { Express, NextFunction, Request, Response } from 'express';
  * @param own whether a path is this process's.
  */
 export function mountGatewayProxy(app: Express, gateway: string, own: (path: string) => boolean): void {
+  const { host, pathname } = new URL(gateway);
+  const prefix = pathname.replace(/\/$/, '');
   // A gateway that shows the console proxies unknown paths back to this process: without this they would go round in a circle.
   app.use('/console', (_request: Request, response: Response) => void response.sendStatus(404));
   app.use((incoming: Request, response: Response, next: NextFunction) => {
     if (own(incoming.path)) next();
     else {
-      const headers = { ...endToEndHeaders(incoming.headers), host: new URL(gateway).host };
-      proxyRequest(incoming, response, { origin: gateway, name: 'The gateway', headers });
+      const headers = { ...endToEndHeaders(incoming.headers), host };
+      proxyRequest(incoming, response, { origin: gateway, prefix, name: 'The gateway', headers });
     }
   });
 }

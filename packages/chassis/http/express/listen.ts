@@ -24,6 +24,8 @@ export interface ListenOptions {
   keepAliveTimeoutMs?: number;
   /** How long `stop` waits for requests in flight, in ms. Default 10 s. */
   graceMs?: number;
+  /** Changes the target of each request, before pages, middleware and handler see it. */
+  rewrite?: ((target: string) => string) | undefined;
   /** Adds pages to an Express app, in front of middleware and handler. Express is loaded only for them. */
   mounts?: ((app: Express) => void) | undefined;
   /** In front of the handler, but not of pages. */
@@ -81,6 +83,7 @@ export async function listen(handler: Handler, options: ListenOptions): Promise<
   const server = createServer({ ...SERVER_OPTIONS, ...timing, keepAliveTimeout }, (request, response) => {
     if (draining) response.setHeader('connection', 'close');
     response.on('close', closeIfStopping);
+    if (options.rewrite) request.url = options.rewrite(request.url ?? '/');
     answer(request, response);
   });
   server.maxHeadersCount = 0; // their size is limited; beyond a count, Node would drop them silently

@@ -9,6 +9,8 @@ const ANSWER_TIMEOUT_MS = 30_000;
 export interface ProxyTarget {
   /** Such as `http://console:8080`. The request itself cannot choose another host. */
   origin: string;
+  /** Goes before the request's path, such as `/shop`. */
+  prefix?: string;
   /** Name for the error message when the target does not answer. */
   name: string;
   headers: OutgoingHttpHeaders;
@@ -18,12 +20,13 @@ export interface ProxyTarget {
  * Forwards a request with its path and query unchanged, and streams the response back. A request target that is no path
  * (`//host/`, `http://host/`) gets a 400.
  */
-export function proxyRequest(incoming: Request, response: Response, { origin, name, headers }: ProxyTarget): void {
+export function proxyRequest(incoming: Request, response: Response, target: ProxyTarget): void {
+  const { origin, prefix = '', name, headers } = target;
   const { method, originalUrl } = incoming;
   if (!/^\/(?!\/)/.test(originalUrl))
     return void response.status(400).type('text/plain').send('The request target must be a path.\n');
   const outgoing = ask(
-    { ...urlToHttpOptions(new URL(origin)), path: originalUrl, method, headers, timeout: ANSWER_TIMEOUT_MS },
+    { ...urlToHttpOptions(new URL(origin)), path: prefix + originalUrl, method, headers, timeout: ANSWER_TIMEOUT_MS },
     (answer) => {
       response.writeHead(answer.statusCode ?? 502, endToEndHeaders(answer.headers));
       pipeline(answer, response, () => undefined); // if the target's response breaks off, so does ours

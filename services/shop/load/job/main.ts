@@ -22,7 +22,10 @@ try {
   const told = waitForSignal();
   const settings = readConfig(config, process.env);
   const issuer = await openIssuerFromFile(process.env);
-  const [origin, token] = [() => settings.GATEWAY_URL, cacheToken(() => issuer.issue({ operator: 'load' }))];
+  const [origin, token] = [
+    () => settings.GATEWAY_URL.replace(/\/$/, ''),
+    cacheToken(() => issuer.issue({ operator: 'load' })),
+  ];
   const [plan, { RUN: run, PERSIST_MS: persist }] = [createLongWorkload(settings.SEED), settings];
   const client = new RetryingClient({ origin, token, retryWindowMs: persist });
   await registerWorkload(client, plan, run, () => undefined).finally(() => client.close());
