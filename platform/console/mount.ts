@@ -4,6 +4,7 @@ import type { Tasks } from '@tradewind/tasks/port.ts';
 import type { Express, Response } from 'express';
 import { answerWith, HEADERS } from './answer.ts';
 import type { Bundle } from './bundle.ts';
+import { readDeadLetters } from './dead-letters.ts';
 import {
   replicaActions,
   type LedgerReport,
@@ -38,8 +39,6 @@ const TYPES: Record<keyof Bundle, string> = {
   'console.js': 'text/javascript',
   'console.css': 'text/css',
 };
-/** Of one queue, the oldest. */
-const LISTED_DEAD_LETTERS = 100;
 
 /**
  * Serves the console under /console, and leads there from /. It hands an operator's token to anyone who can open it: mount it where
@@ -54,12 +53,18 @@ export function mountConsole(app: Express, files: Bundle, sources: ConsoleSource
     else response.status(421).type('text/plain').send('The console answers on localhost only.\n');
   });
   app.get(/^\/$/, (_request: unknown, response: Response) => response.redirect('/console'));
-  app.get('/console', file('index.html'));
+  // The page names its files relative to itself, so that it needs to know of no proxy's path prefix.
+  app.get('/console', ({ path }, response) => {
+    const page = files['index.html'].replaceAll('"./console/', path.endsWith('/') ? '"./' : '$&');
+    response.set(HEADERS).type(TYPES['index.html']).send(page);
+  });
   app.get('/console/console.js', file('console.js'));
   app.get('/console/console.css', file('console.css'));
   // A page of another site can send a POST here, though it cannot read the answer; browsers say who sends it.
-  app.use('/console/api', ({ method, headers: { origin, host } }, response, next) => {
-    if (method === 'POST' && origin !== undefined && origin !== `http://${host}`) response.status(403).end();
+  // Behind a proxy the page's origin differs from `Host`, and only `Sec-Fetch-Site` tells that the page is this one.
+  app.use('/console/api', ({ method, headers: { origin, host, 'sec-fetch-site': site } }, response, next) => {
+    const isOwn = origin === undefined || origin === `http://${host}` || site === 'same-origin';
+    if (method === 'POST' && !isOwn) response.status(403).end();
     else next();
   });
   const get = (name: string, read: () => Promise<object> | object) =>
@@ -113,10 +118,8 @@ function mountDeadLetters(app: Express, { brokers }: ConsoleSources): void {
   const redrive = async (queue: string, ids?: string[]) => ({
     redriven: await (await brokers()).tasks.redrive(queue, ids),
   });
-  app.get(path, ({ params }, response) =>
-    answerWith(response, async () => ({
-      letters: await (await brokers()).tasks.deadLetters(params.queue, LISTED_DEAD_LETTERS),
-    })),
+  app.get(path, ({ params, query }, response) =>
+    answerWith(response, async () => readDeadLetters((await brokers()).tasks, params.queue, query)),
   );
   app.post(`${path}/redrive`, ({ params }, response) => answerWith(response, () => redrive(params.queue)));
   app.post(`${path}/:id/redrive`, ({ params }, response) =>

@@ -145,8 +145,16 @@ describeWith('chromium', () => {
   test('after a fix, dead letters and parked records are redriven and a saga resumed, and the ledger holds', async () => {
     await post('/mend');
     await onConsole('#/dead-letters', async (page) => {
-      await page.getByRole('button', { name: 'Redrive', exact: true }).click();
+      const search = page.getByRole('textbox', { name: 'search' });
+      await search.fill('no such text');
+      await search.press('Enter');
+      await page.getByText('There is none with this text.').waitFor();
+      await search.fill('BOILER');
+      await search.press('Enter');
+      await page.getByRole('button', { name: 'Redrive', exact: true }).press('Enter');
       await page.getByText('1 command put back into spa.heat.').waitFor();
+      await page.getByText('There is no dead letter.').waitFor();
+      expect(await page.locator('main:focus').count()).toBe(1);
       await page.goto(`${platform.origin}/console#/parked/spa.view.visits.v1`);
       await page.getByRole('button', { name: 'Redrive all' }).click();
       await page.getByText('will be handled again').waitFor();

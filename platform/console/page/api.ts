@@ -1,4 +1,29 @@
+import type { ProblemDetails } from '@tradewind/chassis/http/problem.ts';
 import type { CallOptions } from './extension.d.ts';
+
+/** A little more than the gateway's default deadline, whose answer says more than none. */
+const DEADLINE_MS = 12_000;
+
+/** The address of a path of the API. The script is at `/console/console.js`, under whatever prefix a proxy adds. */
+export function urlOf(path: string): string {
+  return path.startsWith('/') ? new URL('..', import.meta.url).pathname.slice(0, -1) + path : path;
+}
+
+/** A request got no whole answer. */
+export class NoAnswer extends Error {
+  readonly method: string;
+  constructor(method: string, message: string, cause?: unknown) {
+    super(message, { cause });
+    this.method = method;
+  }
+}
+
+/** A response, read to its end. */
+interface Reply {
+  status: number;
+  type: string;
+  text: string;
+}
 
 /** An answer that is not 2xx, as RFC 9457 tells it. */
 export class ApiProblem extends Error {
@@ -19,8 +44,8 @@ export function messageOf(error: unknown): string {
 }
 
 /** Asks the console's own API. */
-export function ask<Body>(path: string, method = 'GET'): Promise<Body> {
-  return reach(`/console/api/${path}`, { method }).then(readBody<Body>);
+export function ask<Body>(path: string, method = 'GET', deadlineMs?: number): Promise<Body> {
+  return reach(`/console/api/${path}`, { method }, deadlineMs).then(readBody<Body>);
 }
 
 /** Calls the public API as an operator. */
@@ -43,8 +68,8 @@ function operatorToken(): Promise<string> {
   return session;
 }
 
-export async function send(method: string, path: string, options: SendOptions): Promise<Response> {
-  const { body, key = crypto.randomUUID(), token, traceId } = options;
+export async function send(method: string, path: string, options: SendOptions): Promise<Reply> {
+  const { body, key = crypto.randomUUID(), token, traceId, deadlineMs } = options;
   const id = traceId ?? newTraceId();
   const headers = {
     traceparent: `00-${id}-${id.slice(16)}-${method === 'GET' && !traceId ? '00' : '01'}`,
@@ -52,11 +77,15 @@ export async function send(method: string, path: string, options: SendOptions): 
     ...(body !== undefined && { 'content-type': 'application/json' }),
   };
   const attempt = async () =>
-    reach(path, {
-      method,
-      body: JSON.stringify(body),
-      headers: { ...headers, authorization: `Bearer ${token ?? (await operatorToken())}` },
-    });
+    reach(
+      path,
+      {
+        method,
+        body: JSON.stringify(body),
+        headers: { ...headers, authorization: `Bearer ${token ?? (await operatorToken())}` },
+      },
+      deadlineMs,
+    );
   const response = await attempt();
   if (response.status !== 401 || token !== undefined) return response;
   session = undefined; // It expired, or the platform restarted.
@@ -67,20 +96,36 @@ export function newTraceId(): string {
   return crypto.randomUUID().replaceAll('-', '');
 }
 
-function reach(path: string, init: RequestInit): Promise<Response> {
-  return fetch(path, init).catch((cause: unknown) => {
-    throw new Error('The platform does not answer.', { cause });
-  });
+/** The deadline covers the body too. */
+async function reach(path: string, init: RequestInit & { method: string }, deadlineMs = DEADLINE_MS): Promise<Reply> {
+  const signal = AbortSignal.timeout(deadlineMs);
+  try {
+    const response = await fetch(urlOf(path), { ...init, signal });
+    return { status: response.status, type: response.headers.get('content-type') ?? '', text: await response.text() };
+  } catch (cause) {
+    const how = signal.aborted ? `did not answer within ${deadlineMs / 1_000} s` : 'does not answer';
+    throw new NoAnswer(init.method, `The platform ${how}.`, cause);
+  }
 }
 
-export async function readBody<Body>(response: Response): Promise<Body> {
-  if (response.status === 204) return undefined as Body;
-  const body = (await response.json().catch(() => ({}))) as Body & {
-    title?: string;
-    detail?: string;
-    errors?: { pointer: string; detail: string }[];
-  };
-  if (response.ok) return body;
-  const fields = (body.errors ?? []).map(({ pointer, detail }) => ` ${pointer}: ${detail}`).join('');
-  throw new ApiProblem(response.status, (body.detail ?? body.title ?? `Status ${response.status}.`) + fields);
+export function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
+
+function readBody<Body>({ status, type, text }: Reply): Body {
+  if (status === 204) return undefined as Body;
+  const body = parseJson(text);
+  if (status >= 300) throw new ApiProblem(status, describeProblem(status, Object(body)));
+  // A proxy may answer with a page of its own, such as a login.
+  if (body === undefined && text !== '' && /json|html/.test(type)) throw new Error('The answer is not JSON.');
+  return (body === undefined ? {} : body) as Body;
+}
+
+function describeProblem(status: number, { title, detail, errors }: Partial<ProblemDetails>): string {
+  const fields = Array.isArray(errors) ? errors.map(({ pointer, detail }) => ` ${pointer}: ${detail}`) : [];
+  return (detail ?? title ?? `The answer has the status ${status}.`) + fields.join('');
 }

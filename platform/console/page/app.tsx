@@ -1,5 +1,5 @@
 import type { Outline } from '@tradewind/declaration/outline-types.ts';
-import { useEffect, useErrorBoundary, useRef, useState } from 'preact/hooks';
+import { useEffect, useErrorBoundary, useReducer, useRef, useState } from 'preact/hooks';
 import type { ConsolePage } from './extension.d.ts';
 import type { PlatformStatus } from '../status.ts';
 import { href, parseAddress, type Address } from './address.ts';
@@ -8,12 +8,13 @@ import { formatCount } from './format.ts';
 import { operationPages, systemPages, type ListedPage } from './pages.ts';
 import { Badge, Failure, Unknown } from './parts/layout.tsx';
 import { PlatformContext } from './platform.ts';
-import { usePolled } from './poll.ts';
+import { StaleCount, usePolled } from './poll.ts';
 
 export function App({ ownPages, fault }: { ownPages: ConsolePage[]; fault?: string }) {
   const { value: status, error } = usePolled(() => ask<PlatformStatus>('status'), 1_000);
   // It is asked again, since `tradewind start --watch` may change it.
-  const { value: system } = usePolled(() => ask<Outline>('system'), 5_000);
+  const { value: system, error: systemError } = usePolled(() => ask<Outline>('system'), 5_000);
+  const [stale, countStale] = useReducer((sum: number, change: number) => sum + change, 0);
   const address = useAddress();
   const [path = 'map', ...rest] = address.segments;
   const page = [...systemPages, ...operationPages, ...ownPages].find((each) => each.path === path);
@@ -42,17 +43,19 @@ export function App({ ownPages, fault }: { ownPages: ConsolePage[]; fault?: stri
             (pages, at) => pages.length > 0 && <Links key={at} pages={pages} current={path} status={status} />,
           )}
         </nav>
-        <Pulse status={status} error={error} />
+        <Pulse status={status} error={error} isStale={stale > 0 || systemError !== undefined} />
       </header>
       <main>
         <h1 ref={heading} tabIndex={-1}>
           {rest.length > 0 ? <a href={href([path])}>{pageTitle}</a> : pageTitle}
         </h1>
         <Failure error={fault} />
-        <Failure error={error && `${error} What you see may be out of date.`} />
+        <Failure error={error ?? systemError} />
         {system && (
           <PlatformContext.Provider value={{ system, status, ownPages }}>
-            <Content key={path} page={page} address={address} />
+            <StaleCount.Provider value={countStale}>
+              <Content key={path} page={page} address={address} />
+            </StaleCount.Provider>
           </PlatformContext.Provider>
         )}
       </main>
@@ -61,8 +64,15 @@ export function App({ ownPages, fault }: { ownPages: ConsolePage[]; fault?: stri
 }
 
 function Content({ page, address: { segments, query } }: { page: ConsolePage | undefined; address: Address }) {
-  const [error] = useErrorBoundary() as [unknown, unknown];
-  if (error) return <Failure error={`This page failed: ${messageOf(error)}`} />;
+  const [error, reset] = useErrorBoundary() as [unknown, () => void];
+  useEffect(() => void (error && reset()), [href(segments), query.toString()]);
+  if (error)
+    return (
+      <div class="actions">
+        <Failure error={`This page failed: ${messageOf(error)}`} />
+        <button onClick={reset}>Try again</button>
+      </div>
+    );
   return page ? <page.Page rest={segments.slice(1)} query={query} /> : <Unknown what="page" name={segments[0]} />;
 }
 
@@ -83,10 +93,11 @@ function Links({ pages, current, status }: { pages: ListedPage[]; current: strin
   );
 }
 
-function Pulse({ status, error }: { status?: PlatformStatus; error?: string }) {
+function Pulse({ status, error, isStale }: { status?: PlatformStatus; error?: string; isStale: boolean }) {
+  const answering = isStale ? <Badge tone="busy">partly out of date</Badge> : <Badge tone="good">live</Badge>;
   return (
     <p class="pulse">
-      {error === undefined ? status && <Badge tone="good">live</Badge> : <Badge tone="bad">not answering</Badge>}
+      <span role="status">{error === undefined ? status && answering : <Badge tone="bad">not answering</Badge>}</span>
       {status && (
         <span class="quiet">
           log on {status.brokers.log}

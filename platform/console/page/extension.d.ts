@@ -27,9 +27,14 @@ export interface CallOptions {
   body?: unknown;
   /** The `Idempotency-Key` of a write. Default: a new one. */
   key?: string;
+  /** How long the whole answer may take. Default: 12,000. */
+  deadlineMs?: number;
 }
 
-/** Calls the public API as an operator. A write is traced. @throws Error for any answer but 2xx, with the problem's detail. */
+/**
+ * Calls the public API as an operator, under the path prefix that the console has. A write is traced.
+ * @throws Error for any answer but 2xx, with the problem's detail, and when no answer comes in time.
+ */
 export function call<Body = unknown>(method: string, path: string, options?: CallOptions): Promise<Body>;
 
 /** Whether a call may have taken effect though it failed. @param before whether that was so of an earlier attempt. */
@@ -38,12 +43,13 @@ export function isUncertain(error: unknown, before: boolean): boolean;
 export interface Polled<T> {
   /** The last answer. It stays through errors. */
   value?: T;
+  /** Why the value is missing, or why it is out of date and since when. Show it with `Failure`. */
   error?: string;
   /** Asks again now. */
   refresh(): void;
 }
 
-/** Loads again `everyMs` after each answer, while the page is visible. Another `key` starts afresh. */
+/** Loads again `everyMs` after each answer and soon after a failure, while the page is visible. Another `key` starts afresh. */
 export function usePolled<T>(load: () => Promise<T>, everyMs: number | ((last: T) => number), key?: unknown): Polled<T>;
 
 /** What the system's `counts` route answered last, and when, in epoch milliseconds. */
@@ -72,6 +78,33 @@ export interface TableProps {
 }
 export const Table: FunctionComponent<TableProps>;
 
+export interface PagerProps {
+  /** Of the page that is shown; undefined for the first. */
+  cursor: string | undefined;
+  next: string | undefined;
+  /** The address of the page that begins at a cursor. */
+  at(cursor?: string): string;
+}
+/** Links to the next page of a list, and back to its first. */
+export const Pager: FunctionComponent<PagerProps>;
+
+export interface FilterProps {
+  /** The current values, by the names of the fields. */
+  values: Record<string, string | undefined>;
+  /** The address of the list with other values. */
+  at(values: Record<string, string>): string;
+}
+/** Fields that narrow a list. */
+export const Filter: FunctionComponent<FilterProps>;
+
+export interface LookupProps {
+  label: string;
+  /** The address of the page of an id. */
+  at(id: string): string;
+}
+/** A field that leads to the page of an id. */
+export const Lookup: FunctionComponent<LookupProps>;
+
 export interface TabsProps {
   label: string;
   tabs: { title: string; href: string; current: boolean; count?: number | undefined }[];
@@ -90,6 +123,8 @@ export interface ActionProps {
   confirm?: string;
   primary?: boolean;
   disabled?: boolean;
+  /** Its name for screen readers, where its text alone does not tell it from others. */
+  label?: string;
   children: ComponentChildren;
 }
 /** A button that runs once at a time, and shows why it failed. */

@@ -5,6 +5,8 @@ import { formatCount, formatTime } from './format.ts';
 import { Action } from './parts/action.tsx';
 import { Badge, Empty, Panel } from './parts/layout.tsx';
 
+const DEADLINE_MS = 300_000;
+
 /** The ledger's verdict, on demand: it reads every store. */
 export function LedgerPage() {
   const [report, setReport] = useState<LedgerReport & { at: number }>();
@@ -12,7 +14,10 @@ export function LedgerPage() {
   const check = async () => {
     setReport(undefined);
     setReading(true);
-    setReport({ ...(await ask<LedgerReport>('ledger').finally(() => setReading(false))), at: Date.now() });
+    setReport({
+      ...(await ask<LedgerReport>('ledger', 'GET', DEADLINE_MS).finally(() => setReading(false))),
+      at: Date.now(),
+    });
   };
   return (
     <>

@@ -1,6 +1,7 @@
 import { render } from 'preact';
 import { messageOf } from './api.ts';
 import { App } from './app.tsx';
+import { keepFocus } from './keep-focus.ts';
 import { checkOwnPages } from './pages.ts';
 import 'uplot/dist/uPlot.min.css';
 import './style.css';
@@ -10,4 +11,7 @@ const own = await import('./own-pages.ts')
   .then((file) => ({ ownPages: checkOwnPages(file.default) }))
   .catch((error: unknown) => ({ ownPages: [], fault: `The system's own pages do not load: ${messageOf(error)}` }));
 const root = document.getElementById('app');
-if (root) render(<App {...own} />, root);
+if (root) {
+  render(<App {...own} />, root);
+  keepFocus(root);
+}

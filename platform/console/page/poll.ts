@@ -1,9 +1,22 @@
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { createContext } from 'preact';
+import { useContext, useEffect, useRef, useState } from 'preact/hooks';
 import type { Polled } from './extension.d.ts';
-import { messageOf } from './api.ts';
+import { startPolling, type PollState } from './polling.ts';
 
-/** Until there is an answer to derive the interval from. */
-const RETRY_MS = 2_000;
+/** Counts the values on the screen that are out of date. Each adds 1, and takes it away when it is fresh or gone. */
+export const StaleCount = createContext<(change: number) => void>(() => undefined);
+
+const browser = {
+  now: () => Date.now(),
+  after(ms: number, task: () => void) {
+    const timer = setTimeout(task, ms);
+    return () => clearTimeout(timer);
+  },
+  whenVisible(task: () => void) {
+    if (document.hidden) document.addEventListener('visibilitychange', task, { once: true });
+    else task();
+  },
+};
 
 /** Loads again `everyMs` after each answer, while the page is visible; keeps the last value through errors. */
 export function usePolled<T>(
@@ -11,32 +24,28 @@ export function usePolled<T>(
   everyMs: number | ((last: T) => number),
   key: unknown = '',
 ): Polled<T> {
-  const [state, setState] = useState<{ key: unknown; value?: T; error?: string }>({ key });
-  const [asked, setAsked] = useState(0);
+  const [kept, keep] = useState<PollState<T> & { key: unknown }>({ key });
   const latest = useRef({ load, everyMs });
   latest.current = { load, everyMs };
+  const polling = useRef<ReturnType<typeof startPolling>>(undefined);
   useEffect(() => {
-    let over = false;
-    let timer: ReturnType<typeof setTimeout> | undefined;
-    const round = async () => {
-      if (document.hidden) return document.addEventListener('visibilitychange', round, { once: true });
-      const { load, everyMs } = latest.current;
-      let waitMs = typeof everyMs === 'number' ? Math.min(everyMs, 5_000) : RETRY_MS;
-      try {
-        const value = await load();
-        waitMs = typeof everyMs === 'number' ? everyMs : everyMs(value);
-        if (!over) setState({ key, value });
-      } catch (error) {
-        if (!over) setState((before) => ({ ...(before.key === key && before), key, error: messageOf(error) }));
-      }
-      if (!over) timer = setTimeout(round, waitMs);
-    };
-    void round();
-    return () => {
-      over = true;
-      clearTimeout(timer);
-      document.removeEventListener('visibilitychange', round);
-    };
-  }, [key, asked]);
-  return { ...(state.key === key && state), refresh: () => setAsked((n) => n + 1) };
+    polling.current = startPolling(
+      () => latest.current,
+      (state) => keep({ ...state, key }),
+      browser,
+    );
+    return polling.current.stop;
+  }, [key]);
+  const { value, error }: PollState<T> = kept.key === key ? kept : {};
+  useStaleMark(value !== undefined && error !== undefined);
+  return { value, error, refresh: () => polling.current?.refresh() };
+}
+
+function useStaleMark(isStale: boolean): void {
+  const count = useContext(StaleCount);
+  useEffect(() => {
+    if (!isStale) return undefined;
+    count(1);
+    return () => count(-1);
+  }, [isStale]);
 }

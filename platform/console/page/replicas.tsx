@@ -9,6 +9,7 @@ import type {
 } from '../status.ts';
 import { ask } from './api.ts';
 import { formatCount } from './format.ts';
+import { Action } from './parts/action.tsx';
 import { Empty, Failure, Panel } from './parts/layout.tsx';
 import { usePolled } from './poll.ts';
 
@@ -33,10 +34,13 @@ export function ReplicasPage() {
   if (!view) return <Failure error={error} />;
   if (isEmpty(view))
     return (
-      <Empty>
-        The gateway knows of no replicas. On one machine, start with <code>REPLICAS=3</code> to run several of each
-        service, and to make one hang or die from here.
-      </Empty>
+      <>
+        <Failure error={error} />
+        <Empty>
+          The gateway knows of no replicas. On one machine, start with <code>REPLICAS=3</code> to run several of each
+          service, and to make one hang or die from here.
+        </Empty>
+      </>
     );
   return (
     <Panel title="Requests by replica">
@@ -153,18 +157,13 @@ function Condition({ condition }: { condition: ReplicaCondition }) {
 
 function Actions({ name, without }: { name: string; without?: ReplicaAction }) {
   return (
-    <p class="actions">
-      {ACTIONS.filter(([action]) => action !== without).map(([action, label]) => (
-        <button
-          key={action}
-          type="button"
-          aria-label={`${label} ${name}`}
-          onClick={() => void ask(`replicas/${name}/${action}`, 'POST').catch(() => undefined)}
-        >
-          {label}
-        </button>
+    <div class="actions">
+      {ACTIONS.filter(([action]) => action !== without).map(([action, title]) => (
+        <Action key={action} label={`${title} ${name}`} run={() => ask(`replicas/${name}/${action}`, 'POST')}>
+          {title}
+        </Action>
       ))}
-    </p>
+    </div>
   );
 }
 

@@ -50,7 +50,7 @@ test('spans take a bounded amount of memory, however long their texts and howeve
 });
 
 test('recent traces tell their first span, their ids and a failure, and many reads hide none that has messages', () => {
-  const store = new TraceStore();
+  const store = new TraceStore({ traces: 150 });
   store.add({ ...span('a', 5, 'o-1'), service: 'payments', error: 'declined' });
   store.add({ ...span('a', 2), name: 'POST /orders' });
   for (let read = 0; read < 200; read += 1) store.add(span(`read-${read}`, 10 + read));
@@ -64,5 +64,5 @@ test('recent traces tell their first span, their ids and a failure, and many rea
     correlationIds: ['o-1'],
     failed: true,
   });
-  expect([recent.length, recent.at(-1)?.traceId]).toEqual([51, 'read-199']);
+  expect([recent.length, recent.at(-1)?.traceId]).toEqual([151, 'read-199']);
 });

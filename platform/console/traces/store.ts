@@ -35,8 +35,6 @@ interface Trace {
 const DEFAULTS: TraceLimits = { traces: 500, bytes: 16_000_000 };
 /** What a span takes besides its texts. */
 const SPAN_BYTES = 400;
-/** Of each kind: with messages, and without. */
-const RECENT = 50;
 
 /** Keeps the newest traces, and finds those of a correlation id, such as that of a saga. */
 export class TraceStore {
@@ -73,9 +71,9 @@ export class TraceStore {
     return { spans: spans.sort((a, b) => a.startedAt - b.startedAt), dropped: this.#dropped };
   }
 
-  /** The newest traces, in no order. Reads, which are many, do not push out those with messages. */
+  /** All traces that are kept, in no order. Reads, which are many, do not push out those with messages. */
   recent(): TraceSummary[] {
-    return Object.values(this.#traces).flatMap((traces) => [...traces].slice(-RECENT).map(summarize));
+    return Object.values(this.#traces).flatMap((traces) => [...traces].map(summarize));
   }
 
   #find(id: string): Trace {

@@ -1,5 +1,7 @@
 import { readableId } from '@tradewind/messages/readable-id.ts';
-import { call, Failure, formatTime, href, Panel, Table, usePolled } from 'tradewind/console';
+import { Failure, Filter, formatTime, href, Pager, Panel, Table, type PageProps } from 'tradewind/console';
+import { usePage } from './paging.ts';
+import { toId } from './to-id.ts';
 
 interface Notification {
   orderId: string;
@@ -11,10 +13,12 @@ interface Notification {
 }
 
 /** What customers were told, newest first. */
-export function NotificationsPage() {
-  const { value, error } = usePolled(() => call<{ items: Notification[] }>('GET', '/notifications?limit=12'), 2_000);
+export function NotificationsPage({ query }: PageProps) {
+  const { customer, cursor } = Object.fromEntries(query);
+  const { value, error } = usePage<Notification>('/notifications', { customerId: customer && toId(customer), cursor });
+  const at = (values: Record<string, string | undefined>) => href(['notifications'], { customer, ...values });
   return (
-    <Panel title="What customers were told">
+    <Panel title="What customers were told" aside={<Filter values={{ customer }} at={at} />}>
       <Failure error={error} />
       <Table
         label="Notifications"
@@ -31,8 +35,9 @@ export function NotificationsPage() {
             <time dateTime={at}>{formatTime(at)}</time>,
           ],
         }))}
-        empty="No order is settled yet."
+        empty={customer ? 'This customer was told nothing yet.' : 'No order is settled yet.'}
       />
+      <Pager cursor={cursor} next={value?.nextCursor} at={(page) => at({ cursor: page })} />
     </Panel>
   );
 }

@@ -1,8 +1,21 @@
 import { readableId } from '@tradewind/messages/readable-id.ts';
-import { call, Failure, formatTime, href, Panel, Table, Tabs, usePolled, type PageProps } from 'tradewind/console';
+import {
+  Failure,
+  Filter,
+  formatTime,
+  href,
+  Lookup,
+  Pager,
+  Panel,
+  Table,
+  Tabs,
+  type PageProps,
+} from 'tradewind/console';
 import { Audit } from './audit.tsx';
+import { toId } from './to-id.ts';
 import { formatMoney } from './money.ts';
 import { OrderState, type Order } from './order.tsx';
+import { usePage } from './paging.ts';
 import { OrderCounts, Throughput } from './progress.tsx';
 
 /** All orders, or one. */
@@ -12,21 +25,28 @@ export function OrdersPage({ rest: [orderId], query }: PageProps) {
     <>
       <OrderCounts />
       <Throughput />
-      <NewestOrders status={query.get('status') ?? ''} />
+      <NewestOrders query={query} />
     </>
   );
 }
 
-function NewestOrders({ status }: { status: string }) {
-  const path = `/orders?limit=12${status === '' ? '' : `&status=${encodeURIComponent(status)}`}`;
-  const { value, error } = usePolled(() => call<{ items: Order[] }>('GET', path), 2_000, path);
+function NewestOrders({ query }: { query: URLSearchParams }) {
+  const { status = '', customer, cursor } = Object.fromEntries(query);
+  const { value, error } = usePage<Order>('/orders', { status, customerId: customer && toId(customer), cursor });
+  const at = (values: Record<string, string | undefined>) => href(['orders'], { status, customer, ...values });
+  const aside = (
+    <>
+      <Filter values={{ customer }} at={at} />
+      <Lookup label="order id" at={(id) => href(['orders', toId(id)])} />
+    </>
+  );
   const tabs = ['', 'placed', 'confirmed', 'cancelled'].map((each) => ({
     title: each || 'all',
-    href: href(['orders'], { status: each }),
+    href: at({ status: each }),
     current: each === status,
   }));
   return (
-    <Panel title="Newest orders">
+    <Panel title="Newest orders" aside={aside}>
       <Tabs label="States" tabs={tabs} />
       <Failure error={error} />
       <Table
@@ -49,6 +69,7 @@ function NewestOrders({ status }: { status: string }) {
           </>
         }
       />
+      <Pager cursor={cursor} next={value?.nextCursor} at={(page) => at({ cursor: page })} />
     </Panel>
   );
 }

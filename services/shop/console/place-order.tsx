@@ -1,151 +1,124 @@
-import { useEffect, useState } from 'preact/hooks';
+import { useRef, useState } from 'preact/hooks';
 import { call, Failure, href, isUncertain, Panel } from 'tradewind/console';
-import { formatMoney, type Money } from './money.ts';
-
-interface Product {
-  productId: string;
-  name: string;
-  price: Money;
-  available: number;
-}
+import { CustomerPicker, ProductPicker, type Product } from './pickers.tsx';
+import { toId } from './to-id.ts';
 
 interface NewOrder {
-  /** Under this key it is placed once, however often it is sent. */
-  key: string;
   customerId: string;
   paymentMethod: string;
-  lines: { productId: string; quantity: number }[];
+  lines: { productId: string | undefined; quantity: number }[];
+}
+
+interface Line {
+  key: number;
+  product?: Product | undefined;
+  quantity: string;
 }
 
 const METHODS = ['card-ok', 'card-declined', 'card-slow', 'card-late', 'card-twice', 'card-unavailable'];
 
 /** A form that places an order, and then shows its audit trail. */
 export function PlaceOrderPage() {
-  const [products, setProducts] = useState<Product[]>([]);
-  const [lines, setLines] = useState([{ productId: '', quantity: 1 }]);
-  const [sending, setSending] = useState(false);
-  const [problem, setProblem] = useState<string>();
-  const [open, setOpen] = useState<NewOrder>(); // sent, and without a certain answer: until there is one, the button asks for it again
-  useEffect(() => {
-    call<{ items: Product[] }>('GET', '/products?limit=100').then(
-      ({ items }) => {
-        setProducts(items);
-        setLines((now) =>
-          now.map((line, at) => (line.productId === '' ? { ...line, productId: items[at]?.productId ?? '' } : line)),
-        );
-      },
-      (error: Error) => setProblem(error.message),
-    );
-  }, []);
-  const change = (at: number, part: Partial<(typeof lines)[number]>) =>
-    setLines(lines.map((line, index) => (index === at ? { ...line, ...part } : line)));
-  const place = async (event: SubmitEvent) => {
+  const [customer, setCustomer] = useState('c-0001');
+  const [lines, setLines] = useState<Line[]>([{ key: 0, quantity: '1' }]);
+  const { place, sending, isOpen, problem } = usePlacing();
+  const button = useRef<HTMLButtonElement>(null);
+  const submit = async (event: SubmitEvent) => {
     event.preventDefault();
-    const order = open ?? { ...readForm(event.currentTarget as HTMLFormElement), key: crypto.randomUUID(), lines };
-    setSending(true);
-    try {
-      const { key, ...body } = order;
-      const { orderId, version } = await call<{ orderId: string; version: number }>('POST', '/orders', { key, body });
-      location.hash = href(['orders', orderId], { version: String(version) });
-    } catch (error) {
-      setProblem(error instanceof Error ? error.message : String(error));
-      setOpen(isUncertain(error, open !== undefined) ? order : undefined);
-    }
-    setSending(false);
+    const outcome = await place({
+      customerId: toId(customer),
+      paymentMethod: String(new FormData(event.currentTarget as HTMLFormElement).get('method')),
+      lines: lines.map(({ product, quantity }) => ({ productId: product?.productId, quantity: Number(quantity) })),
+    });
+    // The fields are about to be locked, and one of them may have the focus.
+    if (outcome === 'open') button.current?.focus();
   };
+  const change = (key: number, part: Partial<Line>) =>
+    setLines((now) => now.map((line) => (line.key === key ? { ...line, ...part } : line)));
+  const add = () => setLines([...lines, { key: (lines.at(-1)?.key ?? 0) + 1, quantity: '1' }]);
   return (
     <Panel title="New order">
-      <form class="fields" onSubmit={(event) => void place(event)}>
-        <label class="field">
-          Customer
-          <input
-            name="customer"
-            disabled={open !== undefined}
-            defaultValue="c-0001"
-            required
-            maxLength={64}
-            pattern="[A-Za-z0-9_\-][A-Za-z0-9_.\-]*"
-          />
-        </label>
+      <form class="fields" onSubmit={(event) => void submit(event)}>
+        <fieldset class="item" disabled={isOpen}>
+          <legend class="hidden">Who orders</legend>
+          <CustomerPicker text={customer} setText={setCustomer} />
+        </fieldset>
         <label class="field">
           Pays by
-          <select name="method" disabled={open !== undefined}>
+          <select name="method" disabled={isOpen}>
             {METHODS.map((each) => (
               <option key={each}>{each}</option>
             ))}
           </select>
         </label>
-        {lines.map((line, at) => (
-          <fieldset class="item" key={at} disabled={open !== undefined}>
+        {lines.map(({ key, product, quantity }, at) => (
+          <fieldset class="item line" key={key} disabled={isOpen}>
             <legend class="hidden">Line {at + 1}</legend>
-            <label class="field">
-              Product
-              <select
-                value={line.productId}
-                required
-                onChange={(event) => change(at, { productId: event.currentTarget.value })}
-              >
-                {products.map((each) => (
-                  <option key={each.productId} value={each.productId}>
-                    {each.name}, {formatMoney(each.price)}, {each.available} left
-                  </option>
-                ))}
-              </select>
-            </label>
-            <label class="field">
-              Quantity
-              <input
-                type="number"
-                min={1}
-                max={10000}
-                step={1}
-                required
-                value={line.quantity}
-                onInput={(event) => change(at, { quantity: event.currentTarget.valueAsNumber })}
-              />
-            </label>
+            <ProductPicker
+              chosen={product}
+              taken={lines.map((line) => line.product?.productId)}
+              choose={(chosen) => change(key, { product: chosen })}
+            />
+            <Quantity value={quantity} change={(text) => change(key, { quantity: text })} />
             {lines.length > 1 && (
-              <button type="button" onClick={() => setLines(lines.filter((_, index) => index !== at))}>
+              <button type="button" onClick={() => setLines(lines.filter((line) => line.key !== key))}>
                 Remove line {at + 1}
               </button>
             )}
           </fieldset>
         ))}
         <p class="actions">
-          <button
-            type="button"
-            disabled={open !== undefined || lines.length >= Math.min(15, products.length)}
-            onClick={() => setLines([...lines, { productId: findUnusedProduct(products, lines), quantity: 1 }])}
-          >
+          <button type="button" disabled={isOpen} onClick={add}>
             Add a line
           </button>
-          <button class="primary" disabled={sending || products.length === 0}>
-            {open ? 'Ask again' : 'Place the order'}
+          <button ref={button} class="primary" aria-busy={sending}>
+            {isOpen ? 'Ask again' : 'Place the order'}
           </button>
         </p>
-        {problem === undefined ? (
-          products.length === 0 && <p class="quiet">There are no products yet.</p>
-        ) : (
-          <Problem text={problem} isOpen={open !== undefined} />
-        )}
+        <Failure error={problem} />
       </form>
     </Panel>
   );
 }
 
-function readForm(form: HTMLFormElement): Pick<NewOrder, 'customerId' | 'paymentMethod'> {
-  const fields = new FormData(form);
-  return { customerId: String(fields.get('customer')), paymentMethod: String(fields.get('method')) };
-}
-
-function Problem({ text, isOpen }: { text: string; isOpen: boolean }) {
+function Quantity({ value, change }: { value: string; change(text: string): void }) {
   return (
-    <Failure
-      error={isOpen ? `${text} The order may have been placed all the same: ask again, and it is placed once.` : text}
-    />
+    <label class="field quantity">
+      Quantity
+      <input
+        type="number"
+        min={1}
+        step={1}
+        required
+        value={value}
+        onInput={(event) => change(event.currentTarget.value)}
+      />
+    </label>
   );
 }
 
-function findUnusedProduct(products: Product[], lines: { productId: string }[]): string {
-  return products.find((each) => !lines.some((line) => line.productId === each.productId))?.productId ?? '';
+/** An order without a certain answer stays open: it is sent again as it was, under its key, and so is placed once. */
+function usePlacing() {
+  const [open, setOpen] = useState<{ key: string; body: NewOrder }>();
+  const [problem, setProblem] = useState<string>();
+  const [sending, setSending] = useState(false);
+  const place = async (body: NewOrder): Promise<'open' | undefined> => {
+    if (sending) return undefined;
+    const request = open ?? { key: crypto.randomUUID(), body };
+    setSending(true);
+    setProblem(undefined);
+    try {
+      const { orderId, version } = await call<{ orderId: string; version: number }>('POST', '/orders', request);
+      location.hash = href(['orders', orderId], { version: String(version) });
+      return undefined;
+    } catch (error) {
+      const isOpen = isUncertain(error, open !== undefined);
+      const advice = isOpen ? ' The order may have been placed all the same: ask again, and it is placed once.' : '';
+      setProblem((error instanceof Error ? error.message : String(error)) + advice);
+      setOpen(isOpen ? request : undefined);
+      setSending(false);
+      return isOpen ? 'open' : undefined;
+    }
+  };
+  return { place, sending, isOpen: open !== undefined, problem };
 }

@@ -3,7 +3,8 @@ import { Chart, formatCount, Panel, useCounts, type Tone } from 'tradewind/conso
 
 /** Orders in each state of the saga, in the order they pass through. */
 export function OrderCounts() {
-  const { orders = {}, sagas = {} } = useCounts()?.counts ?? {};
+  const counts = useCounts()?.counts;
+  const { orders = {}, sagas = {} } = counts ?? {};
   const states: [name: string, n: number | undefined, tone: Tone][] = [
     ['Credit', sagas['reserving-credit'], 'busy'],
     ['Stock', sagas['reserving-stock'], 'busy'],
@@ -19,7 +20,7 @@ export function OrderCounts() {
       <ol class="order-counts">
         {states.map(([name, n = 0, tone]) => (
           <li key={name} class={`step ${n > 0 ? tone : ''}`}>
-            <span class="figure">{formatCount(n)}</span> {name}
+            <span class="figure">{formatCount(counts && n)}</span> {name}
           </li>
         ))}
       </ol>

@@ -9,6 +9,7 @@ import { createWorkload } from '../demo/workload.ts';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { serviceNames } from '../../../test/shop-processes.ts';
 import { launchBrowser } from '../../../test/browser.ts';
+import { startProxy, type TestProxy } from '../../../test/console/proxy.ts';
 import { DESKTOP, expectPagesToFit, PHONE, tabTo, visitConsole } from '../../../test/console/visit.ts';
 import { describeWith } from '../../../test/describe-with.ts';
 import { RunningPlatform } from '../../../test/running-platform.ts';
@@ -47,6 +48,13 @@ function withBrowser(): void {
     180_000,
   );
   test('an order whose answer is lost is asked for again, and placed once', asksAgain, 60_000);
+  test(
+    'under a prefix, any product and customer is found by keyboard, though reads fail and the order is refused',
+    searches,
+    60_000,
+  );
+  test('after a lost answer the page says how old it is, and becomes live again', recovers, 60_000);
+  test('older orders are paged to, filtered and looked up, and the focus stays', pagesOrders, 60_000);
   test('a link to a trace, as dashboards have it, shows the request and leads to its order', followsLink, 60_000);
   test('prices have the decimals of their currency', showsPrices, 60_000);
   test('the read model is rebuilt, compared, and gone back to, by keyboard', rebuilds, 60_000);
@@ -145,6 +153,7 @@ async function asksAgain(): Promise<void> {
   });
   await page.goto(`${running.platform.origin}/console#/place-order`);
   await page.getByRole('textbox', { name: 'Customer' }).fill('c-0003');
+  await page.getByText(/^Id /).waitFor();
   const before = await ordersOf('c-0003');
   await page.getByRole('button', { name: 'Place the order' }).click();
   await page.getByText(/may have been placed all the same/).waitFor();
@@ -153,6 +162,98 @@ async function asksAgain(): Promise<void> {
   await running.checkLedger();
   expect([lost, (await ordersOf('c-0003')) - before]).toEqual([1, 1]);
   await page.close();
+}
+
+async function behindProxy(use: (page: Page, proxy: TestProxy) => Promise<void>): Promise<void> {
+  const proxy = await startProxy(running.platform.origin, '/shop');
+  const page = await browser.newPage();
+  try {
+    await use(page, proxy);
+    expect(proxy.strays).toEqual([]);
+  } finally {
+    await page.close();
+    proxy.close();
+  }
+}
+
+const focused = (page: Page) => page.locator(':focus').ariaSnapshot();
+
+async function searches(): Promise<void> {
+  const post = (path: string, key: string, body: object) => client.send({ method: 'POST', path, key, body });
+  const price = { amount: 100, currency: 'USD' };
+  const fillers = Array.from({ length: 50 }, (_, at) => ({ productId: `zy-${at}`, name: `Filler ${at}`, price }));
+  await Promise.all(
+    [...fillers, { productId: 'zz', name: 'Crème brûlée torch', price }].map((each) =>
+      post('/products', each.productId, each),
+    ),
+  );
+  await post('/customers', 'zoe', { customerId: '_.zoe.40example.2Eorg', name: 'Zoë Quill', creditLimit: price });
+  await behindProxy(async (page, { url, faults }) => {
+    faults.set('GET /products', ['cut']);
+    await page.goto(`${url}/console/#/place-order`);
+    await page.getByText('The products cannot be read').waitFor();
+    await page.getByText('The first 100 products are offered').waitFor();
+    await tabTo(page, 'textbox', 'Customer');
+    await page.keyboard.type('quill');
+    await tabTo(page, 'button', 'Zoë Quill zoe@example.org');
+    await page.keyboard.press('Enter');
+    await tabTo(page, 'searchbox', 'Search');
+    await page.keyboard.type('torch creme');
+    await page.getByText('Id zz.').waitFor();
+    await tabTo(page, 'spinbutton', 'Quantity');
+    await page.keyboard.type('999999999');
+    await tabTo(page, 'button', 'Place the order');
+    await page.keyboard.press('Enter');
+    await page.getByRole('alert').filter({ hasText: 'quantity' }).waitFor();
+    expect(await focused(page)).toBe('- button "Place the order"');
+    faults.set('POST /orders', ['failed']);
+    await page.getByRole('spinbutton').fill('1');
+    await page.keyboard.press('Enter');
+    await page.getByText(/may have been placed all the same/).waitFor();
+    expect(await focused(page)).toBe('- button "Ask again"');
+    await page.keyboard.press('Enter');
+    await page.getByText('customer zoe@example.org').waitFor();
+    await page.getByRole('link', { name: 'Routes' }).click();
+    expect(await page.getByRole('link', { name: 'API document' }).getAttribute('href')).toBe('/shop/docs');
+  });
+  await running.checkLedger();
+  expect(await ordersOf('_.zoe.40example.2Eorg')).toBe(1);
+}
+
+function recovers(): Promise<void> {
+  return behindProxy(async (page, { url, faults }) => {
+    // The page's deadlines pass ten times as fast.
+    await page.addInitScript(
+      '{ const real = AbortSignal.timeout; AbortSignal.timeout = (ms) => real.call(AbortSignal, ms / 10); }',
+    );
+    const pulse = (text: string) => page.getByRole('status').getByText(text, { exact: true }).waitFor();
+    await page.goto(`${url}/console#/notifications`);
+    await page.getByRole('table').waitFor();
+    faults.set('GET /console/api/status', ['lost']);
+    await page.getByText(/did not answer within 12 s\. What you see is from/).waitFor();
+    await pulse('live');
+    faults.set('GET /notifications', Array.from({ length: 100 }, () => 'failed'));
+    await pulse('partly out of date');
+    faults.clear();
+    await pulse('live');
+  });
+}
+
+function pagesOrders(): Promise<void> {
+  return onConsole('#/orders', async (page) => {
+    const first = page.getByRole('table').getByRole('link').first();
+    const newest = (await first.textContent()) ?? '';
+    await page.getByRole('link', { name: 'Next page' }).press('Enter');
+    await first.filter({ hasNotText: newest }).waitFor();
+    expect(await focused(page)).toContain('link "Next page"');
+    await page.getByRole('textbox', { name: 'customer' }).fill('nobody');
+    await page.keyboard.press('Enter');
+    await page.getByText('There is none.').waitFor();
+    expect(await focused(page)).toContain('textbox "customer"');
+    await page.getByRole('searchbox', { name: 'order id' }).fill('console-1');
+    await page.keyboard.press('Enter');
+    await page.getByRole('region', { name: 'Order console-1' }).waitFor();
+  });
 }
 
 async function ordersOf(customerId: string): Promise<number> {
@@ -169,6 +270,7 @@ async function showsPrices(): Promise<void> {
       body: { productId: `z-${currency}`, name: currency, price: { amount: 12_500, currency } },
     });
   await onConsole('#/place-order', async (page) => {
+    await page.getByRole('searchbox').fill('z-');
     const products = page.getByRole('combobox', { name: 'Product' }).getByRole('option');
     await products.getByText('IQD').waitFor({ state: 'attached' });
     const shown = (await products.allTextContents()).filter((each) => /^[A-Z]{3},/.test(each));

@@ -73,7 +73,7 @@ export function Facts({ facts }: { facts: Record<string, ComponentChildren> }) {
 }
 
 export function Json({ value }: { value: unknown }) {
-  return <pre>{JSON.stringify(value, null, 2)}</pre>;
+  return <pre tabIndex={0}>{JSON.stringify(value, null, 2)}</pre>;
 }
 
 /** The name of a service in its colour, as a link to its page. */

@@ -1,4 +1,5 @@
-import type { TableProps } from '../extension.d.ts';
+import { useRef } from 'preact/hooks';
+import type { PagerProps, TableProps } from '../extension.d.ts';
 import { Empty } from './layout.tsx';
 
 export function Table({ label, columns, rows, empty }: TableProps) {
@@ -32,14 +33,20 @@ export function Table({ label, columns, rows, empty }: TableProps) {
   );
 }
 
-/** Links to the next page of a list, and back to its first. @param at the address of the page with a cursor */
-export function Pager(props: { cursor: string | undefined; next: string | undefined; at(cursor?: string): string }) {
-  const { cursor, next, at } = props;
-  if (cursor === undefined && next === undefined) return null;
+export function Pager({ cursor, next, at }: PagerProps) {
+  // Once shown, the links stay, so that the one that was followed keeps the focus while its page loads.
+  const wasShown = useRef(false);
+  wasShown.current ||= cursor !== undefined || next !== undefined;
+  if (!wasShown.current) return null;
+  const link = (title: string, address: string | undefined) => (
+    <a href={address} role="link" tabIndex={0} aria-disabled={address === undefined}>
+      {title}
+    </a>
+  );
   return (
     <p class="actions">
-      {cursor !== undefined && <a href={at()}>First page</a>}
-      {next !== undefined && <a href={at(next)}>Next page</a>}
+      {link('First page', cursor === undefined ? undefined : at())}
+      {link('Next page', next === undefined ? undefined : at(next))}
     </p>
   );
 }

@@ -1,9 +1,13 @@
 import type { Envelope } from '@tradewind/messages/envelope.ts';
-import { useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
+import type { PageProps } from '../extension.d.ts';
+import { href, toQuery } from '../address.ts';
 import { ApiProblem, ask } from '../api.ts';
-import { countOf } from '../format.ts';
+import { countOf, formatCount } from '../format.ts';
 import { Action } from '../parts/action.tsx';
+import { Filter } from '../parts/find.tsx';
 import { Empty, Failure, Panel } from '../parts/layout.tsx';
+import { Pager } from '../parts/table.tsx';
 import { usePlatform } from '../platform.ts';
 import { usePolled } from '../poll.ts';
 import { StuckMessage } from './stuck-message.tsx';
@@ -16,8 +20,12 @@ interface DeadLetter {
   envelope: Envelope;
 }
 
+/** RabbitMQ moves each message to show it, which takes long for thousands. */
+const DEADLINE_MS = 60_000;
+
 /** Commands that failed on every attempt, by queue. */
-export function DeadLettersPage() {
+export function DeadLettersPage({ query }: PageProps) {
+  const { search, queue: paged, cursor } = Object.fromEntries(query);
   const { status } = usePlatform();
   const [told, tell] = useState('');
   const queues = status?.queues.filter(({ dead }) => dead !== 0);
@@ -26,34 +34,64 @@ export function DeadLettersPage() {
       <p class="lead" role="status">
         {told || 'A command that fails on every attempt waits here. Mend the cause, then redrive it.'}
       </p>
-      {queues?.length === 0 && <Empty>There is no dead letter.</Empty>}
+      {queues?.length === 0 ? (
+        <Empty>There is no dead letter.</Empty>
+      ) : (
+        <Filter values={{ search }} at={(values) => href(['dead-letters'], values)} />
+      )}
       {queues?.map(({ queue, dead }) => (
-        <Queue key={queue} queue={queue} dead={dead} tell={tell} />
+        <Queue
+          key={queue}
+          queue={queue}
+          dead={dead}
+          search={search}
+          cursor={queue === paged ? cursor : undefined}
+          tell={tell}
+        />
       ))}
     </>
   );
 }
 
-function Queue({ queue, dead, tell }: { queue: string; dead: number | null; tell(text: string): void }) {
+interface QueueProps {
+  queue: string;
+  dead: number | null;
+  search: string | undefined;
+  cursor: string | undefined;
+  tell(text: string): void;
+}
+
+function Queue({ queue, dead, search, cursor, tell }: QueueProps) {
   const path = `dead-letters/${encodeURIComponent(queue)}`;
-  // RabbitMQ moves messages to show them, so they are read again only when their number changes.
+  const page = path + toQuery({ search, cursor });
   const { value, error, refresh } = usePolled(
-    () => ask<{ letters: DeadLetter[] }>(path).catch(pointTo(`list --queue ${queue}`)),
+    () =>
+      ask<{ letters: DeadLetter[]; nextCursor?: string; cutAt?: number }>(page, 'GET', DEADLINE_MS).catch(
+        pointTo(`list --queue ${queue}`),
+      ),
     60_000,
-    dead,
+    page,
   );
+  // Since reading moves them, they are read seldom, and when their number changes.
+  const counted = useRef(dead);
+  useEffect(() => {
+    if (counted.current !== dead) refresh();
+    counted.current = dead;
+  }, [dead]);
   const redrive = async (id?: string) => {
     const { redriven } = await ask<{ redriven: number }>(
       id === undefined ? `${path}/redrive` : `${path}/${encodeURIComponent(id)}/redrive`,
       'POST',
+      DEADLINE_MS,
     ).catch(pointTo(`redrive ${queue} ${id ?? '--all'}`));
     tell(`${countOf(redriven, 'command')} put back into ${queue}.`);
     refresh();
   };
-  const { letters = [] } = value ?? {};
+  const { letters = [], nextCursor, cutAt } = value ?? {};
   return (
-    <Panel title={queue} aside={<Action run={() => redrive()}>Redrive all</Action>}>
+    <Panel title={queue} aside={!search && <Action run={() => redrive()}>Redrive all</Action>}>
       <Failure error={error} />
+      {value && letters.length === 0 && <Empty>There is none{search && ' with this text'}.</Empty>}
       <ul class="entries">
         {letters.map(({ id, ...letter }) => (
           <StuckMessage key={id} {...letter}>
@@ -61,9 +99,12 @@ function Queue({ queue, dead, tell }: { queue: string; dead: number | null; tell
           </StuckMessage>
         ))}
       </ul>
-      {letters.length > 0 && letters.length < (dead ?? 0) && (
-        <p class="quiet">These are the oldest {letters.length}.</p>
+      {cutAt && (
+        <p class="quiet">
+          Only the oldest {formatCount(cutAt)} were read. <code>tradewind dead-letters list</code> reads more.
+        </p>
       )}
+      <Pager cursor={cursor} next={nextCursor} at={(at) => href(['dead-letters'], { search, queue, cursor: at })} />
     </Panel>
   );
 }

@@ -3,12 +3,18 @@ import { useRef, useState } from 'preact/hooks';
 import type { PageProps } from '../extension.d.ts';
 import { href, toQuery } from '../address.ts';
 import { call } from '../api.ts';
-import { countOf, formatTime } from '../format.ts';
+import { countOf, formatCount, formatTime } from '../format.ts';
 import { Action } from '../parts/action.tsx';
+import { Filter } from '../parts/find.tsx';
 import { Empty, Failure, Panel, Tabs, Unknown } from '../parts/layout.tsx';
+import { Pager } from '../parts/table.tsx';
 import { usePlatform } from '../platform.ts';
 import { usePolled } from '../poll.ts';
 import { StuckMessage } from './stuck-message.tsx';
+
+const PAGE_SIZE = 100;
+/** The route lists no more, and has no cursor. Later records are found by their key. */
+const MAX_LISTED = 1_000;
 
 interface ParkedRecord {
   id: string;
@@ -46,18 +52,28 @@ export function ParkedPage({ rest: [named], query }: PageProps) {
         An event that a consumer cannot handle waits here, with the later ones of its key. All others go on.
       </p>
       <Tabs label="Consumer groups" tabs={tabs} />
-      <Lot key={group} group={group} state={query.get('state') === 'dropped' ? 'dropped' : 'parked'} />
+      <Lot key={group} group={group} query={query} />
     </>
   );
 }
 
-function Lot({ group, state }: { group: string; state: 'parked' | 'dropped' }) {
+/** One page of the records that the address asks for. Its cursor is the number of records before it. */
+function useRecords(group: string, query: URLSearchParams) {
+  const { key, cursor } = Object.fromEntries(query);
+  const state = query.get('state') === 'dropped' ? 'dropped' : 'parked';
+  const end = (Number(cursor) || 0) + PAGE_SIZE;
+  const path = `/parked/${group}${toQuery({ state, key, limit: String(Math.min(end + 1, MAX_LISTED)) })}`;
+  const { value, error, refresh } = usePolled(() => call<{ records: ParkedRecord[] }>('GET', path), 2_000, path);
+  const listed = value?.records.length ?? 0;
+  const records = value?.records.slice(end - PAGE_SIZE, end);
+  const next = listed > end ? String(end) : undefined;
+  return { state, key, cursor, records, next, isCut: listed === MAX_LISTED, error, refresh };
+}
+
+function Lot({ group, query }: { group: string; query: URLSearchParams }) {
   const base = `/parked/${group}`;
-  const { value, error, refresh } = usePolled(
-    () => call<{ records: ParkedRecord[]; complete: boolean }>('GET', base + toQuery({ state })),
-    2_000,
-    state,
-  );
+  const { state, key, cursor, records, next, isCut, error, refresh } = useRecords(group, query);
+  const at = (values: Record<string, string | undefined>) => href(['parked', group], { state, key, ...values });
   const [told, tell] = useState('');
   const redrive = async (key?: string) => {
     const { records } = await call<{ records: number }>('POST', `${base}/redrive`, { body: { key } });
@@ -68,23 +84,29 @@ function Lot({ group, state }: { group: string; state: 'parked' | 'dropped' }) {
     const reason = prompt('A dropped record is never handled, and this cannot be undone. Why do you drop it?');
     if (reason !== null) await call('POST', `${base}/${id}/drop`, { body: { reason } }).then(refresh);
   };
-  const { records = [], complete = true } = value ?? {};
+  const aside = (
+    <>
+      <Filter values={{ key }} at={at} />
+      {state === 'parked' && records?.[0] && <Action run={() => redrive(key)}>Redrive all</Action>}
+    </>
+  );
   const states = ['parked', 'dropped'].map((each) => ({
     title: each,
-    href: href(['parked', group], { state: each }),
+    href: at({ state: each }),
     current: each === state,
   }));
   return (
-    <Panel
-      title={group}
-      aside={state === 'parked' && records.length > 0 && <Action run={() => redrive()}>Redrive all</Action>}
-    >
+    <Panel title={group} aside={aside}>
       <Tabs label="States" tabs={states} />
       <Failure error={error} />
       <p role="status">{told}</p>
-      {value?.records.length === 0 && <Empty>No record is {state}.</Empty>}
+      {records?.length === 0 && (
+        <Empty>
+          No record {key && 'of this key '}is {state}.
+        </Empty>
+      )}
       <ul class="entries">
-        {records.map((record) => (
+        {records?.map((record) => (
           <ParkedMessage
             key={record.id}
             record={record}
@@ -93,7 +115,8 @@ function Lot({ group, state }: { group: string; state: 'parked' | 'dropped' }) {
           />
         ))}
       </ul>
-      {!complete && <p class="quiet">These are the oldest {records.length}.</p>}
+      {isCut && <p class="quiet">Only the oldest {formatCount(MAX_LISTED)} are listed. Find a later one by its key.</p>}
+      <Pager cursor={cursor} next={next} at={(page) => at({ cursor: page })} />
     </Panel>
   );
 }

@@ -34,7 +34,7 @@ export function StuckMessage({ envelope, reason, attempts, at, children }: Props
         <details>
           <summary>The message{stack.length > 0 && ' and the stack'}</summary>
           <Json value={envelope} />
-          {stack.length > 0 && <pre>{reason}</pre>}
+          {stack.length > 0 && <pre tabIndex={0}>{reason}</pre>}
         </details>
       </div>
       <div class="actions">{children}</div>

@@ -1,6 +1,6 @@
 import { useRef, useState } from 'preact/hooks';
 import { href } from '../address.ts';
-import { ApiProblem, isUncertain, messageOf, newTraceId, send } from '../api.ts';
+import { ApiProblem, isUncertain, messageOf, newTraceId, parseJson, send } from '../api.ts';
 import { formatDuration } from '../format.ts';
 import { Badge, Failure, Panel } from '../parts/layout.tsx';
 import { SagaLinks } from '../sagas/links.tsx';
@@ -22,7 +22,9 @@ interface Request {
 }
 
 const JSON_FIELD: Field = { kind: 'json' };
-/** Of an answer, in characters. */
+/** A route may be meant to wait, as that of the log is. */
+const DEADLINE_MS = 60_000;
+/** Of an answer, in characters, until all of it is asked for. */
 const SHOWN = 100_000;
 
 /** A form that calls one route, and what it answered. */
@@ -121,14 +123,9 @@ function useSending({ method }: Operation) {
     const said = JSON.stringify(request);
     const before = open.current.get(said);
     const [key, traceId, started] = [before ?? crypto.randomUUID(), newTraceId(), performance.now()];
-    const result = await send(method, target, { body, key, traceId, token })
-      .then(async (response) => {
-        const answer = {
-          status: response.status,
-          text: await response.text(),
-          tookMs: performance.now() - started,
-          traceId,
-        };
+    const result = await send(method, target, { body, key, traceId, token, deadlineMs: DEADLINE_MS })
+      .then(({ status, text }) => {
+        const answer = { status, text, tookMs: performance.now() - started, traceId };
         return { answer, uncertain: isUncertain(new ApiProblem(answer.status, ''), before !== undefined) };
       })
       .catch((error: unknown) => ({ error: messageOf(error), uncertain: true }));
@@ -158,9 +155,11 @@ function Uncertainty({ idempotent }: { idempotent: boolean }) {
 }
 
 function AnswerPanel({ answer: { status, text, tookMs, traceId } }: { answer: Answer }) {
-  const body = parse(text);
+  const [isWhole, setWhole] = useState(false);
+  const body = parseJson(text);
   const { id } = Object(body) as { id?: unknown };
   const shown = body === undefined ? text : JSON.stringify(body, null, 2);
+  const isCut = shown.length > SHOWN && !isWhole;
   const aside = (
     <>
       <Badge tone={status < 300 ? 'good' : 'bad'}>{status}</Badge> {formatDuration(tookMs)}
@@ -168,19 +167,12 @@ function AnswerPanel({ answer: { status, text, tookMs, traceId } }: { answer: An
   );
   return (
     <Panel title="Answer" aside={aside}>
-      {shown !== '' && <pre tabIndex={0}>{shown.length > SHOWN ? `${shown.slice(0, SHOWN)}…` : shown}</pre>}
+      {shown !== '' && <pre tabIndex={0}>{isCut ? `${shown.slice(0, SHOWN)}…` : shown}</pre>}
       <p class="actions">
+        {isCut && <button onClick={() => setWhole(true)}>Show all of it</button>}
         {status === 202 && typeof id === 'string' && <SagaLinks ids={[id]} />}
         <a href={href(['traces', traceId])}>Its trace</a>
       </p>
     </Panel>
   );
-}
-
-function parse(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }

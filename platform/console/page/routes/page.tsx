@@ -2,7 +2,7 @@ import type { OpenApiDocument } from '@tradewind/chassis/http/openapi/document.t
 import { useEffect, useRef } from 'preact/hooks';
 import type { PageProps } from '../extension.d.ts';
 import { href } from '../address.ts';
-import { call } from '../api.ts';
+import { call, urlOf } from '../api.ts';
 import { Empty, Failure, Panel, ServiceLink, Tabs } from '../parts/layout.tsx';
 import { usePlatform } from '../platform.ts';
 import { usePolled } from '../poll.ts';
@@ -34,7 +34,7 @@ export function RoutesPage({ query }: PageProps) {
       <Tabs label="Kinds of routes" tabs={tabs} />
       <Failure error={error} />
       <div class="columns wider-right">
-        <Panel title="By service" aside={<a href="/docs">API document</a>}>
+        <Panel title="By service" aside={<a href={urlOf('/docs')}>API document</a>}>
           <RouteList routes={listed} chosen={chosen} />
         </Panel>
         <div ref={form} tabIndex={-1}>

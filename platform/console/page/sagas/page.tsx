@@ -4,7 +4,7 @@ import type { PageProps } from '../extension.d.ts';
 import { href, toQuery } from '../address.ts';
 import { call } from '../api.ts';
 import { formatCount, formatTime } from '../format.ts';
-import { Lookup } from '../parts/lookup.tsx';
+import { Lookup } from '../parts/find.tsx';
 import { Empty, Failure, Panel, ServiceLink, Tabs, Unknown } from '../parts/layout.tsx';
 import { Pager, Table } from '../parts/table.tsx';
 import { usePlatform } from '../platform.ts';
@@ -39,9 +39,9 @@ export function SagasPage({ rest: [name, id], query }: PageProps) {
 function SagaKind({ saga, state, cursor }: { saga: SagaOutline; state: string; cursor: string | undefined }) {
   const { name, service } = saga;
   const read = (query: Record<string, string | undefined>) => call<SagaList>('GET', `/sagas/${name}${toQuery(query)}`);
-  const { value: open } = usePolled(() => read({ limit: '0' }), 1_000);
+  const { value: open, error: openError } = usePolled(() => read({ limit: '0' }), 1_000);
   // To count those that have ended, the service reads them: the more there are, the less often it is asked.
-  const { value: { ended } = {} } = usePolled(
+  const { value: { ended } = {}, error: endedError } = usePolled(
     () => read({ limit: '0', countEnded: 'true' }),
     (last) => 2_000 + 20 * ((last.ended?.confirmed ?? 0) + (last.ended?.cancelled ?? 0)),
   );
@@ -56,6 +56,7 @@ function SagaKind({ saga, state, cursor }: { saga: SagaOutline; state: string; c
   return (
     <>
       <Panel title={name} aside={<ServiceLink name={service} />}>
+        <Failure error={openError ?? endedError} />
         <Flow
           saga={saga}
           markOf={markOf}

@@ -5,14 +5,14 @@ import { href } from '../address.ts';
 import { ask } from '../api.ts';
 import { formatDuration, formatTime } from '../format.ts';
 import { Badge, Failure, IdLink, Panel, Tabs } from '../parts/layout.tsx';
-import { Lookup } from '../parts/lookup.tsx';
-import { Table } from '../parts/table.tsx';
+import { Filter, Lookup } from '../parts/find.tsx';
+import { Pager, Table } from '../parts/table.tsx';
 import { hueOf, usePlatform } from '../platform.ts';
 import { usePolled } from '../poll.ts';
 import { SagaLinks } from '../sagas/links.tsx';
 import { TracePanel, useTrace } from './trace.tsx';
 
-const SHOWN = 30;
+const PAGE_SIZE = 30;
 const FILTERS: { show: string; title: string; has(trace: TraceSummary): boolean }[] = [
   { show: '', title: 'with messages', has: ({ correlationIds }) => correlationIds.length > 0 },
   { show: 'failed', title: 'failed', has: ({ failed }) => failed },
@@ -20,7 +20,7 @@ const FILTERS: { show: string; title: string; has(trace: TraceSummary): boolean 
 ];
 
 export function TracesPage({ rest: [id], query }: PageProps) {
-  return id === undefined ? <RecentTraces show={query.get('show') ?? ''} /> : <OneTrace id={id} />;
+  return id === undefined ? <RecentTraces query={query} /> : <OneTrace id={id} />;
 }
 
 function OneTrace({ id }: { id: string }) {
@@ -40,19 +40,37 @@ function OneTrace({ id }: { id: string }) {
   );
 }
 
-function RecentTraces({ show }: { show: string }) {
+/** Sorts as the start of the trace does. Unlike a number in the list, it stays the same when new traces come. */
+function cursorOf({ startedAt, traceId }: TraceSummary): string {
+  return `${startedAt.toFixed(3)}-${traceId}`;
+}
+
+function mentions({ name, services, correlationIds, traceId }: TraceSummary, text: string): boolean {
+  return [name, traceId, ...services, ...correlationIds].join(' ').toLowerCase().includes(text.trim().toLowerCase());
+}
+
+function RecentTraces({ query }: { query: URLSearchParams }) {
+  const { show = '', search = '', cursor } = Object.fromEntries(query);
   const { system } = usePlatform();
   const { value, error } = usePolled(() => ask<{ traces: TraceSummary[] }>('traces'), 2_000);
   const traces = value?.traces
     .filter((trace) => FILTERS.find((filter) => filter.show === show)?.has(trace))
-    .sort((one, other) => other.startedAt - one.startedAt);
+    .filter((trace) => mentions(trace, search) && (cursor === undefined || cursorOf(trace) <= cursor))
+    .sort((one, other) => (cursorOf(one) < cursorOf(other) ? 1 : -1));
+  const next = traces?.[PAGE_SIZE];
+  const aside = (
+    <>
+      <Filter values={{ search }} at={(values) => href(['traces'], { show, ...values })} />
+      <Lookup label="id of a saga or trace" at={(id) => href(['traces', id])} />
+    </>
+  );
   return (
-    <Panel title="Recent traces" aside={<Lookup label="id of a saga or trace" at={(id) => href(['traces', id])} />}>
+    <Panel title="Recent traces" aside={aside}>
       <Tabs
         label="Kinds of traces"
         tabs={FILTERS.map((each) => ({
           title: each.title,
-          href: href(['traces'], { show: each.show }),
+          href: href(['traces'], { show: each.show, search }),
           current: each.show === show,
         }))}
       />
@@ -61,7 +79,7 @@ function RecentTraces({ show }: { show: string }) {
         label="Recent traces"
         columns={['time', 'first span', 'id', 'services', { number: 'took' }]}
         rows={traces
-          ?.slice(0, SHOWN)
+          ?.slice(0, PAGE_SIZE)
           .map(({ traceId, name, startedAt, endedAt, services, correlationIds, failed }) => ({
             key: traceId,
             cells: [
@@ -84,6 +102,11 @@ function RecentTraces({ show }: { show: string }) {
             processes of their own, tracing must be switched on first: see docs/tracing.md.
           </>
         }
+      />
+      <Pager
+        cursor={cursor}
+        next={next && cursorOf(next)}
+        at={(at) => href(['traces'], { show, search, cursor: at })}
       />
     </Panel>
   );

@@ -3,6 +3,7 @@ import type { PageProps } from '../extension.d.ts';
 import { href, toQuery } from '../address.ts';
 import { call } from '../api.ts';
 import { countOf } from '../format.ts';
+import { Filter } from '../parts/find.tsx';
 import { Badge, Empty, Facts, Failure, Panel, ServiceLink, Tabs, Unknown } from '../parts/layout.tsx';
 import { Pager, Table } from '../parts/table.tsx';
 import { usePlatform } from '../platform.ts';
@@ -65,28 +66,7 @@ function Rows({ view, query }: { view: ViewOutline; query: URLSearchParams }) {
   const path = `/views/${idOf(view)}/rows${toQuery({ ...filters, cursor, limit: PAGE_SIZE })}`;
   const load = () => call<{ items: Record<string, unknown>[]; nextCursor?: string }>('GET', path);
   const { value, error } = usePolled(load, 2_000, path);
-  const filter = (event: SubmitEvent) => {
-    event.preventDefault();
-    const form = new FormData(event.currentTarget as HTMLFormElement);
-    location.hash = href(
-      ['views', idOf(view)],
-      Object.fromEntries(by.map((field, at) => [field, String(form.get(`f${at}`))])),
-    );
-  };
-  const form = (
-    <form class="inline" onSubmit={filter}>
-      {by.map((field, at) => (
-        <input
-          key={`${field} ${filters[field]}`}
-          name={`f${at}`}
-          aria-label={field}
-          placeholder={field}
-          defaultValue={filters[field]}
-        />
-      ))}
-      <button>Filter</button>
-    </form>
-  );
+  const form = <Filter values={filters} at={(values) => href(['views', idOf(view)], values)} />;
   return (
     <Panel title="Rows" aside={by.length > 0 && form}>
       <Failure error={error} />

@@ -1,0 +1,39 @@
+import { useEffect, useRef } from 'preact/hooks';
+import type { FilterProps, LookupProps } from '../extension.d.ts';
+
+/** A field that leads to the page of an id. */
+export function Lookup({ label, at }: LookupProps) {
+  const go = (event: SubmitEvent) => {
+    event.preventDefault();
+    const id = String(new FormData(event.currentTarget as HTMLFormElement).get('wanted')).trim();
+    if (id !== '') location.hash = at(id);
+  };
+  return (
+    <form class="inline" onSubmit={go}>
+      <input name="wanted" type="search" aria-label={label} placeholder={label} required />
+      <button>Find</button>
+    </form>
+  );
+}
+
+/** Fields whose values are part of the address. They stay the same elements when it changes, and so keep the focus. */
+export function Filter({ values, at }: FilterProps) {
+  const form = useRef<HTMLFormElement>(null);
+  const inputs = () => [...(form.current?.querySelectorAll('input') ?? [])];
+  const names = Object.keys(values);
+  useEffect(() => {
+    for (const [place, input] of inputs().entries()) input.value = Object.values(values)[place] ?? '';
+  }, [JSON.stringify(values)]);
+  const go = (event: SubmitEvent) => {
+    event.preventDefault();
+    location.hash = at(Object.fromEntries(names.map((name, place) => [name, inputs()[place]?.value ?? ''])));
+  };
+  return (
+    <form ref={form} class="inline" onSubmit={go}>
+      {names.map((name) => (
+        <input key={name} aria-label={name} placeholder={name} />
+      ))}
+      <button>Filter</button>
+    </form>
+  );
+}
