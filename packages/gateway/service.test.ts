@@ -109,7 +109,7 @@ beforeEach(() => {
 /** A gateway before those services, for as long as `use` takes. */
 async function standing<T>(
   use: (url: string, port: number) => Promise<T>,
-  settings: Partial<GatewaySettings> = {},
+  { hasConsole, ...settings }: Partial<GatewaySettings> & { hasConsole?: true } = {},
   manifest: Partial<GatewayManifest> = {},
 ): Promise<T> {
   const service = gateway(
@@ -125,7 +125,7 @@ async function standing<T>(
     rewrite: prefix.strip,
     mounts(app) {
       mountDocs(app, prefix);
-      mountConsoleRedirect(app, prefix);
+      if (hasConsole) mountConsoleRedirect(app, prefix);
     },
   });
   try {
@@ -499,7 +499,7 @@ test.each<[string, Partial<GatewaySettings>, Record<string, string>, string, str
     expect((await get(`${url}/openapi.json`, init)).json['servers']).toEqual(prefix ? [{ url: prefix }] : undefined);
     expect((await get(`${url}/docs/`, init)).text).toContain(`src="${prefix}/docs/start.js"`);
     expect((await get(`${url}/docs/start.js`, init)).text).toContain(`'${prefix}/openapi.json'`);
-  }, settings);
+  }, { ...settings, hasConsole: true });
 });
 
 test('a forwarded prefix that is no plain path is ignored', async () => {
@@ -517,7 +517,7 @@ test('a forwarded prefix that is no plain path is ignored', async () => {
       const { headers } = await get(url, { headers: { 'x-forwarded-prefix': odd }, redirect: 'manual' });
       expect([odd, headers.get('location')]).toEqual([odd, '/console']);
     }
-  }, TRUSTING);
+  }, { ...TRUSTING, hasConsole: true });
 });
 
 test('ready says which services answer', async () => {

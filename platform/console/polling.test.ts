@@ -1,13 +1,16 @@
-import { expect, test } from '@jest/globals';
+import { afterEach, expect, test } from '@jest/globals';
 import { VirtualClock } from '../../test/virtual-clock.ts';
 import { startPolling, type PollState } from './page/polling.ts';
+
+let polling: ReturnType<typeof startPolling>;
+afterEach(() => polling.stop());
 
 /** Polls each second. A round gets the next of `answers`, and `last` when they have run out. */
 function poll(...answers: (() => Promise<string>)[]) {
   const clock = new VirtualClock();
   const shown: PollState<string>[] = [];
   const load = () => answers.shift()?.() ?? Promise.resolve('last');
-  const polling = startPolling(
+  polling = startPolling(
     () => ({ load, everyMs: 1_000 }),
     (state) => shown.push(state),
     { now: () => clock.now(), after: (ms, task) => clock.after(ms, task), whenVisible: (task) => task() },

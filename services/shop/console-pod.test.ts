@@ -97,7 +97,7 @@ test('what the page asks of the API goes on to the gateway as it is, and its ans
       });
   }).listen(0, '127.0.0.1');
   await once(gateway, 'listening');
-  const url = await urlOf(play({ GATEWAY_URL: `http://127.0.0.1:${(gateway.address() as AddressInfo).port}` }));
+  const url = await urlOf(play({ GATEWAY_URL: `http://127.0.0.1:${(gateway.address() as AddressInfo).port}/shop/` }));
   const answer = await fetch(`${url}/orders?limit=2`, {
     method: 'POST',
     body: 'an order',
@@ -106,7 +106,7 @@ test('what the page asks of the API goes on to the gateway as it is, and its ans
   expect([answer.status, answer.headers.get('x-seen'), await answer.text()]).toEqual([
     202,
     'yes',
-    'POST /orders?limit=2 Bearer t an order',
+    'POST /shop/orders?limit=2 Bearer t an order',
   ]);
   for (const mine of ['/console/unknown', '/CONSOLE/unknown', '/.well-known/jwks.json', '/health/ready'])
     expect((await fetch(`${url}${mine}`)).headers.get('x-seen')).toBeNull();

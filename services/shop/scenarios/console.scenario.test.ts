@@ -1,3 +1,5 @@
+import { createPrivateKey } from 'node:crypto';
+import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
@@ -12,6 +14,7 @@ import { launchBrowser } from '../../../test/browser.ts';
 import { startProxy, type TestProxy } from '../../../test/console/proxy.ts';
 import { DESKTOP, expectPagesToFit, PHONE, tabTo, visitConsole } from '../../../test/console/visit.ts';
 import { describeWith } from '../../../test/describe-with.ts';
+import { runTradewind } from '../../../test/run-tradewind.ts';
 import { RunningPlatform } from '../../../test/running-platform.ts';
 
 const IMAGES = path.resolve(import.meta.dirname, '../../../docs/images');
@@ -55,6 +58,7 @@ function withBrowser(): void {
   );
   test('after a lost answer the page says how old it is, and becomes live again', recovers, 60_000);
   test('older orders are paged to, filtered and looked up, and the focus stays', pagesOrders, 60_000);
+  test('the command line works at an address with a path', callsUnderPrefix, 60_000);
   test('a link to a trace, as dashboards have it, shows the request and leads to its order', followsLink, 60_000);
   test('prices have the decimals of their currency', showsPrices, 60_000);
   test('the read model is rebuilt, compared, and gone back to, by keyboard', rebuilds, 60_000);
@@ -232,10 +236,26 @@ function recovers(): Promise<void> {
     faults.set('GET /console/api/status', ['lost']);
     await page.getByText(/did not answer within 12 s\. What you see is from/).waitFor();
     await pulse('live');
-    faults.set('GET /notifications', Array.from({ length: 100 }, () => 'failed'));
+    faults.set(
+      'GET /notifications',
+      Array.from({ length: 100 }, () => 'failed'),
+    );
     await pulse('partly out of date');
     faults.clear();
     await pulse('live');
+  });
+}
+
+function callsUnderPrefix(): Promise<void> {
+  const { folder } = running.platform;
+  const key = createPrivateKey({ key: JSON.parse(readFileSync(`${folder}/issuer-key.json`, 'utf8')), format: 'jwk' });
+  writeFileSync(`${folder}/key.pem`, key.export({ type: 'pkcs8', format: 'pem' }));
+  return behindProxy(async (_, { url }) => {
+    const env = { TOPOLOGY: 'environment', GATEWAY_URL: `${url}/`, IDENTITY_KEY_FILE: `${folder}/key.pem` };
+    expect(await runTradewind(folder, ['call', 'GET', '/customers/c-0001'], { env })).toMatchObject({
+      code: 0,
+      out: expect.stringContaining('creditLimit'),
+    });
   });
 }
 
