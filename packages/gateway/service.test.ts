@@ -487,37 +487,43 @@ test.each<[string, Partial<GatewaySettings>, Record<string, string>, string, str
   ['a prefix that a route begins with', { pathPrefix: '/orders' }, {}, '', '/orders'],
   ['a prefix that is a part of a segment', { pathPrefix: '/order' }, {}, '', '/order'],
 ])('with %s, links, redirects and documents lead where the client is', async (_, settings, said, sent, prefix) => {
-  await standing(async (origin) => {
-    const [url, init] = [origin + sent, { headers: said, redirect: 'manual' } as const];
-    const { headers } = await get(`${url}/orders/7`, { headers: { ...said, ...customer, prefer: 'links' } });
-    expect(Object.keys(LINKS).map((name) => headers.get(name))).toEqual([
-      prefix + LINKS.location,
-      LINKS['content-location'],
-      `<${prefix}${LINKS.link.slice(1)}`,
-    ]);
-    expect((await get(url, init)).headers.get('location')).toBe(`${prefix}/console`);
-    expect((await get(`${url}/openapi.json`, init)).json['servers']).toEqual(prefix ? [{ url: prefix }] : undefined);
-    expect((await get(`${url}/docs/`, init)).text).toContain(`src="${prefix}/docs/start.js"`);
-    expect((await get(`${url}/docs/start.js`, init)).text).toContain(`'${prefix}/openapi.json'`);
-  }, { ...settings, hasConsole: true });
+  await standing(
+    async (origin) => {
+      const [url, init] = [origin + sent, { headers: said, redirect: 'manual' } as const];
+      const { headers } = await get(`${url}/orders/7`, { headers: { ...said, ...customer, prefer: 'links' } });
+      expect(Object.keys(LINKS).map((name) => headers.get(name))).toEqual([
+        prefix + LINKS.location,
+        LINKS['content-location'],
+        `<${prefix}${LINKS.link.slice(1)}`,
+      ]);
+      expect((await get(url, init)).headers.get('location')).toBe(`${prefix}/console`);
+      expect((await get(`${url}/openapi.json`, init)).json['servers']).toEqual(prefix ? [{ url: prefix }] : undefined);
+      expect((await get(`${url}/docs/`, init)).text).toContain(`src="${prefix}/docs/start.js"`);
+      expect((await get(`${url}/docs/start.js`, init)).text).toContain(`'${prefix}/openapi.json'`);
+    },
+    { ...settings, hasConsole: true },
+  );
 });
 
 test('a forwarded prefix that is no plain path is ignored', async () => {
-  await standing(async (url) => {
-    for (const odd of [
-      '//elsewhere.test',
-      '/\\elsewhere.test',
-      'shop',
-      '/a/../b',
-      '/%2E%2e',
-      '/"><b>',
-      '/a?b',
-      '/a, b',
-    ]) {
-      const { headers } = await get(url, { headers: { 'x-forwarded-prefix': odd }, redirect: 'manual' });
-      expect([odd, headers.get('location')]).toEqual([odd, '/console']);
-    }
-  }, { ...TRUSTING, hasConsole: true });
+  await standing(
+    async (url) => {
+      for (const odd of [
+        '//elsewhere.test',
+        '/\\elsewhere.test',
+        'shop',
+        '/a/../b',
+        '/%2E%2e',
+        '/"><b>',
+        '/a?b',
+        '/a, b',
+      ]) {
+        const { headers } = await get(url, { headers: { 'x-forwarded-prefix': odd }, redirect: 'manual' });
+        expect([odd, headers.get('location')]).toEqual([odd, '/console']);
+      }
+    },
+    { ...TRUSTING, hasConsole: true },
+  );
 });
 
 test('ready says which services answer', async () => {
