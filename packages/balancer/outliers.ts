@@ -11,7 +11,7 @@ export interface Tally {
  */
 export interface Suspicion {
   ownErrors: number;
-  /** The tally of each replica, by origin, just before the first of these errors. Only later answers are compared. */
+  /** The tally of each replica, by origin, at the first of these errors. Only later answers are compared. */
   since: ReadonlyMap<string, Tally>;
 }
 
@@ -29,24 +29,26 @@ const SIGNIFICANT = 36;
 
 export const noAnswers: Tally = { answers: 0, errors: 0 };
 
-/** Adds an own error to the evidence against `suspect`, whose tally already counts that error. */
+/** Adds an own error to the evidence against `suspect`. */
 export function addOwnError(suspicion: Suspicion | undefined, suspect: Counted, all: readonly Counted[]): Suspicion {
-  if (suspicion && tallySince(suspicion, suspect).answers <= WINDOW)
+  if (suspicion && evidence(suspicion, suspect).answers < WINDOW)
     return { ...suspicion, ownErrors: suspicion.ownErrors + 1 };
-  const { answers, errors } = suspect.tally;
-  const since = new Map(all.map(({ origin, tally }) => [origin, tally]));
-  return { ownErrors: 1, since: since.set(suspect.origin, { answers: answers - 1, errors: errors - 1 }) };
+  return { ownErrors: 1, since: new Map(all.map(({ origin, tally }) => [origin, tally])) };
 }
 
 /** Whether the suspect's own errors are far more frequent than all errors of some peer, beyond what chance explains. */
 export function isOutlier(suspicion: Suspicion, suspect: Counted, peers: readonly Counted[]): boolean {
-  const { ownErrors } = suspicion;
-  // Errors that were answered before the evidence began can be proven after it.
-  const own = { answers: Math.max(ownErrors, tallySince(suspicion, suspect).answers), errors: ownErrors };
+  const own = evidence(suspicion, suspect);
   return peers.some((peer) => {
     const other = tallySince(suspicion, peer);
     return other.answers > 0 && errorRate(own) >= FAR_MORE * errorRate(other) && gStatistic(own, other) > SIGNIFICANT;
   });
+}
+
+/** The suspect's successes and own errors. Its other errors are left out: their requests may still be under way elsewhere. */
+function evidence(suspicion: Suspicion, suspect: Counted): Tally {
+  const { answers, errors } = tallySince(suspicion, suspect);
+  return { answers: answers - errors + suspicion.ownErrors, errors: suspicion.ownErrors };
 }
 
 function tallySince({ since }: Suspicion, { origin, tally }: Counted): Tally {

@@ -89,12 +89,15 @@ export function healthyGetsIt(endpoints: SeenEndpoints, budget: { left(): number
   };
 }
 
+/** The network cannot see what the budget paid for hedges that had no replica to go to, so only a nearly full one is certain. */
+const AMPLE_BUDGET = 150;
+
 /** A call that one replica answers with 500 goes to another one, if it may be repeated. */
 export function errorsGoElsewhere(endpoints: SeenEndpoints, budget: { left(): number }): CallRule {
   return {
     invariant: 'errors-go-elsewhere',
     returned({ repeatable, attempts, deadline }, end, now) {
-      if (end !== 'error' || !repeatable || attempts.length > 1 || budget.left() < 1 || now >= deadline)
+      if (end !== 'error' || !repeatable || attempts.length > 1 || budget.left() < AMPLE_BUDGET || now >= deadline)
         return undefined;
       const [well] = endpoints.well(now);
       return well && `ended with the error of ${attempts[0]?.origin}, though ${well} is well`;
