@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import type { OrderBatch } from './assemble-orders.ts';
+import { splitOrder, type OrderBatch } from './assemble-orders.ts';
 import { openHistoryFile } from './history-file.ts';
 import { readHistory, type ReadingOptions } from './read-history.ts';
 
@@ -23,7 +23,7 @@ async function read(
   const file = path.join(folder, 'history.csv');
   writeFileSync(file, content);
   const all: OrderBatch[] = [];
-  const history = await openHistoryFile(file, { optional: usesTime ? [] : ['placedAt', 'customerId'] });
+  const history = await openHistoryFile(file, { optional: usesTime ? [] : ['placedAt'] });
   const options = { forms: {}, usesTime, choices, stop: new AbortController().signal };
   for await (const batch of await readHistory(history, options)) all.push(batch);
   await history.close();
@@ -246,12 +246,14 @@ test('a status that says nothing is told', async () => {
   );
   expect([orders(all), said(all)]).toEqual([
     ['o-1:p-1x1', 'o-3:p-1x1'],
-    ['3: status "mauve" does not say whether the order went through; --column status= reads none'],
+    [
+      '3: status "mauve" does not say whether the order went through; say --status mauve=sold or --status mauve=cancelled',
+    ],
   ]);
 });
 
 test('a file that names a column twice is told, unless it is one that nobody reads', async () => {
-  await expect(read(`${HEADING},quantity\n${row('o-1')},3\n`)).rejects.toThrow('line 1 names quantity twice');
+  await expect(read(`${HEADING},quantity\n${row('o-1')},3\n`)).rejects.toThrow('line 1 names "quantity" twice');
   expect(orders(await read(`${HEADING},note,note\n${row('o-1')},a,b\n`))).toEqual(['o-1:p-1x1']);
 });
 
@@ -263,10 +265,11 @@ test('an order of two customers is told', async () => {
 test('an order of more products than one may have is placed in parts, or left out', async () => {
   const lines = Array.from({ length: 31 }, (_, n) => row('o-1', `p-${n}`)).join('\n');
   const all = await read(`${HEADING}\n${lines}\n`);
-  expect(all.map(({ rows, order }) => [rows, order?.orderId, order?.lines.length, order?.total.amount])).toEqual([
-    [29, 'o-1', 15, 1_500],
-    [1, 'o-1.2', 15, 1_500],
-    [1, 'o-1.3', 1, 100],
+  const parts = all.flatMap(({ order }) => (order ? splitOrder(order) : []));
+  expect(parts.map(({ orderId, lines, total }) => [orderId, lines.length, total.amount])).toEqual([
+    ['o-1', 15, 1_500],
+    ['o-1.2', 15, 1_500],
+    ['o-1.3', 1, 100],
   ]);
   expect(await read(`${HEADING}\n${lines}\n`, { manyProducts: 'skip' })).toMatchObject([
     { order: undefined, leftOut: 31 },

@@ -1,7 +1,9 @@
 import { formatNumber } from '@tradewind/cli/index.ts';
+import { quantity as units } from '@tradewind/contracts/ids.ts';
 import { formatMoney } from '@tradewind/messages/format-money.ts';
-import type { Money } from '@tradewind/messages/money.ts';
+import { MAX_AMOUNT, type Money } from '@tradewind/messages/money.ts';
 import { MAX_LINES } from '@tradewind/orders/domain/order.ts';
+import { formatGroupedMoney } from '../amount.ts';
 import { platformId } from '../platform-id.ts';
 import { problem, type Problem } from './problem.ts';
 import { RowDoubts } from './row-doubts.ts';
@@ -16,7 +18,7 @@ export interface Named {
 
 export interface PastOrderLine {
   product: Named;
-  /** The product that this is at another price, where an order has it at several: the platform knows one line a product. */
+  /** The product that this is in another size, or at another price where an order has it at several: the platform knows one line a product. */
   variantOf?: string;
   quantity: number;
   unitPrice: Money;
@@ -38,8 +40,6 @@ export interface PastOrder {
   isGuest: boolean;
   /** Whether neither the file nor the user says for certain which currency it is in. */
   isCurrencyAssumed: boolean;
-  /** Of an order with more products than the platform takes, from 1. */
-  part?: number;
 }
 
 /** What the platform charges for these lines, in minor units. */
@@ -73,6 +73,13 @@ export type JudgedRow = Row | Problem | { told: Problem | undefined };
 /** What becomes of an order with more products than the platform takes. */
 export type ManyProducts = 'split' | 'skip';
 
+/** What the platform takes in one order. */
+export interface OrderLimits {
+  manyProducts?: ManyProducts | undefined;
+  /** The largest total in minor units, where the platform is taken not to accept all amounts. */
+  largestTotal?: number | undefined;
+}
+
 /** An order with more is none. */
 const MOST_PRODUCTS = 10_000;
 /** Rows of one order that are reported one by one. */
@@ -85,17 +92,17 @@ const MAX_ROW_ERRORS = 1_000;
 export async function* assembleOrders(
   rows: AsyncIterable<OrderRow>,
   judge: (row: OrderRow) => JudgedRow,
-  manyProducts: ManyProducts = 'split',
+  limits: OrderLimits = {},
 ): AsyncGenerator<OrderBatch> {
   let gathering: OrderAssembler | undefined;
   for await (const row of rows) {
     if (gathering?.order !== row.order) {
-      if (gathering) yield* gathering.batches(manyProducts);
+      if (gathering) yield* gathering.batches(limits);
       gathering = new OrderAssembler(row);
     }
     gathering.add(row, judge(row));
   }
-  if (gathering) yield* gathering.batches(manyProducts);
+  if (gathering) yield* gathering.batches(limits);
 }
 
 class OrderAssembler {
@@ -116,6 +123,7 @@ class OrderAssembler {
     const { line, bytes, stray } = row;
     if (stray !== undefined)
       this.#fail(line, problem('order <> may begin with line <>, which is in error', this.order, stray));
+    if (this.#batch.rows === this.#batch.leftOut) this.#batch.line = line;
     this.#batch.rows += 1;
     this.#batch.bytes = bytes;
     if ('told' in judged) return this.#omit(line, judged.told);
@@ -123,21 +131,24 @@ class OrderAssembler {
     if (wrong !== undefined) this.#fail(line, row.fields.orderId === '' ? this.#withOrderAbove(wrong) : wrong);
   }
 
-  /** The order, in parts where it has more products than the platform takes, and what was undone apart. */
-  batches(manyProducts: ManyProducts): OrderBatch[] {
-    const { rows } = this.#batch;
-    if (!this.#isWhole) return [{ ...this.#batch, skipped: rows, leftOut: 0 }];
+  /** The order, and what was undone apart. */
+  batches({ manyProducts, largestTotal = MAX_AMOUNT }: OrderLimits): OrderBatch[] {
+    const { rows, line, skipped, leftOut } = this.#batch;
     const [sold, undone] = [this.#orders.get(false), this.#orders.get(true)];
     const orders = [sold, sold && undone ? rename(undone, `${undone.name}.cancelled`) : undone].filter(
       (order) => order !== undefined,
     );
+    const broken = { ...this.#batch, skipped: rows - leftOut };
+    if (!this.#isWhole) return [broken];
     if (manyProducts === 'skip' && orders.some(({ lines }) => lines.length > MAX_LINES))
-      return [{ ...this.#batch, leftOut: rows - this.#batch.skipped }];
-    const [order, ...more] = orders.flatMap(splitOrder);
+      return [{ ...this.#batch, leftOut: rows - skipped }];
+    const [beyond] = orders.flatMap(splitOrder).flatMap((part) => checkLimits(part, largestTotal) ?? []);
+    if (beyond) return [{ ...broken, failures: [...broken.failures, { line, ...beyond }] }];
+    const [order, ...more] = orders;
     const rest = { failures: [], rows: 1, skipped: 0, leftOut: 0 };
     return [
       { ...this.#batch, order, rows: rows - more.length },
-      ...more.map((part) => ({ ...this.#batch, ...rest, order: part })),
+      ...more.map((each) => ({ ...this.#batch, ...rest, order: each })),
     ];
   }
 
@@ -214,14 +225,25 @@ function rename(order: PastOrder, name: string): PastOrder {
   return { ...order, name, orderId: platformId(name) };
 }
 
-/** The first part keeps the id of the order. */
-function splitOrder(order: PastOrder): PastOrder[] {
+/** Why the platform would refuse a part of an order. */
+function checkLimits({ name, lines, total: { currency } }: PastOrder, largest: number): Problem | undefined {
+  const many = lines.find(({ quantity }) => !units.safeParse(quantity).success);
+  if (many)
+    return problem('order <> has more than 10,000 pieces of <>; make several orders of it', name, many.product.name);
+  if (amountOf(lines) <= largest) return undefined;
+  const cure =
+    largest < MAX_AMOUNT ? 'set LARGE_AMOUNTS=true for the platform, and for the dry run' : 'make several orders of it';
+  return problem(`order <> costs more than ${formatGroupedMoney({ amount: largest, currency })}; ${cure}`, name);
+}
+
+/** The orders that the platform gets for one of the file. The first part keeps the id. */
+export function splitOrder(order: PastOrder): PastOrder[] {
   if (order.lines.length <= MAX_LINES) return [order];
   return Array.from({ length: Math.ceil(order.lines.length / MAX_LINES) }, (_, part) => {
     const lines = order.lines.slice(part * MAX_LINES, (part + 1) * MAX_LINES);
     const amount = amountOf(lines);
     const name = part === 0 ? order.name : `${order.name}.${part + 1}`;
-    return { ...rename(order, name), lines, total: { ...order.total, amount }, part: part + 1 };
+    return { ...rename(order, name), lines, total: { ...order.total, amount } };
   });
 }
 
@@ -231,8 +253,11 @@ class OrderLines {
   readonly #byPrice = new Map<string, PastOrderLine>();
   readonly #products = new Set<string>();
 
-  add({ productId, productName, quantity, unitPrice }: Row): void {
-    const id = platformId(productId);
+  add(row: Row): void {
+    const { quantity, unitPrice } = row;
+    const variant = row.variant && ` (${row.variant})`;
+    const [productId, productName] = [row.productId + variant, row.productName + variant];
+    const [id, variantOf] = [platformId(productId), platformId(row.productId)];
     const key = `${id} ${unitPrice.amount}`;
     const same = this.#byPrice.get(key);
     if (same) {
@@ -243,9 +268,9 @@ class OrderLines {
     const line = this.#products.has(id)
       ? {
           product: { id: platformId(`${productId}.at-${price.slice(4)}`), name: `${productName} at ${price}` },
-          variantOf: id,
+          variantOf,
         }
-      : { product: { id, name: productName } };
+      : { product: { id, name: productName }, ...(variant && { variantOf }) };
     this.#products.add(id);
     const added = { ...line, quantity, unitPrice };
     this.#byPrice.set(key, added);

@@ -108,11 +108,11 @@ test('what the first row of an order says is not taken for the next order', asyn
 
 test('a file that names no columns is told by the line that was taken for their names', async () => {
   await expect(read('Orders\nfoo,bar,orderId\n1,2,3\n')).rejects.toThrow(
-    /history.csv: line 2 names no column placedAt, customerId, productId, quantity, unitPrice/,
+    /history.csv: line 2 names no column placedAt, productId, quantity, unitPrice/,
   );
   await expect(read('')).rejects.toThrow(/is empty/);
   await expect(read(Buffer.from('PK\u0003\u0004\0\0'))).rejects.toThrow(
-    /this is a spreadsheet or an archive; save it as CSV/,
+    /this is an archive, but no whole .xlsx workbook; unpack it, or save it as CSV/,
   );
 });
 

@@ -3,29 +3,38 @@ import {
   countColumns,
   findColumns,
   NEEDED,
+  placesOf,
   recognizeShop,
   type ColumnChoice,
   type Columns,
   type OwnColumns,
 } from './columns/columns.ts';
-import type { Column, RawRow } from './columns/fields.ts';
+import type { Column, Fields, RawRow } from './columns/fields.ts';
 import { isExplanation, nameFields } from './columns/name-fields.ts';
-import { ANY_SHOP, shops, type Shop, type ShopName } from './columns/shops.ts';
+import { shops, type Shop, type ShopName } from './columns/shops.ts';
 import type { Encoding } from './file/encoding.ts';
 import { openTable, type Table } from './file/table.ts';
-import { identifyRows, type OrderRow } from './rows/identify-rows.ts';
+import { createRowFilter, type RowChoice } from './rows/choose-rows.ts';
+import { identifyRows, idsFromColumn, idsFromContent, type OrderRow } from './rows/identify-rows.ts';
 import { OrderTable } from './rows/order-table.ts';
 
-/** How the columns of a file are found. */
-export interface HistoryFileOptions {
+/** How the columns and rows of a file are found. */
+export interface HistoryFileOptions extends RowChoice {
   /** Default: the one that its columns tell. */
   from?: ShopName;
   column?: OwnColumns;
+  /** Values for columns that the file lacks or leaves blank. */
+  set?: Partial<Fields>;
+  /** Each row is an order of its own, whatever ids the file has. */
+  rowIsOrder?: true;
   /** What its text is written in. Default: as it looks. */
   encoding?: Encoding;
+  /** Of a workbook that has several. */
+  sheet?: string;
   /** A file that says what is true of a whole order, where the other has its lines only. */
   orders?: string;
-  /** Columns that it may lack, besides what its shop never has. */
+  ordersSheet?: string;
+  /** Columns that it may lack. */
   optional?: Column[];
 }
 
@@ -37,6 +46,11 @@ export interface HistoryFile {
   shop: Shop;
   /** What it calls the columns that are read. */
   names: Partial<Record<Column, string[]>>;
+  /** The columns that the user has named, or has said are not to be read. */
+  own: OwnColumns;
+  /** The columns that nothing is taken from, each with its place among the cells of a row. */
+  unread: { name: string; place: number }[];
+  constants: Partial<Fields>;
   /** Its rows, read as they are asked for; from the first, each time. */
   rows(): AsyncIterable<OrderRow>;
   close(): Promise<void>;
@@ -47,51 +61,72 @@ export interface HistoryFile {
  * @throws UserError where it cannot be read, lacks a column or has one twice.
  */
 export async function openHistoryFile(file: string, options: HistoryFileOptions = {}): Promise<HistoryFile> {
-  const { column: own = {}, encoding } = options;
-  const table = await openTable(file, (names) => countColumns(names, own), encoding);
+  const { column: own = {}, encoding, sheet } = options;
+  const table = await openTable(file, (names) => countColumns(names, own), { encoding, sheet, sheetFlag: '--sheet' });
+  let orders: Orders | undefined;
+  const close = () => {
+    orders?.table.close();
+    return table.close();
+  };
   try {
     const from = options.from ?? recognizeShop(table.names);
     const shop: Shop = shops[from];
-    const choice = { shop, own, encoding };
-    const orders = options.orders === undefined ? undefined : await readOrders(options.orders, choice, table.names);
-    const needed = neededColumns(shop, options.optional).filter((column) => !orders?.columns.of[column].length);
-    const columns = locateColumns(table, { ...choice, needed, joined: orders?.names ?? [] });
-    const read = () => (orders ? orders.table.join(readRows(table, columns)) : readRows(table, columns));
-    return {
-      bytes: table.bytes,
-      from,
-      shop,
-      names: { ...orders?.columns.names, ...columns.names },
-      rows: () => identifyRows(read(), columns.of.placedAt.length + columns.of.customerId.length > 0),
-      close: () => {
-        orders?.table.close();
-        return table.close();
-      },
-    };
+    const constants = { ...shop.constants, ...options.set };
+    if (options.orders !== undefined)
+      orders = await readOrders(options.orders, options, { shop, own, needed: ['orderId'], joined: table.names });
+    const needed = neededColumns(options, constants).filter((column) => !orders?.columns.names[column]);
+    const columns = locateColumns(table, { shop, own, needed, joined: orders?.names ?? [] });
+    return { bytes: table.bytes, from, shop, own, constants, close, ...joinTables(table, columns, orders, options) };
   } catch (error) {
-    await table.close();
+    await close();
     throw error;
   }
 }
 
-/** The export of a shop may lack the customers: some shops do not tell them. */
-function neededColumns(shop: Shop, optional: Column[] = []): Column[] {
-  const isKnown = shop !== shops[ANY_SHOP];
-  return NEEDED.filter((column) => !optional.includes(column) && !(isKnown && column === 'customerId'));
+function neededColumns({ optional = [], rowIsOrder }: HistoryFileOptions, constants: Partial<Fields>): Column[] {
+  const given = [...optional, ...Object.keys(constants), rowIsOrder && 'orderId', constants.lineTotal && 'unitPrice'];
+  return NEEDED.filter((column) => !given.includes(column));
 }
 
-type Choice = Pick<ColumnChoice, 'shop' | 'own'> & { encoding: Encoding | undefined };
+/** The table of orders that belongs to a table of their lines. */
+interface Orders {
+  table: OrderTable;
+  names: string[];
+  columns: Columns;
+}
 
-/** Reads the table of orders that belongs to one of their lines. */
-async function readOrders(
-  file: string,
-  choice: Choice,
-  joined: string[],
-): Promise<{ table: OrderTable; names: string[]; columns: Columns }> {
-  const source = await openTable(file, (names) => countColumns(names, choice.own), choice.encoding);
+/** Makes one table of the lines and their orders. @throws UserError where rows are chosen by a column that it lacks */
+function joinTables(
+  table: Table,
+  columns: Columns,
+  orders: Orders | undefined,
+  options: HistoryFileOptions,
+): Pick<HistoryFile, 'names' | 'unread' | 'rows'> {
+  const { of } = columns;
+  const heading = [...table.names, ...(orders?.names ?? [])];
+  const names = { ...orders?.columns.names, ...columns.names };
+  const createFilter = () => createRowFilter(options, heading, [...of.productId, ...of.productName, ...of.quantity]);
+  createFilter(); // refuses an unknown column before any row is read
+  const chosenBy = [...(options.only ?? []), ...(options.except ?? [])].flatMap(([name]) => placesOf(name, heading));
+  const read = Object.values(names).flat();
+  const createIds = () =>
+    options.rowIsOrder ? idsFromContent() : idsFromColumn(of.placedAt.length + of.customerId.length > 0);
+  const rows = () => (orders ? orders.table.join(readRows(table, columns)) : readRows(table, columns));
+  return {
+    names,
+    unread: heading
+      .map((name, place) => ({ name, place }))
+      .filter(({ name, place }) => name !== '' && !read.includes(name) && !chosenBy.includes(place)),
+    rows: () => identifyRows(rows(), createIds(), createFilter()),
+  };
+}
+
+async function readOrders(file: string, options: HistoryFileOptions, choice: ColumnChoice): Promise<Orders> {
+  const form = { encoding: options.encoding, sheet: options.ordersSheet, sheetFlag: '--orders-sheet' };
+  const source = await openTable(file, (names) => countColumns(names, choice.own), form);
   const table = new OrderTable();
   try {
-    const columns = locateColumns(source, { ...choice, needed: ['orderId'], joined });
+    const columns = locateColumns(source, choice);
     await table.fill(readRows(source, columns));
     return { table, names: source.names, columns };
   } catch (error) {

@@ -1,61 +1,46 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-import type { OperatorApi } from '@tradewind/cli/index.ts';
-
-const POLL_INTERVAL_MS = 60;
-
-interface Counts {
-  orders: { placed: number; confirmed: number; cancelled: number };
+/** An order under way, as far as it holds credit. */
+export interface Claim {
+  account: string;
+  amount: number;
+  /** The most that the account's orders may hold together. */
+  limit: number;
 }
 
 /**
- * Lets orders go only while fewer than `size` are unsettled on the platform: beyond that it would not get
- * faster, and sagas would wait longer than their steps may take.
+ * Lets orders go only while fewer than `size` of them are unsettled: beyond that the platform would not get faster, and
+ * sagas would wait longer than their steps may take. An order also waits for those that hold the credit that it needs.
  */
 export class InFlightWindow {
-  readonly #api: OperatorApi;
   readonly #size: number;
-  #inHand = 0;
-  #accepted = 0;
-  /** Let go since the platform was looked at, and not known to have been there already. */
-  #since = 0;
-  #unsettled = 0;
-  #first: number | undefined;
-  #looked = 0;
+  readonly #underWay = new Map<Promise<void>, Claim>();
+  #wake: () => void = () => undefined;
 
-  constructor(api: OperatorApi, size: number) {
-    this.#api = api;
+  constructor(size: number) {
     this.#size = size;
   }
 
-  /** Resolves when the next order may go; or at once when it is told to stop. */
-  async admit(stop: AbortSignal): Promise<void> {
-    if (this.#first === undefined) await this.#look();
-    while (this.#unsettled + this.#since >= this.#size && !stop.aborted) {
-      await sleep(Math.max(0, this.#looked + POLL_INTERVAL_MS - Date.now()), undefined, { signal: stop }).catch(
-        () => undefined,
-      );
-      if (!stop.aborted) await this.#look();
-    }
-    this.#inHand += 1;
-    this.#since += 1;
+  /** Resolves when the next order may go. One caller waits at a time. */
+  async admit(claim: Claim): Promise<void> {
+    while (this.#underWay.size >= this.#size || this.#lacksCredit(claim))
+      await new Promise<void>((resolve) => (this.#wake = resolve));
   }
 
-  /** The answer to one that was let go. */
-  settle(isNew: boolean): void {
-    this.#inHand -= 1;
-    if (isNew) this.#accepted += 1;
-    else this.#since = Math.max(0, this.#since - 1);
+  /** @param work settles the order, and never rejects */
+  add(work: Promise<void>, claim: Claim): void {
+    this.#underWay.set(work, claim);
+    void work.then(() => {
+      this.#underWay.delete(work);
+      this.#wake();
+    });
   }
 
-  /** What the read model has not seen of what was accepted is unsettled too. */
-  async #look(): Promise<void> {
-    this.#looked = Date.now();
-    const {
-      orders: { placed, confirmed, cancelled },
-    } = await this.#api.request<Counts>({ method: 'GET', path: '/history/counts' });
-    const seen = placed + confirmed + cancelled;
-    this.#first ??= seen;
-    this.#unsettled = placed + Math.max(0, this.#accepted - (seen - this.#first));
-    this.#since = this.#inHand;
+  async drain(): Promise<void> {
+    await Promise.all(this.#underWay.keys());
+  }
+
+  #lacksCredit({ account, amount, limit }: Claim): boolean {
+    if (limit === Infinity) return false;
+    const held = [...this.#underWay.values()].filter((each) => each.account === account);
+    return held.length > 0 && held.reduce((sum, each) => sum + each.amount, amount) > limit;
   }
 }

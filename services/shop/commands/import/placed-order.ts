@@ -10,6 +10,9 @@ export interface PlacedOrder {
   customerId: string;
   lines: { productId: string; quantity: number }[];
   total: Money;
+  status: string;
+  reason?: string;
+  saga?: string;
 }
 
 /**
@@ -31,7 +34,7 @@ export async function fetchPlacedOrder(
 
 /** What tells an order from the one in the file; undefined where they are the same. Its prices may be of another day. */
 export function describeDifference(
-  there: PlacedOrder,
+  there: Pick<PlacedOrder, 'customerId' | 'lines' | 'total'>,
   { name, customer, lines, total }: PastOrder,
 ): Problem | undefined {
   const accounts = [customer.id, accountId(customer, total.currency)];

@@ -1,17 +1,15 @@
 import { formatMoney } from '@tradewind/messages/format-money.ts';
-import { amountOf, type OrderBatch } from './assemble-orders.ts';
+import { amountOf, splitOrder, type OrderBatch } from './assemble-orders.ts';
+import { Forecast, type OpeningBalances } from './forecast.ts';
+import { Outcomes, type OutcomeCounts } from './outcomes.ts';
 import { ProblemGroups, type ProblemGroup } from './problem-groups.ts';
 
 /** What an import would do. */
-export interface Preview {
+export interface Preview extends Omit<OutcomeCounts, 'open'> {
   rows: number;
   /** Of the file, that were read. */
   bytes: number;
   orders: number;
-  /** Of them, those without a customer. */
-  guests: number;
-  /** Orders with more products than the platform takes. */
-  parts: number;
   /** Orders whose total would differ from the file's, since a line total is not divisible by its pieces. */
   rounded: number;
   /** By currency: `EUR 12.50`. */
@@ -35,14 +33,17 @@ export class Previewer {
   readonly #problems = new ProblemGroups();
   readonly #totals = new Map<string, number>();
   readonly #assumedCurrencies = new Set<string>();
-  readonly #counts = { rows: 0, bytes: 0, orders: 0, guests: 0, parts: 0, rounded: 0, rowsSkipped: 0, rowsLeftOut: 0 };
+  readonly #counts = { rows: 0, bytes: 0, orders: 0, rounded: 0, rowsSkipped: 0, rowsLeftOut: 0 };
+  readonly #outcomes = new Outcomes();
+  readonly #forecast: Forecast;
   readonly #speed: number;
   #from: number | undefined;
   #to: number | undefined;
   #longestPause = { seconds: 0, line: 0 };
 
   /** @param speed how much faster than it was */
-  constructor(speed: number) {
+  constructor(speed: number, opening: OpeningBalances) {
+    this.#forecast = new Forecast(opening);
     this.#speed = speed;
   }
 
@@ -54,11 +55,14 @@ export class Previewer {
     this.#counts.rowsLeftOut += leftOut;
     for (const failure of failures) this.#problems.add(failure);
     if (!order) return;
-    const { total, placedAt, isGuest, isCurrencyAssumed, part } = order;
+    const { total, placedAt, isCurrencyAssumed } = order;
     const amount = amountOf(order.lines);
     if (amount !== total.amount) this.#counts.rounded += 1;
-    if (isGuest) this.#counts.guests += 1;
-    if (part === 1) this.#counts.parts += 1;
+    this.#outcomes.add(
+      order,
+      line,
+      splitOrder(order).map((part) => this.#forecast.place(part)),
+    );
     if (isCurrencyAssumed) this.#assumedCurrencies.add(total.currency);
     this.#counts.orders += 1;
     this.#totals.set(total.currency, (this.#totals.get(total.currency) ?? 0) + amount);
@@ -87,6 +91,8 @@ export class Previewer {
       };
     const totals = [...this.#totals].map(([currency, amount]) => formatMoney({ amount, currency }));
     const assumedCurrencies = [...this.#assumedCurrencies];
-    return { ...this.#counts, totals, assumedCurrencies, ...period, problems: this.#problems.list() };
+    const { confirmed, cancelled, guests, parts } = this.#outcomes.counts;
+    const outcomes = { confirmed, cancelled, guests, parts };
+    return { ...this.#counts, ...outcomes, totals, assumedCurrencies, ...period, problems: this.#problems.list() };
   }
 }

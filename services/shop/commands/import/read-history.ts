@@ -1,12 +1,15 @@
+import { UserError } from '@tradewind/cli/index.ts';
 import { DEFAULT_CURRENCY } from '../amount.ts';
-import { assembleOrders, type JudgedRow, type ManyProducts, type OrderBatch } from './assemble-orders.ts';
+import { assembleOrders, type JudgedRow, type OrderBatch, type OrderLimits } from './assemble-orders.ts';
 import type { HistoryFile } from './history-file.ts';
 import { arrangeRows } from './rows/arrange-rows.ts';
 import { completeRows } from './rows/complete-rows.ts';
 import type { OrderRow } from './rows/identify-rows.ts';
 import { judgeRow, type Choices } from './rows/judge-row.ts';
 import { parseRow, type Forms, type RowOptions } from './rows/parse-row.ts';
+import { PriceGrowth } from './rows/price-growth.ts';
 import { surveyRows } from './rows/survey-rows.ts';
+import { UnreadColumn, type FileFacts, type Remark } from './rows/unread-column.ts';
 import { currenciesOfHeading } from './values/currencies.ts';
 import { resolve } from './values/readings.ts';
 import { readTime } from './values/times.ts';
@@ -17,60 +20,99 @@ export interface ReadingOptions {
   currency?: string | undefined;
   /** Whether it matters when orders were placed. */
   usesTime: boolean;
-  choices?: Choices & { manyProducts?: ManyProducts | undefined };
+  choices?: Choices & OrderLimits & Pick<RowOptions, 'fractions'>;
   stop: AbortSignal;
   /** Told how much of the file has been read the first time, in bytes. */
   surveyed?: (bytes: number) => void;
+  /** Told of each column that may change the result and is not read, before the first order. */
+  noted?: (note: Note) => void;
 }
+
+export type Note = Omit<Remark, 'isQuestion'>;
 
 /**
  * Reads the orders of a file: first all of it, to learn how its dates and amounts are written, then again, one order at a time.
- * @throws UserError where that cannot be told
+ * @throws UserError where that cannot be told, or a column that is not read disagrees with those that are
  */
 export async function readHistory(history: HistoryFile, options: ReadingOptions): Promise<AsyncIterable<OrderBatch>> {
-  const { forms, currency, usesTime, choices = {}, stop, surveyed } = options;
-  const { shop } = history;
-  const usual = currency === undefined ? usualCurrencies(history) : [currency];
-  const reading: RowOptions = {
-    forms,
-    currency: usual[0] ?? DEFAULT_CURRENCY,
-    isCurrencyAssumed: usual.length !== 1,
-    signsCount: currency === undefined,
-    usesTime,
-  };
-  const survey = await surveyRows(completeRows(tell(history.rows(), surveyed), shop.hasSummaryRows), {
-    ...reading,
-    usual: { dates: shop.dates },
-    stop,
-  });
-  reading.forms = survey.forms;
-  if (currency === undefined && survey.currency)
-    Object.assign(reading, { currency: survey.currency.code, isCurrencyAssumed: survey.currency.isAssumed });
-  const timeOf = (placedAt: string) => (usesTime ? resolve(readTime(placedAt), survey.forms.dates) : undefined);
-  const rows = survey.isOutOfOrder
+  const { usesTime, choices = {}, stop } = options;
+  const { reading, isOutOfOrder } = await surveyHistory(history, options);
+  const timeOf = (placedAt: string) => (usesTime ? resolve(readTime(placedAt), reading.forms.dates) : undefined);
+  const rows = isOutOfOrder
     ? arrangeRows(history.rows(), ({ fields }) => timeOf(fields.placedAt), stop)
     : history.rows();
-  const judge = ({ fields, error }: OrderRow): JudgedRow => {
+  const judge = ({ fields, error, isLeftOut }: OrderRow): JudgedRow => {
     if (error !== undefined) return error;
-    const verdict = judgeRow(fields, choices, survey.forms);
+    if (isLeftOut) return { told: undefined };
+    const verdict = judgeRow(fields, choices, reading.forms, history.names.quantity?.[0]);
     if (verdict.is === 'wrong') return verdict.told;
     return verdict.is === 'omitted' ? { told: verdict.told } : parseRow(fields, reading, verdict.is === 'undone');
   };
-  return assembleOrders(completeRows(rows, shop.hasSummaryRows), judge, choices.manyProducts);
+  return assembleOrders(complete(rows, history), judge, choices);
+}
+
+async function surveyHistory(
+  history: HistoryFile,
+  options: ReadingOptions,
+): Promise<{ reading: RowOptions; isOutOfOrder: boolean }> {
+  const { forms, currency, usesTime, choices = {}, stop, surveyed } = options;
+  const usual = currency === undefined ? usualCurrencies(history) : [currency];
+  const fallback = { code: usual[0] ?? DEFAULT_CURRENCY, isAssumed: usual.length !== 1 };
+  const columns = new ColumnSurvey(history);
+  const survey = await surveyRows(complete(history.rows(), history), {
+    forms,
+    usual: { dates: history.shop.dates },
+    currency: fallback.code,
+    usesTime,
+    stop,
+    each(row) {
+      surveyed?.(row.bytes);
+      if (!row.isLeftOut && !row.error && judgeRow(row.fields, choices, forms).is === 'sold') columns.add(row);
+    },
+  });
+  const isCurrencyChosen = currency !== undefined;
+  const { code, isAssumed } = isCurrencyChosen ? fallback : (survey.currency ?? fallback);
+  const facts = { currency: code, isCurrencyChosen, areGuestsChosen: choices.guests !== undefined };
+  if (!stop.aborted) for (const note of columns.listNotes(facts)) options.noted?.(note);
+  const money = { currency: code, isCurrencyAssumed: isAssumed, signsCount: !isCurrencyChosen };
+  const reading = { ...money, forms: survey.forms, usesTime, fractions: choices.fractions };
+  return { reading, isOutOfOrder: survey.isOutOfOrder };
+}
+
+/** Looks for columns that are read wrongly or not at all. */
+class ColumnSurvey {
+  readonly #history: HistoryFile;
+  readonly #unread: UnreadColumn[];
+  readonly #growth = new PriceGrowth();
+
+  constructor(history: HistoryFile) {
+    this.#history = history;
+    this.#unread = history.unread.map((column) => new UnreadColumn(column, history));
+  }
+
+  /** @param row one that would be placed */
+  add(row: OrderRow): void {
+    this.#growth.add(row);
+    for (const column of this.#unread) column.add(row);
+  }
+
+  /** @throws UserError with all questions, where there are any */
+  listNotes(facts: FileFacts): Note[] {
+    const remarks = [this.#growth.remark(this.#history), ...this.#unread.map((column) => column.remark(facts))].filter(
+      (remark) => remark !== undefined,
+    );
+    const questions = remarks.filter(({ isQuestion }) => isQuestion);
+    if (questions.length > 0) throw new UserError(questions.map(({ text }) => text).join('. Also, '));
+    return remarks.map(({ column, text }) => ({ column, text }));
+  }
+}
+
+function complete(rows: AsyncIterable<OrderRow>, { shop, constants }: HistoryFile): AsyncIterable<OrderRow> {
+  return completeRows(rows, { hasSummaries: shop.hasSummaryRows ?? false, constants });
 }
 
 /** What amounts that name no currency can be in: by the heading of the prices, else by the shop. */
 function usualCurrencies({ names, shop }: HistoryFile): string[] {
   const headed = currenciesOfHeading((names.unitPrice ?? names.lineTotal)?.[0] ?? '');
   return headed.length === 0 && shop.currency ? [shop.currency] : headed;
-}
-
-async function* tell(
-  rows: AsyncIterable<OrderRow>,
-  surveyed: (bytes: number) => void = () => undefined,
-): AsyncGenerator<OrderRow> {
-  for await (const row of rows) {
-    surveyed(row.bytes);
-    yield row;
-  }
 }

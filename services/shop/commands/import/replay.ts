@@ -1,10 +1,12 @@
 import { refusalFrom, Refused, type OperatorApi } from '@tradewind/cli/index.ts';
-import type { OrderBatch, RowError, PastOrder } from './assemble-orders.ts';
-import { problem, type Problem } from './problem.ts';
-import { ReplayPacer } from './replay-pacer.ts';
+import { splitOrder, type OrderBatch, type PastOrder, type RowError } from './assemble-orders.ts';
+import { InFlightWindow, type Claim } from './in-flight-window.ts';
+import { OrderFollower } from './order-follower.ts';
+import { Outcomes, type Outcome, type OutcomeCounts } from './outcomes.ts';
 import { describeDifference, fetchPlacedOrder, type PlacedOrder } from './placed-order.ts';
-import { Registrar, type RegistrationDefaults } from './registrar.ts';
-import { InFlightWindow } from './in-flight-window.ts';
+import { problem, type Problem } from './problem.ts';
+import { Registrar, type Account, type RegistrationDefaults } from './registrar.ts';
+import { ReplayPacer } from './replay-pacer.ts';
 
 export interface ReplayOptions extends RegistrationDefaults {
   api: OperatorApi;
@@ -13,12 +15,14 @@ export interface ReplayOptions extends RegistrationDefaults {
   /** Orders unsettled at a time. */
   window: number;
   paymentMethod: string;
+  /** How long the end waits for the next order to settle, in milliseconds. */
+  wait: number;
   stop: AbortSignal;
   failed(failure: RowError): void;
 }
 
 /** What has been done so far. */
-export interface ReplayProgress {
+export interface ReplayProgress extends OutcomeCounts {
   rows: number;
   /** Of the file. */
   bytes: number;
@@ -36,13 +40,24 @@ export interface ReplayProgress {
   assumedCurrencies: string[];
 }
 
+/** An order, or a part of one, that the platform has as the file has it. */
+interface Accepted {
+  isNew: boolean;
+  /** What the platform charges, in minor units. */
+  amount: number;
+}
+
 /** Replays orders of the past through the API. Its keys follow from their ids: however often it is run, each is placed once. */
 export class Replay {
   readonly #options: ReplayOptions;
   readonly #registrar: Registrar;
   readonly #window: InFlightWindow;
   readonly #pace: ReplayPacer;
-  readonly #underWay = new Set<Promise<void>>();
+  readonly #follower: OrderFollower;
+  readonly #outcomes = new Outcomes();
+  /** Aborted by the user, or by a failure. */
+  readonly #ended: AbortSignal;
+  readonly #failed = new AbortController();
   readonly #done = {
     rows: 0,
     bytes: 0,
@@ -53,13 +68,14 @@ export class Replay {
     pricedOtherwise: 0,
   };
   readonly #assumedCurrencies = new Set<string>();
-  #failure: Error | undefined;
   #resuming: boolean;
 
   constructor(options: ReplayOptions) {
     this.#options = options;
     this.#registrar = new Registrar(options.api, options);
-    this.#window = new InFlightWindow(options.api, options.window);
+    this.#window = new InFlightWindow(options.window);
+    this.#ended = AbortSignal.any([options.stop, this.#failed.signal]);
+    this.#follower = new OrderFollower(options.api, this.#ended, options.revolving ?? false);
     this.#pace = new ReplayPacer(options.speed);
     this.#resuming = options.speed !== Infinity;
   }
@@ -67,74 +83,77 @@ export class Replay {
   get done(): ReplayProgress {
     return {
       ...this.#done,
+      ...this.#outcomes.counts,
       registered: this.#registrar.registered,
       assumedCurrencies: [...this.#assumedCurrencies],
     };
   }
 
-  /** Resolves when every order has its answer, or it was told to stop and what was in flight has. @throws UserError when the platform has gone. */
+  /** Resolves when every order has settled, the wait for that is over, or it was told to stop. @throws UserError when the platform has gone. */
   async run(batches: AsyncIterable<OrderBatch>): Promise<void> {
-    for await (const batch of batches) {
-      if (this.#ended) break;
-      const { order } = batch;
-      const isThere = order && (await this.#turn(order));
-      if (this.#ended) break;
-      this.#done.rows += batch.rows;
-      this.#done.bytes = batch.bytes;
-      this.#done.rowsLeftOut += batch.leftOut;
-      this.#skip(batch.skipped, batch.failures);
-      if (!order) continue;
-      if (order.isCurrencyAssumed) this.#assumedCurrencies.add(order.total.currency);
-      if (isThere) this.#found(isThere, order, batch);
-      else this.#start(order, batch);
-    }
-    await Promise.all(this.#underWay);
-    if (this.#failure) throw this.#failure;
-  }
-
-  get #ended(): boolean {
-    return this.#options.stop.aborted || this.#failure !== undefined;
-  }
-
-  /**
-   * Resolves when the order may be placed. At a pace, what an earlier import placed is passed over without its gaps.
-   * @returns the order that is there already under its id.
-   */
-  async #turn(order: PastOrder): Promise<PlacedOrder | undefined> {
-    const { stop, api } = this.#options;
-    const there = this.#resuming ? await fetchPlacedOrder(api, order.orderId) : undefined;
-    this.#resuming = there !== undefined;
-    if (there) this.#pace.begin(order.placedAt);
-    else {
-      await this.#pace.waitUntilDue(order.placedAt, stop);
-      await this.#window.admit(stop);
-    }
-    return there;
-  }
-
-  #start(order: PastOrder, batch: OrderBatch): void {
-    const work = this.#place(order, batch)
-      .catch((error: unknown) => {
-        this.#failure ??= error instanceof Error ? error : new Error(String(error));
-      })
-      .finally(() => this.#underWay.delete(work));
-    this.#underWay.add(work);
-  }
-
-  async #place(order: PastOrder, batch: OrderBatch): Promise<void> {
-    let isNew = false;
     try {
-      const customerId = await this.#registrar.ensureRegistered(order);
-      isNew = await this.#placed(order, customerId, batch);
+      for await (const batch of batches) {
+        if (batch.order) await this.#turn(batch.order);
+        if (this.#ended.aborted) break;
+        this.#start(batch);
+      }
     } catch (error) {
-      this.#skip(batch.rows - batch.skipped - batch.leftOut, [{ line: batch.line, ...describeRefusal(error, order) }]);
-    } finally {
-      this.#window.settle(isNew);
+      this.#failed.abort(error);
     }
+    this.#follower.limitPatience(this.#options.wait);
+    await this.#window.drain();
+    this.#failed.signal.throwIfAborted();
   }
 
-  /** @returns whether it is new. @throws Refused */
-  async #placed(order: PastOrder, customerId: string, batch: OrderBatch): Promise<boolean> {
+  /** Resolves when the order may be placed. At a pace, what an earlier import placed is passed over without its gaps. */
+  async #turn(order: PastOrder): Promise<void> {
+    this.#resuming &&= (await fetchPlacedOrder(this.#options.api, order.orderId)) !== undefined;
+    if (this.#resuming) this.#pace.begin(order.placedAt);
+    else await this.#pace.waitUntilDue(order.placedAt, this.#ended);
+    await this.#window.admit(this.#claim(order));
+  }
+
+  /** Only credit that comes back is worth waiting for. */
+  #claim({ customer, total: { amount, currency } }: PastOrder): Claim {
+    const limit = this.#options.revolving ? this.#registrar.creditLimit(currency).amount : Infinity;
+    return { account: `${currency} ${customer.id}`, amount, limit };
+  }
+
+  #start(batch: OrderBatch): void {
+    const { order, line, rows, skipped, leftOut } = batch;
+    this.#done.rows += rows;
+    this.#done.bytes = batch.bytes;
+    this.#done.rowsLeftOut += leftOut;
+    this.#skip(skipped, batch.failures);
+    if (!order) return;
+    if (order.isCurrencyAssumed) this.#assumedCurrencies.add(order.total.currency);
+    const work = this.#place(order, line)
+      .catch((error: unknown) => describeRefusal(error, order))
+      .then((wrong) => wrong && this.#skip(rows - skipped - leftOut, [{ line, ...wrong }]))
+      .catch((error: unknown) => this.#failed.abort(error));
+    this.#window.add(work, this.#claim(order));
+  }
+
+  /** Places the parts of an order one after the other, and follows each to its end. @returns why the order is not the file's. @throws Refused */
+  async #place(order: PastOrder, line: number): Promise<Problem | undefined> {
+    const account = await this.#registrar.ensureRegistered(order);
+    const outcomes: Outcome[] = [];
+    let [isNew, amount] = [false, 0];
+    for (const part of splitOrder(order)) {
+      const accepted = await this.#send(part, account);
+      if ('cause' in accepted) return accepted;
+      isNew ||= accepted.isNew;
+      amount += accepted.amount;
+      outcomes.push(await this.#follow(part, accepted, account));
+    }
+    this.#done[isNew ? 'placed' : 'thereAlready'] += 1;
+    if (amount !== order.total.amount) this.#done.pricedOtherwise += 1;
+    this.#outcomes.add(order, line, outcomes);
+    return undefined;
+  }
+
+  /** An order that somebody else placed under the same id is not the file's. @throws Refused */
+  async #send(order: PastOrder, { customerId }: Account): Promise<Accepted | Problem> {
     const { api, paymentMethod } = this.#options;
     const { orderId, lines, isUndone } = order;
     const body = {
@@ -144,30 +163,22 @@ export class Replay {
       lines: lines.map(({ product, quantity, unitPrice }) => ({ productId: product.id, quantity, unitPrice })),
     };
     const reply = await api.send({ method: 'POST', path: '/orders', key: `import-${orderId}`, body });
-    if (reply.status >= 400) {
-      const refusal = refusalFrom(reply);
-      const there = PLACED_BEFORE.has(refusal.code) ? await fetchPlacedOrder(api, orderId, 1) : undefined;
-      if (!there) throw refusal;
-      this.#found(there, order, batch);
-      return false;
-    }
-    const isNew = reply.headers['idempotent-replay'] === undefined;
-    this.#comparePrice(reply.body as PlacedOrder, order);
-    this.#done[isNew ? 'placed' : 'thereAlready'] += 1;
-    return isNew;
+    if (reply.status < 400)
+      return {
+        isNew: reply.headers['idempotent-replay'] === undefined,
+        amount: (reply.body as PlacedOrder).total.amount,
+      };
+    const refusal = refusalFrom(reply);
+    const there = PLACED_BEFORE.has(refusal.code) ? await fetchPlacedOrder(api, orderId, 1) : undefined;
+    if (!there) throw refusal;
+    return describeDifference(there, order) ?? { isNew: false, amount: there.total.amount };
   }
 
-  /** One that somebody else placed under the same id is not the file's. */
-  #found(there: PlacedOrder, order: PastOrder, batch: OrderBatch): void {
-    const difference = describeDifference(there, order);
-    if (difference !== undefined)
-      return this.#skip(batch.rows - batch.skipped - batch.leftOut, [{ line: batch.line, ...difference }]);
-    this.#done.thereAlready += 1;
-    this.#comparePrice(there, order);
-  }
-
-  #comparePrice({ total }: Pick<PlacedOrder, 'total'>, order: PastOrder): void {
-    if (total.amount !== order.total.amount) this.#done.pricedOtherwise += 1;
+  /** An order that cannot be read is placed all the same: it counts as open, and the import ends. */
+  async #follow({ orderId }: PastOrder, { isNew }: Accepted, { creditLimit }: Account): Promise<Outcome> {
+    const order = await this.#follower.follow(orderId, isNew).catch((error: unknown) => void this.#failed.abort(error));
+    if (order?.status === 'cancelled') return { status: 'cancelled', reason: order.reason ?? 'unknown', creditLimit };
+    return { status: order === undefined || order.status === 'placed' ? 'open' : 'confirmed' };
   }
 
   #skip(rows: number, failures: RowError[]): void {

@@ -1,9 +1,13 @@
 import { formatCount, formatFields, formatNumber, formatTable, progressBlocks } from '@tradewind/cli/index.ts';
+import { RELEASED_MAX_AMOUNT } from '@tradewind/contracts/amounts.ts';
+import { formatGroupedMoney } from '../amount.ts';
 import type { RowError } from './assemble-orders.ts';
 import type { Column } from './columns/fields.ts';
 import { ANY_SHOP, type ShopName } from './columns/shops.ts';
+import { AS_IN_FILE, type Cancellation } from './outcomes.ts';
 import type { Preview } from './preview.ts';
-import { quote } from './problem.ts';
+import { listNames, quote } from './problem.ts';
+import type { Note } from './read-history.ts';
 import type { ReplayProgress } from './replay.ts';
 
 const SPAN_MS = 10_000;
@@ -63,45 +67,66 @@ export interface ImportReport extends ReplayProgress {
   resent: number;
   /** The first thousand rows in error. */
   errors: RowError[];
+  notes: Note[];
   /** Whether the file was read to its end. */
   complete: boolean;
 }
 
 /** What became of an import, for people. */
-export function formatImportReport({
-  file,
-  rows,
-  placed,
-  thereAlready,
-  rowsSkipped,
-  rowsLeftOut,
-  pricedOtherwise,
-  registered,
-  assumedCurrencies,
-  seconds,
-  resent,
-  complete,
-}: ImportReport): string {
-  const orders = placed + thereAlready;
-  const some = (n: number, what: string, more = '') => (n > 0 ? `${formatCount(n, what)}${more}` : undefined);
+export function formatImportReport(report: ImportReport): string {
+  const { file, rows, placed, thereAlready, registered, seconds, complete } = report;
+  const rate = Math.round((placed + thereAlready) / Math.max(seconds, 0.001));
   const known = [some(registered.customers, 'customer'), some(registered.products, 'product')].filter(
     (each) => each !== undefined,
   );
   return `${file}: ${formatCount(rows, 'row')}${complete ? '' : ' so far; run it again to go on'}\n${formatFields({
     '  placed': formatCount(placed, 'order'),
     '  there already': some(thereAlready, 'order'),
-    '  skipped': some(rowsSkipped, 'row'),
-    '  left out': some(rowsLeftOut, 'row', ', as chosen'),
+    '  confirmed': formatCount(report.confirmed, 'order'),
+    ...describeCancellations(report.cancelled, 'cancelled'),
+    '  still open': some(report.open, 'order', '; the same command tells later what became of them'),
+    '  of guests': some(report.guests, 'order'),
+    '  in parts': some(report.parts, 'order'),
+    '  skipped': some(report.rowsSkipped, 'row'),
+    '  left out': some(report.rowsLeftOut, 'row', ', as chosen'),
     '  registered': known.join(', ') || undefined,
     '  priced otherwise': some(
-      pricedOtherwise,
+      report.pricedOtherwise,
       'order',
       ': placed before at other prices, or a line total that its pieces do not divide',
     ),
-    '  currency': describeAssumed(assumedCurrencies),
-    '  sent again': some(resent, 'request'),
-    '  took': `${formatDuration(seconds)}, ${formatNumber(Math.round(orders / Math.max(seconds, 0.001)))} orders/s`,
+    '  currency': describeAssumed(report.assumedCurrencies),
+    '  see the notes on': listNames(report.notes.map(({ column }) => column)) || undefined,
+    '  sent again': some(report.resent, 'request'),
+    '  took': `${formatDuration(seconds)}, ${formatNumber(rate)} orders/s`,
   })}`;
+}
+
+function some(n: number, what: string, more = ''): string | undefined {
+  return n > 0 ? `${formatCount(n, what)}${more}` : undefined;
+}
+
+/** A line for each reason, with the flags that avoid it. */
+function describeCancellations(groups: Cancellation[], title: string): Record<string, string> {
+  return Object.fromEntries(
+    groups.map((group, index) => {
+      const { orders, line, inPart } = group;
+      const partly = inPart > 0 ? ` (${formatNumber(inPart)} only in part)` : '';
+      const text = `${formatCount(orders, 'order')}${partly}, first on line ${formatNumber(line)}: ${describeReason(group)}`;
+      return [index === 0 ? `  ${title}` : ' '.repeat(index), text];
+    }),
+  );
+}
+
+function describeReason({ reason, creditLimit }: Cancellation): string {
+  const more = creditLimit.amount === RELEASED_MAX_AMOUNT ? 'a platform with LARGE_AMOUNTS=true' : '--credit-limit';
+  const reasons: Record<string, string> = {
+    [AS_IN_FILE]: 'as in the file',
+    'credit-rejected': `credit of ${formatGroupedMoney(creditLimit)} ran out; for new customers, --revolving frees the credit of paid orders, and ${more} gives more`,
+    'stock-rejected': 'stock ran out; --stock gives new products more',
+    'payment-declined': 'the payment was declined; --payment-method pays otherwise',
+  };
+  return reasons[reason] ?? reason;
 }
 
 function describeAssumed(currencies: string[]): string | undefined {
@@ -123,36 +148,45 @@ export interface PreviewReport extends Preview {
   shop: ShopName;
   /** What the file calls the columns that are read. */
   columns: Partial<Record<Column, string[]>>;
+  /** The names of all others. */
+  unread: string[];
+  notes: Note[];
 }
 
 /** What an import would do, for people. */
 export function formatPreview(preview: PreviewReport): string {
   const { file, shop, columns, rows, orders, guests, parts, totals, from, to, rowsSkipped, rowsLeftOut, problems } =
     preview;
-  const some = (n: number, more: string) => (n > 0 ? `${formatCount(n, 'row')}${more}` : undefined);
-  const someOrders = (n: number, more: string) => (n > 0 ? `${formatCount(n, 'order')}${more}` : undefined);
   const joined = columns.customerId ? '' : ', --orders FILE reads their customers from a table of orders';
   const assumed = describeAssumed(preview.assumedCurrencies);
   const renamed = Object.entries(columns).filter(([column, names]) => names.join() !== column);
   const summary = formatFields({
     '  would be placed': formatCount(orders, 'order'),
-    '  of guests': someOrders(guests, `; --guests skip leaves them out${joined}`),
-    '  in parts': someOrders(parts, '; --many-products skip leaves them out'),
-    '  rounded': someOrders(preview.rounded, ': a line total that its pieces do not divide'),
+    ...describeCancellations(preview.cancelled, 'then cancelled'),
+    '  of guests': some(guests, 'order', `; --guests skip leaves them out${joined}`),
+    '  in parts': some(parts, 'order', '; --many-products skip leaves them out'),
+    '  rounded': some(preview.rounded, 'order', ': a line total that its pieces do not divide'),
     '  in total': totals.join(', ') || undefined,
     '  currency': assumed && `${assumed}; --currency CODE does`,
     '  placed': from === undefined ? undefined : `${from} to ${to}`,
     '  takes': describePace(preview),
-    '  skipped': some(rowsSkipped, ''),
-    '  left out': some(rowsLeftOut, ', as chosen'),
+    '  skipped': some(rowsSkipped, 'row'),
+    '  left out': some(rowsLeftOut, 'row', ', as chosen'),
     '  columns': renamed.map(([column, names]) => `${column} ${names.map(quote).join(' or ')}`).join(', ') || undefined,
+    '  not read': listNames(preview.unread) || undefined,
   });
   const table = formatTable(
     ['ROWS', 'FIRST LINE', 'WHAT IS WRONG'],
     problems.map((each) => [formatNumber(each.rows), formatNumber(each.line), each.reason]),
   );
   const whose = shop === ANY_SHOP ? '' : `, an export of ${shop}`;
-  return `${file}: ${formatCount(rows, 'row')}${whose}; nothing was placed\n${summary}${problems.length > 0 ? `\n\n${table}` : ''}`;
+  const notes = preview.notes.map(formatNote).join('\n');
+  const head = `${file}: ${formatCount(rows, 'row')}${whose}; nothing was placed\n${summary}`;
+  return [head, problems.length > 0 && table, notes].filter(Boolean).join('\n\n');
+}
+
+export function formatNote({ text }: Note): string {
+  return `note: ${text}`;
 }
 
 function formatDuration(seconds: number): string {

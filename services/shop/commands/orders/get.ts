@@ -8,6 +8,7 @@ import {
   type CommandContext,
 } from '@tradewind/cli/index.ts';
 import { platformId } from '../platform-id.ts';
+import { fetchNames } from './names.ts';
 import { formatOrder, type Order } from './order.ts';
 
 /** `tradewind orders get` */
@@ -19,7 +20,10 @@ export function get(parent: Command, context: CommandContext): void {
   }).action((orderId: string, { json }: { json?: true }, command: Command) =>
     withApi(command, context, async (api) => {
       const order = await api.request<Order>({ method: 'GET', path: apiPath`/orders/${platformId(orderId)}` });
-      writeResult(context, json, order, () => colourStates(context, formatOrder(order)));
+      const products = order.lines.map(({ productId }) => productId);
+      const known = await fetchNames(api, json ? {} : { customers: [order.customerId], products });
+      const nameOf = (id: string) => (id === order.orderId && id !== orderId ? orderId : known(id));
+      writeResult(context, json, order, () => colourStates(context, formatOrder(order, nameOf)));
     }),
   );
 }

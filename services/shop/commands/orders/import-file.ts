@@ -1,30 +1,36 @@
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { createProgress, UserError, type CommandContext, type OperatorApi } from '@tradewind/cli/index.ts';
-import type { Money } from '@tradewind/messages/money.ts';
 import { ErrorLog } from '../import/error-log.ts';
+import type { Note } from '../import/read-history.ts';
+import { OptionRefused } from '../import/registrar.ts';
 import { Replay } from '../import/replay.ts';
-import { progressLine, readingLine, type ImportReport } from '../import/report.ts';
-import type { ImportOptions } from './import-options.ts';
+import { formatNote, progressLine, readingLine, type ImportReport } from '../import/report.ts';
+import { limitIn, type ImportOptions } from './import-options.ts';
 import { openOrders } from './open-orders.ts';
 
 const SHOW_EVERY_MS = 250;
 
-type Import = Omit<ImportOptions, 'creditLimit'> & {
-  creditLimit: (currency: string) => Money;
-  api: OperatorApi;
-  context: CommandContext;
-};
-
 /** Places what a file has. @throws UserError where it does not fit, or the platform has gone */
-export async function importFile(name: string, { api, context, ...options }: Import): Promise<ImportReport> {
+export async function importFile(
+  name: string,
+  options: ImportOptions,
+  api: OperatorApi,
+  context: CommandContext,
+): Promise<ImportReport> {
+  const creditLimit = limitIn(options);
   const file = await openOrders(name, options);
   const begun = Date.now();
   const stop = context.interrupted();
   stop.addEventListener('abort', () => api.stopRetrying());
   const shown = createProgress(context.screen);
   const log = new ErrorLog((text) => shown.say(text));
-  const replay = new Replay({ ...options, api, stop, failed: (error) => log.add(error) });
+  const replay = new Replay({ ...options, creditLimit, api, stop, failed: (error) => log.add(error) });
   const line = progressLine(file.bytes, () => Date.now());
+  const notes: Note[] = [];
+  const noted = (note: Note) => {
+    notes.push(note);
+    shown.say(formatNote(note));
+  };
   let complete = false;
   let surveyed = 0;
   const ticking = setInterval(
@@ -32,8 +38,9 @@ export async function importFile(name: string, { api, context, ...options }: Imp
     SHOW_EVERY_MS,
   );
   try {
-    const orders = await file.read(stop, (bytes) => (surveyed = bytes));
+    const orders = await file.read({ stop, noted, surveyed: (bytes) => (surveyed = bytes) });
     await replay.run(orders).catch((error: unknown) => {
+      if (error instanceof OptionRefused) throw error;
       // Interrupted while the platform was away: what it was asked last is asked again by the next import.
       if (!stop.aborted) throw new UserError(`${errorMessage(error)}; run it again to go on`);
     });
@@ -46,5 +53,5 @@ export async function importFile(name: string, { api, context, ...options }: Imp
     shown.end();
   }
   const seconds = (Date.now() - begun) / 1_000;
-  return { file: name, ...replay.done, seconds, resent: api.resent, errors: log.errors, complete };
+  return { file: name, ...replay.done, seconds, resent: api.resent, errors: log.errors, notes, complete };
 }

@@ -1,39 +1,36 @@
-import { InvalidArgumentError, Option, wholeNumberParser, type Command } from '@tradewind/cli/index.ts';
-import { RELEASED_MAX_AMOUNT } from '@tradewind/contracts/amounts.ts';
+import { InvalidArgumentError, Option, parseDuration, wholeNumberParser, type Command } from '@tradewind/cli/index.ts';
 import type { Money } from '@tradewind/messages/money.ts';
 import { parseMoney } from '@tradewind/messages/parse-money.ts';
 import { MAX_LINES } from '@tradewind/orders/domain/order.ts';
 import { DEFAULT_CURRENCY, parseAmount, parseCurrency } from '../amount.ts';
 import type { ManyProducts } from '../import/assemble-orders.ts';
-import type { OwnColumns } from '../import/columns/columns.ts';
-import { COLUMNS } from '../import/columns/fields.ts';
-import { shops, type DateOrder, type ShopName } from '../import/columns/shops.ts';
-import type { UndoneChoice } from '../import/rows/judge-row.ts';
+import { COLUMNS, type Column, type Fields } from '../import/columns/fields.ts';
+import { shops, type DateOrder } from '../import/columns/shops.ts';
+import type { HistoryFileOptions } from '../import/history-file.ts';
+import type { ValuesByName } from '../import/rows/choose-rows.ts';
+import type { Choices } from '../import/rows/judge-row.ts';
 import type { DecimalMark } from '../import/values/numbers.ts';
+import { normalizeStatus, type StatusMeaning } from '../import/values/statuses.ts';
 
 /** Of `tradewind orders import`. */
-export interface ImportOptions {
-  from?: ShopName;
-  column?: OwnColumns;
-  orders?: string;
-  encoding?: string;
+export interface ImportOptions extends Omit<HistoryFileOptions, 'optional'>, Choices {
   dates?: DateOrder;
   decimal?: DecimalMark;
-  cancelled?: UndoneChoice;
-  returns?: UndoneChoice;
-  guests?: 'replay' | 'skip';
+  fractions?: 'piece';
   manyProducts: ManyProducts;
   dryRun?: true;
   speed: number;
   window: number;
   currency?: string;
   creditLimit?: string;
+  revolving?: true;
   stock: number;
   paymentMethod: string;
+  wait: number;
   json?: true;
 }
 
-/** How the file is read, and what becomes of its rows. */
+/** How the file is read. */
 export function addReadingOptions(command: Command): Command {
   return command
     .option('--dry-run', 'read it only: what would be placed, and what is wrong, by cause')
@@ -41,13 +38,31 @@ export function addReadingOptions(command: Command): Command {
     .addOption(
       new Option(
         '--column <column=name>',
-        `what the file calls a column; repeat it for each of ${COLUMNS.join(', ')}`,
-      ).argParser(ownColumn),
+        `what the file calls a column; repeat it for each of ${COLUMNS.join(', ')}; without a name, none is read`,
+      ).argParser(columnParser(COLUMNS, 'NAME')),
     )
+    .addOption(
+      new Option(
+        '--set <column=value>',
+        'a value for a column that the file lacks or leaves blank, such as quantity=1',
+      ).argParser(
+        columnParser(
+          COLUMNS.filter((column) => column !== 'orderId'),
+          'VALUE',
+        ),
+      ),
+    )
+    .addOption(
+      new Option('--row-is-order', 'each row is an order, with an id that follows from its content').conflicts(
+        'orders',
+      ),
+    )
+    .option('--sheet <name>', 'which sheet of an .xlsx workbook is read, if it has several')
     .option(
       '--orders <file>',
       'where date, customer, currency and status stand, if the other has the lines of orders only',
     )
+    .option('--orders-sheet <name>', 'which sheet of that file is read')
     .addOption(
       new Option(
         '--encoding <name>',
@@ -66,6 +81,40 @@ export function addReadingOptions(command: Command): Command {
         'comma',
       ]),
     )
+    .addOption(
+      new Option(
+        '--currency <code>',
+        `ISO 4217 code of amounts where the file names none (default: ${DEFAULT_CURRENCY})`,
+      ).argParser(parseCurrency),
+    );
+}
+
+/** What becomes of its rows. */
+export function addRowOptions(command: Command): Command {
+  return command
+    .addOption(
+      new Option(
+        '--only <name=value>',
+        "read only the rows with this value in the file's column; repeat it for more",
+      ).argParser(valuesByName),
+    )
+    .addOption(
+      new Option('--except <name=value>', 'leave out the rows with this value; repeat it for more').argParser(
+        valuesByName,
+      ),
+    )
+    .addOption(
+      new Option(
+        '--status <word=meaning>',
+        'what a status means: sold or cancelled; repeat it for each word',
+      ).argParser(statusWord),
+    )
+    .addOption(
+      new Option(
+        '--fractions <choice>',
+        'quantities such as 7.5: piece places the line as one piece at its total (default: in error)',
+      ).choices(['piece']),
+    )
     .addOption(undoneOption('--cancelled <choice>', 'orders that were cancelled or refunded'))
     .addOption(undoneOption('--returns <choice>', 'rows with a negative quantity'))
     .addOption(
@@ -81,12 +130,6 @@ export function addReadingOptions(command: Command): Command {
       )
         .choices(['split', 'skip'])
         .default('split'),
-    )
-    .addOption(
-      new Option(
-        '--currency <code>',
-        `ISO 4217 code of amounts where the file names none (default: ${DEFAULT_CURRENCY})`,
-      ).argParser(parseCurrency),
     );
 }
 
@@ -103,18 +146,33 @@ export function addReplayOptions(command: Command): Command {
         .argParser(wholeNumberParser(1, 1_000))
         .default(100),
     )
-    .option('--credit-limit <amount>', 'of customers that are registered (default: the largest there is)')
+    .option(
+      '--credit-limit <amount>',
+      'of customers that are registered (default: the largest that the platform takes; it takes more with LARGE_AMOUNTS=true)',
+    )
+    .option(
+      '--revolving',
+      'a paid order frees the credit of customers that are registered; the platform needs CORRECTIONS=true',
+    )
     .addOption(
       new Option('--stock <units>', 'of products that are registered')
         .argParser(wholeNumberParser(0, 1_000_000_000))
         .default(1_000_000),
     )
-    .option('--payment-method <name>', 'how all of them are paid', 'card-ok');
+    .option('--payment-method <name>', 'how all of them are paid', 'card-ok')
+    .addOption(
+      new Option('--wait <duration>', 'how long the end waits for the next order to settle')
+        .argParser(parseDuration)
+        .default(30_000, '30s'),
+    );
 }
 
-/** The credit of customers that are registered, in any currency. @throws UserError where it is no amount */
-export function limitIn({ creditLimit, currency = DEFAULT_CURRENCY }: ImportOptions): (currency: string) => Money {
-  if (creditLimit === undefined) return (each) => ({ amount: RELEASED_MAX_AMOUNT, currency: each });
+/** The credit of customers that are registered, in any currency, if the user chose one. @throws UserError where it is no amount */
+export function limitIn({
+  creditLimit,
+  currency = DEFAULT_CURRENCY,
+}: ImportOptions): ((currency: string) => Money) | undefined {
+  if (creditLimit === undefined) return undefined;
   parseAmount(creditLimit, currency);
   const whole = creditLimit.replace(/\.\d*$/, ''); // for currencies with fewer decimals
   return (each) => parseMoney(creditLimit, each) ?? parseAmount(whole, each);
@@ -127,12 +185,26 @@ function undoneOption(flags: string, what: string): Option {
   ).choices(['skip', 'replay']);
 }
 
-function ownColumn(text: string, before: OwnColumns = {}): OwnColumns {
-  const [column, ...name] = text.split('=');
-  const known = COLUMNS.find((each) => each === column);
-  if (known === undefined || name.length === 0)
-    throw new InvalidArgumentError(`Write it as COLUMN=NAME, where COLUMN is one of ${COLUMNS.join(', ')}.`);
-  return { ...before, [known]: name.join('=') };
+function columnParser(columns: readonly Column[], what: string) {
+  return (text: string, before: Partial<Fields> = {}): Partial<Fields> => {
+    const [column, ...rest] = text.split('=');
+    const known = columns.find((each) => each === column);
+    if (known === undefined || rest.length === 0)
+      throw new InvalidArgumentError(`Write it as COLUMN=${what}, where COLUMN is one of ${columns.join(', ')}.`);
+    return { ...before, [known]: rest.join('=') };
+  };
+}
+
+function valuesByName(text: string, before: ValuesByName = new Map()): ValuesByName {
+  const [name = '', ...value] = text.split('=');
+  if (name === '' || value.length === 0) throw new InvalidArgumentError('Write it as NAME=VALUE, such as Type=Order.');
+  return new Map(before).set(name, [...(before.get(name) ?? []), value.join('=')]);
+}
+
+function statusWord(text: string, before: Choices['status'] = new Map()): Choices['status'] {
+  const [, word, meaning] = /^(.+)=(sold|cancelled)$/.exec(text) ?? [];
+  if (word === undefined) throw new InvalidArgumentError('Write it as WORD=sold or WORD=cancelled.');
+  return new Map(before).set(normalizeStatus(word), meaning as StatusMeaning);
 }
 
 function encoding(text: string): string {

@@ -17,7 +17,7 @@ jest.setTimeout(120_000);
 let running: RunningPlatform;
 let folder: string;
 beforeAll(async () => {
-  running = await RunningPlatform.start();
+  running = await RunningPlatform.start(undefined, { env: { CORRECTIONS: 'true' } });
   folder = mkdtempSync(path.join(tmpdir(), 'tradewind-import-'));
 });
 afterAll(async () => {
@@ -75,6 +75,9 @@ test('a history is replayed: what is unknown is registered, every order is place
     err: '',
     rows: 60,
     placed: 30,
+    confirmed: 30,
+    cancelled: [],
+    open: 0,
     thereAlready: 0,
     rowsSkipped: 0,
     pricedOtherwise: 0,
@@ -180,7 +183,7 @@ test('an order of somebody else under an id of the file is told, and never count
     placed: 0,
     thereAlready: 2,
     rowsSkipped: 2,
-    errors,
+    errors: expect.arrayContaining(errors),
   });
 });
 
@@ -264,13 +267,54 @@ test('credit, stock, currency and payment of what is registered are chosen', asy
     '--payment-method',
     'card-visa',
   ]);
-  expect(ran).toMatchObject({ code: 0, placed: 3 });
+  expect(ran).toMatchObject({
+    code: 0,
+    placed: 3,
+    confirmed: 1,
+    cancelled: [
+      { reason: 'stock-rejected', orders: 1, line: 3 },
+      { reason: 'credit-rejected', orders: 1, line: 4 },
+    ],
+  });
   const outcomes = await Promise.all([1, 2, 3].map((n) => running.waitForOrder(`${own.o}-${n}`)));
   expect(outcomes.map(({ status, reason, total }) => [status, reason, total])).toEqual([
     ['confirmed', undefined, { amount: 100, currency: 'JPY' }],
     ['cancelled', 'stock-rejected', { amount: 300, currency: 'JPY' }],
     ['cancelled', 'credit-rejected', { amount: 450, currency: 'JPY' }],
   ]);
+});
+
+test('the end tells of orders that ran out of credit, also when run again, and counts an order in parts once', async () => {
+  const { customerId } = await running.createShop({ credit: 2_000 });
+  const { o, p } = names();
+  const file = historyOf(Array.from({ length: 16 }, (_, n) => `2026-01-01,${o},${customerId},${p}-${n},1,1.30`));
+  const cancelled = [{ reason: 'credit-rejected', orders: 1, inPart: 1 }];
+  expect(await importing(file)).toMatchObject({ code: 1, placed: 1, parts: 1, confirmed: 0, cancelled });
+  const again = await runTradewind(running.platform.folder, ['orders', 'import', file]);
+  expect([again.code, again.out]).toEqual([1, expect.stringMatching(/credit of EUR 20.00 ran out; .*--revolving/)]);
+});
+
+test('with --revolving, orders wait for the credit that paid orders free', async () => {
+  const { o, c, p } = names();
+  const file = historyOf([1, 2, 3, 4].map((n) => `2026-01-01,${o}-${n},${c},${p},1,12.50`));
+  expect(await importing(file, ['--credit-limit', '30', '--revolving'])).toMatchObject({ code: 0, confirmed: 4 });
+});
+
+test('a row that is an order keeps its id when the file changes around it', async () => {
+  const { c, p } = names();
+  const row = (quantity: number) => `2026-01-01,,${c},${p},${quantity},2.50`;
+  expect(await importing(historyOf([row(1), row(1)]), ['--row-is-order'])).toMatchObject({ code: 0, placed: 2 });
+  const longer = historyOf([row(2), row(1), row(1)]);
+  expect(await importing(longer, ['--row-is-order'])).toMatchObject({ code: 0, placed: 1, thereAlready: 2 });
+});
+
+test('names that are too long for an id are shown, not their hashes', async () => {
+  const long = (name: string) => `${name} with a name that is a good deal longer than an id may be`;
+  const [order = '', customer = '', product = ''] = Object.values(names()).map(long);
+  await importing(historyOf([`2026-01-01,${order},${customer},${product},1,2.50`]));
+  const { out } = await runTradewind(running.platform.folder, ['orders', 'get', order]);
+  for (const name of [order, customer, product]) expect(out).toContain(name);
+  expect((await runTradewind(running.platform.folder, ['orders', 'list'])).out).toContain(customer);
 });
 
 test('gaps are kept, divided by the speed; run again, what is there is passed over without them', async () => {

@@ -7,9 +7,10 @@ import {
   type CommandContext,
 } from '@tradewind/cli/index.ts';
 import { ANY_SHOP, shops } from '../import/columns/shops.ts';
-import { formatImportReport, formatPreview } from '../import/report.ts';
+import { AS_IN_FILE } from '../import/outcomes.ts';
+import { formatImportReport, formatPreview, type ImportReport } from '../import/report.ts';
 import { importFile } from './import-file.ts';
-import { addReadingOptions, addReplayOptions, limitIn, type ImportOptions } from './import-options.ts';
+import { addReadingOptions, addReplayOptions, addRowOptions, limitIn, type ImportOptions } from './import-options.ts';
 import { previewFile } from './preview-file.ts';
 
 /** Long enough for a platform that restarts. */
@@ -17,7 +18,7 @@ const PERSIST_MS = 120_000;
 
 /** A paragraph a line: commander wraps them. */
 const DESCRIPTION = [
-  'Replays an order history through the API. The file is CSV as shops and spreadsheets save it, one row for each line of an order. Exports of ' +
+  'Replays an order history through the API. The file is CSV or .xlsx as shops and spreadsheets save it, one row for each line of an order. Exports of ' +
     `${Object.keys(shops)
       .filter((name) => name !== ANY_SHOP)
       .join(', ')} are recognised by their columns; any other file has these, in any order, and others too:`,
@@ -25,7 +26,8 @@ const DESCRIPTION = [
   '  placedAt,orderId,customerId,productId,quantity,unitPrice',
   '  2026-05-01T10:00:00Z,o-1,c-1,p-1,2,12.50',
   '',
-  'Or say which are meant: --column orderId="Invoice". What the rows of an order leave blank is as on its first.',
+  'Or say which are meant: --column orderId="Invoice". What the rows of an order leave blank is as on its first. ' +
+    'Where a column that is not read would change the result, such as a discount or a status, nothing is placed until a flag says what it is.',
   '',
   'Ids stay as they are. One that the platform cannot take, such as #1001, is encoded there, _..231001; the commands show it and find it as it is. ' +
     'The platform places orders at its own time and at the prices of the file: dates decide the pace and the order only (UTC where no zone stands).',
@@ -44,39 +46,40 @@ const DESCRIPTION = [
 /** `tradewind orders import` */
 export function importOrders(parent: Command, context: CommandContext): void {
   const command = addCommand(parent, 'import <file>', {
-    summary: 'replay your own order history from a CSV file',
+    summary: 'replay your own order history from a CSV or .xlsx file',
     description: DESCRIPTION,
     examples: [
       'orders import history.csv                                  # as fast as the platform takes it',
       'orders import orders_export.csv --dry-run                  # what would be placed, and what is wrong',
       'orders import orders_export.csv --speed 60x                # an hour in a minute',
       'orders import sales.csv --column orderId="Invoice" --column unitPrice="Net price"',
+      'orders import payments.xlsx --only Type=Sale --row-is-order --set quantity=1',
       'orders import order_items.csv --orders orders.csv          # a table of lines, and one of orders',
       'orders import history.csv --currency JPY --stock 5000 --credit-limit 1000000',
       "orders import history.csv --json | jq '.errors[:10]'",
     ],
     exits: {
       0: 'every row is placed, now or before, or left out as chosen',
-      1: 'some rows were skipped, or would be; stderr has `line N: reason`, for the first twenty of each cause',
+      1: 'some rows were skipped, or orders cancelled though no flag asked for it, or would be; stderr has `line N: reason`, for the first twenty of each cause',
       2: 'the file or an option does not fit, and nothing changed; or the platform went away in the middle: run it again to go on',
       [INTERRUPTED]: 'interrupted; run it again to go on',
     },
   });
-  addReplayOptions(addReadingOptions(command)).action(
+  addReplayOptions(addRowOptions(addReadingOptions(command))).action(
     async (file: string, options: ImportOptions, command: Command) => {
-      const creditLimit = limitIn(options);
+      limitIn(options); // refuses a bad amount before anything is opened
       if (options.dryRun) {
         const preview = await previewFile(file, options, context);
         writeResult(context, options.json, preview, () => formatPreview(preview));
-        return context.exit(exitCode(preview));
+        return context.exit(exitCode(preview, command));
       }
       await withApi(
         command,
         context,
         async (api) => {
-          const imported = await importFile(file, { ...options, creditLimit, api, context });
+          const imported = await importFile(file, options, api, context);
           writeResult(context, options.json, imported, () => formatImportReport(imported));
-          context.exit(exitCode(imported));
+          context.exit(exitCode(imported, command));
         },
         { retryWindowMs: PERSIST_MS, resumable: true },
       );
@@ -84,7 +87,19 @@ export function importOrders(parent: Command, context: CommandContext): void {
   );
 }
 
-function exitCode({ complete, rowsSkipped }: { complete: boolean; rowsSkipped: number }): number {
+/** The option by which a user asks for orders to be cancelled, by the platform's reason. */
+const CHOSEN_BY: Record<string, string> = {
+  'credit-rejected': 'creditLimit',
+  'stock-rejected': 'stock',
+  'payment-declined': 'paymentMethod',
+};
+
+function exitCode(
+  { complete, rowsSkipped, cancelled }: Pick<ImportReport, 'complete' | 'rowsSkipped' | 'cancelled'>,
+  command: Command,
+): number {
   if (!complete) return INTERRUPTED;
-  return rowsSkipped > 0 ? 1 : 0;
+  const isChosen = (reason: string) =>
+    reason === AS_IN_FILE || command.getOptionValueSource(CHOSEN_BY[reason] ?? '') === 'cli';
+  return rowsSkipped > 0 || !cancelled.every(({ reason }) => isChosen(reason)) ? 1 : 0;
 }

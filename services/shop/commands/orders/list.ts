@@ -13,6 +13,7 @@ import {
 import { readableId } from '@tradewind/messages/readable-id.ts';
 import { formatGroupedMoney } from '../amount.ts';
 import { platformId } from '../platform-id.ts';
+import { fetchNames } from './names.ts';
 import { formatStatus, type Order } from './order.ts';
 
 interface Options {
@@ -49,6 +50,7 @@ export function list(parent: Command, context: CommandContext): void {
           placedBefore: before,
         };
         const orders = await fetchItems<Order>(api, '/orders', query, limit);
+        const nameOf = await fetchNames(api, json ? {} : { customers: orders.map(({ customerId }) => customerId) });
         writeResult(context, json, orders, () =>
           colourStates(
             context,
@@ -56,7 +58,7 @@ export function list(parent: Command, context: CommandContext): void {
               ['ORDER', 'CUSTOMER', 'STATUS', 'SAGA', 'TOTAL', 'PLACED'],
               orders.map((each) => [
                 readableId(each.orderId),
-                readableId(each.customerId),
+                nameOf(each.customerId),
                 formatStatus(each.status, each.reason),
                 each.saga ?? '',
                 formatGroupedMoney(each.total),

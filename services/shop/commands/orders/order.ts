@@ -1,7 +1,7 @@
 import { formatFields } from '@tradewind/cli/index.ts';
 import type { Money } from '@tradewind/messages/money.ts';
-import { readableId } from '@tradewind/messages/readable-id.ts';
 import { formatGroupedMoney } from '../amount.ts';
+import type { NameOf } from './names.ts';
 
 /** An order as the API shows it. */
 export interface Order {
@@ -19,25 +19,16 @@ export interface Order {
 }
 
 /** An order for people. */
-export function formatOrder({
-  orderId,
-  customerId,
-  status,
-  saga,
-  lines,
-  total,
-  reason,
-  detail,
-  placedAt,
-  settledAt,
-}: Order): string {
+export function formatOrder(
+  { orderId, customerId, status, saga, lines, total, reason, detail, placedAt, settledAt }: Order,
+  nameOf: NameOf,
+): string {
   const priced = lines.map(
-    ({ productId, quantity, unitPrice }) =>
-      `${quantity} × ${readableId(productId)} at ${formatGroupedMoney(unitPrice)}`,
+    ({ productId, quantity, unitPrice }) => `${quantity} × ${nameOf(productId)} at ${formatGroupedMoney(unitPrice)}`,
   );
   return formatFields({
-    order: readableId(orderId),
-    customer: readableId(customerId),
+    order: nameOf(orderId),
+    customer: nameOf(customerId),
     status: formatStatus(status, reason),
     detail,
     saga,

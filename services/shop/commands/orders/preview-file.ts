@@ -1,7 +1,10 @@
 import { createProgress, type CommandContext } from '@tradewind/cli/index.ts';
+import { RELEASED_MAX_AMOUNT } from '@tradewind/contracts/amounts.ts';
+import { MAX_AMOUNT } from '@tradewind/messages/money.ts';
 import { Previewer } from '../import/preview.ts';
+import type { Note } from '../import/read-history.ts';
 import { readingLine, type PreviewReport } from '../import/report.ts';
-import type { ImportOptions } from './import-options.ts';
+import { limitIn, type ImportOptions } from './import-options.ts';
 import { openOrders } from './open-orders.ts';
 
 const SHOW_EVERY_MS = 250;
@@ -10,16 +13,20 @@ const SHOW_EVERY_MS = 250;
 export async function previewFile(
   file: string,
   options: ImportOptions,
-  { screen, interrupted }: CommandContext,
+  { screen, interrupted, env }: CommandContext,
 ): Promise<PreviewReport & { complete: boolean }> {
   const stop = interrupted();
-  const orders = await openOrders(file, options);
+  const largestTotal = env['LARGE_AMOUNTS'] === 'true' ? MAX_AMOUNT : RELEASED_MAX_AMOUNT; // there is no platform to ask
+  const creditLimit = limitIn(options) ?? ((currency: string) => ({ amount: largestTotal, currency }));
+  const orders = await openOrders(file, { ...options, largestTotal });
   const shown = createProgress(screen);
-  const previewer = new Previewer(options.speed);
+  const previewer = new Previewer(options.speed, { ...options, creditLimit });
+  const notes: Note[] = [];
+  const noted = (note: Note) => notes.push(note);
   let read = 0;
   const ticking = setInterval(() => shown.show(readingLine(read, 2 * orders.bytes)), SHOW_EVERY_MS);
   try {
-    for await (const batch of await orders.read(stop, (bytes) => (read = bytes))) {
+    for await (const batch of await orders.read({ stop, noted, surveyed: (bytes) => (read = bytes) })) {
       if (stop.aborted) break;
       previewer.add(batch);
       read = orders.bytes + batch.bytes;
@@ -29,5 +36,6 @@ export async function previewFile(
     shown.end();
     await orders.close();
   }
-  return { file, shop: orders.from, columns: orders.names, ...previewer.preview, complete: !stop.aborted };
+  const columns = { columns: orders.names, unread: orders.unread.map(({ name }) => name), notes };
+  return { file, shop: orders.from, ...columns, ...previewer.preview, complete: !stop.aborted };
 }

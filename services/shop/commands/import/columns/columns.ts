@@ -1,5 +1,7 @@
-import { quote } from '../problem.ts';
+import { listNames, quote } from '../problem.ts';
 import { COLUMNS, type Column } from './fields.ts';
+import { normalizeName } from './likely-column.ts';
+import { describeMissing } from './missing-columns.ts';
 import { ANY_SHOP, shops, type Shop, type ShopName } from './shops.ts';
 
 /** Where the columns stand that are read. */
@@ -26,45 +28,54 @@ export interface ColumnChoice {
   joined?: string[];
 }
 
-export const NEEDED = ['placedAt', 'orderId', 'customerId', 'productId', 'quantity', 'unitPrice'] as const;
+export const NEEDED = ['placedAt', 'orderId', 'productId', 'quantity', 'unitPrice'] as const;
 
 /**
  * Finds the columns by their names, whatever their case and spacing.
  * @returns what is wrong with the heading where it lacks one, or names one twice.
  */
 export function findColumns(heading: string[], { shop, own, needed, joined = [] }: ColumnChoice): Columns | string {
-  const names = heading.map(normalizeName);
-  const places = (name: string) =>
-    names.flatMap((each, place) => (each !== '' && each === normalizeName(name) ? [place] : []));
-  const wanted = (column: Column) =>
-    own[column] === undefined ? (shop.columns[column] ?? []) : [own[column]].filter((name) => name !== '');
-  const others = new Set(joined.map(normalizeName));
+  const named = `it names ${listNames(heading)}`;
   const unknown = Object.values(own).find(
-    (name) => name !== '' && places(name).length === 0 && !others.has(normalizeName(name)),
+    (name) => name !== '' && placesOf(name, [...heading, ...joined]).length === 0,
   );
-  if (unknown !== undefined) return `names no column ${quote(unknown)}; it names ${listNames(heading)}`;
-  const used = (column: Column) => wanted(column).find((name) => places(name).length > 0) ?? '';
-  const twice = COLUMNS.map(used).find((name) => places(name).length > 1);
-  if (twice !== undefined) return `names ${twice} twice; rename the column that does not count`;
-  const of = Object.fromEntries(COLUMNS.map((column) => [column, wanted(column).flatMap(places)])) as Columns['of'];
-  const missing = needed.filter((column) => !isGiven(column, of, shop));
+  if (unknown !== undefined) return `names no column ${quote(unknown)}; ${named}`;
+  const prices = [own.unitPrice, own.lineTotal].flatMap((name = '') => placesOf(name, heading));
+  const find = (column: Column): number[][] =>
+    own[column] === undefined
+      ? (shop.columns[column] ?? []).map((name) => placesLike(name, heading).filter((each) => !prices.includes(each)))
+      : [placesOf(own[column], heading)];
+  const [twice] = COLUMNS.map((column) => find(column).find(({ length }) => length > 0) ?? []).filter(
+    ({ length }) => length > 1,
+  );
+  if (twice) return `names ${quote(heading[twice[0] ?? 0] ?? '')} twice; rename the column that does not count`;
+  const of = Object.fromEntries(COLUMNS.map((column) => [column, find(column).flat()])) as Columns['of'];
+  const given = COLUMNS.filter((column) => of[column].length > 0);
+  const missing = needed.filter(
+    (each) => !given.includes(each) && !(each === 'unitPrice' && given.includes('lineTotal')),
+  );
   if (missing.length === 0) {
-    const named = COLUMNS.filter((column) => of[column].length > 0);
     const called = (column: Column) => of[column].map((place) => heading[place] ?? '');
-    return { width: heading.length, of, shop, names: Object.fromEntries(named.map((each) => [each, called(each)])) };
+    return { width: heading.length, of, shop, names: Object.fromEntries(given.map((each) => [each, called(each)])) };
   }
-  return `names no column ${missing.join(', ')}; say which it is, as ${describeFlags(missing)}; it names ${listNames(heading)}`;
+  if (given.length === 0 && heading.some((name) => FIGURES.test(name)))
+    return 'has values where the names of the columns should be; add a first line that names them, such as orderId,customerId,productId,quantity,unitPrice';
+  const unread = heading.filter((_, place) => !Object.values(of).flat().includes(place));
+  return `${describeMissing(missing, unread, given.includes('customerId') ? [] : ['customerId'])}; ${named}`;
 }
 
-function describeFlags(missing: Column[]): string {
-  const price = missing.includes('unitPrice') ? ' (lineTotal=NAME if that is the price of all pieces together)' : '';
-  const guests = missing.includes('customerId') ? ', and --guests replay where no customer is told' : '';
-  return missing.map((column) => `--column ${column}=NAME`).join(' ') + price + guests;
+/** A number or a date. */
+const FIGURES = /^\d[\d.,:/ -]*$/;
+
+/** Where a name that the user typed stands. Its exact spelling tells `Discount %` from `Discount`. */
+export function placesOf(name: string, heading: string[]): number[] {
+  const exact = heading.flatMap((each, place) => (each !== '' && each === name ? [place] : []));
+  return exact.length > 0 ? exact : placesLike(name, heading);
 }
 
-function isGiven(column: Column, of: Columns['of'], { rowIsPiece }: Shop): boolean {
-  if (column === 'quantity' && rowIsPiece) return true;
-  return of[column].length > 0 || (column === 'unitPrice' && of.lineTotal.length > 0);
+function placesLike(name: string, heading: string[]): number[] {
+  const wanted = normalizeName(name);
+  return heading.flatMap((each, place) => (wanted !== '' && normalizeName(each) === wanted ? [place] : []));
 }
 
 /** The shop whose export has these columns. */
@@ -78,21 +89,6 @@ export function recognizeShop(heading: string[]): ShopName {
 export function countColumns(line: string[], own: OwnColumns = {}): number {
   const wanted = new Set(Object.values(own).map(normalizeName));
   return new Set(line.map(normalizeName).filter((name) => KNOWN_NAMES.has(name) || wanted.has(name))).size;
-}
-
-const MOST_NAMES = 12;
-
-function listNames(heading: string[]): string {
-  const names = heading.filter((name) => name !== '');
-  return names.slice(0, MOST_NAMES).map(quote).join(', ') + (names.length > MOST_NAMES ? ', …' : '');
-}
-
-/** `Order ID`, `order_id` and `orderId` are one name, with accents or without. */
-function normalizeName(name: string): string {
-  return name
-    .toLowerCase()
-    .normalize('NFD')
-    .replaceAll(/[^\p{L}\p{N}]/gu, '');
 }
 
 const KNOWN_NAMES = new Set(

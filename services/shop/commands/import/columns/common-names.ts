@@ -56,10 +56,13 @@ export const COMMON_NAMES = {
       '単価',
     ],
   ],
-  lineTotal: ['lineTotal', 'Line amount', 'Row total', 'Positionssumme', 'Zeilensumme', 'Total ligne'],
+  lineTotal: [
+    ...['lineTotal', 'Line amount', 'Row total', 'Line item total', 'Item total'],
+    ...['Positionssumme', 'Zeilensumme', 'Total ligne'],
+  ],
   currency: [
     ...['currency', 'currencyCode', 'orderCurrency', 'orderCurrencyCode', 'priceCurrency', 'priceCurrencyCode'],
-    ...['Währung', 'Devise', 'Moneda', 'Valuta', 'Moeda', '通貨'],
+    ...['Transaction currency', 'Währung', 'Devise', 'Moneda', 'Valuta', 'Moeda', '通貨'],
   ],
   status: [
     ...[

@@ -1,6 +1,6 @@
 import type { CsvRecord } from '../file/csv-records.ts';
 import type { Columns } from './columns.ts';
-import { COLUMNS, type Fields, type RawRow } from './fields.ts';
+import { COLUMNS, NO_FIELDS, type Fields, type RawRow } from './fields.ts';
 import { problem, type Problem } from '../problem.ts';
 
 /** Whether a row below the names of the columns explains them, such as their units: no number stands where there should be some. */
@@ -14,22 +14,28 @@ export function nameFields({ line, bytes, fields, error }: CsvRecord, columns: C
   if (columns.shop.remarks?.test(fields.join())) return undefined;
   const named = readColumns(fields, columns);
   const wrong = error === undefined ? describeWidth(fields, columns.width) : problem(error);
-  if (wrong === undefined) return { line, bytes, fields: named };
+  const cells = fields.slice(0, columns.width);
+  if (wrong === undefined) return { line, bytes, fields: named, cells };
   if (!hasCertainOrderId(named, columns)) named.orderId = '';
-  return { line, bytes, fields: named, error: wrong };
+  return { line, bytes, fields: named, cells, error: wrong };
 }
 
 function readColumns(fields: string[], { of, shop }: Columns): Fields {
-  const named = {} as Fields;
+  const named = { ...NO_FIELDS };
   for (const column of COLUMNS) named[column] = first(fields, of[column]);
   if (of.status.length > 1)
     named.status = of.status
       .map((place) => first(fields, [place]))
       .filter(Boolean)
       .join('\n');
-  if (shop.rowIsPiece) named.quantity ||= '1';
+  if (shop.columns.variant && !needsVariant(named)) named.variant = '';
   if (hasTimeApart(named)) named.placedAt += ` ${named.time}`;
   return named;
+}
+
+/** A shop gives each variant an SKU of its own, if any, and has a word for the only variant of a product. */
+function needsVariant({ productId, productName, variant }: Fields): boolean {
+  return productId === productName && variant !== 'Regular';
 }
 
 function hasTimeApart({ placedAt, time }: Fields): boolean {

@@ -220,7 +220,7 @@ test('columns are those that the user names', async () => {
   const lines = ['Beleg,Tag,Kunde,Artikel,Menge,Netto', '7,17.05.2026,Ada,Lampe,2,"12,50"'];
   const column = { orderId: 'beleg', placedAt: 'Tag', customerId: 'Kunde', productId: 'Artikel', quantity: 'Menge' };
   await expect(read(lines, { column })).rejects.toThrow(
-    'line 1 names no column unitPrice; say which it is, as --column unitPrice=NAME (lineTotal=NAME if that is the price of all pieces together); it names "Beleg", "Tag", "Kunde", "Artikel", "Menge", "Netto"',
+    'line 1 names no column unitPrice; say which it is, as --column unitPrice=NAME; --column lineTotal=NAME reads the price of all pieces together; it names "Beleg", "Tag", "Kunde", "Artikel", "Menge", "Netto"',
   );
   await expect(read(lines, { column: { ...column, unitPrice: 'Brutto' } })).rejects.toThrow('names no column "Brutto"');
   expect(await read(lines, { column: { ...column, unitPrice: 'Netto' } })).toEqual([

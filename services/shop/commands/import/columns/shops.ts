@@ -1,5 +1,5 @@
 import { COMMON_NAMES } from './common-names.ts';
-import type { Column } from './fields.ts';
+import type { Column, Fields } from './fields.ts';
 
 /** How a shop exports its orders. */
 export interface Shop {
@@ -11,8 +11,8 @@ export interface Shop {
   dates?: DateOrder;
   /** Of amounts without one. */
   currency?: string;
-  /** Each row is one piece: there is no quantity. */
-  rowIsPiece?: true;
+  /** Values of columns that its exports lack. */
+  constants?: Partial<Fields>;
   /** A row without a product sums up an order, and says who placed it. */
   hasSummaryRows?: true;
   /** Rows that are none. */
@@ -38,7 +38,7 @@ const LINE_ITEMS = {
 /** By the name that `--from` takes. */
 export const shops = {
   shopify: {
-    columns: { ...LINE_ITEMS, orderId: ['Name'], cancelledAt: ['Cancelled at'] },
+    columns: { ...LINE_ITEMS, orderId: ['Name'], discount: ['Lineitem discount'], cancelledAt: ['Cancelled at'] },
     signs: [['Name', 'Lineitem name']],
   },
   squarespace: { columns: { ...LINE_ITEMS, orderId: ['Order ID'] }, signs: [['Order ID', 'Lineitem name']] },
@@ -84,6 +84,7 @@ export const shops = {
       productName: ['product-name'],
       quantity: ['quantity-purchased', 'quantity'],
       lineTotal: ['item-price'],
+      discount: ['item-promotion-discount'],
       currency: ['currency'],
       status: ['order-status', 'item-status'],
     },
@@ -100,7 +101,7 @@ export const shops = {
       unitPrice: ['Sold For'],
     },
     hasSummaryRows: true,
-    remarks: /^\d+,\s*record\(s\) downloaded|^Seller ID\b/,
+    remarks: /^\d+,?\s*record\(s\) downloaded|^Seller ID\b/,
   },
   shopee: {
     signs: [['Order Creation Date', 'Deal Price']],
@@ -126,7 +127,7 @@ export const shops = {
       unitPrice: ['unitPrice'],
       status: ['status'],
     },
-    rowIsPiece: true,
+    constants: { quantity: '1' },
   },
   tiktok: {
     signs: [['Created Time', 'SKU Subtotal After Discount']],
@@ -167,6 +168,7 @@ export const shops = {
       customerId: ['Customer ID', 'Customer Name'],
       productId: ['SKU', 'Item'],
       productName: ['Item'],
+      variant: ['Price Point Name'],
       quantity: ['Qty'],
       lineTotal: ['Net Sales'],
     },
@@ -208,7 +210,7 @@ export const shops = {
       unitPrice: ['price'],
       status: ['order_status'],
     },
-    rowIsPiece: true,
+    constants: { quantity: '1' },
     currency: 'BRL',
   },
   [ANY_SHOP]: { columns: COMMON_NAMES },

@@ -8,10 +8,14 @@ const MARKS: [Encoding, number[]][] = [
 ];
 
 const BINARY: [string, number[]][] = [
-  ['a spreadsheet or an archive', [0x50, 0x4b, 0x03, 0x04]],
-  ['a spreadsheet', [0xd0, 0xcf, 0x11, 0xe0]],
+  ['an .xls workbook, or one with a password', [0xd0, 0xcf, 0x11, 0xe0]],
   ['compressed', [0x1f, 0x8b]],
 ];
+
+/** Whether a file is a ZIP archive, as an .xlsx workbook is. */
+export function isArchive(head: Buffer): boolean {
+  return startsWith(head, [0x50, 0x4b, 0x03, 0x04]);
+}
 
 /** What a file is that is no text, by its first bytes. */
 export function describeBinary(head: Buffer): string | undefined {

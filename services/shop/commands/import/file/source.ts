@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { UserError } from '@tradewind/cli/index.ts';
-import { describeBinary, encodingOfHead, looksForeign, Utf8Check, type Encoding } from './encoding.ts';
+import { describeBinary, encodingOfHead, isArchive, looksForeign, Utf8Check, type Encoding } from './encoding.ts';
 
 /** A text in UTF-8 that can be read from its beginning as often as needed. */
 export interface Source {
@@ -12,15 +12,23 @@ export interface Source {
   bytes: number;
 }
 
+/** What the user says of a file. */
+export interface FileForm {
+  encoding: Encoding | undefined;
+  /** Of a workbook. */
+  sheet: string | undefined;
+  /** The flag that names the sheet. */
+  sheetFlag: string;
+}
+
 const HEAD_BYTES = 65_536;
 
 /**
- * Opens a file. What comes through a pipe or is not in UTF-8 is put into a temporary one, which nobody else sees and which is gone
- * when it is closed.
- * @param encoding where the user says it
+ * Opens a file. A pipe, a workbook or a text that is not in UTF-8 is put into a temporary file, which nobody else sees
+ * and which is gone when it is closed.
  * @throws UserError
  */
-export async function openSource(file: string, encoding?: Encoding): Promise<Source> {
+export async function openSource(file: string, form: FileForm): Promise<Source> {
   const handle = await open(file).catch((error: NodeJS.ErrnoException) => {
     throw new UserError(error.code === 'ENOENT' ? `no such file: ${file}` : error.message);
   });
@@ -28,7 +36,7 @@ export async function openSource(file: string, encoding?: Encoding): Promise<Sou
     const stats = await handle.stat();
     if (stats.isDirectory()) throw new UserError(`${file} is a directory`);
     const source = stats.isFile() ? { handle, bytes: stats.size } : await copy(handle.createReadStream());
-    return await asUtf8(source, encoding);
+    return await (isArchive(await readHead(source)) ? fromWorkbook(source, form) : asUtf8(source, form.encoding));
   } catch (error) {
     await handle.close().catch(() => undefined);
     throw error instanceof UserError ? error : new UserError(`${file}: ${(error as Error).message}`);
@@ -49,6 +57,15 @@ export async function* readChunks({ handle }: Source): AsyncGenerator<Buffer> {
 export async function readHead(source: Source): Promise<Buffer> {
   for await (const chunk of readChunks(source)) return chunk;
   return Buffer.alloc(0);
+}
+
+async function fromWorkbook(source: Source, form: FileForm): Promise<Source> {
+  try {
+    const { readWorkbook } = await import('./workbook.ts'); // other commands do not pay for its libraries
+    return await copy(readWorkbook(readChunks(source), form));
+  } finally {
+    await source.handle.close();
+  }
 }
 
 async function asUtf8(source: Source, chosen?: Encoding): Promise<Source> {

@@ -1,8 +1,7 @@
 import { UserError } from '@tradewind/cli/index.ts';
 import { readRecords, type CsvRecord } from './csv-records.ts';
-import type { Encoding } from './encoding.ts';
 import { findLayout, type Layout } from './layout.ts';
-import { openSource, readChunks, readHead } from './source.ts';
+import { openSource, readChunks, readHead, type FileForm } from './source.ts';
 
 /** A table in a file. */
 export interface Table extends Layout {
@@ -14,8 +13,8 @@ export interface Table extends Layout {
 }
 
 /** Opens a file and finds its heading. @param score how well a line names columns @throws UserError */
-export async function openTable(file: string, score: (names: string[]) => number, encoding?: Encoding): Promise<Table> {
-  const source = await openSource(file, encoding);
+export async function openTable(file: string, score: (names: string[]) => number, form: FileForm): Promise<Table> {
+  const source = await openSource(file, form);
   const close = () => source.handle.close();
   try {
     const layout = findLayout(await readHead(source), score);

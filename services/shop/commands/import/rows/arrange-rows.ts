@@ -25,7 +25,7 @@ export async function* arrangeRows(
     for await (const row of rows) {
       if (stop.aborted) return;
       addOrder.run(row.order, timeOf(row) ?? null, row.line);
-      addRow.run(row.order, count, JSON.stringify(row));
+      addRow.run(row.order, count, JSON.stringify({ ...row, cells: [] }));
       [bytes, count] = [row.bytes, count + 1];
     }
     database.exec('COMMIT');

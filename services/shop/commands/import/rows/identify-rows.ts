@@ -1,4 +1,6 @@
-import { OF_ORDER, type RawRow } from '../columns/fields.ts';
+import { hash } from 'node:crypto';
+import { NO_FIELDS, OF_ORDER, type RawRow } from '../columns/fields.ts';
+import type { RowFilter } from './choose-rows.ts';
 import { TotalRows } from './total-rows.ts';
 
 /** A row, and the order it belongs to. */
@@ -9,20 +11,30 @@ export interface OrderRow extends RawRow {
   group: number;
   /** Line of a row right in front of it whose order cannot be told: it may be of this one. */
   stray?: number | undefined;
+  /** The user's choice of rows leaves this row out. Its fields are blank, and it is only counted. */
+  isLeftOut?: true;
 }
 
-/**
- * Finds out which order each row belongs to. One that says nothing of an order goes on with that above it; totals are no rows.
- * @param tellsOrders whether the table has columns of whole orders: without them a blank id is only a blank
- */
-export async function* identifyRows(rows: AsyncIterable<RawRow>, tellsOrders = true): AsyncGenerator<OrderRow> {
+/** Gives the id of the next row's order; blank where it cannot be told. */
+export type OrderIdOf = (row: RawRow) => string;
+
+/** Finds out which order each row belongs to. Totals are no rows. */
+export async function* identifyRows(
+  rows: AsyncIterable<RawRow>,
+  orderIdOf: OrderIdOf,
+  isChosen: RowFilter,
+): AsyncGenerator<OrderRow> {
   let order = '';
   let stray: number | undefined;
   let group = 0;
   const totals = new TotalRows();
   for await (const row of rows) {
     if (totals.has(row)) continue;
-    const orderId = findOrderId(row, tellsOrders ? order : '');
+    const orderId = orderIdOf(row);
+    if (!isChosen(row, orderId)) {
+      yield { ...row, fields: NO_FIELDS, order, group, isLeftOut: true };
+      continue;
+    }
     const isStray = orderId === '';
     if (!isStray && orderId !== order) group += 1;
     order = orderId || order;
@@ -31,8 +43,26 @@ export async function* identifyRows(rows: AsyncIterable<RawRow>, tellsOrders = t
   }
 }
 
-/** Where nothing on a row says which order it is of, nor whose or of when, it goes on with that above: many spreadsheets leave out what stands there. */
-function findOrderId({ fields, error }: RawRow, above: string): string {
-  const goesOn = error === undefined && OF_ORDER.every((column) => fields[column] === '');
-  return fields.orderId || (goesOn ? above : '');
+/**
+ * Takes ids from their column. A row that does not say which order it is of, nor whose or of when, goes on with the order above.
+ * @param tellsOrders whether the table has columns of whole orders: without them a blank id is only a blank
+ */
+export function idsFromColumn(tellsOrders: boolean): OrderIdOf {
+  let above = '';
+  return ({ fields, error }) => {
+    above = fields.orderId || above;
+    const goesOn = tellsOrders && error === undefined && OF_ORDER.every((column) => fields[column] === '');
+    return goesOn ? above : fields.orderId;
+  };
+}
+
+/** Derives an id from a row's cells, so that it survives when other rows are added or deleted. Equal rows are numbered. */
+export function idsFromContent(): OrderIdOf {
+  const seen = new Map<string, number>();
+  return ({ cells }) => {
+    const digest = hash('sha256', JSON.stringify(cells), 'buffer').toString('hex', 0, 8);
+    const count = (seen.get(digest) ?? 0) + 1;
+    seen.set(digest, count);
+    return count === 1 ? `row-${digest}` : `row-${digest}-${count}`;
+  };
 }

@@ -15,12 +15,12 @@ export class OrderTable {
   async fill(rows: AsyncIterable<RawRow>): Promise<void> {
     const add = this.#database.prepare('INSERT OR IGNORE INTO orders VALUES (?, ?)');
     this.#database.exec('BEGIN');
-    for await (const { fields } of rows)
-      add.run(fields.orderId, JSON.stringify(OF_ORDER.map((column) => fields[column])));
+    for await (const { fields, cells } of rows)
+      add.run(fields.orderId, JSON.stringify([...OF_ORDER.map((column) => fields[column]), ...cells]));
     this.#database.exec('COMMIT');
   }
 
-  /** Adds to each row what the table says of its order. */
+  /** Adds to each row what the table says of its order, and the table's cells behind its own. */
   async *join(rows: AsyncIterable<RawRow>): AsyncGenerator<RawRow> {
     for await (const row of rows) {
       const { orderId } = row.fields;
@@ -29,7 +29,13 @@ export class OrderTable {
       const filled = OF_ORDER.map((column, at) => [column, row.fields[column] || (said[at] ?? '')]);
       const fields = { ...row.fields, ...(Object.fromEntries(filled) as Partial<Fields>) };
       const isKnown = found !== undefined || orderId === '' || row.error !== undefined;
-      yield { ...row, fields, ...(!isKnown && { error: problem('order <> is not in the table of orders', orderId) }) };
+      const cells = [...row.cells, ...said.slice(OF_ORDER.length)];
+      yield {
+        ...row,
+        fields,
+        cells,
+        ...(!isKnown && { error: problem('order <> is not in the table of orders', orderId) }),
+      };
     }
   }
 

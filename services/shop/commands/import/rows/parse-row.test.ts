@@ -1,10 +1,9 @@
 import { expect, test } from '@jest/globals';
-import { COLUMNS, type Fields } from '../columns/fields.ts';
+import { NO_FIELDS, type Fields } from '../columns/fields.ts';
 import { parseRow, type RowOptions } from './parse-row.ts';
 
-const blank = Object.fromEntries(COLUMNS.map((column) => [column, ''])) as Fields;
 const fields: Fields = {
-  ...blank,
+  ...NO_FIELDS,
   placedAt: '2026-05-01T10:00:00Z',
   orderId: '#1',
   customerId: 'ada@example.com',
@@ -21,6 +20,7 @@ test('a row is read with its price in minor units', () => {
     customerId: 'ada@example.com',
     productId: 'p-1',
     productName: 'p-1',
+    variant: '',
     quantity: 2,
     unitPrice: { amount: 1_250, currency: 'EUR' },
     total: 2_500,
@@ -38,6 +38,12 @@ test.each<[Partial<Fields>, number, string]>([
   [{ unitPrice: '12,50 €' }, 1_250, 'EUR'],
   [{ unitPrice: 'CHF 12.50' }, 1_250, 'CHF'],
   [{ unitPrice: '', lineTotal: '25.01' }, 1_251, 'EUR'],
+  [{ lineTotal: '25.01' }, 1_250, 'EUR'],
+  [{ discount: '-5.00' }, 1_000, 'EUR'],
+  [{ discount: '5.00', lineTotal: '25.00' }, 1_000, 'EUR'],
+  [{ discount: '20%', lineTotal: '20.00' }, 1_000, 'EUR'],
+  [{ discountRate: '0,2' }, 1_000, 'EUR'],
+  [{ discountPercent: '20' }, 1_000, 'EUR'],
 ])('%j is %i %s apiece', (said, amount, currency) => {
   expect(parseRow({ ...fields, ...said }, options)).toMatchObject({ unitPrice: { amount, currency } });
 });
@@ -65,7 +71,8 @@ test.each<[Partial<Fields>, string]>([
   [{ quantity: '10001' }, 'quantity "10001"'],
   [{ unitPrice: '-1' }, 'unitPrice "-1" is below 0; take a discount off the prices'],
   [{ unitPrice: 'free' }, 'unitPrice "free" is not an amount in EUR such as 1250.00'],
-  [{ unitPrice: '10000000000000.01' }, 'unitPrice "10000000000000.01"'],
+  [{ discount: '25.01' }, 'discount "25.01" is more than the line costs'],
+  [{ discountRate: 'half' }, 'discountRate "half" is not a number'],
   [{ unitPrice: '\u001b[31m1\u009b' }, 'unitPrice "\\u001b[31m1\\u009b"'],
   [{ currency: 'points' }, 'currency "points" is no ISO 4217 code'],
   [{ currency: 'EUR', unitPrice: '$1' }, 'an amount is in USD where EUR is expected'],

@@ -6,7 +6,8 @@ import { ColumnReading } from '../values/readings.ts';
 import { readTime } from '../values/times.ts';
 import { FileCurrency } from './file-currency.ts';
 import type { OrderRow } from './identify-rows.ts';
-import { readNumbers, type Forms } from './parse-row.ts';
+import { FLOAT_ID, type Forms } from './parse-row.ts';
+import { readNumbers } from './price-row.ts';
 
 /** What only the whole file tells. */
 export interface Survey {
@@ -27,6 +28,8 @@ interface SurveyOptions {
   /** Whether it matters when orders were placed. */
   usesTime: boolean;
   stop: AbortSignal;
+  /** Is shown each row. */
+  each(row: OrderRow): void;
 }
 
 const DATE_ORDERS = ['dmy', 'mdy'] as const;
@@ -38,10 +41,11 @@ export async function surveyRows(rows: AsyncIterable<OrderRow>, options: SurveyO
   const times = new TimeSurvey();
   const currencies = new FileCurrency();
   const seen = new BloomFilter();
+  const customers = new Set<string>();
   let last: string | undefined;
   let isApart = false;
-  for await (const row of rows) {
-    if (stop.aborted) return { forms, currency: undefined, isOutOfOrder: false };
+  for await (const row of chosenRows(rows, options)) {
+    customers.add(formOfId(row.fields.customerId));
     if (row.order !== last) {
       isApart = seen.testAndAdd(row.order) || isApart;
       if (usesTime) times.add(row);
@@ -52,12 +56,34 @@ export async function surveyRows(rows: AsyncIterable<OrderRow>, options: SurveyO
       currencies.add(number.currencies);
     }
   }
+  if (stop.aborted) return { forms, currency: undefined, isOutOfOrder: false };
   const decimal =
     forms.decimal ?? decide(numbers, usual.decimal, 'thousands or decimals; say --decimal point or --decimal comma');
   const dates =
     forms.dates ??
     decide(times.forms, usual.dates, 'a date with the day or the month first; say --dates dmy or --dates mdy');
-  return { forms: { dates, decimal }, currency: currencies.only, isOutOfOrder: isApart || times.runsBack(dates) };
+  const hasFloatIds = ['float', 'whole'].every((form) => customers.has(form));
+  const isOutOfOrder = isApart || times.runsBack(dates);
+  return { forms: { dates, decimal, hasFloatIds }, currency: currencies.only, isOutOfOrder };
+}
+
+/** @throws UserError where the user's choice leaves no row, as after a slip of the pen */
+async function* chosenRows(rows: AsyncIterable<OrderRow>, options: SurveyOptions): AsyncGenerator<OrderRow> {
+  let [all, chosen] = [0, 0];
+  for await (const row of rows) {
+    if (options.stop.aborted) return;
+    options.each(row);
+    all += 1;
+    if (row.isLeftOut) continue;
+    chosen += 1;
+    yield row;
+  }
+  if (all > 0 && chosen === 0) throw new UserError('--only and --except leave no row of the file; check their values');
+}
+
+function formOfId(id: string): 'float' | 'whole' | 'text' {
+  if (FLOAT_ID.test(id)) return 'float';
+  return /^\d+$/.test(id) ? 'whole' : 'text';
 }
 
 function decide<Way extends string>(

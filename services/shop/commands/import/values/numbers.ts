@@ -37,6 +37,12 @@ export function readNumber(text: string, decimals: number): Readings<DecimalMark
   return { point: read('point'), comma: read('comma') };
 }
 
+/** Reads a number that is no money, such as a quantity or a rate, to six decimals. */
+export function readDecimal(text: string): Readings<DecimalMark, number> {
+  const { point, comma } = readNumber(text, 6);
+  return { point: point && point / 1e6, comma: comma && comma / 1e6 };
+}
+
 function scale(whole: string, fraction: string | undefined, decimals: number): number | undefined {
   if (decimals === 0 && /[^0]/.test(fraction ?? '')) return undefined;
   if (decimals === 3 && fraction === undefined && /^\d+[.,]\d{3}$/.test(whole)) return undefined; // its decimals, not thousands

@@ -1,18 +1,20 @@
 import type { DateOrder } from '../columns/shops.ts';
 import type { Readings } from './readings.ts';
 
-const MONTHS = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec'];
+/** The languages whose names of months are read. */
+const LANGUAGES = ['en', 'de', 'fr', 'es', 'it', 'pt', 'nl', 'id'];
 const DAY_MS = 86_400_000;
 /** Day 0 of spreadsheets. */
 const SHEET_EPOCH = Date.UTC(1899, 11, 30);
 
+/** A time of day; then words such as `Uhr CET`, and an offset: `+01:00`, `GMT+1`, `(UTC+1)`. */
 const CLOCK =
-  /^(\d{1,2})(:\d{2})(:\d{2})?(?:[.,](\d{1,9}))?(?:\s*([ap])\.?m\.?)?\s*(?:[a-z]{1,5}|([+-]\d{1,2}(?::?\d{2})?))?$/i;
+  /^(\d{1,2})(:\d{2})(:\d{2})?(?:[.,](\d{1,9}))?(?:\s*([ap])\.?\s?m\.?)?(?:\s*uhr)?\s*(?:[a-z]{1,5}\s*)?(?:(?:\((?:utc|gmt))?([+-]\d{1,2}(?::?\d{2})?)\)?)?$/i;
 const WEEKDAY = /^(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*\.?,?\s+/i;
 const YEAR_FIRST = /^(\d{4})([-/.])(\d{1,2})\2(\d{1,2})(?![\d])/;
 const YEAR_LAST = /^(\d{1,2})([-/.])(\d{1,2})\2(\d{4}|\d{2})(?![\d])/;
-const DAY_NAME_YEAR = /^(\d{1,2})[-\s.]*([a-z]{3})[a-z]*[-\s.,]+(\d{4}|\d{2})(?![\d])/i;
-const NAME_DAY_YEAR = /^([a-z]{3})[a-z]*[-\s.]+(\d{1,2})[-\s,]+(\d{4}|\d{2})(?![\d:])/i;
+const DAY_NAME_YEAR = /^(\d{1,2})[-\s.]*(?:de )?(\p{L}{3,})[-\s.,]+(?:de )?(\d{4}|\d{2})(?![\d])/iu;
+const NAME_DAY_YEAR = /^(\p{L}{3,})[-\s.]+(\d{1,2})[-\s,]+(\d{4}|\d{2})(?![\d:])/u;
 
 /**
  * Reads a time as shops write it; UTC where no zone stands, or only its name.
@@ -24,7 +26,7 @@ export function readTime(text: string): Readings<DateOrder, number> {
   if (counted !== undefined) return { dmy: counted, mdy: counted };
   const date = readDate(plain);
   if (!date) return {};
-  const clock = readClock(plain.slice(date.length).replace(/^(?:t|,|\s|at\b)+/i, ''));
+  const clock = readClock(plain.slice(date.length).replace(/^(?:t|,|\s|(?:at|um|à|às|om)\s)+/i, ''));
   if (clock === undefined) return {};
   const [dmy, mdy] = [date.dmy, date.mdy].map((day) => (day === undefined ? undefined : day + clock));
   return { dmy, mdy };
@@ -76,8 +78,23 @@ function dayOf(year = '', month = '', day = ''): number | undefined {
   return at.getUTCMonth() === m - 1 && at.getUTCDate() === d ? at.getTime() : undefined;
 }
 
+/** Numbers of months by their long and short names. It is filled on first use, since loading locales takes time. */
+const months = new Map<string, number>();
+
 function monthOf(name = ''): string {
-  return String(MONTHS.indexOf(name.toLowerCase()) + 1);
+  if (months.size === 0) for (const [each, month] of LANGUAGES.flatMap(listMonths)) months.set(each, month);
+  const word = name.toLowerCase();
+  return String(months.get(word) ?? months.get(word.slice(0, 3)) ?? 0);
+}
+
+function listMonths(language: string): [string, number][] {
+  return (['short', 'long'] as const).flatMap((month) => {
+    const names = new Intl.DateTimeFormat(language, { month, timeZone: 'UTC' });
+    return Array.from({ length: 12 }, (_, index): [string, number] => [
+      names.format(Date.UTC(2000, index)).toLowerCase().replace('.', ''),
+      index + 1,
+    ]);
+  });
 }
 
 /** In milliseconds after midnight UTC. */

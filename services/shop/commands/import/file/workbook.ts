@@ -1,0 +1,114 @@
+import { unzipSync, zipSync } from 'fflate';
+import readXlsxFile, { type Sheet } from 'read-excel-file/node';
+import { listNames, quote } from '../problem.ts';
+
+/** A workbook is read in memory. This is the most that it may hold, unpacked. */
+const MOST_MEGABYTES = 200;
+/** Spreadsheets keep so many digits of a number. */
+const DIGITS = 15;
+const ROWS_A_CHUNK = 1_000;
+
+interface SheetChoice {
+  sheet: string | undefined;
+  sheetFlag: string;
+}
+
+/** Reads one sheet of an .xlsx workbook as CSV, with a line for each row. @throws Error that names the cause and the cure */
+export async function* readWorkbook(chunks: AsyncIterable<Buffer>, choice: SheetChoice): AsyncGenerator<string> {
+  const archive = keepFailedFormulas(await readArchive(chunks));
+  const sheets = await readXlsxFile(archive, { parseNumber: formatNumberCell }).catch((error: Error) => {
+    throw new Error(`this workbook cannot be read (${quote(error.message)}); save it as CSV`);
+  });
+  const { data } = chooseSheet(sheets, choice);
+  for (let at = 0; at < data.length; at += ROWS_A_CHUNK)
+    yield data
+      .slice(at, at + ROWS_A_CHUNK)
+      .map((row) => `${row.map(formatCell).join(',')}\n`)
+      .join('');
+}
+
+/** Checks what the archive's directory says, before anything is unpacked. */
+async function readArchive(chunks: AsyncIterable<Buffer>): Promise<Buffer> {
+  const checkSize = (bytes: number) => {
+    if (bytes > MOST_MEGABYTES * 1e6)
+      throw new Error(
+        `a workbook may hold ${MOST_MEGABYTES} MB unpacked, and this holds more; save it as CSV, which has no limit`,
+      );
+  };
+  const parts: Buffer[] = [];
+  let packed = 0;
+  for await (const chunk of chunks) {
+    checkSize((packed += chunk.length));
+    parts.push(chunk);
+  }
+  const archive = Buffer.concat(parts);
+  const entries = listEntries(archive);
+  if (!entries.has('xl/workbook.xml'))
+    throw new Error('this is an archive, but no whole .xlsx workbook; unpack it, or save it as CSV');
+  checkSize([...entries.values()].reduce((sum, bytes) => sum + bytes, 0));
+  return archive;
+}
+
+/** The unpacked size of each file, by its name; none where the archive is damaged. */
+function listEntries(archive: Buffer): Map<string, number> {
+  const entries = new Map<string, number>();
+  try {
+    unzipSync(archive, {
+      filter({ name, originalSize }) {
+        entries.set(name, originalSize);
+        return false;
+      },
+    });
+  } catch {
+    entries.clear();
+  }
+  return entries;
+}
+
+/** The library reads the cell of a failed formula as blank, which could make a guest of a customer. As text, it is refused. */
+function keepFailedFormulas(archive: Buffer): Buffer {
+  const files = unzipSync(archive);
+  const failed = Object.entries(files)
+    .map(([name, bytes]) => [name, Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)] as const)
+    .filter(([name, xml]) => name.startsWith('xl/worksheets/') && xml.includes(' t="e"'));
+  for (const [name, xml] of failed)
+    files[name] = Buffer.from(xml.toString('latin1').replaceAll(/(<(?:\w+:)?c\b[^<>]* t=")e"/g, '$1str"'), 'latin1');
+  return failed.length === 0 ? archive : Buffer.from(zipSync(files, { level: 0 }));
+}
+
+function chooseSheet(sheets: Sheet<string>[], { sheet: wanted, sheetFlag }: SheetChoice): Pick<Sheet<string>, 'data'> {
+  const filled = sheets.filter(({ data }) => data.length > 0);
+  const names = listNames(filled.map(({ sheet }) => sheet));
+  if (wanted === undefined && filled.length > 1)
+    throw new Error(`this workbook has the sheets ${names}; say which is meant, as ${sheetFlag} NAME`);
+  if (wanted === undefined) return filled[0] ?? { data: [] };
+  const found = sheets.find(({ sheet }) => sheet.toLowerCase() === wanted.toLowerCase());
+  if (!found) throw new Error(`this workbook has no sheet ${quote(wanted)}; it has ${names}`);
+  return found;
+}
+
+/**
+ * Writes a number without the noise of binary fractions, and so that its point cannot be taken for a mark of thousands.
+ * A whole number that has lost digits gets an exponent, by which it is refused as an id.
+ */
+function formatNumberCell(stored: string): string {
+  if (/^\d+$/.test(stored) && !/^0+$/.test(stored.slice(DIGITS))) return stored;
+  const value = Number(Number(stored).toPrecision(DIGITS));
+  return value >= 10 ** DIGITS ? value.toExponential().toUpperCase() : String(value).replace(/\.\d{3}$/, '$&0');
+}
+
+function formatCell(cell: Sheet<string>['data'][number][number]): string {
+  if (cell instanceof Date) return formatDateCell(cell);
+  return `"${String(cell ?? '')
+    .replaceAll('"', '""')
+    .replaceAll(/[\r\n]+/g, ' ')}"`;
+}
+
+/** A cell holds a day, a time of day (on a day before 1905), or both. */
+function formatDateCell(cell: Date): string {
+  const rounded = new Date(Math.round(cell.getTime() / 1_000) * 1_000);
+  if (Number.isNaN(rounded.getTime())) return '#NUM!';
+  const [day = '', time = ''] = rounded.toISOString().split(/[T.]/);
+  if (day < '1905') return time;
+  return time === '00:00:00' ? day : `${day} ${time}`;
+}

@@ -1,0 +1,46 @@
+/** What a status says of an order. */
+export type StatusMeaning = 'sold' | 'cancelled';
+
+/** What shops call orders that went through, or are about to. */
+const WENT_THROUGH = new Set(
+  `accepted, active, approved, authorised, authorized, captured, closed, complete, completed, confirmed, created,
+  delivered, dispatched, done, finished, fulfilled, invoiced, new, ok, open, ordered, packed, paid, pending, placed,
+  processed, processing, received, settled, shipped, shipping, succeeded, success, successful, unfulfilled, unpaid,
+  unshipped, awaiting collection, awaiting payment, awaiting shipment, in process, in progress, in transit, on hold,
+  partially fulfilled, partially paid, partially refunded, partially shipped, pending payment, ready to ship,
+  to receive, to ship,
+  abgeschlossen, bezahlt, geliefert, in bearbeitung, neu, offen, versandt, versendet, zahlung ausstehend,
+  en attente, en cours, expédiée, livrée, payée, terminée,
+  completado, procesando, pendiente, enviado, entregado, pagado,
+  completato, in attesa, in lavorazione, consegnato, pagato, spedito,
+  完了, 発送済み, 支払い済み`.split(/,\s+/),
+);
+/** In the languages that shops export in. */
+const CAME_TO_NOTHING =
+  /cancel|refund|void|return|fail|declin|reject|expire|abandon|unavailable|draft|trash|annul|rembours|stornier|erstattet|devuel|devolv|reembols|rimbors|geannuleerd|batal|キャンセル|取消|返金/i;
+
+/**
+ * `Shipped - Delivered to Buyer` is shipped, and `wc-completed` completed.
+ * @param own what the user says of some words, by `normalizeStatus`
+ * @returns undefined for a word that is not known.
+ */
+export function readStatus(status: string, own?: ReadonlyMap<string, StatusMeaning>): StatusMeaning | undefined {
+  const word = normalizeStatus(status.replace(/^wc-/i, '').replace(/ [-–].*$/, ''));
+  const said = own?.get(normalizeStatus(status)) ?? own?.get(word);
+  if (said !== undefined) return said;
+  if (WENT_THROUGH.has(word)) return 'sold';
+  return CAME_TO_NOTHING.test(status) ? 'cancelled' : undefined;
+}
+
+export function normalizeStatus(status: string): string {
+  return status
+    .normalize('NFKC')
+    .toLowerCase()
+    .replaceAll(/[\s_.-]+/g, ' ')
+    .trim();
+}
+
+/** Whether a cell says yes, in a column such as `Cancelled at` or `Refunded`. */
+export function saysYes(text: string): boolean {
+  return !/^(?:no?|false|nein|non|\D*0[0.,]*\D*|)$/i.test(text);
+}
