@@ -66,8 +66,8 @@ const SERVER_OPTIONS = {
  * @throws CodedError `port-in-use` · `port-refused`
  */
 export async function listen(handler: Handler, options: ListenOptions): Promise<ListeningServer> {
-  const { host = '127.0.0.1', bodyLimit = 100 * 1024, graceMs = 10_000, headersTimeoutMs = 10_000 } = options;
-  const { clock, mounts, middleware = [], keepAliveTimeoutMs: keepAliveTimeout = KEEP_ALIVE_TIMEOUT_MS } = options;
+  const { host = '127.0.0.1', bodyLimit = 100 * 1024, graceMs = 10_000 } = options;
+  const { clock, mounts, middleware = [] } = options;
   let [draining, stopping] = [false, false];
   const settings = { handler, bodyLimit, closing: () => draining || stopping };
   const pages = mounts ? [(await import('./pages.ts')).createPages(mounts)] : [];
@@ -75,12 +75,11 @@ export async function listen(handler: Handler, options: ListenOptions): Promise<
     [acceptHead, ...pages, ...middleware],
     (request, response) => void exchange(request, response, settings),
   );
-  const timing = { headersTimeout: headersTimeoutMs, connectionsCheckingInterval: headersTimeoutMs / 2 };
   // A response that began before `stop` did not announce the close, so its connection is closed once it is idle.
   const closeIfStopping = (): void => {
     if (stopping) setImmediate(() => server.closeIdleConnections());
   };
-  const server = createServer({ ...SERVER_OPTIONS, ...timing, keepAliveTimeout }, (request, response) => {
+  const server = createServer({ ...SERVER_OPTIONS, ...timeoutsOf(options) }, (request, response) => {
     if (draining) response.setHeader('connection', 'close');
     response.on('close', closeIfStopping);
     if (options.rewrite) request.url = options.rewrite(request.url ?? '/');
@@ -105,6 +104,14 @@ export async function listen(handler: Handler, options: ListenOptions): Promise<
       stopping = true;
       return closeServer(server, clock, graceMs);
     },
+  };
+}
+
+function timeoutsOf({ headersTimeoutMs = 10_000, keepAliveTimeoutMs = KEEP_ALIVE_TIMEOUT_MS }: ListenOptions) {
+  return {
+    headersTimeout: headersTimeoutMs,
+    connectionsCheckingInterval: headersTimeoutMs / 2,
+    keepAliveTimeout: keepAliveTimeoutMs,
   };
 }
 
