@@ -16,6 +16,7 @@ const adapters = [
   'packages/gateway/run.ts',
   // Entry points, and programs that use the shop from outside.
   'services/shop/{edition,start,up-compose,console-pod}.ts',
+  'services/shop/console/search.ts',
   'services/shop/{commands,demo,load,tour}/**',
   '**/*.test.ts',
   '**/*.contract.ts',

@@ -486,7 +486,8 @@ test.each<[string, Partial<GatewaySettings>, Record<string, string>, string, str
   ['both a header and a setting', { ...TRUSTING, pathPrefix: '/store' }, SAYS_SHOP, '', '/shop'],
   ['a prefix that a route begins with', { pathPrefix: '/orders' }, {}, '', '/orders'],
   ['a prefix that is a part of a segment', { pathPrefix: '/order' }, {}, '', '/order'],
-])('with %s, links, redirects and documents lead where the client is', async (_, settings, said, sent, prefix) => {
+])('with %s, links, redirects and documents lead where the client is', async (...row) => {
+  const [, settings, said, sent, prefix] = row;
   await standing(
     async (origin) => {
       const [url, init] = [origin + sent, { headers: said, redirect: 'manual' } as const];

@@ -85,11 +85,7 @@ export function gateway(
   const places = new Places(maxInFlight);
   const clientAddress = createClientAddress(proxies, clientHeader);
   const document = createPublicDocument({ http, clock, api: publicApiOf(manifest, directory) });
-  const readiness = createReadinessCheck(
-    services.map(({ name }) => name),
-    http,
-    clock,
-  );
+  const readiness = createReadinessCheck([...correlators.keys()], http, clock);
   const routes = () => directory?.routes ?? manifest.routes;
   const find = createChangingRouter(routes);
   const prefix = createPathPrefix({ configured: settings.pathPrefix ?? '', proxies, routes, logger: runtime.logger });

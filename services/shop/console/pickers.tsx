@@ -28,10 +28,8 @@ interface ProductProps {
   choose(product: Product | undefined): void;
 }
 
-/** A search, and the list of what it finds. */
-export function ProductPicker({ chosen, taken, choose }: ProductProps) {
-  const [text, setText] = useState('');
-  const { search, error } = useSearch(PRODUCTS, text);
+/** Proposes a product of those that the search finds. @returns the products to offer, and how the user picks one. */
+function useChoice({ chosen, taken, choose }: ProductProps, search: Search<Product> | undefined, text: string) {
   const { matches = [] } = search ?? {};
   const proposed = matches.find(({ productId }) => !taken.includes(productId)) ?? matches[0];
   // What the user chose stays. A proposal follows the search, which may yet find the product with this very id.
@@ -45,6 +43,19 @@ export function ProductPicker({ chosen, taken, choose }: ProductProps) {
   }, [search]);
   const isListed = !chosen || matches.some(({ productId }) => productId === chosen.productId);
   const offered = isListed ? matches : [chosen, ...matches];
+  const pick = (at: number) => {
+    isOwnChoice.current = true;
+    choose(offered[at]);
+  };
+  return { offered, pick };
+}
+
+/** A search, and the list of what it finds. */
+export function ProductPicker(props: ProductProps) {
+  const { chosen, choose } = props;
+  const [text, setText] = useState('');
+  const { search, error } = useSearch(PRODUCTS, text);
+  const { offered, pick } = useChoice(props, search, text);
   const list = useRef<HTMLSelectElement>(null);
   const hint = useId();
   return (
@@ -67,7 +78,7 @@ export function ProductPicker({ chosen, taken, choose }: ProductProps) {
           ref={list}
           value={chosen?.productId ?? ''}
           required
-          onChange={({ currentTarget }) => ((isOwnChoice.current = true), choose(offered[currentTarget.selectedIndex]))}
+          onChange={({ currentTarget }) => pick(currentTarget.selectedIndex)}
         >
           {offered.map(({ productId, name, price, available }) => (
             <option key={productId} value={productId}>
