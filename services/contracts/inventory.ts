@@ -5,11 +5,12 @@ import { money } from '@tradewind/messages/money.ts';
 
 const lines = z.array(z.strictObject({ productId, quantity })).max(15);
 const stock = z.strictObject({ orderId, lines: lines.min(1) });
+const listing = z.strictObject({ productId, name: z.string().min(1).max(200), price: money });
 const ofProduct = z.strictObject({ productId, orderId, quantity });
 
 /**
  * Two kinds of stream. A reservation's stream (`reservation-{order}`) says what happened to an order's stock. A product's
- * stream (`product-{product}`) has its registration and deliveries.
+ * stream (`product-{product}`) has its registration, changes, deliveries and write-offs.
  */
 export const inventory = contract('inventory', {
   commands: {
@@ -26,13 +27,25 @@ export const inventory = contract('inventory', {
   events: {
     ProductRegistered: {
       type: 'tradewind.product.registered',
-      schema: z.strictObject({ productId, name: z.string().min(1).max(200), price: money }),
+      schema: listing,
       summary: 'A product can be ordered, at this price.',
+    },
+    ProductChanged: {
+      schema: listing,
+      summary: 'The product now has this name and price. Orders that were placed keep theirs.',
     },
     StockReceived: {
       type: 'tradewind.stock.received',
       schema: z.strictObject({ productId, quantity: z.int().min(1).max(1_000_000) }),
       summary: 'Units arrived and are available.',
+    },
+    StockWrittenOff: {
+      schema: z.strictObject({
+        productId,
+        quantity: z.int().min(1).max(1_000_000),
+        reason: z.string().max(400).optional(),
+      }),
+      summary: 'Available units are lost, broken or were never there.',
     },
     StockReserved: {
       type: 'tradewind.stock.reserved',

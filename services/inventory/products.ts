@@ -3,7 +3,7 @@ import { streamName } from '@tradewind/contracts/ids.ts';
 import type { Money } from '@tradewind/messages/money.ts';
 import type { Line } from './domain/lines.ts';
 import { movementsOf } from './domain/movements.ts';
-import type { Product, ProductEvent } from './domain/product.ts';
+import { availableUnits, type Product } from './domain/product.ts';
 import type { ReservationEvent } from './domain/reservation.ts';
 
 /** A product as the store holds it, and the number of changes that led there. */
@@ -11,6 +11,13 @@ export interface KeptProduct {
   productId: string;
   version: Version;
   state: Product;
+}
+
+/** What the level of a product holds besides its units. */
+interface LevelData {
+  name: string;
+  price: Money;
+  writtenOff?: number;
 }
 
 const PREFIX = streamName.product('');
@@ -30,26 +37,28 @@ export async function listProducts(store: EventStore, after: string, limit: numb
 }
 
 function toProduct({ name: key, revision, free, held, spent, data }: Level): KeptProduct {
-  const { name, price } = data as { name: string; price: Money };
-  const state: Product = { status: 'registered', name, price, available: free, reserved: held, sold: spent };
+  const state: Product = { status: 'registered', ...(data as LevelData), available: free, reserved: held, sold: spent };
   return { productId: key.slice(PREFIX.length), version: revision, state };
 }
 
-/** What events change in the levels of their products, which are committed with them. */
-export function levelChanges(events: readonly (ProductEvent | ReservationEvent)[]): LevelChange[] {
-  return events.flatMap((event): LevelChange[] => {
-    if (event.type === 'ProductRegistered') {
-      const { productId, ...data } = event.data;
-      return [{ name: streamName.product(productId), expected: 0, data }];
-    }
-    return movementsOf(event).map(({ productId, available, reserved, sold }) => ({
-      name: streamName.product(productId),
-      expected: 'any',
-      ...(available !== 0 && { free: available }),
-      ...(reserved !== 0 && { held: reserved }),
-      ...(sold !== 0 && { spent: sold }),
-    }));
-  });
+/** What makes the level of one product into another state. The append fails if the product has changed since it was read. */
+export function productChange({ productId, version, state: before }: KeptProduct, after: Product): LevelChange {
+  if (after.status === 'absent') throw new Error(`product ${productId} is absent after its change`);
+  const { name, price, writtenOff, available } = after;
+  const free = available - availableUnits(before);
+  const data: LevelData = { name, price, ...(writtenOff !== undefined && { writtenOff }) };
+  return { name: streamName.product(productId), expected: version, data, ...(free !== 0 && { free }) };
+}
+
+/** What the events of a reservation change in the levels of their products, which are committed with them. */
+export function levelChanges(events: readonly ReservationEvent[]): LevelChange[] {
+  return events.flatMap(movementsOf).map(({ productId, available, reserved, sold }) => ({
+    name: streamName.product(productId),
+    expected: 'any',
+    ...(available !== 0 && { free: available }),
+    ...(reserved !== 0 && { held: reserved }),
+    ...(sold !== 0 && { spent: sold }),
+  }));
 }
 
 /** Makes an append fail if one of these lines could be reserved by now, or its product is no longer unknown. */

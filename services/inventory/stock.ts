@@ -19,7 +19,7 @@ import {
   type ReservationEvent,
   type StockCommand,
 } from './domain/reservation.ts';
-import { findProducts, levelChanges, stillShort, type KeptProduct } from './products.ts';
+import { findProducts, levelChanges, productChange, stillShort, type KeptProduct } from './products.ts';
 import { ScarceProducts } from './scarce-products.ts';
 
 /**
@@ -64,7 +64,7 @@ export class Stock {
       checkVersion?.(before.version);
       const event = decideProduct(command, before.state);
       const after = { productId, version: before.version + 1, state: evolveProduct(before.state, event, productId) };
-      const levels = levelChanges([event]).map((change) => ({ ...change, expected: before.version }));
+      const levels = [productChange(before, after.state)];
       const write = {
         stream: streamName.product(productId),
         expected: 'any' as const,

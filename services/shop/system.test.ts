@@ -41,6 +41,11 @@ const releasedRoutes: PublicRoute[] = [
   { method: 'POST', path: '/parked/order-history/{id}/drop', service: 'order-history' },
 ];
 
+const addedRoutes: PublicRoute[] = [
+  { method: 'PATCH', path: '/products/{productId}', service: 'inventory', idempotent: true },
+  { method: 'POST', path: '/products/{productId}/write-offs', service: 'inventory', idempotent: true },
+];
+
 const allTopics = ['tradewind.orders', 'tradewind.customers', 'tradewind.inventory', 'tradewind.payments'];
 const participant = (name: string, publishes: string[] = []): ServiceAccess => ({
   databases: { DATABASE_URL: name },
@@ -78,11 +83,11 @@ const shop = await loadSystem(fileURLToPath(new URL('./system.ts', import.meta.u
 const manifest = manifestOf(shop);
 const released = shop.services.filter(({ name }) => name in releasedRights);
 
-test('the released services have the released public routes, and besides them only the log', () => {
+test('the released services have the released public routes, and besides them only the log and the corrections', () => {
   const byOperation = (routes: PublicRoute[]) =>
     Object.fromEntries(routes.map((each) => [`${each.method} ${each.path}`, each]));
   const routes = manifest.routes.filter(({ service, path }) => service in releasedRights && path !== `/log/${service}`);
-  expect(byOperation(routes)).toEqual(byOperation(releasedRoutes));
+  expect(byOperation(routes)).toEqual(byOperation([...releasedRoutes, ...addedRoutes]));
 });
 
 test('the released services have the released rights, and beyond them read only the topics of added services', () => {

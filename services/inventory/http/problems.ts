@@ -1,5 +1,6 @@
 import { cursorProblems } from '@tradewind/chassis/http/cursor.ts';
 import type { ProblemKinds } from '@tradewind/chassis/http/problem.ts';
+import { switchProblems } from '@tradewind/contracts/switches.ts';
 
 export const problems: ProblemKinds = {
   'product-unknown': { status: 404, title: 'No such product', help: 'Register the product first, or choose another.' },
@@ -8,5 +9,11 @@ export const problems: ProblemKinds = {
     title: 'The product is registered already',
     help: 'Choose another id, or leave it out and get one.',
   },
+  'write-off-too-large': {
+    status: 409,
+    title: 'Fewer units are available than this write-off has',
+    help: '`detail` says how many are. To write off reserved units, cancel their orders first.',
+  },
+  ...switchProblems,
   ...cursorProblems,
 };

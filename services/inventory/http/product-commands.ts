@@ -1,14 +1,14 @@
 import { requireIdempotencyKey } from '@tradewind/chassis/http/idempotency.ts';
 import { toLineage } from '@tradewind/declaration/routes/write-request.ts';
 import type { Clock } from '@tradewind/chassis/clock.ts';
-import { name } from '@tradewind/chassis/http/fields.ts';
+import { name, textLine } from '@tradewind/chassis/http/fields.ts';
 import { defineRoute, type RouteRequest, type RouteResponse, type Route } from '@tradewind/chassis/http/route.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
 import { IdempotentResponses } from '@tradewind/event-store/idempotent-responses.ts';
 import type { AppendEffects, EventStore } from '@tradewind/event-store/port.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
 import { MAX_STOCK_RECEIPT, productId } from '@tradewind/contracts/ids.ts';
-import { requestMoney, type Switches } from '@tradewind/contracts/switches.ts';
+import { assertCorrectionsOn, requestMoney, type Switches } from '@tradewind/contracts/switches.ts';
 import { z } from 'zod';
 import type { ProductCommand } from '../domain/product.ts';
 import { catalogueChangedMessage } from '../messaging/catalogue-changed.ts';
@@ -35,10 +35,19 @@ const newProductSchema = ({ switched }: Parts) =>
     .meta({ id: 'NewProduct' });
 const stockReceiptSchema = z.strictObject({ quantity: z.int().min(1).max(MAX_STOCK_RECEIPT) }).meta({ id: 'Delivery' });
 
-/** For operators: register products, and receive stock. */
+const productChangeSchema = ({ switched }: Parts) =>
+  z
+    .strictObject({ name: name.optional(), price: requestMoney(switched).optional() })
+    .refine((change) => Object.keys(change).length > 0, 'Give a name, a price, or both.')
+    .meta({ id: 'ProductChange', minProperties: 1 });
+const writeOffSchema = stockReceiptSchema
+  .extend({ reason: textLine(200).optional().meta({ description: 'Such as `broken` or `stocktaking`.' }) })
+  .meta({ id: 'WriteOff' });
+
+/** For operators: register and change products, receive stock and write it off. */
 export function productCommandRoutes(parts: Parts): Route[] {
   const answers = new IdempotentResponses(parts.store);
-  return [register(parts, answers), receiveStock(parts, answers)];
+  return [register(parts, answers), receiveStock(parts, answers), change(parts, answers), writeOff(parts, answers)];
 }
 
 function register(parts: Parts, answers: Answers): Route {
@@ -87,6 +96,56 @@ function receiveStock(parts: Parts, answers: Answers): Route {
     handle: (request) => {
       const data = { productId: request.params.productId, quantity: request.body.quantity };
       return changeProduct(parts, answers, request, { command: { type: 'ReceiveStock', data }, status: 200 });
+    },
+  });
+}
+
+function change(parts: Parts, answers: Answers): Route {
+  return defineRoute({
+    method: 'PATCH',
+    path: '/products/{productId}',
+    operationId: 'changeProduct',
+    summary: 'Change the name or the price. Orders that were placed keep their prices. Needs `CORRECTIONS=true`.',
+    tag: 'Products',
+    audience: 'public',
+    roles: ['operator'],
+    idempotent: true,
+    conditional: true,
+    params: z.strictObject({ productId }),
+    body: productChangeSchema(parts),
+    responses: { 200: { description: 'The product as it is now.', schema: productSchema } },
+    problems: ['product-unknown', 'corrections-off'],
+    handle: (request) => {
+      assertCorrectionsOn(parts.switched, 'A change of a product');
+      const { productId } = request.params;
+      return changeProduct(parts, answers, request, {
+        command: { type: 'ChangeProduct', data: { ...request.body, productId } },
+        status: 200,
+        tasks: (lineage) => [catalogueChangedMessage(productId, messageAttributes(parts, lineage))],
+      });
+    },
+  });
+}
+
+function writeOff(parts: Parts, answers: Answers): Route {
+  return defineRoute({
+    method: 'POST',
+    path: '/products/{productId}/write-offs',
+    operationId: 'writeOffStock',
+    summary: 'Take units out of the stock, but none that are reserved. Needs `CORRECTIONS=true`.',
+    tag: 'Products',
+    audience: 'public',
+    roles: ['operator'],
+    idempotent: true,
+    conditional: true,
+    params: z.strictObject({ productId }),
+    body: writeOffSchema,
+    responses: { 200: { description: 'The product with its new stock.', schema: productSchema } },
+    problems: ['product-unknown', 'write-off-too-large', 'corrections-off'],
+    handle: (request) => {
+      assertCorrectionsOn(parts.switched, 'A write-off');
+      const data = { ...request.params, ...request.body };
+      return changeProduct(parts, answers, request, { command: { type: 'WriteOffStock', data }, status: 200 });
     },
   });
 }

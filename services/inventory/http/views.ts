@@ -13,6 +13,7 @@ export const productSchema = z
     available: unitCount('Units that can be ordered.'),
     reserved: unitCount('Units set aside for open orders.'),
     sold: unitCount('Units that left with an order.'),
+    writtenOff: unitCount('Units that were written off; absent if none were.').optional(),
     received: unitCount('Units that ever arrived.'),
     version: z.int().min(1).meta({ description: 'How often the product or its stock has changed.' }),
   })
@@ -30,6 +31,17 @@ export type ProductBody = z.infer<typeof productSchema>;
 /** @returns undefined for a product that is not registered. */
 export function toProductBody({ productId, state, version }: KeptProduct): ProductBody | undefined {
   if (state.status === 'absent') return undefined;
-  const { name, price, available, reserved, sold } = state;
-  return { productId, name, price, available, reserved, sold, received: available + reserved + sold, version };
+  const { name, price, available, reserved, sold, writtenOff = 0 } = state;
+  const received = available + reserved + sold + writtenOff;
+  return {
+    productId,
+    name,
+    price,
+    available,
+    reserved,
+    sold,
+    ...(writtenOff > 0 && { writtenOff }),
+    received,
+    version,
+  };
 }

@@ -51,7 +51,7 @@ test.each([
   ['lines-out-of-range', place(...Array.from({ length: 16 }, (_, at) => line(`p${at}`)))],
   ['product-repeated', place(line('p1'), line('p2'), line('p1'))],
   ['currency-mixed', place(line('p1'), line('p2', 1, 500, 'USD'))],
-  ['order-too-large', place(line('p1', 9000, 1_000_000), line('p2', 1, 1))],
+  ['order-too-large', place(line('p1', 10_000, 100_000_000_000), line('p2', 1, 1))],
   ['order-unknown', confirm],
   ['order-unknown', cancel],
 ])('%s is refused on an absent order', (code, command) => {

@@ -9,6 +9,7 @@ import {
   formatTable,
   idempotencyKeyOption,
   Option,
+  UserError,
   wholeNumberParser,
   withApi,
   writeResult,
@@ -18,7 +19,7 @@ import {
 import { MAX_STOCK_RECEIPT } from '@tradewind/contracts/ids.ts';
 import type { Money } from '@tradewind/messages/money.ts';
 import { readableId } from '@tradewind/messages/readable-id.ts';
-import { parseAmount, currencyOption, formatGroupedMoney } from './amount.ts';
+import { parseAmount, parseCurrency, currencyOption, formatGroupedMoney } from './amount.ts';
 import { platformId } from './platform-id.ts';
 
 interface Product {
@@ -28,20 +29,21 @@ interface Product {
   available: number;
   reserved: number;
   sold: number;
+  writtenOff?: number;
   received: number;
 }
 
 /** `tradewind products …` */
 export function products(program: Command, context: CommandContext): void {
   const parent = addCommandGroup(program, 'products', {
-    summary: 'register products, read them, receive stock',
+    summary: 'register, read and change products; receive stock and write it off',
     examples: [
       'products register --name Lantern --price 12.50 --stock 100',
       'products list',
       'products receive p-0001 50',
     ],
   });
-  for (const add of [register, get, listAll, receive]) add(parent, context);
+  for (const add of [register, get, listAll, change, receive, writeOff]) add(parent, context);
 }
 
 function register(parent: Command, context: CommandContext): void {
@@ -173,8 +175,79 @@ function receive(parent: Command, context: CommandContext): void {
     );
 }
 
+interface ChangeOptions {
+  name?: string;
+  price?: string;
+  currency?: string;
+  key?: string;
+  json?: true;
+}
+
+function change(parent: Command, context: CommandContext): void {
+  addCommand(parent, 'change <product>', {
+    summary: 'change the name or the price',
+    description:
+      'Changes the name or the price of a product. Orders that were placed keep their prices. The platform must run with CORRECTIONS=true.',
+    examples: ['products change p-0001 --price 13.90', 'products change p-0001 --name "Storm lantern"'],
+    changes: true,
+    exits: { 0: 'changed' },
+  })
+    .option('--name <name>', 'what it is called from now on')
+    .option('--price <amount>', 'of one unit, such as 12.50')
+    .addOption(
+      new Option('--currency <code>', "ISO 4217 code of --price; left out, the product's own").argParser(parseCurrency),
+    )
+    .addOption(idempotencyKeyOption('each call is a change'))
+    .action((id: string, { name, price, currency, key = randomUUID(), json }: ChangeOptions, command: Command) => {
+      if (price === undefined && currency !== undefined) throw new UserError('--currency goes with --price');
+      if (price === undefined && name === undefined) throw new UserError('say what changes: --name, --price, or both');
+      const path = apiPath`/products/${platformId(id)}`;
+      return withApi(
+        command,
+        context,
+        async (api) => {
+          const ownCurrency = async () => (await api.request<Product>({ method: 'GET', path })).price.currency;
+          const body = {
+            name,
+            price: price === undefined ? undefined : parseAmount(price, currency ?? (await ownCurrency())),
+          };
+          print(context, json, await api.request<Product>({ method: 'PATCH', path, key, body }));
+        },
+        { key },
+      );
+    });
+}
+
+function writeOff(parent: Command, context: CommandContext): void {
+  addCommand(parent, 'write-off <product>', {
+    summary: 'take units out of the stock, but none that are reserved',
+    description:
+      'Takes available units out of the stock: they are lost, broken or were never there. The platform must run with CORRECTIONS=true.',
+    examples: ['products write-off p-0001 3 --reason broken'],
+    changes: true,
+    exits: { 0: 'written off' },
+  })
+    .argument('<units>', 'how many', wholeNumberParser(1, MAX_STOCK_RECEIPT))
+    .option('--reason <text>', 'why, for the log')
+    .addOption(idempotencyKeyOption('each call is a write-off'))
+    .action(
+      (id: string, quantity: number, options: { reason?: string; key?: string; json?: true }, command: Command) => {
+        const { reason, key = randomUUID(), json } = options;
+        const request = {
+          method: 'POST',
+          path: apiPath`/products/${platformId(id)}/write-offs`,
+          key,
+          body: { quantity, reason },
+        };
+        return withApi(command, context, async (api) => print(context, json, await api.request<Product>(request)), {
+          key,
+        });
+      },
+    );
+}
+
 function print(context: CommandContext, json: true | undefined, product: Product): void {
-  const { productId, name, price, available, reserved, sold, received } = product;
+  const { productId, name, price, available, reserved, sold, writtenOff, received } = product;
   writeResult(context, json, product, () =>
     formatFields({
       product: readableId(productId),
@@ -183,6 +256,7 @@ function print(context: CommandContext, json: true | undefined, product: Product
       available: formatNumber(available),
       reserved: formatNumber(reserved),
       sold: formatNumber(sold),
+      'written off': writtenOff === undefined ? undefined : formatNumber(writtenOff),
       received: formatNumber(received),
     }),
   );

@@ -10,6 +10,7 @@ export const NO_UNITS: Units = { received: 0, available: 0, reserved: 0, sold: 0
 /** What each event of inventory does with one unit. */
 const moves = {
   StockReceived: { ...NO_UNITS, received: 1, available: 1 },
+  StockWrittenOff: { ...NO_UNITS, available: -1 },
   StockReserved: { ...NO_UNITS, available: -1, reserved: 1 },
   StockReleased: { ...NO_UNITS, available: 1, reserved: -1 },
   StockSold: { ...NO_UNITS, reserved: -1, sold: 1 },

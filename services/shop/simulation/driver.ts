@@ -13,7 +13,7 @@ import type { DriverRun } from '@tradewind/simulation/runtime/driver-run.ts';
 import type { Simulation } from '@tradewind/simulation/runtime/simulation.ts';
 import { checkCancellations, checkReadModel } from './checks/read-model.ts';
 import { checkRejections } from './checks/rejections.ts';
-import { checkStockReceipts } from './checks/stock-receipts.ts';
+import { checkStockChanges } from './checks/stock-changes.ts';
 import { noteUncheckedReads } from './checks/unchecked-reads.ts';
 import { faultyProvider } from './ports/provider.ts';
 import { faultyReadModel } from './ports/read-model.ts';
@@ -72,7 +72,8 @@ function begin(simulation: Simulation, clients: Clients): DriverRun<WorkloadStep
       return [
         ...(await checkCancellations(model, users)),
         ...(await checkReadModel(simulation, model)),
-        ...checkStockReceipts(simulation, users.delivered),
+        ...checkStockChanges(simulation, 'StockReceived', users.delivered),
+        ...checkStockChanges(simulation, 'StockWrittenOff', users.writtenOff),
         ...checkRejections(simulation),
       ];
     },

@@ -16,10 +16,12 @@ export class SimulatedUsers {
   readonly cancelled = new Map<string, 'cancelled' | 'too-late'>();
   /** Units that the platform confirmed as received, by product. */
   readonly delivered = new Map<string, number>();
+  /** Units that the platform confirmed as written off, by product. */
+  readonly writtenOff = new Map<string, number>();
   /** Orders of which a read could not be checked with the orders service. */
   readonly uncheckedOrders = new Set<string>();
-  /** As registered: prices never change. */
-  readonly #prices = new Map<string, number>();
+  /** Every price that a product was given. An order may get the one before, until orders has heard of a change. */
+  readonly #prices = new Map<string, number[]>();
   readonly #clients: Clients;
   readonly #client: GatewayClient;
 
@@ -30,7 +32,7 @@ export class SimulatedUsers {
 
   /** Registers products, stock and customers. */
   setUp({ products, customers }: Catalogue): void {
-    for (const { productId, price } of products) this.#prices.set(productId, price);
+    for (const { productId, price } of products) this.#prices.set(productId, [price]);
     for (const { productId, price, stock } of products.filter(({ productId }) => !this.#clients.omits(productId)))
       this.#clients.start(async () => {
         await this.#create('/products', `p-${productId}`, {
@@ -60,6 +62,10 @@ export class SimulatedUsers {
           return this.#place(step.order);
         case 'restock':
           return this.#receiveStock(step.productId, `r-${step.delivery}`, step.quantity);
+        case 'write-off':
+          return this.#writeOff(step);
+        case 'reprice':
+          return this.#reprice(step);
         case 'limit':
           return this.#changeCreditLimit(step.customerId, step.creditLimit);
         case 'query':
@@ -114,14 +120,15 @@ export class SimulatedUsers {
     return reply;
   }
 
-  /** An order costs the sum of its lines, at the prices that its products were registered with. */
+  /** An order costs the sum of its lines, each at a price that its product has had. */
   #checkTotal({ orderId, lines }: PlannedOrder, { body, text }: GatewayReply): void {
     const costs = lines.reduce(
-      (sum, { productId, quantity }) => sum + quantity * (this.#prices.get(productId) ?? NaN),
-      0,
+      (sums, { productId, quantity }) =>
+        sums.flatMap((sum) => (this.#prices.get(productId) ?? []).map((price) => sum + quantity * price)),
+      [0],
     );
-    if ((body['total'] as { amount?: number } | undefined)?.amount !== costs)
-      this.#reportBreach('orders-cost-their-lines', orderId, `${costs} expected, got ${text}`);
+    if (!costs.includes(Number(Object(body['total']).amount)))
+      this.#reportBreach('orders-cost-their-lines', orderId, `${costs.join(' or ')} expected, got ${text}`);
   }
 
   /** Another customer can neither read nor cancel the order, and a key belongs to the caller who used it. */
@@ -207,6 +214,35 @@ export class SimulatedUsers {
   async #receiveStock(productId: string, key: string, quantity: number): Promise<void> {
     await this.#create(`/products/${productId}/stock`, key, { quantity });
     this.delivered.set(productId, (this.delivered.get(productId) ?? 0) + quantity);
+  }
+
+  async #writeOff({ productId, quantity, number }: Extract<WorkloadStep, { type: 'write-off' }>): Promise<void> {
+    const path = `/products/${productId}/write-offs`;
+    const reply = await this.#client.send({
+      method: 'POST',
+      path,
+      as: OPERATOR,
+      who: 'operator',
+      key: `w-${number}`,
+      body: { quantity },
+    });
+    this.#clients.expectStatus(reply, [200, 409], `POST ${path}`);
+    if (reply.status === 200) this.writtenOff.set(productId, (this.writtenOff.get(productId) ?? 0) + quantity);
+  }
+
+  async #reprice({ productId, price }: Extract<WorkloadStep, { type: 'reprice' }>): Promise<void> {
+    this.#prices.get(productId)?.push(price);
+    const path = `/products/${productId}`;
+    const body = { name: `${productId}, new`, price: { amount: price, currency: CURRENCY } };
+    const reply = await this.#client.send({
+      method: 'PATCH',
+      path,
+      as: OPERATOR,
+      who: 'operator',
+      key: `price-${productId}`,
+      body,
+    });
+    this.#clients.expectStatus(reply, [200], `PATCH ${path}`);
   }
 
   async #create(path: string, key: string, body: object): Promise<void> {

@@ -12,6 +12,8 @@ export interface Catalogue {
 export type WorkloadStep =
   | { type: 'place'; at: number; order: PlannedOrder }
   | { type: 'restock'; at: number; productId: string; quantity: number; delivery: number }
+  | { type: 'write-off'; at: number; productId: string; quantity: number; number: number }
+  | { type: 'reprice'; at: number; productId: string; price: number }
   | { type: 'limit'; at: number; customerId: string; creditLimit: number }
   /** A GET request, and those for the following pages. `text` asks for `text/plain`. */
   | { type: 'query'; at: number; path: string; as: string; text?: true };
@@ -84,7 +86,28 @@ export function drawSteps(random: Random, catalogue: Catalogue): WorkloadStep[] 
     at: drawInstant(random),
     ...drawQuery(random, catalogue),
   }));
-  return [...orders, ...deliveries, ...limits, ...looks].sort((a, b) => a.at - b.at);
+  return [...orders, ...deliveries, ...limits, ...looks, ...drawCorrections(random, catalogue)].sort(
+    (a, b) => a.at - b.at,
+  );
+}
+
+function drawCorrections(random: Random, { products }: Catalogue): WorkloadStep[] {
+  const writeOffs = Array.from({ length: 3 }, (_, number): WorkloadStep => ({
+    type: 'write-off',
+    at: drawInstant(random),
+    productId: oneOf(random, products).productId,
+    quantity: between(random, 1, 12),
+    number,
+  }));
+  const prices = shuffle(random, products)
+    .slice(0, 2)
+    .map(({ productId }): WorkloadStep => ({
+      type: 'reprice',
+      at: drawInstant(random),
+      productId,
+      price: between(random, 100, 900),
+    }));
+  return [...writeOffs, ...prices];
 }
 
 const POISONED_EVENT_TYPES = {

@@ -62,7 +62,8 @@ export function sampleRun(): SampleRun {
 }
 
 export function level(productId: string, [free, held, spent]: [number, number, number]): Level {
-  return { name: streamName.product(productId), revision: 6, free, held, spent, data: {} };
+  const data = { name: productId, price: eur(productId === 'tea' ? 500 : 2_000) };
+  return { name: streamName.product(productId), revision: 6, free, held, spent, data };
 }
 
 /** Appends events to a stream, and publishes them to the log. */

@@ -1,5 +1,7 @@
 import { expect, test } from '@jest/globals';
+import { customers } from '@tradewind/contracts/customers.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
+import { inventory } from '@tradewind/contracts/inventory.ts';
 import { checkShop, NOT_CONCERNED } from '../contract/check-shop.ts';
 import { append, level, sampleRun, SAMPLE_TIME, storeNames, type SampleRun } from '../contract/sample-run.ts';
 import { sampleSources } from '../contract/sample-sources.ts';
@@ -16,6 +18,28 @@ interface Break {
 }
 
 const breaks: Break[] = [
+  {
+    what: 'a new price is not kept',
+    how: (run) =>
+      append(run, 'inventory', 'product-tea', [
+        inventory.ProductChanged({ productId: 'tea', name: 'tea', price: eur(600) }),
+      ]),
+    broken: { 'reservations-match-products': 'product-tea' },
+  },
+  {
+    what: 'more is written off than is available',
+    how: (run) =>
+      append(run, 'inventory', 'product-rum', [inventory.StockWrittenOff({ productId: 'rum', quantity: 10 })]),
+    broken: { 'stock-adds-up': 'product-rum', 'reservations-match-products': 'product-rum' },
+  },
+  {
+    what: 'a paid order frees credit that does not revolve',
+    how: (run) =>
+      append(run, 'customers', 'customer-c-1', [
+        customers.CreditRepaid({ customerId: 'c-1', orderId: 'o-sold', amount: eur(3_000) }),
+      ]),
+    broken: { 'credit-adds-up': 'customer-c-1' },
+  },
   {
     what: 'an event in the middle of a stream is gone',
     how: (run) => drop(run, 'customer-c-1:2', 'store'),

@@ -4,33 +4,47 @@ import { inventory } from '@tradewind/contracts/inventory.ts';
 import { audit } from '@tradewind/ledger/audit.ts';
 import { Breaches } from '@tradewind/ledger/breaches.ts';
 import type { StateTable } from '@tradewind/ledger/states.ts';
+import { formatMoney } from '@tradewind/messages/format-money.ts';
+import type { Money } from '@tradewind/messages/money.ts';
 import { describeUnits, move, NO_UNITS, type Units } from '../product-units.ts';
 
-/** The level that inventory keeps of each product, and decides on, is what its reservations and deliveries add up to. */
+/** What a level holds of a product besides its units. */
+interface Listing {
+  name?: string;
+  price?: Money;
+  writtenOff?: number;
+}
+
+/** The level that inventory keeps of each product, and decides on, has the units, name and price that its events give. */
 export const reservationsMatch = audit({
   from: [inventory],
   levels: [streamName.product('')],
   begin(context) {
     const told = context.table<Units>();
+    const listed = context.table<Listing>();
     const kept = context.table<string>();
     return {
       on: {
-        event: ({ event }) => event && count(told, event),
-        level: ({ level: { name, free, held, spent } }) =>
-          kept.set(name, describeUnits({ available: free, reserved: held, sold: spent })),
+        event({ event }) {
+          if (!event) return;
+          count(told, event);
+          list(listed, event);
+        },
+        level: ({ level: { name, free, held, spent, data } }) =>
+          kept.set(name, describe({ available: free, reserved: held, sold: spent }, Object(data) as Listing)),
       },
       findings() {
         const breaches = new Breaches();
         let judged = 0;
         for (const [name, level] of kept.entries()) {
           judged += 1;
-          const folded = describeUnits(told.get(name) ?? NO_UNITS);
+          const folded = describe(told.get(name) ?? NO_UNITS, listed.get(name) ?? {});
           if (level !== folded) breaches.add(name, `kept is ${level}, but the events say ${folded}`);
         }
         // Before its first start in this version, a store keeps none.
         if (judged > 0)
           for (const [name] of told.entries()) if (!kept.get(name)) breaches.add(name, 'nothing is kept of it');
-        const says = "reservations' units equal the products' units";
+        const says = 'each product has the units, name and price that its events give';
         return [
           { name: 'reservations-match-products', kind: 'always', says, breaches, judged, of: 'products', inFlight: 0 },
         ];
@@ -38,6 +52,22 @@ export const reservationsMatch = audit({
     };
   },
 });
+
+function describe(units: Omit<Units, 'received'>, { name, price, writtenOff = 0 }: Listing): string {
+  const listing = price ? `${JSON.stringify(name)} at ${formatMoney(price)}` : 'no price';
+  return `${describeUnits(units)}, written off ${writtenOff}, ${listing}`;
+}
+
+function list(listed: StateTable<Listing>, { type, data }: InventoryEvent): void {
+  if (type !== 'ProductRegistered' && type !== 'ProductChanged' && type !== 'StockWrittenOff') return;
+  const key = streamName.product(data.productId);
+  const before = listed.get(key) ?? {};
+  const change =
+    type === 'StockWrittenOff'
+      ? { writtenOff: (before.writtenOff ?? 0) + data.quantity }
+      : { name: data.name, price: data.price };
+  listed.set(key, { ...before, ...change });
+}
 
 function count(told: StateTable<Units>, event: InventoryEvent): void {
   const add = (type: Parameters<typeof move>[1], { productId, quantity }: { productId: string; quantity: number }) => {
@@ -48,6 +78,7 @@ function count(told: StateTable<Units>, event: InventoryEvent): void {
     case 'ProductRegistered':
       return add('StockReceived', { productId: event.data.productId, quantity: 0 });
     case 'StockReceived':
+    case 'StockWrittenOff':
       return add(event.type, event.data);
     case 'StockReserved':
     case 'StockReleased':

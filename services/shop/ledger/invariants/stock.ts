@@ -4,7 +4,7 @@ import { invariant } from '@tradewind/ledger/invariant.ts';
 import { describeUnits, move, NO_UNITS } from '../product-units.ts';
 
 /** For each product, after each event. Every move keeps the sum, so only a negative number can break it. */
-export const stockAddsUp = invariant('stock received = available + reserved + sold, nothing negative', {
+export const stockAddsUp = invariant('stock received = available + reserved + sold + written off, nothing negative', {
   name: 'stock-adds-up',
   of: 'products',
   from: [inventory],
@@ -13,6 +13,7 @@ export const stockAddsUp = invariant('stock received = available + reserved + so
   on: {
     ProductRegistered: (units) => units,
     StockReceived: (units, { quantity }) => move(units, 'StockReceived', quantity),
+    StockWrittenOff: (units, { quantity }) => move(units, 'StockWrittenOff', quantity),
     StockReserved: (units, { lines }, { key }) => move(units, 'StockReserved', quantityOf(key, lines)),
     StockReleased: (units, { lines }, { key }) => move(units, 'StockReleased', quantityOf(key, lines)),
     StockSold: (units, { lines }, { key }) => move(units, 'StockSold', quantityOf(key, lines)),
