@@ -67,7 +67,7 @@ interface CommandOptions<Done extends EventType, Rejected extends EventType> {
 }
 
 export interface StepOptions extends PlacementOptions {
-  /** Attempts without an answer after which the saga is cancelled. Default 3. */
+  /** Attempts without an answer after which the saga is cancelled. Default 3; `Infinity` for a step that cannot be undone. */
   attempts?: number;
   /** The reason of the cancellation if the step is rejected. Default: `STEP-rejected`. */
   reason?: string;

@@ -63,7 +63,7 @@ export function timerIdOf({ name, format }: SagaDefinition, id: string): string 
 export function timeoutOf(step: StepDefinition, { attempt }: PendingStep, status: Underway['status'], usualMs: number) {
   if (step.kind !== 'command') return step.timeoutMs ?? ENDLESS_WAIT_MS;
   const firstMs = step.timeoutMs ?? usualMs;
-  return status === 'running'
+  return status === 'running' && step.attempts !== Infinity
     ? firstMs
     : Math.min(firstMs * 2 ** (attempt - 1), Math.max(MAX_ANSWER_TIMEOUT_MS, firstMs));
 }
