@@ -29,7 +29,8 @@ export type EventOf<Name extends EventName> = ReturnType<(typeof events)[Name]>;
 export type CommandOf<Name extends CommandName> = ReturnType<(typeof commands)[Name]>;
 
 export type SagaEvent = EventOf<keyof typeof sagaEvents>;
-export type OrderEvent = Exclude<EventIn<typeof orders>, SagaEvent>;
+export type RefundEvent = EventOf<'RefundRequested' | 'OrderRefunded' | 'RefundRejected'>;
+export type OrderEvent = Exclude<EventIn<typeof orders>, SagaEvent | RefundEvent>;
 export type CustomerEvent = EventIn<typeof customers>;
 export type InventoryEvent = EventIn<typeof inventory>;
 export type PaymentEvent = EventIn<typeof payments>;

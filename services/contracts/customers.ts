@@ -1,16 +1,19 @@
 import { z } from 'zod';
 import { contract } from '@tradewind/messages/contract.ts';
-import { customerId, orderId } from './ids.ts';
+import { customerId, orderId, refundId } from './ids.ts';
 import { money } from '@tradewind/messages/money.ts';
 
 const credit = z.strictObject({ orderId, customerId, amount: money });
 const forOrder = z.strictObject({ customerId, orderId, amount: money });
+
+const forRefund = forOrder.extend({ refundId });
 
 export const customers = contract('customers', {
   commands: {
     ReserveCredit: { type: 'tradewind.credit.reserve', schema: credit, summary: 'Set credit aside.' },
     ReleaseCredit: { type: 'tradewind.credit.release', schema: credit, summary: 'Give credit back.' },
     UseCredit: { type: 'tradewind.credit.use', schema: credit, summary: 'Turn reserved credit into used credit.' },
+    RestoreCredit: { schema: forRefund, summary: 'Give used credit back for a refund.' },
   },
   events: {
     CustomerRegistered: {
@@ -55,6 +58,10 @@ export const customers = contract('customers', {
     CreditRepaid: {
       schema: forOrder,
       summary: "The order's payment has freed the credit that it used. Only for a customer with revolving credit.",
+    },
+    CreditRestored: {
+      schema: forRefund,
+      summary: 'A refund has freed used credit; amount 0 for revolving credit, which was free already.',
     },
   },
 });

@@ -5,6 +5,21 @@ export const orderId = id.meta({ description: 'Order id.' });
 export const customerId = id.meta({ description: 'Customer id.' });
 export const productId = id.meta({ description: 'Product id.' });
 
+/** No order has an id with a tilde, so a refund shares its id with nothing else. */
+export const refundId = z
+  .string()
+  .regex(/^[A-Za-z0-9_-][A-Za-z0-9_.-]{0,63}~[1-9][0-9]{0,8}$/)
+  .meta({ description: "Refund id: the order's id, a tilde, and the number of the refund in that order." });
+
+export function toRefundId(order: string, number: number): string {
+  return `${order}~${number}`;
+}
+
+export function splitRefundId(refund: string): { orderId: string; number: number } {
+  const [order = '', number] = refund.split('~');
+  return { orderId: order, number: Number(number) };
+}
+
 /** Units of one product in one order. */
 export const quantity = z.int().min(1).max(10_000);
 
@@ -15,6 +30,7 @@ export const MAX_STOCK_RECEIPT = 1_000_000;
 export const streamName = {
   order: (order: string) => `order-${order}`,
   saga: (order: string) => `saga-${order}`,
+  refunds: (order: string) => `refunds-${order}`,
   customer: (customer: string) => `customer-${customer}`,
   product: (product: string) => `product-${product}`,
   reservation: (order: string) => `reservation-${order}`,

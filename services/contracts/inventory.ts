@@ -1,10 +1,11 @@
 import { z } from 'zod';
 import { contract } from '@tradewind/messages/contract.ts';
-import { orderId, productId, quantity } from './ids.ts';
+import { orderId, productId, quantity, refundId } from './ids.ts';
 import { money } from '@tradewind/messages/money.ts';
 
 const lines = z.array(z.strictObject({ productId, quantity })).max(15);
 const stock = z.strictObject({ orderId, lines: lines.min(1) });
+const returned = z.strictObject({ refundId, orderId, lines });
 const listing = z.strictObject({ productId, name: z.string().min(1).max(200), price: money });
 const ofProduct = z.strictObject({ productId, orderId, quantity });
 
@@ -17,6 +18,7 @@ export const inventory = contract('inventory', {
     ReserveStock: { type: 'tradewind.stock.reserve', schema: stock, summary: 'Set all lines aside, or none.' },
     ReleaseStock: { type: 'tradewind.stock.release', schema: stock, summary: 'Give reserved stock back.' },
     SellStock: { type: 'tradewind.stock.sell', schema: stock, summary: 'Turn reserved stock into sold stock.' },
+    ReturnStock: { schema: returned, summary: 'Make sold units available again for a refund.' },
     CatalogueChanged: {
       type: 'tradewind.catalogue.changed',
       schema: z.strictObject({ productIds: z.array(productId).max(1000) }),
@@ -70,6 +72,10 @@ export const inventory = contract('inventory', {
       type: 'tradewind.stock.sold',
       schema: z.strictObject({ orderId, lines }),
       summary: 'Reserved units left with the order.',
+    },
+    StockReturned: {
+      schema: returned,
+      summary: 'Sold units are available again; no lines for a refund that does not restock.',
     },
     QuantityReserved: {
       type: 'tradewind.product.quantity-reserved',

@@ -1,7 +1,10 @@
 import { contract } from '@tradewind/messages/contract.ts';
 import { money } from '@tradewind/messages/money.ts';
 import { z } from 'zod';
-import { customerId, orderId } from './ids.ts';
+import { customerId, orderId, refundId } from './ids.ts';
+
+const exchange = { name: 'tradewind.notifications', kind: 'topic' } as const;
+const customer = { description: 'Customer id as one word: dots become underscores.' };
 
 export const notifications = contract('notifications', {
   commands: {
@@ -15,17 +18,24 @@ export const notifications = contract('notifications', {
         reason: z.string().max(500).optional(),
       }),
       summary: 'Notify the customer; sent to the topic exchange.',
-      exchange: { name: 'tradewind.notifications', kind: 'topic' },
+      exchange,
       routingKey: {
         template: 'order.{outcome}.{customer}',
         parameters: {
           outcome: { enum: ['confirmed', 'cancelled'], description: 'What became of the order.' },
-          customer: { description: 'Customer id as one word: dots become underscores.' },
+          customer,
         },
       },
+    },
+    NotifyRefund: {
+      schema: z.strictObject({ refundId, orderId, customerId, amount: money }),
+      summary: 'Tell the customer of a refund; sent to the topic exchange.',
+      exchange,
+      routingKey: { template: 'order.refunded.{customer}', parameters: { customer } },
     },
   },
 });
 
 /** The queue in which the notifications about orders wait. */
 export const notificationsQueue = 'notifications.orders';
+export const refundNotificationsQueue = 'notifications.refunds';

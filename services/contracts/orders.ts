@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { contract } from '@tradewind/messages/contract.ts';
 import { RELEASED_MAX_AMOUNT } from './amounts.ts';
-import { customerId, orderId, productId, quantity } from './ids.ts';
+import { customerId, orderId, productId, quantity, refundId } from './ids.ts';
 import { money } from '@tradewind/messages/money.ts';
 import { versions } from '@tradewind/messages/versions.ts';
 import { cancelReason, sagaEvents } from './saga-events.ts';
@@ -42,6 +42,8 @@ const placedV2 = z.strictObject({
   total: money,
 });
 
+const refund = z.strictObject({ refundId, orderId, customerId, amount: money });
+
 export const orders = contract('orders', {
   events: {
     OrderPlaced: {
@@ -58,6 +60,20 @@ export const orders = contract('orders', {
       type: 'tradewind.order.cancelled',
       schema: z.strictObject({ orderId, customerId, reason: cancelReason, detail: z.string().max(500).optional() }),
       summary: 'The order will not be fulfilled; what was reserved or paid is given back.',
+    },
+    RefundRequested: {
+      schema: refund.extend({
+        lines: z.array(line).min(1).max(15),
+        restock: z.boolean(),
+        reason: z.string().max(400).optional(),
+        by: z.string(),
+      }),
+      summary: 'An operator refunds these units of a confirmed order; the saga of the refund starts here.',
+    },
+    OrderRefunded: { schema: refund, summary: 'The money of a refund is back with the customer.' },
+    RefundRejected: {
+      schema: refund.extend({ detail: z.string().max(500) }),
+      summary: 'No money went back, and why. The units can be refunded again.',
     },
     ...sagaEvents,
   },

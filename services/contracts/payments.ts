@@ -1,7 +1,9 @@
 import { z } from 'zod';
 import { contract } from '@tradewind/messages/contract.ts';
-import { customerId, orderId } from './ids.ts';
+import { customerId, orderId, refundId } from './ids.ts';
 import { money } from '@tradewind/messages/money.ts';
+
+const repayment = z.strictObject({ refundId, orderId, amount: money });
 
 export const payments = contract('payments', {
   commands: {
@@ -15,6 +17,7 @@ export const payments = contract('payments', {
       schema: z.strictObject({ orderId }),
       summary: 'Give back what was taken, or bar a late charge.',
     },
+    ReturnPayment: { schema: repayment, summary: 'Give back all or a part of what a confirmed order has paid.' },
   },
   events: {
     PaymentTaken: {
@@ -36,6 +39,14 @@ export const payments = contract('payments', {
       type: 'tradewind.payment.refund-failed',
       schema: z.strictObject({ orderId, detail: z.string().max(500) }),
       summary: 'The provider refused the refund permanently: the compensation has failed.',
+    },
+    PaymentReturned: {
+      schema: repayment.extend({ providerReference: z.string().max(100).optional() }),
+      summary: 'The money of a refund went back. The provider is not asked for an amount of 0.',
+    },
+    PaymentReturnRefused: {
+      schema: repayment.extend({ detail: z.string().max(500) }),
+      summary: 'The provider refused this refund, and will never pay it.',
     },
   },
 });

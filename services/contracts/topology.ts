@@ -24,6 +24,6 @@ export const commandQueues = Object.fromEntries(
   Object.values(commands)
     .filter(({ exchange }) => exchange === commandExchange)
     .map(({ type, queue }) => [type, queue]),
-) as Record<Exclude<CommandName, 'NotifyCustomer' | 'CatalogueChanged'>, string>;
+) as Record<Exclude<CommandName, 'NotifyCustomer' | 'NotifyRefund' | 'CatalogueChanged'>, string>;
 
 export { notificationsQueue } from './notifications.ts';

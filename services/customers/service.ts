@@ -1,4 +1,5 @@
 import { customers } from '@tradewind/contracts/customers.ts';
+import { ofOrder } from '@tradewind/contracts/lineage.ts';
 import { switches } from '@tradewind/contracts/switches.ts';
 import { part } from '@tradewind/declaration/parts/custom.ts';
 import { handler } from '@tradewind/declaration/parts/handler.ts';
@@ -16,13 +17,17 @@ const accounts = part({
   },
 });
 
-const credit = handler([customers.ReserveCredit, customers.ReleaseCredit, customers.UseCredit], {
-  uses: [accounts],
-  create({ use }) {
-    const all = use(accounts);
-    return (command, { lineage, inbox }) => all.change(command, { lineage, effects: () => ({ inbox }) });
+const credit = handler(
+  [customers.ReserveCredit, customers.ReleaseCredit, customers.UseCredit, customers.RestoreCredit],
+  {
+    uses: [accounts],
+    create({ use }) {
+      const all = use(accounts);
+      return (command, { lineage, inbox }) =>
+        all.change(command, { lineage: ofOrder(lineage, command.data), effects: () => ({ inbox }) });
+    },
   },
-});
+);
 
-/** Customers and their credit, which the saga of an order reserves, uses and releases. */
+/** Customers and their credit, which the saga of an order reserves, uses and releases, and a refund restores. */
 export default service(customers, [accounts, credit]);

@@ -1,4 +1,5 @@
 import { inventory } from '@tradewind/contracts/inventory.ts';
+import { ofOrder } from '@tradewind/contracts/lineage.ts';
 import { switches } from '@tradewind/contracts/switches.ts';
 import { part } from '@tradewind/declaration/parts/custom.ts';
 import { handler } from '@tradewind/declaration/parts/handler.ts';
@@ -26,13 +27,16 @@ const products = part({
   },
 });
 
-const reservations = handler([inventory.ReserveStock, inventory.ReleaseStock, inventory.SellStock], {
-  uses: [products],
-  create({ use }) {
-    const stock = use(products);
-    return (command, { lineage, inbox }) => stock.handle(command, lineage, inbox);
+const reservations = handler(
+  [inventory.ReserveStock, inventory.ReleaseStock, inventory.SellStock, inventory.ReturnStock],
+  {
+    uses: [products],
+    create({ use }) {
+      const stock = use(products);
+      return (command, { lineage, inbox }) => stock.handle(command, ofOrder(lineage, command.data), inbox);
+    },
   },
-});
+);
 
 const quantitySettings = settings({
   QUANTITY_EVENTS: z
@@ -51,5 +55,5 @@ const quantityEvents = part({
   },
 });
 
-/** Products and their stock, which the saga of an order reserves, sells and releases for whole orders. */
+/** Products and their stock, which the saga of an order reserves, sells and releases for whole orders, and a refund returns. */
 export default service(inventory, [products, reservations, quantityEvents]);

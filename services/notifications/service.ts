@@ -7,7 +7,7 @@ import { settings } from '@tradewind/declaration/parts/settings.ts';
 import { service } from '@tradewind/declaration/service.ts';
 import { notificationRoutes } from './http/notification-routes.ts';
 import { problems } from './http/problems.ts';
-import { consumeNotifications, ordersQueue } from './messaging/handlers.ts';
+import { consumeNotifications, queues } from './messaging/handlers.ts';
 import { DurableNotifications, memoryNotifications } from './model/memory/model.ts';
 import { migrate } from './model/postgres/migrate.ts';
 import { openPostgresNotifications } from './model/postgres/model.ts';
@@ -23,17 +23,17 @@ const consumerSettings = settings({ PREFETCH: count.default(50).describe('Messag
 
 const outcomes = part({
   uses: [notificationModel, consumerSettings],
-  queues: [ordersQueue],
+  queues,
   create({ tasks, runtime, use }) {
     const model = use(notificationModel);
     return {
       routes: notificationRoutes(model),
       problems,
-      start: async () => [await consumeNotifications({ tasks, model, ...runtime }, use(consumerSettings).PREFETCH)],
+      start: () => consumeNotifications({ tasks, model, ...runtime }, use(consumerSettings).PREFETCH),
       unreadyReasons: () => storeUnreadyReasons(model),
     };
   },
 });
 
-/** Notifies customers when an order is confirmed or cancelled. */
+/** Notifies customers when an order is confirmed, cancelled or refunded. */
 export default service(notifications, [outcomes]);

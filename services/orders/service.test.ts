@@ -13,7 +13,7 @@ import { commandExchange } from '@tradewind/messages/names.ts';
 import { ServiceTestBed, type ReplicaOptions, type TestPorts } from '../../test/service-test-bed.ts';
 import orders from './service.ts';
 
-type Asked = CommandOf<keyof typeof commandQueues>;
+type Asked = CommandOf<Exclude<keyof typeof commandQueues, 'ReturnPayment' | 'RestoreCredit' | 'ReturnStock'>>;
 type Answer = (command: Asked) => DomainEvent[];
 
 const price = { amount: 500, currency: 'EUR' };

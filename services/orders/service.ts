@@ -13,6 +13,8 @@ import { sagaRoutes } from './http/saga-routes.ts';
 import { streamRoutes } from './http/stream-routes.ts';
 import { startPriceInvalidation } from './messaging/price-invalidation.ts';
 import { allOrders } from './orders.ts';
+import { refundRoutes } from './refunds/routes.ts';
+import { refundSaga } from './refunds/saga.ts';
 import { orderSaga } from './saga/saga.ts';
 import { ordersSettings } from './settings.ts';
 
@@ -45,5 +47,5 @@ const api = part({
   },
 });
 
-/** Orders, and the saga that confirms or cancels each. */
-export default service(orders, [orderSaga, api], { correlatedBy: 'orderId' });
+/** Orders, the saga that confirms or cancels each, and the saga of a refund. */
+export default service(orders, [orderSaga, refundSaga, api, refundRoutes], { correlatedBy: 'orderId' });

@@ -7,10 +7,11 @@ import { decodeEvent, encodeEvent } from '@tradewind/contracts/codec.ts';
 import type { CommandOf, PaymentEvent } from '@tradewind/contracts/catalogue.ts';
 import type { NewEvent, Lineage } from '@tradewind/messages/envelope.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
+import { ofOrder } from '@tradewind/contracts/lineage.ts';
 import type { CommandContext } from '@tradewind/declaration/parts/handler.ts';
 import { needsProvider, payment, type Payment, type PaymentCommand } from './domain/payment.ts';
 import { chargeOnce, refundOnce } from './provider/charge-once.ts';
-import type { ProviderCallback, PaymentProvider } from './provider/port.ts';
+import { paymentKey, refundKey, type ProviderCallback, type PaymentProvider } from './provider/port.ts';
 
 export type LoadedPayment = VersionedState<Payment>;
 
@@ -71,6 +72,19 @@ export class Payments {
         ? await refundOnce(this.#provider, orderId)
         : { status: 'nothing-taken' as const };
       await this.#record({ type: 'RefundPayment', data: { orderId, result } }, context);
+    });
+  }
+
+  /** Pays a refund. The provider gives one answer for its key, so to ask again resolves an unknown outcome. @throws CodedError as `take` */
+  giveBack(refund: CommandOf<'ReturnPayment'>['data'], context: CommandContext): Promise<void> {
+    const { refundId, orderId, amount } = refund;
+    return this.#queue.run([orderId], async () => {
+      const result =
+        amount.amount > 0
+          ? await this.#provider.refundPart({ key: refundKey(refundId), chargeKey: paymentKey(orderId), amount })
+          : { status: 'refunded' as const };
+      const lineage = ofOrder(context.lineage, refund);
+      await this.#record({ type: 'ReturnPayment', data: { ...refund, result } }, { ...context, lineage });
     });
   }
 

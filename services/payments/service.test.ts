@@ -32,6 +32,7 @@ const observed = (): PaymentProvider => ({
   },
   lookup: (key) => (instead.lookup ?? provider.lookup.bind(provider))(key),
   refund: (key) => provider.refund(key),
+  refundPart: (refund) => provider.refundPart(refund),
   onCallback: (listener) => provider.onCallback(listener),
 });
 const start = () => platform.start({ adapters: [[providerPort, observed()]] });

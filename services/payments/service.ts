@@ -54,12 +54,14 @@ const charges = part({
   },
 });
 
-const commands = handler([payments.TakePayment, payments.RefundPayment], {
+const commands = handler([payments.TakePayment, payments.RefundPayment, payments.ReturnPayment], {
   uses: [charges],
   create({ use }) {
     const all = use(charges);
-    return (command, context) =>
-      command.type === 'TakePayment' ? all.take(command.data, context) : all.refund(command.data.orderId, context);
+    return ({ type, data }, context) => {
+      if (type === 'ReturnPayment') return all.giveBack(data, context);
+      return type === 'TakePayment' ? all.take(data, context) : all.refund(data.orderId, context);
+    };
   },
 });
 

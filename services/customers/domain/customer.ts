@@ -8,7 +8,7 @@ export type CustomerCommand =
       data: { customerId: string; name: string; creditLimit: Money; revolving?: boolean | undefined };
     }
   | { type: 'ChangeCreditLimit'; data: { customerId: string; creditLimit: Money } }
-  | CommandOf<'ReserveCredit' | 'ReleaseCredit' | 'UseCredit'>;
+  | CommandOf<'ReserveCredit' | 'ReleaseCredit' | 'UseCredit' | 'RestoreCredit'>;
 
 type CreditRequest = CommandOf<'ReserveCredit'>['data'];
 type CreditRejectionReason = EventOf<'CreditRejected'>['data']['reason'];
@@ -29,6 +29,8 @@ export type Customer = { barred: string[] } & (
       used: number;
       /** A paid order frees its credit. */
       revolving?: true;
+      /** The refunds that have got their answer. */
+      restored?: string[];
     }
 );
 interface CreditReservation {
@@ -62,6 +64,8 @@ function decide(command: CustomerCommand, state: Customer): CustomerEvent[] {
       return release(command.data, state);
     case 'UseCredit':
       return use(command.data, state);
+    case 'RestoreCredit':
+      return restore(command.data, state);
   }
 }
 
@@ -114,6 +118,14 @@ function use({ orderId, customerId }: CreditRequest, state: Customer): CustomerE
   return state.revolving ? [used, { type: 'CreditRepaid', data }] : [used];
 }
 
+/** Always answers, because the saga waits. Revolving credit is not used any more, so a refund restores 0 of it. */
+function restore(refund: CommandOf<'RestoreCredit'>['data'], state: Customer): CustomerEvent[] {
+  const { used = 0, restored = [] } = state.status === 'registered' ? state : {};
+  if (restored.includes(refund.refundId)) return [];
+  const amount = { ...refund.amount, amount: Math.min(refund.amount.amount, used) };
+  return [{ type: 'CreditRestored', data: { ...refund, amount } }];
+}
+
 function evolve(state: Customer, event: CustomerEvent): Customer {
   switch (event.type) {
     case 'CustomerRegistered': {
@@ -152,6 +164,10 @@ function evolveCredit(
       return withoutReservation(event.data.orderId, { ...state, used: state.used + event.data.amount.amount });
     case 'CreditRepaid':
       return { ...state, used: state.used - event.data.amount.amount };
+    case 'CreditRestored': {
+      const { amount, refundId } = event.data;
+      return { ...state, used: state.used - amount.amount, restored: [...(state.restored ?? []), refundId] };
+    }
   }
 }
 

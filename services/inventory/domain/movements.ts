@@ -17,6 +17,7 @@ const WRITTEN_OFF: Direction = { available: -1, reserved: 0, sold: 0 };
 const RESERVED: Direction = { available: -1, reserved: 1, sold: 0 };
 const RELEASED: Direction = { available: 1, reserved: -1, sold: 0 };
 const SOLD: Direction = { available: 0, reserved: -1, sold: 1 };
+const RETURNED: Direction = { available: 1, reserved: 0, sold: -1 };
 
 /** One movement a product. All events of a store together make the units of each product. */
 export function movementsOf(event: ProductEvent | ReservationEvent): Movement[] {
@@ -31,6 +32,8 @@ export function movementsOf(event: ProductEvent | ReservationEvent): Movement[] 
       return move(event.data.lines, RELEASED);
     case 'StockSold':
       return move(event.data.lines, SOLD);
+    case 'StockReturned':
+      return move(event.data.lines, RETURNED);
     default:
       return [];
   }

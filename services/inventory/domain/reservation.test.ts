@@ -43,7 +43,11 @@ class Shelf {
   }
 }
 
-const command = (type: StockCommand['type'], orderId: string, wanted: Record<string, number>): StockCommand => ({
+const command = (
+  type: Exclude<StockCommand['type'], 'ReturnStock'>,
+  orderId: string,
+  wanted: Record<string, number>,
+): StockCommand => ({
   type,
   data: { orderId, lines: Object.entries(wanted).map(([productId, quantity]) => ({ productId, quantity })) },
 });

@@ -3,14 +3,19 @@ import type { Decider } from '@tradewind/messages/decider.ts';
 import { unitsByProduct, type Line } from './lines.ts';
 import { availableUnits, type Product } from './product.ts';
 
-export type StockCommand = CommandOf<'ReserveStock' | 'ReleaseStock' | 'SellStock'>;
-export type ReservationEvent = EventOf<'StockReserved' | 'StockRejected' | 'StockReleased' | 'StockSold'>;
+export type StockCommand = CommandOf<'ReserveStock' | 'ReleaseStock' | 'SellStock' | 'ReturnStock'>;
+export type ReservationEvent = EventOf<
+  'StockReserved' | 'StockRejected' | 'StockReleased' | 'StockSold' | 'StockReturned'
+>;
 
 type StockRejectionReason = EventOf<'StockRejected'>['data']['reason'];
 
 /** The stock of one order. `barred` is a tombstone: the release came first, so that the reservation is refused when it comes. */
 export type Reservation =
-  { status: 'absent' | 'rejected' | 'barred' | 'released' | 'sold' } | { status: 'reserved'; lines: Line[] };
+  | { status: 'absent' | 'rejected' | 'barred' | 'released' }
+  | { status: 'reserved'; lines: Line[] }
+  /** `returned` has the refunds that have got their answer. */
+  | { status: 'sold'; returned?: string[] };
 
 export const reservation: Pick<Decider<never, ReservationEvent, Reservation>, 'evolve' | 'initial'> = {
   evolve,
@@ -42,6 +47,8 @@ export function decideStock(
       return release(command.data.orderId, state);
     case 'SellStock':
       return sell(command.data.orderId, state);
+    case 'ReturnStock':
+      return takeBack(command.data, state);
   }
 }
 
@@ -80,6 +87,13 @@ function sell(orderId: string, state: Reservation): StockDecision {
   return { events: [{ type: 'StockSold', data: { orderId, lines: state.lines } }], dependsOn: [] };
 }
 
+/** Always answers, because the saga waits. Orders sees to it that all refunds together have no more than was sold. */
+function takeBack(refund: CommandOf<'ReturnStock'>['data'], state: Reservation): StockDecision {
+  if (state.status === 'sold' && state.returned?.includes(refund.refundId)) return NO_CHANGE;
+  const lines = state.status === 'sold' ? refund.lines : [];
+  return { events: [{ type: 'StockReturned', data: { ...refund, lines } }], dependsOn: [] };
+}
+
 function evolve(state: Reservation, event: ReservationEvent): Reservation {
   switch (event.type) {
     case 'StockReserved':
@@ -90,5 +104,7 @@ function evolve(state: Reservation, event: ReservationEvent): Reservation {
       return { status: state.status === 'absent' ? 'barred' : 'released' };
     case 'StockSold':
       return { status: 'sold' };
+    case 'StockReturned':
+      return state.status === 'sold' ? { ...state, returned: [...(state.returned ?? []), event.data.refundId] } : state;
   }
 }

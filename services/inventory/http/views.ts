@@ -12,7 +12,7 @@ export const productSchema = z
     price: money,
     available: unitCount('Units that can be ordered.'),
     reserved: unitCount('Units set aside for open orders.'),
-    sold: unitCount('Units that left with an order.'),
+    sold: unitCount('Units that left with an order, and did not come back with a refund.'),
     writtenOff: unitCount('Units that were written off; absent if none were.').optional(),
     received: unitCount('Units that ever arrived.'),
     version: z.int().min(1).meta({ description: 'How often the product or its stock has changed.' }),

@@ -1,5 +1,6 @@
+import { splitRefundId } from '@tradewind/contracts/ids.ts';
 import { formatMoney } from '@tradewind/messages/format-money.ts';
-import type { NotificationKind, NotifyCustomer } from './notification.ts';
+import type { Notification, NotifyCustomer, NotifyRefund } from './notification.ts';
 
 export interface NotificationText {
   subject: string;
@@ -14,7 +15,7 @@ const cancelReasonTexts: Record<string, string> = {
   'step-timed-out': ': we could not complete it in time',
 };
 
-const templates: Record<NotificationKind, (about: NotifyCustomer) => NotificationText> = {
+const templates: Record<NotifyCustomer['kind'], (about: NotifyCustomer) => NotificationText> = {
   'order-confirmed': ({ orderId, total }) => ({
     subject: `Your order ${orderId} is confirmed`,
     text: `Thank you. Your order ${orderId}${total ? ` over ${formatMoney(total)}` : ''} is paid and confirmed.`,
@@ -30,4 +31,16 @@ const templates: Record<NotificationKind, (about: NotifyCustomer) => Notificatio
 /** The text that the customer reads. */
 export function renderNotification(about: NotifyCustomer): NotificationText {
   return templates[about.kind](about);
+}
+
+export function renderRefund({
+  refundId,
+  orderId,
+  amount,
+}: NotifyRefund): NotificationText & Pick<Notification, 'kind'> {
+  return {
+    kind: `order-refunded~${splitRefundId(refundId).number}`,
+    subject: `A refund for your order ${orderId}`,
+    text: `We have refunded ${formatMoney(amount)} of your order ${orderId}.`,
+  };
 }

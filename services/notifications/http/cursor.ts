@@ -2,7 +2,7 @@ import { createCursorCodec } from '@tradewind/chassis/http/cursor.ts';
 import { id } from '@tradewind/messages/id.ts';
 import type { NotificationCursor } from '../model/port.ts';
 
-const PATTERN = /^n1\.(0|[1-9]\d{0,14})\.(order-confirmed|order-cancelled)\.(.+)$/;
+const PATTERN = /^n1\.(0|[1-9]\d{0,14})\.(order-confirmed|order-cancelled|order-refunded~\d{1,9})\.(.+)$/;
 
 export const notificationCursor = createCursorCodec<NotificationCursor>({
   write: ({ at, kind, orderId }) => `n1.${at}.${kind}.${orderId}`,

@@ -1,9 +1,9 @@
 import { cursor } from '@tradewind/chassis/http/fields.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import { defineRoute, type Caller, type Route } from '@tradewind/chassis/http/route.ts';
-import { commandDefinitions } from '@tradewind/contracts/catalogue.ts';
-import { customerId, orderId } from '@tradewind/contracts/ids.ts';
+import { customerId, orderId, refundId, toRefundId } from '@tradewind/contracts/ids.ts';
 import { z } from 'zod';
+import type { Notification } from '../domain/notification.ts';
 import type { NotificationModel } from '../model/port.ts';
 import { notificationCursor } from './cursor.ts';
 
@@ -19,7 +19,8 @@ const notificationPageSchema = z
       z.strictObject({
         orderId,
         customerId,
-        kind: commandDefinitions.NotifyCustomer.schema.shape.kind,
+        kind: z.enum(['order-confirmed', 'order-cancelled', 'order-refunded']),
+        refundId: refundId.optional(),
         subject: z.string(),
         text: z.string(),
         at: z.iso.datetime(),
@@ -46,11 +47,21 @@ export function notificationRoutes(model: NotificationModel): Route[] {
         const customerId = resolveCustomerFilter(wanted.customerId, caller);
         const after = cursor === undefined ? undefined : notificationCursor.decode(cursor);
         const { notifications, next } = await model.list(customerId === undefined ? {} : { customerId }, after, limit);
-        const items = notifications.map(({ at, ...rest }) => ({ ...rest, at: new Date(at).toISOString() }));
+        const items = notifications.map(toBody);
         return { status: 200, body: { items, ...(next && { nextCursor: notificationCursor.encode(next) }) } };
       },
     }),
   ];
+}
+
+function toBody({ at, ...rest }: Notification) {
+  const [kind, refund] = rest.kind.split('~');
+  return {
+    ...rest,
+    kind,
+    ...(refund && { refundId: toRefundId(rest.orderId, Number(refund)) }),
+    at: new Date(at).toISOString(),
+  };
 }
 
 function resolveCustomerFilter(wanted: string | undefined, caller: Caller): string | undefined {

@@ -1,41 +1,43 @@
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { decodeCommand } from '@tradewind/contracts/codec.ts';
-import { notifications, notificationsQueue } from '@tradewind/contracts/notifications.ts';
+import { notifications, notificationsQueue, refundNotificationsQueue } from '@tradewind/contracts/notifications.ts';
 import { commandHandler } from '@tradewind/tasks/command-handler.ts';
 import type { Consumer, Tasks } from '@tradewind/tasks/port.ts';
 import { Counter } from 'prom-client';
-import { renderNotification } from '../domain/templates.ts';
+import { renderNotification, renderRefund } from '../domain/templates.ts';
 import type { NotificationModel } from '../model/port.ts';
 
-export const ordersQueue = {
-  name: notificationsQueue,
-  command: notifications.NotifyCustomer,
-  patterns: ['order.confirmed.*', 'order.cancelled.*'],
-};
+export const queues = [
+  {
+    name: notificationsQueue,
+    command: notifications.NotifyCustomer,
+    patterns: ['order.confirmed.*', 'order.cancelled.*'],
+  },
+  { name: refundNotificationsQueue, command: notifications.NotifyRefund, patterns: ['order.refunded.*'] },
+];
 
 /** Stores each notification once for an order and kind, however often its message is delivered. */
 export function consumeNotifications(
   { tasks, model, clock, logger, metrics, tracer }: { tasks: Tasks; model: NotificationModel } & ServiceRuntime,
   prefetch: number,
-): Promise<Consumer> {
+): Promise<Consumer[]> {
   const told = new Counter({
     name: 'tradewind_notifications_total',
     help: 'Notifications asked for, by kind and by whether they were new.',
     labelNames: ['kind', 'news'],
     registers: [metrics],
   });
-  return tasks.consume(
-    notificationsQueue,
-    { prefetch },
-    commandHandler(
-      decodeCommand<'NotifyCustomer'>,
-      async ({ data }) => {
-        const { orderId, customerId, kind } = data;
-        const first = await model.keep({ orderId, customerId, kind, ...renderNotification(data), at: clock.now() });
-        told.inc({ kind, news: first ? 'yes' : 'no' });
-      },
-      logger,
-      { tracer, system: tasks.features.adapter },
-    ),
+  const handler = commandHandler(
+    decodeCommand<'NotifyCustomer' | 'NotifyRefund'>,
+    async ({ type, data }) => {
+      const { orderId, customerId } = data;
+      const content = type === 'NotifyRefund' ? renderRefund(data) : { kind: data.kind, ...renderNotification(data) };
+      const kind = type === 'NotifyRefund' ? 'order-refunded' : data.kind;
+      const first = await model.keep({ orderId, customerId, ...content, at: clock.now() });
+      told.inc({ kind, news: first ? 'yes' : 'no' });
+    },
+    logger,
+    { tracer, system: tasks.features.adapter },
   );
+  return Promise.all(queues.map(({ name }) => tasks.consume(name, { prefetch }, handler)));
 }

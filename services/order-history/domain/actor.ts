@@ -12,6 +12,7 @@ export function findActor(event: DomainEvent, envelope: Pick<Envelope, 'source'>
         ? `customer:${event.data.customerId}`
         : serviceActor(envelope);
     case 'SagaResumed':
+    case 'RefundRequested':
       return toActor(toStorableText(event.data.by));
     default:
       return serviceActor(envelope);

@@ -1,8 +1,8 @@
 import type { EventName } from '@tradewind/contracts/catalogue.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
 
-/** The streams that have events of an order, in the order in which they start. */
-export const streamKinds = ['order', 'saga', 'customer', 'reservation', 'payment'] as const;
+/** The streams that have events of an order, in the order in which they start. Read models store their places in this list. */
+export const streamKinds = ['order', 'saga', 'customer', 'reservation', 'payment', 'refunds'] as const;
 export type StreamKind = (typeof streamKinds)[number];
 
 /** The events of one order in one stream. Only a customer's stream has events of several orders. */
@@ -46,6 +46,13 @@ export const streamKindByEvent: Record<EventName, StreamKind | 'none'> = {
   PaymentDeclined: 'payment',
   PaymentRefunded: 'payment',
   RefundFailed: 'payment',
+  RefundRequested: 'refunds',
+  OrderRefunded: 'refunds',
+  RefundRejected: 'refunds',
+  PaymentReturned: 'payment',
+  PaymentReturnRefused: 'payment',
+  CreditRestored: 'customer',
+  StockReturned: 'reservation',
 };
 
 export function streamKey({ kind, orderId }: OrderStream): string {

@@ -59,6 +59,17 @@ const summaries: Summaries = {
   PaymentRefunded: ({ amount }) =>
     isZero(amount) ? 'No payment to refund; a late charge is barred' : `Payment of ${formatMoney(amount)} refunded`,
   RefundFailed: ({ detail }) => `Refund failed for good: ${toStorableText(detail)}`,
+  RefundRequested: ({ refundId, lines, amount, reason }) =>
+    `Refund ${refundId} requested: ${count(units(lines), 'unit')}, ${formatMoney(amount)}${reason ? ` (${toStorableText(reason)})` : ''}`,
+  OrderRefunded: ({ refundId, amount }) => `Refund ${refundId} of ${formatMoney(amount)} is paid`,
+  RefundRejected: ({ refundId, detail }) => `Refund ${refundId} rejected: ${toStorableText(detail)}`,
+  PaymentReturned: ({ amount, providerReference }) =>
+    `Payment of ${formatMoney(amount)} returned${providerReference ? ` (${toStorableText(providerReference)})` : ''}`,
+  PaymentReturnRefused: ({ amount, detail }) => `Return of ${formatMoney(amount)} refused: ${toStorableText(detail)}`,
+  CreditRestored: ({ amount }) =>
+    isZero(amount) ? 'No credit to restore' : `Credit of ${formatMoney(amount)} restored`,
+  StockReturned: ({ lines }) =>
+    lines.length ? `Stock returned: ${count(units(lines), 'unit')}` : 'No stock comes back',
 };
 
 /** An event in plain words. Read models store them: another text makes a rebuild differ from the live generation. */

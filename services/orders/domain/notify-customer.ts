@@ -1,17 +1,24 @@
-import type { CommandOf, OrderEvent } from '@tradewind/contracts/catalogue.ts';
+import type { CommandOf, OrderEvent, RefundEvent } from '@tradewind/contracts/catalogue.ts';
 
 export interface NotifyCustomerMessage {
   id: string;
   routingKey: string;
-  command: CommandOf<'NotifyCustomer'>;
+  command: CommandOf<'NotifyCustomer' | 'NotifyRefund'>;
 }
 
-/** Notifications about these events. The id is the same each time, so that the customer gets one of each kind. */
-export function notifyCustomerMessages(events: OrderEvent[]): NotifyCustomerMessage[] {
+/** Notifications about these events. The id is the same each time, so that the customer gets each once. */
+export function notifyCustomerMessages(events: (OrderEvent | RefundEvent)[]): NotifyCustomerMessage[] {
   return events.flatMap((event): NotifyCustomerMessage[] => {
     switch (event.type) {
       case 'OrderPlaced':
+      case 'RefundRequested':
+      case 'RefundRejected':
         return [];
+      case 'OrderRefunded': {
+        const { data } = event;
+        const routingKey = `order.refunded.${toRoutingWord(data.customerId)}`;
+        return [{ id: `${data.refundId}:notify`, routingKey, command: { type: 'NotifyRefund', data } }];
+      }
       case 'OrderConfirmed': {
         const { orderId, customerId, total } = event.data;
         return [

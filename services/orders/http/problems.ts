@@ -14,7 +14,7 @@ export const problems: ProblemKinds = {
   'order-already-confirmed': {
     status: 409,
     title: 'The order is confirmed and can no longer be cancelled',
-    help: 'A confirmed order is final.',
+    help: 'Refund it instead.',
   },
   'order-already-cancelled': {
     status: 409,
@@ -50,6 +50,21 @@ export const problems: ProblemKinds = {
     status: 422,
     title: 'The total is larger than an order may be',
     help: 'Split it into several orders, or run the platform with `LARGE_AMOUNTS=true`.',
+  },
+  'order-not-settled': {
+    status: 409,
+    title: 'The order is still in progress, and cannot be refunded yet',
+    help: 'Cancel it, or send the request again when its saga has ended.',
+  },
+  'order-not-refundable': {
+    status: 409,
+    title: 'The order is cancelled, and cannot be refunded',
+    help: 'Its own saga gives back whatever it has paid.',
+  },
+  'refund-too-large': {
+    status: 409,
+    title: 'The refund has more units than are left of the order',
+    help: '`detail` says what is left. Pending refunds count too.',
   },
   'saga-not-parked': {
     status: 409,

@@ -1,5 +1,5 @@
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
-import type { OrderEvent } from '@tradewind/contracts/catalogue.ts';
+import type { OrderEvent, RefundEvent } from '@tradewind/contracts/catalogue.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
 import { notifications } from '@tradewind/contracts/notifications.ts';
 import { orders } from '@tradewind/contracts/orders.ts';
@@ -20,12 +20,11 @@ export class MessageFactory extends EventWriter {
   }
 
   /** Notifications to the customer about these events. */
-  notifications(events: OrderEvent[]): OutgoingTask[] {
-    const { NotifyCustomer } = notifications;
-    return notifyCustomerMessages(events).map(({ id, routingKey, command: { data } }) => ({
-      exchange: NotifyCustomer.exchange.name,
+  notifications(events: (OrderEvent | RefundEvent)[]): OutgoingTask[] {
+    return notifyCustomerMessages(events).map(({ id, routingKey, command: { type, data } }) => ({
+      exchange: notifications[type].exchange.name,
       routingKey,
-      envelope: { ...this.message(NotifyCustomer, data, id), subject: streamName.order(data.orderId) },
+      envelope: { ...this.message(notifications[type], data, id), subject: streamName.order(data.orderId) },
     }));
   }
 }

@@ -1,5 +1,6 @@
 import type { Decider } from '@tradewind/messages/decider.ts';
-import type { EventOf, PaymentEvent } from '@tradewind/contracts/catalogue.ts';
+import type { CommandOf, EventOf, PaymentEvent } from '@tradewind/contracts/catalogue.ts';
+import { toDetail } from '@tradewind/declaration/commands/engine-events.ts';
 import type { Money } from '@tradewind/messages/money.ts';
 
 /** The provider's answer to a charge. `closed`: a refund came first, so this key is never charged. */
@@ -11,15 +12,22 @@ export type RefundResult =
   | { status: 'nothing-taken' }
   | { status: 'refused'; detail: string };
 
+/** The provider's answer to the refund of a confirmed order. */
+export type ReturnResult = { status: 'refunded'; reference?: string } | { status: 'refused'; detail: string };
+
+type Repayment = CommandOf<'ReturnPayment'>['data'];
+
 /** A command with the provider's answer. */
 export type PaymentCommand =
   | { type: 'TakePayment'; data: { orderId: string; amount: Money; result: ChargeResult } }
-  | { type: 'RefundPayment'; data: { orderId: string; result: RefundResult } };
+  | { type: 'RefundPayment'; data: { orderId: string; result: RefundResult } }
+  | { type: 'ReturnPayment'; data: Repayment & { result: ReturnResult } };
 
 /** The payment of one order. `barred`: the refund arrived before the charge, which is declined when it arrives. */
 export type Payment =
   | { status: 'absent' }
-  | { status: 'taken'; amount: Money; reference: string }
+  /** `returns` has the minor units that went back for each refund that has got its answer. */
+  | { status: 'taken'; amount: Money; reference: string; returns?: Record<string, number> }
   | { status: 'declined'; amount: Money }
   | { status: 'barred' }
   | { status: 'refunded'; amount: Money; reference?: string };
@@ -39,6 +47,7 @@ export function needsProvider(type: PaymentCommand['type'], { status }: Payment)
 }
 
 function decide(command: PaymentCommand, state: Payment): PaymentEvent[] {
+  if (command.type === 'ReturnPayment') return giveBack(command.data, state);
   return command.type === 'TakePayment' ? take(command.data, state) : refund(command.data, state);
 }
 
@@ -80,6 +89,18 @@ function refund({ orderId, result }: { orderId: string; result: RefundResult }, 
   }
 }
 
+function giveBack({ result, ...data }: Repayment & { result: ReturnResult }, state: Payment): PaymentEvent[] {
+  if (state.status === 'taken' && state.returns?.[data.refundId] !== undefined) return [];
+  return result.status === 'refused'
+    ? [{ type: 'PaymentReturnRefused', data: { ...data, detail: toDetail(result.detail) } }]
+    : [
+        {
+          type: 'PaymentReturned',
+          data: { ...data, ...(result.reference !== undefined && { providerReference: result.reference }) },
+        },
+      ];
+}
+
 function nothingTaken(orderId: string, result: Exclude<RefundResult, { status: 'refunded' }>): PaymentEvent[] {
   return result.status === 'refused'
     ? [failed(orderId, result.detail)]
@@ -113,5 +134,15 @@ function evolve(state: Payment, event: PaymentEvent): Payment {
     }
     case 'RefundFailed':
       return state;
+    default:
+      return withReturn(state, event);
   }
+}
+
+function withReturn(state: Payment, { type, data }: EventOf<'PaymentReturned' | 'PaymentReturnRefused'>): Payment {
+  if (state.status !== 'taken') return state;
+  return {
+    ...state,
+    returns: { ...state.returns, [data.refundId]: type === 'PaymentReturned' ? data.amount.amount : 0 },
+  };
 }

@@ -13,6 +13,7 @@ const paymentSchema = z
       .enum(['taken', 'declined', 'refunded', 'barred'])
       .meta({ description: '`barred`: refunded before it was taken.' }),
     amount: money.optional(),
+    returned: money.optional().meta({ description: 'What refunds have given back since the order was confirmed.' }),
     reference: z.string().optional().meta({ description: "The provider's." }),
     version: z.int().min(1),
   })
@@ -66,6 +67,11 @@ function toPaymentBody(orderId: string, { state, version }: LoadedPayment): z.in
       throw new Problem('payment-unknown', `There is no payment of order ${orderId}.`);
     case 'barred':
       return { orderId, status: state.status, version };
+    case 'taken': {
+      const { returns, ...taken } = state;
+      const amount = Object.values(returns ?? {}).reduce((sum, each) => sum + each, 0);
+      return { orderId, ...taken, ...(returns && { returned: { ...state.amount, amount } }), version };
+    }
     default:
       return { orderId, ...state, version };
   }

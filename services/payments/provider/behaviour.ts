@@ -5,7 +5,8 @@ const behaviours = ['declined', 'slow', 'late', 'twice', 'unavailable', 'refund-
  * - `card-ok` and any other: takes the money
  * - `card-declined`: declines
  * - `card-slow`: answers slowly
- * - `card-late`: takes the money, answers after the caller's timeout, then sends a callback
+ * - `card-late`: takes the money, answers after the caller's timeout, then sends a callback. It pays a refund
+ *   of a confirmed order as late
  * - `card-twice`: sends its callback twice
  * - `card-unavailable`: refuses the first calls
  * - `card-refund-fails`: refuses the refund until someone allows it (`allowRefund`)

@@ -1,4 +1,5 @@
 import type { Money } from '@tradewind/messages/money.ts';
+import type { PartRefundOutcome } from './port.ts';
 
 /** The simulated provider's own durable records, by idempotency key. The ledger reads them. */
 export interface ChargeStore {
@@ -16,10 +17,28 @@ export interface ChargeStore {
   /** Allows a refund that was refused before. */
   allowRefund(key: string): Promise<void>;
 
+  /** The refunds of parts of a charge, oldest first. */
+  partRefunds(chargeKey: string): Promise<PartRefundRecord[]>;
+
+  /** Records a refund of a part, unless the charge has one of that number. @returns whether it was recorded. */
+  addPartRefund(entry: PartRefundRecord): Promise<boolean>;
+
   /** Records in the order of their keys, after `after`. */
   list(after: string, limit: number): Promise<ChargeRecord[]>;
 
   close(): Promise<void>;
+}
+
+export interface PartRefundRecord {
+  chargeKey: string;
+  /** Counts the refunds of the charge, from 1. */
+  number: number;
+  key: string;
+  /** Minor units that went back; 0 if the refund was refused. */
+  amount: number;
+  outcome: PartRefundOutcome;
+  /** Epoch milliseconds. */
+  at: number;
 }
 
 export interface NewChargeRecord {

@@ -1,5 +1,6 @@
-import type { ChargeRecord } from './charge-store.ts';
-import type { ChargeOutcome, LookupOutcome } from './port.ts';
+import { behaviourOf } from './behaviour.ts';
+import type { ChargeRecord, PartRefundRecord } from './charge-store.ts';
+import type { ChargeOutcome, LookupOutcome, PartRefund } from './port.ts';
 
 const DECLINED = { status: 'declined', reason: 'card-declined' } as const;
 
@@ -28,4 +29,17 @@ export function toLookupOutcome(entry: ChargeRecord | undefined): LookupOutcome 
     case 'closed':
       return { status: 'closed' };
   }
+}
+
+/** Why the provider refuses to refund a part of a charge, if it does. */
+export function findRefusal(
+  { amount }: PartRefund,
+  charge: ChargeRecord | undefined,
+  earlier: PartRefundRecord[],
+): string | undefined {
+  if (charge?.status !== 'taken') return 'The provider knows of no such charge.';
+  if (behaviourOf(charge.paymentMethod) === 'refund-fails' && !charge.refundAllowed)
+    return 'The card takes no refunds.';
+  const left = earlier.reduce((rest, each) => rest - each.amount, charge.amount.amount);
+  return amount.amount > left ? 'The refund is more than is left of the charge.' : undefined;
 }

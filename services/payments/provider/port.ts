@@ -22,6 +22,12 @@ export interface PaymentProvider {
    */
   refund(key: string): Promise<RefundOutcome>;
 
+  /**
+   * Gives back a part of a charge, or all of it, and never more than is left. A key keeps its first answer, also a refusal.
+   * @throws CodedError as `charge`
+   */
+  refundPart(refund: PartRefund): Promise<PartRefundOutcome>;
+
   /** Delivers the provider's callbacks to `listener`, each at least once. @returns a function that unsubscribes */
   onCallback(listener: (callback: ProviderCallback) => Promise<void>): () => void;
 }
@@ -32,6 +38,15 @@ export interface Charge {
   amount: Money;
   paymentMethod: string;
 }
+
+export interface PartRefund {
+  key: string;
+  /** The key under which the money was taken. */
+  chargeKey: string;
+  amount: Money;
+}
+
+export type PartRefundOutcome = { status: 'refunded'; reference: string } | { status: 'refused'; detail: string };
 
 export type ChargeOutcome =
   | { status: 'taken'; reference: string }
@@ -62,6 +77,11 @@ export type ProviderCallback = z.infer<typeof callbackSchema>;
 /** Idempotency key of an order's payment: an order is charged once. */
 export function paymentKey(order: string): string {
   return `payment-${order}`;
+}
+
+/** Idempotency key of a refund of a confirmed order. */
+export function refundKey(refund: string): string {
+  return `refund-${refund}`;
 }
 
 export const providerErrors = errorCatalogue('payments', {

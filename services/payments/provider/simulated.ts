@@ -2,13 +2,15 @@ import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
 import { behaviourOf } from './behaviour.ts';
 import type { ChargeStore } from './charge-store.ts';
-import { toChargeOutcome, toLookupOutcome } from './outcomes.ts';
+import { findRefusal, toChargeOutcome, toLookupOutcome } from './outcomes.ts';
 import { CallbackSender } from './callback-sender.ts';
 import {
   providerErrors,
   type Charge,
   type ChargeOutcome,
   type LookupOutcome,
+  type PartRefund,
+  type PartRefundOutcome,
   type PaymentProvider,
   type RefundOutcome,
 } from './port.ts';
@@ -97,6 +99,26 @@ class SimulatedPaymentProvider implements SimulatedProvider {
       );
     const { status, reference, amount } = await book.refund(key, clock.now());
     return status === 'refunded' ? { status, reference, amount } : { status: 'nothing-taken' };
+  }
+
+  async refundPart(refund: PartRefund): Promise<PartRefundOutcome> {
+    const { book, clock, random } = this.#parts;
+    const { key, chargeKey } = refund;
+    await this.#latency();
+    for (;;) {
+      const [charge, earlier] = await Promise.all([book.find(chargeKey), book.partRefunds(chargeKey)]);
+      const first = earlier.find((each) => each.key === key);
+      if (first) return first.outcome;
+      const detail = findRefusal(refund, charge, earlier);
+      const outcome: PartRefundOutcome = detail
+        ? { status: 'refused', detail }
+        : { status: 'refunded', reference: random.id() };
+      const amount = detail ? 0 : refund.amount.amount;
+      if (!(await book.addPartRefund({ chargeKey, number: earlier.length + 1, key, amount, outcome, at: clock.now() })))
+        continue;
+      if (charge && behaviourOf(charge.paymentMethod) === 'late') await this.#sleep(this.#settings.lateMs);
+      return outcome;
+    }
   }
 
   onCallback(listener: Parameters<PaymentProvider['onCallback']>[0]): () => void {

@@ -12,6 +12,7 @@ export function withTimeout(provider: PaymentProvider, clock: Clock, ms: number)
     charge: (charge) => limit(provider.charge(charge)),
     lookup: (key) => limit(provider.lookup(key)),
     refund: (key) => limit(provider.refund(key)),
+    refundPart: (refund) => limit(provider.refundPart(refund)),
     onCallback: (listener) => provider.onCallback(listener),
   };
 }

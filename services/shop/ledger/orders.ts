@@ -21,6 +21,8 @@ export interface LedgerOrder {
   /** Products and quantities, see `digestLines`. */
   lines: number;
   effects: OrderEffects;
+  /** Minor units that refunds have given back since it was confirmed. */
+  returned?: number;
   /** What the payment provider's book has. */
   book?: { charges: number; charged: number; refunded: number; foreign: boolean };
   /** The fold of the order's own stream in the log, with the place of its last record. */

@@ -14,6 +14,7 @@ const moves = {
   StockReserved: { ...NO_UNITS, available: -1, reserved: 1 },
   StockReleased: { ...NO_UNITS, available: 1, reserved: -1 },
   StockSold: { ...NO_UNITS, reserved: -1, sold: 1 },
+  StockReturned: { ...NO_UNITS, available: 1, sold: -1 },
 };
 
 export function move(units: Units, type: keyof typeof moves, quantity: number): Units {

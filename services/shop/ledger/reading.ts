@@ -1,5 +1,6 @@
 import type { AuditContext } from '@tradewind/ledger/audit.ts';
 import type { EffectsHaveOrders } from './invariants/effects-have-orders.ts';
+import type { LedgerRefunds } from './invariants/refunds.ts';
 import type { LedgerOrders } from './orders.ts';
 import type { ShopReaders } from './sources/readers.ts';
 
@@ -7,5 +8,6 @@ import type { ShopReaders } from './sources/readers.ts';
 export interface Reading extends ShopReaders {
   orders: LedgerOrders;
   effects: EffectsHaveOrders;
+  refunds: LedgerRefunds;
   context: AuditContext;
 }

@@ -47,7 +47,7 @@ function begin(simulation: Simulation, clients: Clients): DriverRun<WorkloadStep
     acknowledged: users.acknowledged,
     setUp: () => users.setUp(catalogueOf(plan.seed)),
     perform: (step) => users.perform(step),
-    counts: () => ({ 'orders accepted': users.acknowledged.size }),
+    counts: () => ({ 'orders accepted': users.acknowledged.size, 'refunds accepted': users.refunds.accepted.size }),
     observeHttp: (http) => noteUncheckedReads(http, users.uncheckedOrders),
     adapt(port, adapter, process) {
       if (port === providerPort) return faultyProvider(provider, process);
@@ -74,6 +74,7 @@ function begin(simulation: Simulation, clients: Clients): DriverRun<WorkloadStep
         ...(await checkReadModel(simulation, model)),
         ...checkStockChanges(simulation, 'StockReceived', users.delivered),
         ...checkStockChanges(simulation, 'StockWrittenOff', users.writtenOff),
+        ...users.refunds.findBreaches(simulation),
         ...checkRejections(simulation),
       ];
     },

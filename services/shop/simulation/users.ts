@@ -1,5 +1,6 @@
 import type { Clients } from '@tradewind/simulation/client/clients.ts';
 import type { GatewayClient, GatewayReply, GatewayRequest } from '@tradewind/simulation/client/gateway-client.ts';
+import { SimulatedRefunds } from './refunds.ts';
 import type { Catalogue, PlannedOrder, WorkloadStep } from './workload.ts';
 
 const OPERATOR = 'operator:olga';
@@ -22,10 +23,12 @@ export class SimulatedUsers {
   readonly uncheckedOrders = new Set<string>();
   /** Every price that a product was given. An order may get the one before, until orders has heard of a change. */
   readonly #prices = new Map<string, number[]>();
+  readonly refunds: SimulatedRefunds;
   readonly #clients: Clients;
   readonly #client: GatewayClient;
 
   constructor(clients: Clients) {
+    this.refunds = new SimulatedRefunds(clients);
     this.#clients = clients;
     this.#client = clients.gateway;
   }
@@ -100,6 +103,7 @@ export class SimulatedUsers {
       await this.#checkStrangerRefused(request, `customer:${order.stranger}`, Number(reply.body['version']));
     if (order.readsBack) await this.#readBack(orderId, reply, `customer:${customerId}`);
     if (order.cancelAfterMs !== undefined) await this.#cancel(order, order.cancelAfterMs);
+    if (order.refund) await this.refunds.perform(order, order.refund);
   }
 
   /** Places the order once, or twice under the same key: both answers must be equal. */

@@ -31,6 +31,15 @@ export interface PlannedOrder {
   readsBack: boolean;
   /** Another customer, who tries to read the order and to cancel it. */
   stranger?: string;
+  refund?: PlannedRefund;
+}
+
+/** An operator refunds the order, beginning `afterMs` after the 202. */
+export interface PlannedRefund {
+  /** `two-at-once` asks for all of it under two keys, and `twice` for one unit under one key. */
+  how: 'whole' | 'part-then-rest' | 'two-at-once' | 'twice' | 'too-much';
+  restock: boolean;
+  afterMs: number;
 }
 
 const ORDER_COUNT = { least: 20, most: 26 };
@@ -153,6 +162,12 @@ function drawOrder(random: Random, number: number, { products, customers }: Cata
   const minded = order.paymentMethod === 'card-refund-fails' ? 0.6 : 0.15;
   if (chance(random, minded))
     order.cancelAfterMs = chance(random, 0.7) ? between(random, 0, 150) : between(random, 0, 3_000);
+  if (chance(random, ['card-late', 'card-refund-fails'].includes(order.paymentMethod) ? 0.6 : 0.25))
+    order.refund = {
+      how: oneOf(random, ['whole', 'part-then-rest', 'two-at-once', 'twice', 'too-much'] as const),
+      restock: chance(random, 0.8),
+      afterMs: between(random, 0, 1_500),
+    };
   return order;
 }
 

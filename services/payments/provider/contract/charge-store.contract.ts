@@ -30,6 +30,22 @@ export function chargeStoreContract(adapter: string, open: () => Promise<ChargeS
     });
     afterAll(() => opened.close());
 
+    test('of two refunds of a part with one number, one is recorded', async () => {
+      const outcome = { status: 'refunded', reference: 'r' } as const;
+      const both = ['one', 'other'].map((key) => ({
+        chargeKey: 'parts',
+        number: 1,
+        key,
+        amount: 10 ** 15,
+        outcome,
+        at: 7,
+      }));
+      const added = await Promise.all(both.map((each) => book.addPartRefund(each)));
+      expect(added.toSorted()).toEqual([false, true]);
+      expect(await book.partRefunds('parts')).toEqual([both[added.indexOf(true)]]);
+      expect(await book.partRefunds('none')).toEqual([]);
+    });
+
     test('an entry is found as it was entered', async () => {
       const wanted = { ...newRecord('a'), charges: 1, refunds: 0, refundAllowed: false };
       expect(await book.record(newRecord('a'))).toEqual(wanted);

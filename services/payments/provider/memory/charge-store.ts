@@ -1,8 +1,9 @@
-import type { ChargeStore, ChargeRecord } from '../charge-store.ts';
+import type { ChargeStore, ChargeRecord, PartRefundRecord } from '../charge-store.ts';
 
 /** Records in memory. The object survives simulated crashes. */
 export function createMemoryChargeStore(): ChargeStore {
   const entries = new Map<string, ChargeRecord>();
+  const parts = new Map<string, PartRefundRecord[]>();
   const keep = (entry: ChargeRecord): ChargeRecord => {
     entries.set(entry.key, entry);
     return { ...entry };
@@ -23,6 +24,13 @@ export function createMemoryChargeStore(): ChargeStore {
     async allowRefund(key) {
       const found = entries.get(key);
       if (found) keep({ ...found, refundAllowed: true });
+    },
+    partRefunds: async (chargeKey) => parts.get(chargeKey) ?? [],
+    async addPartRefund(entry) {
+      const before = parts.get(entry.chargeKey) ?? [];
+      if (before.some(({ number }) => number === entry.number)) return false;
+      parts.set(entry.chargeKey, [...before, entry]);
+      return true;
     },
     list: async (after, limit) =>
       [...entries.values()]

@@ -1,7 +1,7 @@
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
 import { PostgresPool } from '@tradewind/chassis/postgres/pool.ts';
 import type pg from 'pg';
-import type { ChargeStore, ChargeRecord } from '../charge-store.ts';
+import type { ChargeStore, ChargeRecord, PartRefundRecord } from '../charge-store.ts';
 import { providerErrors } from '../port.ts';
 import { migrate } from './migrate.ts';
 
@@ -37,6 +37,16 @@ const REFUND = {
 const FIND = { name: 'book-find', text: 'select * from entries where key = $1' };
 const ALLOW_REFUND = { name: 'book-mend', text: 'update entries set mended = true where key = $1' };
 const PAGE = { name: 'book-page', text: 'select * from entries where key > $1 order by key limit $2' };
+const PART_REFUNDS = {
+  name: 'book-parts',
+  text: `select charge_key as "chargeKey", number, key, amount::float8 as amount, outcome, at::float8 as at
+    from part_refunds where charge_key = $1 order by number`,
+};
+const ADD_PART_REFUND = {
+  name: 'book-add-part',
+  text: `insert into part_refunds (charge_key, number, key, amount, outcome, at) values ($1, $2, $3, $4, $5, $6)
+    on conflict do nothing returning key`,
+};
 
 /**
  * Opens the simulated provider's records in a database of their own, and migrates their table.
@@ -101,6 +111,15 @@ class PostgresChargeStore implements ChargeStore {
     await this.#write(ALLOW_REFUND, [key]);
   }
 
+  partRefunds(chargeKey: string): Promise<PartRefundRecord[]> {
+    return this.#query(PART_REFUNDS, [chargeKey], 'provider-unavailable');
+  }
+
+  async addPartRefund({ chargeKey, number, key, amount, outcome, at }: PartRefundRecord): Promise<boolean> {
+    const values = [chargeKey, number, key, amount, JSON.stringify(outcome), Math.floor(at)];
+    return (await this.#query(ADD_PART_REFUND, values, 'provider-timeout')).length > 0;
+  }
+
   list(after: string, limit: number): Promise<ChargeRecord[]> {
     return this.#read(PAGE, [after, limit]);
   }
@@ -110,19 +129,23 @@ class PostgresChargeStore implements ChargeStore {
   }
 
   async #read(statement: pg.QueryConfig, values: unknown[]): Promise<ChargeRecord[]> {
-    try {
-      return (await this.#pool.query<ChargeRow>({ ...statement, values })).rows.map(toChargeRecord);
-    } catch (error) {
-      throw providerErrors.error('provider-unavailable', undefined, { cause: error });
-    }
+    return (await this.#query<ChargeRow>(statement, values, 'provider-unavailable')).map(toChargeRecord);
   }
 
   /** A write that failed may have been committed. */
   async #write(statement: pg.QueryConfig, values: unknown[]): Promise<ChargeRecord[]> {
+    return (await this.#query<ChargeRow>(statement, values, 'provider-timeout')).map(toChargeRecord);
+  }
+
+  async #query<Row extends pg.QueryResultRow>(
+    statement: pg.QueryConfig,
+    values: unknown[],
+    failure: 'provider-unavailable' | 'provider-timeout',
+  ): Promise<Row[]> {
     try {
-      return (await this.#pool.query<ChargeRow>({ ...statement, values })).rows.map(toChargeRecord);
+      return (await this.#pool.query<Row>({ ...statement, values })).rows;
     } catch (error) {
-      throw providerErrors.error('provider-timeout', undefined, { cause: error });
+      throw providerErrors.error(failure, undefined, { cause: error });
     }
   }
 }

@@ -15,7 +15,7 @@ import { platformId } from '../platform-id.ts';
 export function cancel(parent: Command, context: CommandContext): void {
   addCommand(parent, 'cancel <order>', {
     summary: 'cancel an order before it is confirmed',
-    description: 'Cancels an order; what was secured for it is given back. One that is confirmed stays as it is.',
+    description: 'Cancels an order; what was secured for it is given back. One that is confirmed can only be refunded.',
     examples: ['orders cancel 7f3a'],
     changes: true,
     exits: { 0: 'cancelled, now or before' },

@@ -6,10 +6,13 @@ import {
   writeResult,
   type Command,
   type CommandContext,
+  type OperatorApi,
 } from '@tradewind/cli/index.ts';
+import type { Money } from '@tradewind/messages/money.ts';
 import { platformId } from '../platform-id.ts';
 import { fetchNames } from './names.ts';
 import { formatOrder, type Order } from './order.ts';
+import { refundsPath, type OrderRefunds } from './refund.ts';
 
 /** `tradewind orders get` */
 export function get(parent: Command, context: CommandContext): void {
@@ -23,7 +26,16 @@ export function get(parent: Command, context: CommandContext): void {
       const products = order.lines.map(({ productId }) => productId);
       const known = await fetchNames(api, json ? {} : { customers: [order.customerId], products });
       const nameOf = (id: string) => (id === order.orderId && id !== orderId ? orderId : known(id));
-      writeResult(context, json, order, () => colourStates(context, formatOrder(order, nameOf)));
+      const refunded = order.status === 'confirmed' && !json ? await findRefunded(api, orderId) : undefined;
+      const shown = { ...order, ...(refunded && { refunded }) };
+      writeResult(context, json, order, () => colourStates(context, formatOrder(shown, nameOf)));
     }),
   );
+}
+
+/** What refunds have paid, if anything. The order is shown also while orders, which knows this, does not answer. */
+async function findRefunded(api: OperatorApi, orderId: string): Promise<Money | undefined> {
+  api.stopRetrying();
+  const found = await api.request<OrderRefunds>({ method: 'GET', path: refundsPath(orderId) }).catch(() => undefined);
+  return found?.refunded.amount ? found.refunded : undefined;
 }

@@ -20,7 +20,19 @@ export interface Order {
 
 /** An order for people. */
 export function formatOrder(
-  { orderId, customerId, status, saga, lines, total, reason, detail, placedAt, settledAt }: Order,
+  {
+    orderId,
+    customerId,
+    status,
+    saga,
+    lines,
+    total,
+    reason,
+    detail,
+    placedAt,
+    settledAt,
+    refunded,
+  }: Order & { refunded?: Money },
   nameOf: NameOf,
 ): string {
   const priced = lines.map(
@@ -34,6 +46,7 @@ export function formatOrder(
     saga,
     lines: priced.join(', '),
     total: formatGroupedMoney(total),
+    refunded: refunded && formatGroupedMoney(refunded),
     placed: placedAt,
     settled: settledAt,
   });

@@ -16,7 +16,7 @@ import { formatGroupedMoney } from '../amount.ts';
 import { platformId } from '../platform-id.ts';
 import { follow, watchExitCodes, waitOption } from './watch.ts';
 
-interface Line {
+export interface Line {
   productId: string;
   quantity: number;
 }
@@ -54,7 +54,7 @@ export function place(parent: Command, context: CommandContext): void {
     .requiredOption('--customer <id>', 'whose order')
     .addOption(
       new Option('--line <product[:quantity]>', 'what is ordered; repeat it for each product')
-        .argParser(line)
+        .argParser(parseLine)
         .makeOptionMandatory(),
     )
     .option(
@@ -93,7 +93,7 @@ export function place(parent: Command, context: CommandContext): void {
     );
 }
 
-function line(text: string, before: Line[] = []): Line[] {
+export function parseLine(text: string, before: Line[] = []): Line[] {
   const [, productId, quantity = '1'] = /^([^:]+)(?::(\d{1,9}))?$/.exec(text) ?? [];
   if (productId === undefined || !units.safeParse(Number(quantity)).success)
     throw new InvalidArgumentError('Write it as PRODUCT or PRODUCT:QUANTITY, up to 10,000 of each.');

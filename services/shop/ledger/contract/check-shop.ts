@@ -10,5 +10,5 @@ export async function checkShop(sources: LedgerSources, options: CheckOptions): 
   return asShopResult(await check(shop, sources, options));
 }
 
-/** Names of the general invariants that nothing of a sample run concerns. The tests of packages/ledger break them. */
-export const NOT_CONCERNED = ['acknowledged-writes-exist'];
+/** Names of the invariants that nothing of a sample run concerns. The tests of packages/ledger, and those of corrections, break them. */
+export const NOT_CONCERNED = ['acknowledged-writes-exist', 'refunds-add-up'];

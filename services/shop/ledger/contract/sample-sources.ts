@@ -7,7 +7,7 @@ import { SAMPLE_TIME, storeNames, type SampleRun, type StoreName } from './sampl
 /** The run as sources of the ledger, without any adapter. */
 export function sampleSources(run: SampleRun): LedgerSources {
   const readers: ShopReaders = {
-    provider: { entries: () => list(run.book) },
+    provider: { entries: () => list(run.book), partRefunds: () => list([]) },
     orderHistory: {
       positions: () => Promise.resolve([{ partition: 0, next: run.folded }]),
       rows: () => list(run.history),

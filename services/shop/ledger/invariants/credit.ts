@@ -40,6 +40,7 @@ export const creditAddsUp = invariant('credit limit = available + reserved + use
     CreditReleased: (credit, data, { type }) => close(credit, data, type),
     CreditUsed: (credit, data, { type }) => ({ ...close(credit, data, type), used: credit.used + data.amount.amount }),
     CreditRepaid: (credit, data) => repay(credit, data),
+    CreditRestored: (credit, { amount }) => ({ ...inCurrency(credit, amount), used: credit.used - amount.amount }),
   },
   always: true,
   holds({ limit, reserved, used, problem }) {

@@ -1,29 +1,37 @@
 import { commandDefinitions, type CommandOf } from '@tradewind/contracts/catalogue.ts';
-import { notificationsQueue } from '@tradewind/contracts/topology.ts';
+import { toRefundId } from '@tradewind/contracts/ids.ts';
+import { notificationsQueue } from '@tradewind/contracts/notifications.ts';
 import type { Finding } from '@tradewind/ledger/audit.ts';
 import { Breaches } from '@tradewind/ledger/breaches.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { tasksErrors, type QueueDepth } from '@tradewind/tasks/port.ts';
-import type { LedgerOrder, LedgerOrders } from '../orders.ts';
+import type { LedgerOrder } from '../orders.ts';
 import type { Reading } from '../reading.ts';
 
 const DEAD_LETTERS = 10_000;
 const counters = { 'order-confirmed': 'toldConfirmed', 'order-cancelled': 'toldCancelled' } as const;
 
 /** Takes a command that is in an outbox, or a dead letter. */
-export function noteWaiting(orders: LedgerOrders, message: Envelope): void {
+export function noteWaiting({ orders, refunds }: Pick<Reading, 'orders' | 'refunds'>, message: Envelope): void {
+  if (message.type.startsWith(`${commandDefinitions.NotifyRefund.type}.`)) {
+    const { refundId } = message.data as CommandOf<'NotifyRefund'>['data'];
+    refunds.update(refundId, Date.parse(message.time), (refund) => void (refund.notificationWaits = true));
+  }
   if (!message.type.startsWith(`${commandDefinitions.NotifyCustomer.type}.`)) return;
   const { orderId } = message.data as CommandOf<'NotifyCustomer'>['data'];
   orders.update(orderId, (order) => void (order.notificationWaits = true));
 }
 
-/** The customer got one notification with the order's outcome, and no other. */
+/** The customer got one notification with the order's outcome, and no other. Those of refunds are counted for their own invariant. */
 export async function notificationsMatch(reading: Reading): Promise<Finding> {
-  const { notifications, orders, effects } = reading;
-  const queued = await readQueue(reading);
+  const { notifications, orders, effects, refunds } = reading;
+  const queued = await readQueue(reading, notificationsQueue);
   for await (const { orderId, kind, at } of notifications.rows()) {
     effects.look(orderId, 'the notifications', () => at);
-    orders.update(orderId, (order) => void (order[counters[kind]] = (order[counters[kind]] ?? 0) + 1));
+    if (kind === 'order-confirmed' || kind === 'order-cancelled')
+      orders.update(orderId, (order) => void (order[counters[kind]] = (order[counters[kind]] ?? 0) + 1));
+    else
+      refunds.update(toRefundId(orderId, Number(kind.split('~')[1])), at, ({ done }) => void (done.notifications += 1));
   }
   const tally = { breaches: new Breaches(), judged: 0, of: 'orders', inFlight: 0 };
   for (const [id, order] of orders.all()) {
@@ -36,11 +44,12 @@ export async function notificationsMatch(reading: Reading): Promise<Finding> {
 }
 
 /** Notes the dead letters, whatever the queue's depth says, which may be some seconds old. @returns how many messages wait */
-async function readQueue({ orders, context: { tasks } }: Reading): Promise<number> {
-  const queue = (await tasks.depths()).find((each) => each.queue === notificationsQueue);
+export async function readQueue(reading: Reading, name: string): Promise<number> {
+  const { tasks } = reading.context;
+  const queue = (await tasks.depths()).find((each) => each.queue === name);
   if (!queue) return 0;
   const queued = countWaiting(queue);
-  for (const { envelope } of await tasks.deadLetters(notificationsQueue, DEAD_LETTERS)) noteWaiting(orders, envelope);
+  for (const { envelope } of await tasks.deadLetters(name, DEAD_LETTERS)) noteWaiting(reading, envelope);
   return queued;
 }
 

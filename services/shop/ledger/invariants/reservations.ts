@@ -83,6 +83,7 @@ function count(told: StateTable<Units>, event: InventoryEvent): void {
     case 'StockReserved':
     case 'StockReleased':
     case 'StockSold':
+    case 'StockReturned':
       return event.data.lines.forEach((line) => add(event.type, line));
     default:
   }

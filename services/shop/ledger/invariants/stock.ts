@@ -17,9 +17,11 @@ export const stockAddsUp = invariant('stock received = available + reserved + so
     StockReserved: (units, { lines }, { key }) => move(units, 'StockReserved', quantityOf(key, lines)),
     StockReleased: (units, { lines }, { key }) => move(units, 'StockReleased', quantityOf(key, lines)),
     StockSold: (units, { lines }, { key }) => move(units, 'StockSold', quantityOf(key, lines)),
+    StockReturned: (units, { lines }, { key }) => move(units, 'StockReturned', quantityOf(key, lines)),
   },
   always: true,
-  holds: (units) => (units.available >= 0 && units.reserved >= 0) || `${describeUnits(units)}: nothing may be negative`,
+  holds: (units) =>
+    Math.min(units.available, units.reserved, units.sold) >= 0 || `${describeUnits(units)}: nothing may be negative`,
 });
 
 function quantityOf(key: string, lines: { productId: string; quantity: number }[]): number {

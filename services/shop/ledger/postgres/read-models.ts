@@ -6,12 +6,16 @@ import type {
   NotificationsSource,
   OrderHistoryRow,
   OrderHistorySource,
+  PartRefundEntry,
 } from '../sources/readers.ts';
 import { snapshot } from '@tradewind/ledger/postgres/snapshot.ts';
 
 const BOOK = `
   select order_id, amount::float8 as amount, currency, charges, refunds, floor(extract(epoch from at) * 1000)::float8 as at
   from entries where charges > 0 order by key`;
+const PART_REFUNDS = 'select key, amount::float8 as amount, at::float8 as at from part_refunds order by key';
+/** A provider of release 0.2.0 lacks the table. */
+const HAS_PART_REFUNDS = "select to_regclass('part_refunds') is not null as exists";
 const POSITIONS = `select partition, next::float8 as next from live.positions where topic = '${topics.orders}'`;
 const ORDERS = `
   select order_id, status, version, amount::float8 as amount, currency, placed_at::float8 as placed_at
@@ -28,6 +32,12 @@ export function postgresBook(url: string): BookSource {
           const { order_id: orderId, amount, currency, charges, refunds, at } = row;
           yield { orderId, amount: { amount, currency }, charges, refunds, at };
         }
+      }),
+    partRefunds: () =>
+      snapshot(url, async function* (from): AsyncIterable<PartRefundEntry> {
+        let exists = false;
+        for await (const row of from.rows<{ exists: boolean }>(HAS_PART_REFUNDS)) ({ exists } = row);
+        if (exists) yield* from.rows<PartRefundEntry>(PART_REFUNDS);
       }),
   };
 }

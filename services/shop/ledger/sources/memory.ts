@@ -22,13 +22,17 @@ export function memoryAdapters(memory: SystemMemory) {
 
 export function memoryReaders(memory: SystemMemory): ShopReaders {
   const { book, history, notices } = memoryAdapters(memory);
+  const entries = () =>
+    pages(async (after: string | undefined) => {
+      const rows = await book.list(after ?? '', PAGE);
+      return { rows, next: rows.at(-1)?.key };
+    });
   return {
     provider: {
-      entries: () =>
-        pages(async (after: string | undefined) => {
-          const rows = await book.list(after ?? '', PAGE);
-          return { rows, next: rows.at(-1)?.key };
-        }),
+      entries,
+      async *partRefunds() {
+        for await (const { key } of entries()) yield* await book.partRefunds(key);
+      },
     },
     orderHistory: {
       positions: async () => (await history.positions()).filter(({ topic }) => topic === topics.orders),

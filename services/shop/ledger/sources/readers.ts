@@ -1,4 +1,5 @@
 import type { Money } from '@tradewind/messages/money.ts';
+import type { NotificationKind } from '@tradewind/notifications/domain/notification.ts';
 
 /** What the shop keeps outside of its event stores. */
 export interface ShopReaders {
@@ -10,6 +11,14 @@ export interface ShopReaders {
 /** The payment provider's own records. */
 export interface BookSource {
   entries(): AsyncIterable<BookEntry>;
+  partRefunds(): AsyncIterable<PartRefundEntry>;
+}
+/** What went back under the key of a refund, in minor units; 0 if it was refused. */
+export interface PartRefundEntry {
+  key: string;
+  amount: number;
+  /** Epoch milliseconds. */
+  at: number;
 }
 /** What happened under one idempotency key. Without a charge, no money moved. */
 export interface BookEntry {
@@ -41,7 +50,7 @@ export interface NotificationsSource {
 }
 export interface NotificationRow {
   orderId: string;
-  kind: 'order-confirmed' | 'order-cancelled';
+  kind: NotificationKind;
   /** Epoch milliseconds. */
   at: number;
 }

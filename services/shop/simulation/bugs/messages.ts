@@ -19,9 +19,9 @@ export const messageBugs: Mutant[] = [
     patches: [
       {
         file: 'services/notifications/messaging/handlers.ts',
-        find: `const first = await model.keep({ orderId, customerId, kind, ...renderNotification(data), at: clock.now() });
+        find: `const first = await model.keep({ orderId, customerId, ...content, at: clock.now() });
     told.inc({ kind, news: first ? 'yes' : 'no' });`,
-        replace: `model.keep({ orderId, customerId, kind, ...renderNotification(data), at: clock.now() })
+        replace: `model.keep({ orderId, customerId, ...content, at: clock.now() })
       .then((first) => told.inc({ kind, news: first ? 'yes' : 'no' }), () => undefined);`,
       },
     ],

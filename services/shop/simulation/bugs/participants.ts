@@ -123,6 +123,29 @@ export const participantBugs: Mutant[] = [
     ],
   },
   {
+    name: 'refunds-share-a-key',
+    description: 'all refunds of an order have one key at the payment provider',
+    patches: [
+      { file: 'services/payments/payments.ts', find: 'refundKey(refundId)', replace: 'refundKey(`${orderId}~1`)' },
+    ],
+  },
+  {
+    name: 'refunds-unchecked',
+    description: 'a refund is appended without checking that no other has claimed its units meanwhile',
+    patches: [
+      {
+        file: 'services/orders/refunds/routes.ts',
+        find: '{ ...place, events }',
+        replace: "{ ...place, expected: 'any', events }",
+      },
+    ],
+  },
+  {
+    name: 'refund-given-up',
+    description: 'a refund is rejected when payments does not answer in time, although its outcome is unknown',
+    patches: [{ file: 'services/orders/refunds/saga.ts', find: 'attempts: Infinity', replace: 'attempts: 1' }],
+  },
+  {
     name: 'credit-refused-though-there',
     description: 'customers rejects an order that takes more than half of the available credit',
     patches: [

@@ -6,7 +6,7 @@ import { faultyMethods } from '@tradewind/simulation/ports/faulty-methods.ts';
 
 const { callback: callbackOperation, ...operations } = portOperations(
   'port:provider',
-  { reading: ['lookup'], changing: ['charge', 'refund', 'callback'] },
+  { reading: ['lookup'], changing: ['charge', 'refund', 'refundPart', 'callback'] },
   { refused: () => providerErrors.error('provider-unavailable'), lost: () => providerErrors.error('provider-timeout') },
 );
 
@@ -17,6 +17,7 @@ export function faultyProvider(provider: PaymentProvider, process: SimulatedProc
       charge: ({ orderId, paymentMethod }) => `${orderId} ${paymentMethod}`,
       lookup: (key) => key,
       refund: (key) => key,
+      refundPart: ({ key }) => key,
     }),
     onCallback(listener) {
       const stop = provider.onCallback((callback) =>
