@@ -30,7 +30,7 @@ export default {
     'services/gateway': { entry: ['main.ts'] },
     'services/shop': {
       entry: [
-        '{cli,start,up-compose,console-pod}.ts',
+        '{cli,index,start,up-compose,console-pod}.ts',
         '{demo,demo/crash,tour,simulation}/main.ts',
         'simulation/driver.ts',
         'load/job/{main,found}.ts',

@@ -18,6 +18,8 @@ const entries = new Map([
   ['tradewind', 'platform/library/index.ts'],
   ['tradewind/testing', 'platform/library/testing.ts'],
   ['tradewind/cli', 'platform/cli/index.ts'],
+  ['tradewind/shop', 'services/shop/index.ts'],
+  ['tradewind/shop/commands', 'services/shop/commands.ts'],
 ]);
 const installed = root.includes('/node_modules/');
 

@@ -1,16 +1,18 @@
 import { storeUnreadyReasons } from '@tradewind/chassis/service.ts';
 import { notifications } from '@tradewind/contracts/notifications.ts';
+import type { Port, PortDefinition } from '@tradewind/declaration/part.ts';
 import { part } from '@tradewind/declaration/parts/custom.ts';
 import { count } from '@tradewind/chassis/config.ts';
 import { port } from '@tradewind/declaration/parts/port.ts';
 import { settings } from '@tradewind/declaration/parts/settings.ts';
-import { service } from '@tradewind/declaration/service.ts';
+import { service, type DeclaredService } from '@tradewind/declaration/service.ts';
 import { notificationRoutes } from './http/notification-routes.ts';
 import { problems } from './http/problems.ts';
 import { consumeNotifications, queues } from './messaging/handlers.ts';
 import { DurableNotifications, memoryNotifications } from './model/memory/model.ts';
 import { migrate } from './model/postgres/migrate.ts';
 import { openPostgresNotifications } from './model/postgres/model.ts';
+import type { Sender } from './sender.ts';
 
 export const notificationModel = port('notification-model', {
   database: 'service',
@@ -21,19 +23,33 @@ export const notificationModel = port('notification-model', {
 
 const consumerSettings = settings({ PREFETCH: count.default(50).describe('Messages handled at the same time') });
 
-const outcomes = part({
-  uses: [notificationModel, consumerSettings],
-  queues,
-  create({ tasks, runtime, use }) {
-    const model = use(notificationModel);
-    return {
-      routes: notificationRoutes(model),
-      problems,
-      start: () => consumeNotifications({ tasks, model, ...runtime }, use(consumerSettings).PREFETCH),
-      unreadyReasons: () => storeUnreadyReasons(model),
-    };
-  },
-});
+/** Notifies customers when an order is confirmed, cancelled or refunded. It only stores what it tells them. */
+export default notificationsService();
 
-/** Notifies customers when an order is confirmed, cancelled or refunded. */
-export default service(notifications, [outcomes]);
+/** The service notifications with a sender of your own. In the simulation and in tests, nothing is sent. */
+export function notificationsThrough({
+  uses = [],
+  open,
+}: Pick<PortDefinition<Sender>, 'uses' | 'open'>): DeclaredService {
+  return notificationsService(
+    port<Sender>('sender', { uses, open, simulate: () => ({ send: () => Promise.resolve() }) }),
+  );
+}
+
+function notificationsService(sender?: Port<Sender>): DeclaredService {
+  const outcomes = part({
+    uses: [notificationModel, consumerSettings, ...(sender ? [sender] : [])],
+    queues,
+    create({ tasks, runtime, use }) {
+      const model = use(notificationModel);
+      const parts = { tasks, model, sender: sender && use(sender), ...runtime };
+      return {
+        routes: notificationRoutes(model),
+        problems,
+        start: () => consumeNotifications(parts, use(consumerSettings).PREFETCH),
+        unreadyReasons: () => storeUnreadyReasons(model),
+      };
+    },
+  });
+  return service(notifications, [outcomes]);
+}

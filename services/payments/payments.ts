@@ -11,7 +11,7 @@ import { ofOrder } from '@tradewind/contracts/lineage.ts';
 import type { CommandContext } from '@tradewind/declaration/parts/handler.ts';
 import { needsProvider, payment, type Payment, type PaymentCommand } from './domain/payment.ts';
 import { chargeOnce, refundOnce } from './provider/charge-once.ts';
-import { paymentKey, refundKey, type ProviderCallback, type PaymentProvider } from './provider/port.ts';
+import { paymentKey, refundKey, type ProviderCallback, type ProviderAdapter } from './provider/port.ts';
 
 export type LoadedPayment = VersionedState<Payment>;
 
@@ -20,14 +20,14 @@ export type LoadedPayment = VersionedState<Payment>;
  * then.
  */
 export class Payments {
-  readonly #provider: PaymentProvider;
+  readonly #provider: ProviderAdapter;
   readonly #world: { clock: Clock; random: Random };
   readonly #payments: Aggregates<Payment, PaymentEvent>;
   /** Runs the messages of an order one after another. */
   readonly #queue = new KeyedQueue();
 
   constructor(
-    { store, provider }: { store: EventStore; provider: PaymentProvider },
+    { store, provider }: { store: EventStore; provider: ProviderAdapter },
     world: { clock: Clock; random: Random },
   ) {
     this.#provider = provider;

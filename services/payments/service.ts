@@ -1,15 +1,17 @@
 import { count } from '@tradewind/chassis/config.ts';
+import type { Route } from '@tradewind/chassis/http/route.ts';
 import { payments } from '@tradewind/contracts/payments.ts';
+import type { Port, PortDefinition } from '@tradewind/declaration/part.ts';
 import { part } from '@tradewind/declaration/parts/custom.ts';
 import { handler } from '@tradewind/declaration/parts/handler.ts';
 import { port } from '@tradewind/declaration/parts/port.ts';
 import { settings } from '@tradewind/declaration/parts/settings.ts';
-import { service } from '@tradewind/declaration/service.ts';
-import { paymentRoutes } from './http/payment-routes.ts';
+import { service, type DeclaredService } from '@tradewind/declaration/service.ts';
+import { paymentRoutes, providerCallbackRoute } from './http/payment-routes.ts';
 import { problems } from './http/problems.ts';
 import { Payments } from './payments.ts';
 import { createMemoryChargeStore } from './provider/memory/charge-store.ts';
-import type { PaymentProvider } from './provider/port.ts';
+import type { PaymentProvider, ProviderAdapter } from './provider/port.ts';
 import { openPostgresChargeStore } from './provider/postgres/charge-store.ts';
 import { migrate } from './provider/postgres/migrate.ts';
 import { createSimulatedProvider } from './provider/simulated.ts';
@@ -37,33 +39,48 @@ const providerSettings = settings({
   PROVIDER_TIMEOUT_MS: count.default(3_000).describe('Timeout of each call to the payment provider'),
 });
 
-const charges = part({
-  uses: [provider, providerSettings],
-  create({ store, runtime, use }) {
-    const limited = withTimeout(use(provider), runtime.clock, use(providerSettings).PROVIDER_TIMEOUT_MS);
-    const all = new Payments({ store, provider: limited }, runtime);
-    return {
-      value: all,
-      routes: paymentRoutes(all),
-      problems,
-      start() {
-        const unsubscribe = limited.onCallback((callback) => all.recordCallback(callback));
-        return [{ stop: async () => unsubscribe() }];
-      },
-    };
-  },
-});
-
-const commands = handler([payments.TakePayment, payments.RefundPayment, payments.ReturnPayment], {
-  uses: [charges],
-  create({ use }) {
-    const all = use(charges);
-    return ({ type, data }, context) => {
-      if (type === 'ReturnPayment') return all.giveBack(data, context);
-      return type === 'TakePayment' ? all.take(data, context) : all.refund(data.orderId, context);
-    };
-  },
-});
-
 /** Charges and refunds orders through a payment provider, as their sagas ask. */
-export default service(payments, [commands], { correlatedBy: 'orderId' });
+export default paymentsService(provider);
+
+/** The service payments with a provider of your own. The simulation and tests still get the simulated one. */
+export function paymentsThrough({
+  uses = [],
+  open,
+}: Pick<PortDefinition<ProviderAdapter>, 'uses' | 'open'>): DeclaredService {
+  const own = port<ProviderAdapter>('provider', { uses, open, simulate: provider.simulate });
+  return paymentsService(own, (all, adapter) => [providerCallbackRoute(all, adapter)]);
+}
+
+function paymentsService(
+  its: Port<ProviderAdapter & Partial<Pick<PaymentProvider, 'onCallback'>>>,
+  moreRoutes?: (all: Payments, adapter: Required<ProviderAdapter>) => Route[],
+): DeclaredService {
+  const charges = part({
+    uses: [its, providerSettings],
+    create({ store, runtime, use }) {
+      const limited = withTimeout(use(its), runtime.clock, use(providerSettings).PROVIDER_TIMEOUT_MS);
+      const all = new Payments({ store, provider: limited }, runtime);
+      return {
+        value: all,
+        routes: [...paymentRoutes(all), ...(moreRoutes?.(all, limited) ?? [])],
+        problems,
+        start() {
+          const unsubscribe = use(its).onCallback?.((callback) => all.recordCallback(callback));
+          return [{ stop: async () => unsubscribe?.() }];
+        },
+      };
+    },
+  });
+  const commands = handler([payments.TakePayment, payments.RefundPayment, payments.ReturnPayment], {
+    uses: [charges],
+    create({ use }) {
+      const all = use(charges);
+      return ({ type, data }, context) => {
+        if (type === 'ReturnPayment') return all.giveBack(data, context);
+        return type === 'TakePayment' ? all.take(data, context) : all.refund(data.orderId, context);
+      };
+    },
+  });
+
+  return service(payments, [commands], { correlatedBy: 'orderId' });
+}

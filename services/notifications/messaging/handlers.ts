@@ -6,6 +6,13 @@ import type { Consumer, Tasks } from '@tradewind/tasks/port.ts';
 import { Counter } from 'prom-client';
 import { renderNotification, renderRefund } from '../domain/templates.ts';
 import type { NotificationModel } from '../model/port.ts';
+import type { Sender } from '../sender.ts';
+
+interface Parts extends ServiceRuntime {
+  tasks: Tasks;
+  model: NotificationModel;
+  sender: Sender | undefined;
+}
 
 export const queues = [
   {
@@ -18,7 +25,7 @@ export const queues = [
 
 /** Stores each notification once for an order and kind, however often its message is delivered. */
 export function consumeNotifications(
-  { tasks, model, clock, logger, metrics, tracer }: { tasks: Tasks; model: NotificationModel } & ServiceRuntime,
+  { tasks, model, sender, clock, logger, metrics, tracer }: Parts,
   prefetch: number,
 ): Promise<Consumer[]> {
   const told = new Counter({
@@ -35,6 +42,9 @@ export function consumeNotifications(
       const kind = type === 'NotifyRefund' ? 'order-refunded' : data.kind;
       const first = await model.keep({ orderId, customerId, ...content, at: clock.now() });
       told.inc({ kind, news: first ? 'yes' : 'no' });
+      // One that is stored already is sent too: its first attempt may have ended between the two.
+      const { subject, text } = content;
+      await sender?.send({ key: `${orderId}:${content.kind}`, customerId, orderId, subject, text });
     },
     logger,
     { tracer, system: tasks.features.adapter },

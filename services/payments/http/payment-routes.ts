@@ -4,7 +4,7 @@ import { orderId } from '@tradewind/contracts/ids.ts';
 import { money } from '@tradewind/messages/money.ts';
 import { z } from 'zod';
 import type { LoadedPayment, Payments } from '../payments.ts';
-import { callbackSchema } from '../provider/port.ts';
+import { callbackSchema, type ProviderAdapter } from '../provider/port.ts';
 
 const paymentSchema = z
   .strictObject({
@@ -56,6 +56,27 @@ function reportCharge(payments: Payments): Route {
     problems: [],
     async handle({ body }) {
       await payments.recordCallback(body);
+      return { status: 204 };
+    },
+  });
+}
+
+/** For a provider of one's own, which has no token. Its adapter decides what to believe. */
+export function providerCallbackRoute(payments: Payments, { readCallback }: Required<ProviderAdapter>): Route {
+  return defineRoute({
+    method: 'POST',
+    path: '/payments/provider-callbacks',
+    operationId: 'receiveProviderCallback',
+    summary: 'The payment provider calls back, in a format of its own.',
+    tag: 'Payments',
+    audience: 'public',
+    roles: [],
+    raw: true,
+    responses: { 204: { description: 'Recorded once, or ignored since it reports no outcome of a charge.' } },
+    problems: [],
+    async handle({ raw, headers }) {
+      const callback = await readCallback({ body: raw?.body ?? Buffer.alloc(0), headers });
+      if (callback) await payments.recordCallback(callbackSchema.parse(callback));
       return { status: 204 };
     },
   });

@@ -1,12 +1,12 @@
 import type { ChargeResult, RefundResult } from '../domain/payment.ts';
-import { paymentKey, providerErrors, type Charge, type PaymentProvider } from './port.ts';
+import { paymentKey, providerErrors, type Charge, type ProviderAdapter } from './port.ts';
 
 /**
  * Charges an order. If it may have been charged before, looks up first whether it was.
  * @throws CodedError `provider-unavailable` · `provider-timeout`
  */
 export async function chargeOnce(
-  provider: PaymentProvider,
+  provider: ProviderAdapter,
   charge: Omit<Charge, 'key'>,
   again: boolean,
 ): Promise<ChargeResult> {
@@ -27,7 +27,7 @@ export async function chargeOnce(
  * Refunds an order, or bars its charge. A permanent refusal is a result, not an error.
  * @throws CodedError `provider-unavailable` · `provider-timeout`
  */
-export async function refundOnce(provider: PaymentProvider, orderId: string): Promise<RefundResult> {
+export async function refundOnce(provider: ProviderAdapter, orderId: string): Promise<RefundResult> {
   try {
     return await provider.refund(paymentKey(orderId));
   } catch (error) {

@@ -32,6 +32,16 @@ export interface PaymentProvider {
   onCallback(listener: (callback: ProviderCallback) => Promise<void>): () => void;
 }
 
+/** What payments needs of a provider. One outside of this process sends its callbacks over HTTP. */
+export interface ProviderAdapter extends Omit<PaymentProvider, 'onCallback'> {
+  /**
+   * Finds out what a request to `POST /payments/provider-callbacks` reports. Anybody can send one, so believe only what the
+   * provider confirms, or has signed in the body.
+   * @returns undefined if it reports no outcome of a charge of this shop.
+   */
+  readCallback?(request: { body: Buffer; headers: Record<string, string> }): Promise<ProviderCallback | undefined>;
+}
+
 export interface Charge {
   key: string;
   orderId: string;

@@ -1,8 +1,8 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
-import { providerErrors, type PaymentProvider } from './port.ts';
+import { providerErrors, type ProviderAdapter } from './port.ts';
 
 /** The same provider with a timeout for each call, after which the effect is unknown (`provider-timeout`). */
-export function withTimeout(provider: PaymentProvider, clock: Clock, ms: number): PaymentProvider {
+export function withTimeout(provider: ProviderAdapter, clock: Clock, ms: number): Required<ProviderAdapter> {
   const limit = <T>(answer: Promise<T>): Promise<T> =>
     new Promise<T>((resolve, reject) => {
       const cancel = clock.after(ms, () => reject(providerErrors.error('provider-timeout')));
@@ -13,6 +13,6 @@ export function withTimeout(provider: PaymentProvider, clock: Clock, ms: number)
     lookup: (key) => limit(provider.lookup(key)),
     refund: (key) => limit(provider.refund(key)),
     refundPart: (refund) => limit(provider.refundPart(refund)),
-    onCallback: (listener) => provider.onCallback(listener),
+    readCallback: async (request) => provider.readCallback && limit(provider.readCallback(request)),
   };
 }

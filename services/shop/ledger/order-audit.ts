@@ -4,6 +4,7 @@ import { refundNotificationsQueue } from '@tradewind/contracts/notifications.ts'
 import { orders as ordersContract } from '@tradewind/contracts/orders.ts';
 import { payments } from '@tradewind/contracts/payments.ts';
 import { audit } from '@tradewind/ledger/audit.ts';
+import { provider } from '@tradewind/payments/service.ts';
 import { AcknowledgedOrders } from './invariants/acknowledged.ts';
 import { cancelled } from './invariants/cancelled.ts';
 import { confirmed } from './invariants/confirmed.ts';
@@ -50,11 +51,15 @@ export const orderAudit = audit({
         const reading = { orders, effects, refunds, context, ...context.open(shopSources) };
         // The queue is read before the notifications, so that a message cannot pass unseen from one to the other.
         const refundsQueued = await readQueue(reading, refundNotificationsQueue);
+        // The ledger can read the records of the simulated provider only.
+        const book = context.system.services.some(({ ports }) => ports.includes(provider))
+          ? reading.provider
+          : undefined;
         const downstream = [
-          await providerBookAgrees(reading),
+          ...(book ? [await providerBookAgrees(reading)] : []),
           await orderHistoryMatches(reading),
           await notificationsMatch(reading),
-          await refunds.finding(orders, reading.provider, refundsQueued > 0),
+          await refunds.finding(orders, book, refundsQueued > 0),
         ];
         const ofStores = [sagas, confirmed, cancelled, paymentsMatch].map((judge) => judge(orders));
         return [acknowledged.finding(), effects.finding(), ...ofStores, ...downstream];

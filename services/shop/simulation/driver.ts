@@ -50,7 +50,7 @@ function begin(simulation: Simulation, clients: Clients): DriverRun<WorkloadStep
     counts: () => ({ 'orders accepted': users.acknowledged.size, 'refunds accepted': users.refunds.accepted.size }),
     observeHttp: (http) => noteUncheckedReads(http, users.uncheckedOrders),
     adapt(port, adapter, process) {
-      if (port === providerPort) return faultyProvider(provider, process);
+      if (port.name === providerPort.name) return faultyProvider(provider, process);
       return port === readModel ? faultyReadModel(simulation, process, adapter as ReadModel, history) : undefined;
     },
     *pendingWork() {

@@ -53,14 +53,14 @@ export class LedgerRefunds {
   }
 
   /** @param queued whether notifications of refunds wait in their queue. */
-  async finding(orders: LedgerOrders, provider: BookSource, queued: boolean): Promise<Finding> {
-    for await (const { key, amount, at } of provider.partRefunds())
+  async finding(orders: LedgerOrders, provider: BookSource | undefined, queued: boolean): Promise<Finding> {
+    for await (const { key, amount, at } of provider?.partRefunds() ?? [])
       this.update(key.slice(refundKey('').length), at, ({ done }) => void (done.book += amount));
     const tally = { breaches: new Breaches(), judged: 0, of: 'refunds', inFlight: 0 };
     for (const [id, refund] of this.#byId.entries()) {
       const problem = this.#isInFlight(id, refund, queued)
         ? 'in flight'
-        : (this.#findProblem(refund) ?? addToOrder(orders, id, refund));
+        : (this.#findProblem(refund, provider !== undefined) ?? addToOrder(orders, id, refund));
       tally[problem === 'in flight' ? 'inFlight' : 'judged'] += 1;
       if (problem && problem !== 'in flight') tally.breaches.add(id, problem);
     }
@@ -75,11 +75,11 @@ export class LedgerRefunds {
     return outcomes[0] === 'OrderRefunded' && done.notifications === 0 && (queued || notificationWaits === true);
   }
 
-  #findProblem({ asked, done, outcomes }: LedgerRefund): string | undefined {
+  #findProblem({ asked, done, outcomes }: LedgerRefund, hasBook: boolean): string | undefined {
     if (!asked) return 'has effects, but was never requested';
     if (outcomes.length !== 1) return `its saga has ended, and it has ${outcomes.length} outcomes`;
     const credit = this.#revolving.get(asked.customerId) ? 0 : asked.credit;
-    const due = outcomes[0] === 'OrderRefunded' ? { ...asked, credit } : NOTHING;
+    const due = outcomes[0] === 'OrderRefunded' ? { ...asked, credit, book: hasBook ? asked.book : 0 } : NOTHING;
     if (done.stock !== due.stock) return 'the stock that came back is not what it refunded';
     const wrong = (['payment', 'book', 'credit', 'notifications'] as const).find((each) => done[each] !== due[each]);
     return wrong && `${wrong}: ${done[wrong]}, where ${due[wrong]} is due`;

@@ -5,7 +5,11 @@ import type { ShopReaders } from './readers.ts';
 
 export const shopSources: OwnSource<ShopReaders> = {
   postgres: (url) => ({
-    provider: postgresBook(url('provider')),
+    // A system with a provider of its own has no such database, and does not read this.
+    provider: {
+      entries: () => postgresBook(url('provider')).entries(),
+      partRefunds: () => postgresBook(url('provider')).partRefunds(),
+    },
     orderHistory: postgresOrderHistory(url('order_history')),
     notifications: postgresNotifications(url('notifications')),
   }),
