@@ -138,10 +138,13 @@ describe('a refund', () => {
       { available: 9, sold: 1, received: 10 },
     ]);
     const trail: { summary: string; actor: string }[] = (await read('/orders/o1/events')).items;
-    expect(trail.slice(-10, -7)).toMatchObject([
-      { summary: 'Refund o1~1 requested: 1 unit, EUR 2.50 (spilt)', actor: 'operator:olga' },
-      { summary: expect.stringContaining('Payment of EUR 2.50 returned') },
-      { summary: 'Refund o1~1 of EUR 2.50 is paid' },
+    const [requested, ...following] = trail.slice(-10, -5);
+    expect(requested).toMatchObject({ summary: 'Refund o1~1 requested: 1 unit, EUR 2.50 (spilt)', actor: 'operator:olga' });
+    expect(following.map(({ summary }) => summary).sort()).toEqual([
+      'Credit of EUR 2.50 restored',
+      'No stock comes back',
+      expect.stringContaining('Payment of EUR 2.50 returned'),
+      'Refund o1~1 of EUR 2.50 is paid',
     ]);
     const first = await read('/notifications?limit=1');
     expect([...first.items, ...(await read(`/notifications?cursor=${first.nextCursor}`)).items]).toMatchObject([
