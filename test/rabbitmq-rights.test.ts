@@ -26,7 +26,7 @@ import { startFakeAmqpServer, type FakeAmqpServer } from './brokers/fake-amqp-se
 
 // Servers from 4.2.6 on want the right to configure a queue or exchange (later ones: any right) of whoever only asks whether it is there.
 
-const queues = [...Object.values(commandQueues), notificationsQueue];
+const queues = [...Object.values(commandQueues), notificationsQueue, refundNotificationsQueue];
 const { permissions } = rabbitDefinitions(shop, () => '') as { permissions: { user: string; configure: string }[] };
 const management = createServer((_request, response) =>
   response.end(

@@ -28,7 +28,8 @@ export function commandStep(saga: string, send: CommandType, options: CommandOpt
   checkOptions(`${nameOf(send)} in the saga ${saga}`, options);
   const { name = kebabCase(send.type), attempts = 3, timeout, data = (input: unknown) => input } = options;
   const what = `the step ${name} of the saga ${saga}`;
-  if (!(Number.isInteger(attempts) || attempts === Infinity) || attempts < 1) refuseDeclaration(`${what} needs one attempt or more`);
+  if (!(Number.isInteger(attempts) || attempts === Infinity) || attempts < 1)
+    refuseDeclaration(`${what} needs one attempt or more`);
   const step = { reason: `${name}-rejected`, ...options, ...answersOf(what, options), name, send, attempts, data };
   return { ...step, kind: 'command', ...timeoutOf(what, timeout) } as CommandStep;
 }

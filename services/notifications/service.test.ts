@@ -13,6 +13,7 @@ import { memoryTasks } from '@tradewind/tasks/memory/tasks.ts';
 import type { Task, Tasks } from '@tradewind/tasks/port.ts';
 import { Registry } from 'prom-client';
 import { VirtualClock } from '../../test/virtual-clock.ts';
+import { notificationCursor } from './http/cursor.ts';
 import { memoryNotifications } from './model/memory/model.ts';
 import notifications, { notificationModel } from './service.ts';
 
@@ -137,4 +138,9 @@ test('a message that no schema knows goes to the dead letters, and the others go
     { reason: expect.stringContaining('message-invalid') },
   ]);
   expect((await ask()).body.items.map(({ orderId }) => orderId)).toEqual(['o2']);
+});
+
+test('the cursor of a page that ends with a refund is read again', () => {
+  const last = { at: 7, orderId: 'o.1', kind: 'order-refunded~12' } as const;
+  expect(notificationCursor.decode(notificationCursor.encode(last))).toEqual(last);
 });

@@ -11,6 +11,7 @@ import { exchanges, notificationsQueue, commandQueues, topics } from '@tradewind
 import { notifications } from '@tradewind/contracts/notifications.ts';
 import { commandExchange } from '@tradewind/messages/names.ts';
 import { ServiceTestBed, type ReplicaOptions, type TestPorts } from '../../test/service-test-bed.ts';
+import { refundSaga } from './refunds/saga.ts';
 import orders from './service.ts';
 
 type Asked = CommandOf<Exclude<keyof typeof commandQueues, 'ReturnPayment' | 'RestoreCredit' | 'ReturnStock'>>;
@@ -368,7 +369,7 @@ test('a refund that fails permanently parks the saga until an operator resumes i
   });
   const parkings = await metric('sagas_parked_total'); // 0 for every step, so that the first one is an increase
   expect([parkings?.length, parkings?.filter(({ value }) => value !== 0)]).toEqual([
-    everyStep.length,
+    everyStep.length + refundSaga.definition.steps.size,
     [{ value: 1, labels: { step: 'refund-payment' } }],
   ]);
   expect((await metric('sagas_in_progress'))?.filter(({ value }) => value !== 0)).toEqual([

@@ -139,15 +139,17 @@ describe('a refund', () => {
     ]);
     const trail: { summary: string; actor: string }[] = (await read('/orders/o1/events')).items;
     const [requested, ...following] = trail.slice(-10, -5);
-    expect(requested).toMatchObject({ summary: 'Refund o1~1 requested: 1 unit, EUR 2.50 (spilt)', actor: 'operator:olga' });
+    expect(requested).toMatchObject({
+      summary: 'Refund o1~1 requested: 1 unit, EUR 2.50 (spilt)',
+      actor: 'operator:olga',
+    });
     expect(following.map(({ summary }) => summary).sort()).toEqual([
       'Credit of EUR 2.50 restored',
       'No stock comes back',
       expect.stringContaining('Payment of EUR 2.50 returned'),
       'Refund o1~1 of EUR 2.50 is paid',
     ]);
-    const first = await read('/notifications?limit=1');
-    expect([...first.items, ...(await read(`/notifications?cursor=${first.nextCursor}`)).items]).toMatchObject([
+    expect((await read('/notifications')).items).toMatchObject([
       { kind: 'order-refunded', refundId: 'o1~2', text: 'We have refunded EUR 15.00 of your order o1.' },
       { kind: 'order-refunded', refundId: 'o1~1' },
       { kind: 'order-confirmed' },

@@ -4435,7 +4435,7 @@ declare module 'tradewind/sagas/saga.ts' {
     timeout?: Duration;
   }
   export interface StepOptions extends PlacementOptions {
-    /** Attempts without an answer after which the saga is cancelled. Default 3. */
+    /** Attempts without an answer after which the saga is cancelled. Default 3; `Infinity` for a step that cannot be undone. */
     attempts?: number;
     /** The reason of the cancellation if the step is rejected. Default: `STEP-rejected`. */
     reason?: string;
@@ -4537,6 +4537,2637 @@ declare module 'tradewind/sagas/steps.ts' {
   }): Draft;
   export function addCompensation(draft: Draft, compensation: CommandStep, retired: boolean): Draft;
   export {};
+}
+
+declare module 'tradewind/services/contracts/catalogue.ts' {
+  import type { EventIn } from 'tradewind/messages/contract.ts';
+  import type { MessageDefinition } from 'tradewind/messages/define-message.ts';
+  import { customers } from 'tradewind/services/contracts/customers.ts';
+  import { inventory } from 'tradewind/services/contracts/inventory.ts';
+  import { orders } from 'tradewind/services/contracts/orders.ts';
+  import { payments } from 'tradewind/services/contracts/payments.ts';
+  import type { sagaEvents } from 'tradewind/services/contracts/saga-events.ts';
+  /** The events that make up the history of an order, by name. */
+  export const events: {
+    PaymentTaken: import("tradewind/messages/contract.ts").EventType<"PaymentTaken", {
+      orderId: string;
+      amount: {
+        amount: number;
+        currency: string;
+      };
+      providerReference: string;
+    }, "payments"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          orderId: import("zod").ZodString;
+          amount: import("zod").ZodObject<{
+            amount: import("zod").ZodInt;
+            currency: import("zod").ZodString;
+          }, import("zod/v4/core").$strict>;
+          providerReference: import("zod").ZodString;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    PaymentDeclined: import("tradewind/messages/contract.ts").EventType<"PaymentDeclined", {
+      orderId: string;
+      amount: {
+        amount: number;
+        currency: string;
+      };
+      reason: "card-declined" | "refunded-before-taken";
+    }, "payments"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          orderId: import("zod").ZodString;
+          amount: import("zod").ZodObject<{
+            amount: import("zod").ZodInt;
+            currency: import("zod").ZodString;
+          }, import("zod/v4/core").$strict>;
+          reason: import("zod").ZodEnum<{
+            "card-declined": "card-declined";
+            "refunded-before-taken": "refunded-before-taken";
+          }>;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    PaymentRefunded: import("tradewind/messages/contract.ts").EventType<"PaymentRefunded", {
+      orderId: string;
+      amount: {
+        amount: number;
+        currency: string;
+      };
+      providerReference?: string | undefined;
+    }, "payments"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          orderId: import("zod").ZodString;
+          amount: import("zod").ZodObject<{
+            amount: import("zod").ZodInt;
+            currency: import("zod").ZodString;
+          }, import("zod/v4/core").$strict>;
+          providerReference: import("zod").ZodOptional<import("zod").ZodString>;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    RefundFailed: import("tradewind/messages/contract.ts").EventType<"RefundFailed", {
+      orderId: string;
+      detail: string;
+    }, "payments"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          orderId: import("zod").ZodString;
+          detail: import("zod").ZodString;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    PaymentReturned: import("tradewind/messages/contract.ts").EventType<"PaymentReturned", {
+      refundId: string;
+      orderId: string;
+      amount: {
+        amount: number;
+        currency: string;
+      };
+      providerReference?: string | undefined;
+    }, "payments"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          refundId: import("zod").ZodString;
+          orderId: import("zod").ZodString;
+          amount: import("zod").ZodObject<{
+            amount: import("zod").ZodInt;
+            currency: import("zod").ZodString;
+          }, import("zod/v4/core").$strict>;
+          providerReference: import("zod").ZodOptional<import("zod").ZodString>;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    PaymentReturnRefused: import("tradewind/messages/contract.ts").EventType<"PaymentReturnRefused", {
+      refundId: string;
+      orderId: string;
+      amount: {
+        amount: number;
+        currency: string;
+      };
+      detail: string;
+    }, "payments"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          refundId: import("zod").ZodString;
+          orderId: import("zod").ZodString;
+          amount: import("zod").ZodObject<{
+            amount: import("zod").ZodInt;
+            currency: import("zod").ZodString;
+          }, import("zod/v4/core").$strict>;
+          detail: import("zod").ZodString;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    ProductRegistered: import("tradewind/messages/contract.ts").EventType<"ProductRegistered", {
+      productId: string;
+      name: string;
+      price: {
+        amount: number;
+        currency: string;
+      };
+    }, "inventory"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          productId: import("zod").ZodString;
+          name: import("zod").ZodString;
+          price: import("zod").ZodObject<{
+            amount: import("zod").ZodInt;
+            currency: import("zod").ZodString;
+          }, import("zod/v4/core").$strict>;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    ProductChanged: import("tradewind/messages/contract.ts").EventType<"ProductChanged", {
+      productId: string;
+      name: string;
+      price: {
+        amount: number;
+        currency: string;
+      };
+    }, "inventory"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          productId: import("zod").ZodString;
+          name: import("zod").ZodString;
+          price: import("zod").ZodObject<{
+            amount: import("zod").ZodInt;
+            currency: import("zod").ZodString;
+          }, import("zod/v4/core").$strict>;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    StockReceived: import("tradewind/messages/contract.ts").EventType<"StockReceived", {
+      productId: string;
+      quantity: number;
+    }, "inventory"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          productId: import("zod").ZodString;
+          quantity: import("zod").ZodInt;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    StockWrittenOff: import("tradewind/messages/contract.ts").EventType<"StockWrittenOff", {
+      productId: string;
+      quantity: number;
+      reason?: string | undefined;
+    }, "inventory"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          productId: import("zod").ZodString;
+          quantity: import("zod").ZodInt;
+          reason: import("zod").ZodOptional<import("zod").ZodString>;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    StockReserved: import("tradewind/messages/contract.ts").EventType<"StockReserved", {
+      orderId: string;
+      lines: {
+        productId: string;
+        quantity: number;
+      }[];
+    }, "inventory"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          orderId: import("zod").ZodString;
+          lines: import("zod").ZodArray<import("zod").ZodObject<{
+            productId: import("zod").ZodString;
+            quantity: import("zod").ZodInt;
+          }, import("zod/v4/core").$strict>>;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    StockRejected: import("tradewind/messages/contract.ts").EventType<"StockRejected", {
+      orderId: string;
+      reason: "released-before-reserved" | "product-unknown" | "stock-insufficient";
+      productIds: string[];
+    }, "inventory"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          orderId: import("zod").ZodString;
+          reason: import("zod").ZodEnum<{
+            "released-before-reserved": "released-before-reserved";
+            "product-unknown": "product-unknown";
+            "stock-insufficient": "stock-insufficient";
+          }>;
+          productIds: import("zod").ZodArray<import("zod").ZodString>;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    StockReleased: import("tradewind/messages/contract.ts").EventType<"StockReleased", {
+      orderId: string;
+      lines: {
+        productId: string;
+        quantity: number;
+      }[];
+    }, "inventory"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          orderId: import("zod").ZodString;
+          lines: import("zod").ZodArray<import("zod").ZodObject<{
+            productId: import("zod").ZodString;
+            quantity: import("zod").ZodInt;
+          }, import("zod/v4/core").$strict>>;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    StockSold: import("tradewind/messages/contract.ts").EventType<"StockSold", {
+      orderId: string;
+      lines: {
+        productId: string;
+        quantity: number;
+      }[];
+    }, "inventory"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          orderId: import("zod").ZodString;
+          lines: import("zod").ZodArray<import("zod").ZodObject<{
+            productId: import("zod").ZodString;
+            quantity: import("zod").ZodInt;
+          }, import("zod/v4/core").$strict>>;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    StockReturned: import("tradewind/messages/contract.ts").EventType<"StockReturned", {
+      refundId: string;
+      orderId: string;
+      lines: {
+        productId: string;
+        quantity: number;
+      }[];
+    }, "inventory"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          refundId: import("zod").ZodString;
+          orderId: import("zod").ZodString;
+          lines: import("zod").ZodArray<import("zod").ZodObject<{
+            productId: import("zod").ZodString;
+            quantity: import("zod").ZodInt;
+          }, import("zod/v4/core").$strict>>;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    QuantityReserved: import("tradewind/messages/contract.ts").EventType<"QuantityReserved", {
+      productId: string;
+      orderId: string;
+      quantity: number;
+    }, "inventory"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          productId: import("zod").ZodString;
+          orderId: import("zod").ZodString;
+          quantity: import("zod").ZodInt;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    QuantityReleased: import("tradewind/messages/contract.ts").EventType<"QuantityReleased", {
+      productId: string;
+      orderId: string;
+      quantity: number;
+    }, "inventory"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          productId: import("zod").ZodString;
+          orderId: import("zod").ZodString;
+          quantity: import("zod").ZodInt;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    QuantitySold: import("tradewind/messages/contract.ts").EventType<"QuantitySold", {
+      productId: string;
+      orderId: string;
+      quantity: number;
+    }, "inventory"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          productId: import("zod").ZodString;
+          orderId: import("zod").ZodString;
+          quantity: import("zod").ZodInt;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    CustomerRegistered: import("tradewind/messages/contract.ts").EventType<"CustomerRegistered", {
+      customerId: string;
+      name: string;
+      creditLimit: {
+        amount: number;
+        currency: string;
+      };
+    }, "customers"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          customerId: import("zod").ZodString;
+          name: import("zod").ZodString;
+          creditLimit: import("zod").ZodObject<{
+            amount: import("zod").ZodInt;
+            currency: import("zod").ZodString;
+          }, import("zod/v4/core").$strict>;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    RevolvingCreditGranted: import("tradewind/messages/contract.ts").EventType<"RevolvingCreditGranted", {
+      customerId: string;
+    }, "customers"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          customerId: import("zod").ZodString;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    CreditLimitChanged: import("tradewind/messages/contract.ts").EventType<"CreditLimitChanged", {
+      customerId: string;
+      creditLimit: {
+        amount: number;
+        currency: string;
+      };
+    }, "customers"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          customerId: import("zod").ZodString;
+          creditLimit: import("zod").ZodObject<{
+            amount: import("zod").ZodInt;
+            currency: import("zod").ZodString;
+          }, import("zod/v4/core").$strict>;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    CreditReserved: import("tradewind/messages/contract.ts").EventType<"CreditReserved", {
+      customerId: string;
+      orderId: string;
+      amount: {
+        amount: number;
+        currency: string;
+      };
+    }, "customers"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          customerId: import("zod").ZodString;
+          orderId: import("zod").ZodString;
+          amount: import("zod").ZodObject<{
+            amount: import("zod").ZodInt;
+            currency: import("zod").ZodString;
+          }, import("zod/v4/core").$strict>;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    CreditRejected: import("tradewind/messages/contract.ts").EventType<"CreditRejected", {
+      customerId: string;
+      orderId: string;
+      amount: {
+        amount: number;
+        currency: string;
+      };
+      reason: "customer-unknown" | "credit-insufficient" | "currency-mismatch" | "released-before-reserved";
+    }, "customers"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          customerId: import("zod").ZodString;
+          orderId: import("zod").ZodString;
+          amount: import("zod").ZodObject<{
+            amount: import("zod").ZodInt;
+            currency: import("zod").ZodString;
+          }, import("zod/v4/core").$strict>;
+          reason: import("zod").ZodEnum<{
+            "customer-unknown": "customer-unknown";
+            "credit-insufficient": "credit-insufficient";
+            "currency-mismatch": "currency-mismatch";
+            "released-before-reserved": "released-before-reserved";
+          }>;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    CreditReleased: import("tradewind/messages/contract.ts").EventType<"CreditReleased", {
+      customerId: string;
+      orderId: string;
+      amount: {
+        amount: number;
+        currency: string;
+      };
+    }, "customers"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          customerId: import("zod").ZodString;
+          orderId: import("zod").ZodString;
+          amount: import("zod").ZodObject<{
+            amount: import("zod").ZodInt;
+            currency: import("zod").ZodString;
+          }, import("zod/v4/core").$strict>;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    CreditUsed: import("tradewind/messages/contract.ts").EventType<"CreditUsed", {
+      customerId: string;
+      orderId: string;
+      amount: {
+        amount: number;
+        currency: string;
+      };
+    }, "customers"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          customerId: import("zod").ZodString;
+          orderId: import("zod").ZodString;
+          amount: import("zod").ZodObject<{
+            amount: import("zod").ZodInt;
+            currency: import("zod").ZodString;
+          }, import("zod/v4/core").$strict>;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    CreditRepaid: import("tradewind/messages/contract.ts").EventType<"CreditRepaid", {
+      customerId: string;
+      orderId: string;
+      amount: {
+        amount: number;
+        currency: string;
+      };
+    }, "customers"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          customerId: import("zod").ZodString;
+          orderId: import("zod").ZodString;
+          amount: import("zod").ZodObject<{
+            amount: import("zod").ZodInt;
+            currency: import("zod").ZodString;
+          }, import("zod/v4/core").$strict>;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    CreditRestored: import("tradewind/messages/contract.ts").EventType<"CreditRestored", {
+      customerId: string;
+      orderId: string;
+      amount: {
+        amount: number;
+        currency: string;
+      };
+      refundId: string;
+    }, "customers"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          customerId: import("zod").ZodString;
+          orderId: import("zod").ZodString;
+          amount: import("zod").ZodObject<{
+            amount: import("zod").ZodInt;
+            currency: import("zod").ZodString;
+          }, import("zod/v4/core").$strict>;
+          refundId: import("zod").ZodString;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    SagaStarted: import("tradewind/messages/contract.ts").EventType<"SagaStarted", {
+      orderId: string;
+      customerId: string;
+      paymentMethod: string;
+      total: {
+        amount: number;
+        currency: string;
+      };
+      lines: {
+        productId: string;
+        quantity: number;
+      }[];
+    }, "orders"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          orderId: import("zod").ZodString;
+          customerId: import("zod").ZodString;
+          paymentMethod: import("zod").ZodString;
+          total: import("zod").ZodObject<{
+            amount: import("zod").ZodInt;
+            currency: import("zod").ZodString;
+          }, import("zod/v4/core").$strict>;
+          lines: import("zod").ZodArray<import("zod").ZodObject<{
+            productId: import("zod").ZodString;
+            quantity: import("zod").ZodInt;
+          }, import("zod/v4/core").$strict>>;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    SagaStepDone: import("tradewind/messages/contract.ts").EventType<"SagaStepDone", {
+      orderId: string;
+      step: "reserve-credit" | "reserve-stock" | "take-payment" | "use-credit" | "sell-stock" | "refund-payment" | "release-stock" | "release-credit";
+    }, "orders"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          orderId: import("zod").ZodString;
+          step: import("zod").ZodUnion<readonly [import("zod").ZodEnum<{
+            "reserve-credit": "reserve-credit";
+            "reserve-stock": "reserve-stock";
+            "take-payment": "take-payment";
+            "use-credit": "use-credit";
+            "sell-stock": "sell-stock";
+          }>, import("zod").ZodEnum<{
+            "refund-payment": "refund-payment";
+            "release-stock": "release-stock";
+            "release-credit": "release-credit";
+          }>]>;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    SagaStepResent: import("tradewind/messages/contract.ts").EventType<"SagaStepResent", {
+      orderId: string;
+      step: "reserve-credit" | "reserve-stock" | "take-payment" | "use-credit" | "sell-stock" | "refund-payment" | "release-stock" | "release-credit";
+      attempt: number;
+    }, "orders"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          orderId: import("zod").ZodString;
+          step: import("zod").ZodUnion<readonly [import("zod").ZodEnum<{
+            "reserve-credit": "reserve-credit";
+            "reserve-stock": "reserve-stock";
+            "take-payment": "take-payment";
+            "use-credit": "use-credit";
+            "sell-stock": "sell-stock";
+          }>, import("zod").ZodEnum<{
+            "refund-payment": "refund-payment";
+            "release-stock": "release-stock";
+            "release-credit": "release-credit";
+          }>]>;
+          attempt: import("zod").ZodInt;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    SagaCompensating: import("tradewind/messages/contract.ts").EventType<"SagaCompensating", {
+      orderId: string;
+      reason: "requested-by-customer" | "credit-rejected" | "stock-rejected" | "payment-declined" | "step-timed-out";
+      steps: ("refund-payment" | "release-stock" | "release-credit")[];
+    }, "orders"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          orderId: import("zod").ZodString;
+          reason: import("zod").ZodEnum<{
+            "requested-by-customer": "requested-by-customer";
+            "credit-rejected": "credit-rejected";
+            "stock-rejected": "stock-rejected";
+            "payment-declined": "payment-declined";
+            "step-timed-out": "step-timed-out";
+          }>;
+          steps: import("zod").ZodArray<import("zod").ZodEnum<{
+            "refund-payment": "refund-payment";
+            "release-stock": "release-stock";
+            "release-credit": "release-credit";
+          }>>;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    SagaResumed: import("tradewind/messages/contract.ts").EventType<"SagaResumed", {
+      orderId: string;
+      step: "reserve-credit" | "reserve-stock" | "take-payment" | "use-credit" | "sell-stock" | "refund-payment" | "release-stock" | "release-credit";
+      by: string;
+    }, "orders"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          orderId: import("zod").ZodString;
+          step: import("zod").ZodUnion<readonly [import("zod").ZodEnum<{
+            "reserve-credit": "reserve-credit";
+            "reserve-stock": "reserve-stock";
+            "take-payment": "take-payment";
+            "use-credit": "use-credit";
+            "sell-stock": "sell-stock";
+          }>, import("zod").ZodEnum<{
+            "refund-payment": "refund-payment";
+            "release-stock": "release-stock";
+            "release-credit": "release-credit";
+          }>]>;
+          by: import("zod").ZodString;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    SagaEnded: import("tradewind/messages/contract.ts").EventType<"SagaEnded", {
+      orderId: string;
+      outcome: "confirmed" | "cancelled";
+    }, "orders"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          orderId: import("zod").ZodString;
+          outcome: import("zod").ZodEnum<{
+            confirmed: "confirmed";
+            cancelled: "cancelled";
+          }>;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    OrderPlaced: import("tradewind/messages/contract.ts").EventType<"OrderPlaced", {
+      orderId: string;
+      customerId: string;
+      paymentMethod: string;
+      lines: {
+        productId: string;
+        quantity: number;
+        unitPrice: {
+          amount: number;
+          currency: string;
+        };
+      }[];
+      total: {
+        amount: number;
+        currency: string;
+      };
+    }, "orders"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          orderId: import("zod").ZodString;
+          customerId: import("zod").ZodString;
+          paymentMethod: import("zod").ZodString;
+          lines: import("zod").ZodArray<import("zod").ZodObject<{
+            productId: import("zod").ZodString;
+            quantity: import("zod").ZodInt;
+            unitPrice: import("zod").ZodObject<{
+              amount: import("zod").ZodInt;
+              currency: import("zod").ZodString;
+            }, import("zod/v4/core").$strict>;
+          }, import("zod/v4/core").$strict>>;
+          total: import("zod").ZodObject<{
+            amount: import("zod").ZodInt;
+            currency: import("zod").ZodString;
+          }, import("zod/v4/core").$strict>;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    OrderConfirmed: import("tradewind/messages/contract.ts").EventType<"OrderConfirmed", {
+      orderId: string;
+      customerId: string;
+      total: {
+        amount: number;
+        currency: string;
+      };
+    }, "orders"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          orderId: import("zod").ZodString;
+          customerId: import("zod").ZodString;
+          total: import("zod").ZodObject<{
+            amount: import("zod").ZodInt;
+            currency: import("zod").ZodString;
+          }, import("zod/v4/core").$strict>;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    OrderCancelled: import("tradewind/messages/contract.ts").EventType<"OrderCancelled", {
+      orderId: string;
+      customerId: string;
+      reason: "requested-by-customer" | "credit-rejected" | "stock-rejected" | "payment-declined" | "step-timed-out";
+      detail?: string | undefined;
+    }, "orders"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          orderId: import("zod").ZodString;
+          customerId: import("zod").ZodString;
+          reason: import("zod").ZodEnum<{
+            "requested-by-customer": "requested-by-customer";
+            "credit-rejected": "credit-rejected";
+            "stock-rejected": "stock-rejected";
+            "payment-declined": "payment-declined";
+            "step-timed-out": "step-timed-out";
+          }>;
+          detail: import("zod").ZodOptional<import("zod").ZodString>;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    RefundRequested: import("tradewind/messages/contract.ts").EventType<"RefundRequested", {
+      refundId: string;
+      orderId: string;
+      customerId: string;
+      amount: {
+        amount: number;
+        currency: string;
+      };
+      lines: {
+        productId: string;
+        quantity: number;
+        unitPrice: {
+          amount: number;
+          currency: string;
+        };
+      }[];
+      restock: boolean;
+      by: string;
+      reason?: string | undefined;
+    }, "orders"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          refundId: import("zod").ZodString;
+          orderId: import("zod").ZodString;
+          customerId: import("zod").ZodString;
+          amount: import("zod").ZodObject<{
+            amount: import("zod").ZodInt;
+            currency: import("zod").ZodString;
+          }, import("zod/v4/core").$strict>;
+          lines: import("zod").ZodArray<import("zod").ZodObject<{
+            productId: import("zod").ZodString;
+            quantity: import("zod").ZodInt;
+            unitPrice: import("zod").ZodObject<{
+              amount: import("zod").ZodInt;
+              currency: import("zod").ZodString;
+            }, import("zod/v4/core").$strict>;
+          }, import("zod/v4/core").$strict>>;
+          restock: import("zod").ZodBoolean;
+          reason: import("zod").ZodOptional<import("zod").ZodString>;
+          by: import("zod").ZodString;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    OrderRefunded: import("tradewind/messages/contract.ts").EventType<"OrderRefunded", {
+      refundId: string;
+      orderId: string;
+      customerId: string;
+      amount: {
+        amount: number;
+        currency: string;
+      };
+    }, "orders"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          refundId: import("zod").ZodString;
+          orderId: import("zod").ZodString;
+          customerId: import("zod").ZodString;
+          amount: import("zod").ZodObject<{
+            amount: import("zod").ZodInt;
+            currency: import("zod").ZodString;
+          }, import("zod/v4/core").$strict>;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    RefundRejected: import("tradewind/messages/contract.ts").EventType<"RefundRejected", {
+      refundId: string;
+      orderId: string;
+      customerId: string;
+      amount: {
+        amount: number;
+        currency: string;
+      };
+      detail: string;
+    }, "orders"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          refundId: import("zod").ZodString;
+          orderId: import("zod").ZodString;
+          customerId: import("zod").ZodString;
+          amount: import("zod").ZodObject<{
+            amount: import("zod").ZodInt;
+            currency: import("zod").ZodString;
+          }, import("zod/v4/core").$strict>;
+          detail: import("zod").ZodString;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    SagaParked: import("tradewind/messages/contract.ts").EventType<"SagaParked", {
+      orderId: string;
+      step: "reserve-credit" | "reserve-stock" | "take-payment" | "use-credit" | "sell-stock" | "refund-payment" | "release-stock" | "release-credit";
+      detail: string;
+    }, "orders"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          orderId: import("zod").ZodString;
+          step: import("zod").ZodUnion<readonly [import("zod").ZodEnum<{
+            "reserve-credit": "reserve-credit";
+            "reserve-stock": "reserve-stock";
+            "take-payment": "take-payment";
+            "use-credit": "use-credit";
+            "sell-stock": "sell-stock";
+          }>, import("zod").ZodEnum<{
+            "refund-payment": "refund-payment";
+            "release-stock": "release-stock";
+            "release-credit": "release-credit";
+          }>]>;
+          detail: import("zod").ZodString;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+  };
+  /** The commands that an order leads to, by name. */
+  export const commands: {
+    NotifyCustomer: import("tradewind/messages/contract.ts").CommandType<"NotifyCustomer", {
+      orderId: string;
+      customerId: string;
+      kind: "order-confirmed" | "order-cancelled";
+      total?: {
+        amount: number;
+        currency: string;
+      } | undefined;
+      reason?: string | undefined;
+    }, "notifications"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          orderId: import("zod").ZodString;
+          customerId: import("zod").ZodString;
+          kind: import("zod").ZodEnum<{
+            "order-confirmed": "order-confirmed";
+            "order-cancelled": "order-cancelled";
+          }>;
+          total: import("zod").ZodOptional<import("zod").ZodObject<{
+            amount: import("zod").ZodInt;
+            currency: import("zod").ZodString;
+          }, import("zod/v4/core").$strict>>;
+          reason: import("zod").ZodOptional<import("zod").ZodString>;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    NotifyRefund: import("tradewind/messages/contract.ts").CommandType<"NotifyRefund", {
+      refundId: string;
+      orderId: string;
+      customerId: string;
+      amount: {
+        amount: number;
+        currency: string;
+      };
+    }, "notifications"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          refundId: import("zod").ZodString;
+          orderId: import("zod").ZodString;
+          customerId: import("zod").ZodString;
+          amount: import("zod").ZodObject<{
+            amount: import("zod").ZodInt;
+            currency: import("zod").ZodString;
+          }, import("zod/v4/core").$strict>;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    TakePayment: import("tradewind/messages/contract.ts").CommandType<"TakePayment", {
+      orderId: string;
+      customerId: string;
+      amount: {
+        amount: number;
+        currency: string;
+      };
+      paymentMethod: string;
+    }, "payments"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          orderId: import("zod").ZodString;
+          customerId: import("zod").ZodString;
+          amount: import("zod").ZodObject<{
+            amount: import("zod").ZodInt;
+            currency: import("zod").ZodString;
+          }, import("zod/v4/core").$strict>;
+          paymentMethod: import("zod").ZodString;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    RefundPayment: import("tradewind/messages/contract.ts").CommandType<"RefundPayment", {
+      orderId: string;
+    }, "payments"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          orderId: import("zod").ZodString;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    ReturnPayment: import("tradewind/messages/contract.ts").CommandType<"ReturnPayment", {
+      refundId: string;
+      orderId: string;
+      amount: {
+        amount: number;
+        currency: string;
+      };
+    }, "payments"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          refundId: import("zod").ZodString;
+          orderId: import("zod").ZodString;
+          amount: import("zod").ZodObject<{
+            amount: import("zod").ZodInt;
+            currency: import("zod").ZodString;
+          }, import("zod/v4/core").$strict>;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    ReserveStock: import("tradewind/messages/contract.ts").CommandType<"ReserveStock", {
+      orderId: string;
+      lines: {
+        productId: string;
+        quantity: number;
+      }[];
+    }, "inventory"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          orderId: import("zod").ZodString;
+          lines: import("zod").ZodArray<import("zod").ZodObject<{
+            productId: import("zod").ZodString;
+            quantity: import("zod").ZodInt;
+          }, import("zod/v4/core").$strict>>;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    ReleaseStock: import("tradewind/messages/contract.ts").CommandType<"ReleaseStock", {
+      orderId: string;
+      lines: {
+        productId: string;
+        quantity: number;
+      }[];
+    }, "inventory"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          orderId: import("zod").ZodString;
+          lines: import("zod").ZodArray<import("zod").ZodObject<{
+            productId: import("zod").ZodString;
+            quantity: import("zod").ZodInt;
+          }, import("zod/v4/core").$strict>>;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    SellStock: import("tradewind/messages/contract.ts").CommandType<"SellStock", {
+      orderId: string;
+      lines: {
+        productId: string;
+        quantity: number;
+      }[];
+    }, "inventory"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          orderId: import("zod").ZodString;
+          lines: import("zod").ZodArray<import("zod").ZodObject<{
+            productId: import("zod").ZodString;
+            quantity: import("zod").ZodInt;
+          }, import("zod/v4/core").$strict>>;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    ReturnStock: import("tradewind/messages/contract.ts").CommandType<"ReturnStock", {
+      refundId: string;
+      orderId: string;
+      lines: {
+        productId: string;
+        quantity: number;
+      }[];
+    }, "inventory"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          refundId: import("zod").ZodString;
+          orderId: import("zod").ZodString;
+          lines: import("zod").ZodArray<import("zod").ZodObject<{
+            productId: import("zod").ZodString;
+            quantity: import("zod").ZodInt;
+          }, import("zod/v4/core").$strict>>;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    CatalogueChanged: import("tradewind/messages/contract.ts").CommandType<"CatalogueChanged", {
+      productIds: string[];
+    }, "inventory"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          productIds: import("zod").ZodArray<import("zod").ZodString>;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    ReserveCredit: import("tradewind/messages/contract.ts").CommandType<"ReserveCredit", {
+      orderId: string;
+      customerId: string;
+      amount: {
+        amount: number;
+        currency: string;
+      };
+    }, "customers"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          orderId: import("zod").ZodString;
+          customerId: import("zod").ZodString;
+          amount: import("zod").ZodObject<{
+            amount: import("zod").ZodInt;
+            currency: import("zod").ZodString;
+          }, import("zod/v4/core").$strict>;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    ReleaseCredit: import("tradewind/messages/contract.ts").CommandType<"ReleaseCredit", {
+      orderId: string;
+      customerId: string;
+      amount: {
+        amount: number;
+        currency: string;
+      };
+    }, "customers"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          orderId: import("zod").ZodString;
+          customerId: import("zod").ZodString;
+          amount: import("zod").ZodObject<{
+            amount: import("zod").ZodInt;
+            currency: import("zod").ZodString;
+          }, import("zod/v4/core").$strict>;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    UseCredit: import("tradewind/messages/contract.ts").CommandType<"UseCredit", {
+      orderId: string;
+      customerId: string;
+      amount: {
+        amount: number;
+        currency: string;
+      };
+    }, "customers"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          orderId: import("zod").ZodString;
+          customerId: import("zod").ZodString;
+          amount: import("zod").ZodObject<{
+            amount: import("zod").ZodInt;
+            currency: import("zod").ZodString;
+          }, import("zod/v4/core").$strict>;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+    RestoreCredit: import("tradewind/messages/contract.ts").CommandType<"RestoreCredit", {
+      customerId: string;
+      orderId: string;
+      amount: {
+        amount: number;
+        currency: string;
+      };
+      refundId: string;
+    }, "customers"> & {
+      readonly definition: {
+        schema: import("zod").ZodObject<{
+          customerId: import("zod").ZodString;
+          orderId: import("zod").ZodString;
+          amount: import("zod").ZodObject<{
+            amount: import("zod").ZodInt;
+            currency: import("zod").ZodString;
+          }, import("zod/v4/core").$strict>;
+          refundId: import("zod").ZodString;
+        }, import("zod/v4/core").$strict>;
+      };
+    };
+  };
+  export const eventDefinitions: {
+    PaymentTaken: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      orderId: import("zod").ZodString;
+      amount: import("zod").ZodObject<{
+        amount: import("zod").ZodInt;
+        currency: import("zod").ZodString;
+      }, import("zod/v4/core").$strict>;
+      providerReference: import("zod").ZodString;
+    }, import("zod/v4/core").$strict>>;
+    PaymentDeclined: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      orderId: import("zod").ZodString;
+      amount: import("zod").ZodObject<{
+        amount: import("zod").ZodInt;
+        currency: import("zod").ZodString;
+      }, import("zod/v4/core").$strict>;
+      reason: import("zod").ZodEnum<{
+        "card-declined": "card-declined";
+        "refunded-before-taken": "refunded-before-taken";
+      }>;
+    }, import("zod/v4/core").$strict>>;
+    PaymentRefunded: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      orderId: import("zod").ZodString;
+      amount: import("zod").ZodObject<{
+        amount: import("zod").ZodInt;
+        currency: import("zod").ZodString;
+      }, import("zod/v4/core").$strict>;
+      providerReference: import("zod").ZodOptional<import("zod").ZodString>;
+    }, import("zod/v4/core").$strict>>;
+    RefundFailed: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      orderId: import("zod").ZodString;
+      detail: import("zod").ZodString;
+    }, import("zod/v4/core").$strict>>;
+    PaymentReturned: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      refundId: import("zod").ZodString;
+      orderId: import("zod").ZodString;
+      amount: import("zod").ZodObject<{
+        amount: import("zod").ZodInt;
+        currency: import("zod").ZodString;
+      }, import("zod/v4/core").$strict>;
+      providerReference: import("zod").ZodOptional<import("zod").ZodString>;
+    }, import("zod/v4/core").$strict>>;
+    PaymentReturnRefused: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      refundId: import("zod").ZodString;
+      orderId: import("zod").ZodString;
+      amount: import("zod").ZodObject<{
+        amount: import("zod").ZodInt;
+        currency: import("zod").ZodString;
+      }, import("zod/v4/core").$strict>;
+      detail: import("zod").ZodString;
+    }, import("zod/v4/core").$strict>>;
+    ProductRegistered: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      productId: import("zod").ZodString;
+      name: import("zod").ZodString;
+      price: import("zod").ZodObject<{
+        amount: import("zod").ZodInt;
+        currency: import("zod").ZodString;
+      }, import("zod/v4/core").$strict>;
+    }, import("zod/v4/core").$strict>>;
+    ProductChanged: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      productId: import("zod").ZodString;
+      name: import("zod").ZodString;
+      price: import("zod").ZodObject<{
+        amount: import("zod").ZodInt;
+        currency: import("zod").ZodString;
+      }, import("zod/v4/core").$strict>;
+    }, import("zod/v4/core").$strict>>;
+    StockReceived: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      productId: import("zod").ZodString;
+      quantity: import("zod").ZodInt;
+    }, import("zod/v4/core").$strict>>;
+    StockWrittenOff: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      productId: import("zod").ZodString;
+      quantity: import("zod").ZodInt;
+      reason: import("zod").ZodOptional<import("zod").ZodString>;
+    }, import("zod/v4/core").$strict>>;
+    StockReserved: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      orderId: import("zod").ZodString;
+      lines: import("zod").ZodArray<import("zod").ZodObject<{
+        productId: import("zod").ZodString;
+        quantity: import("zod").ZodInt;
+      }, import("zod/v4/core").$strict>>;
+    }, import("zod/v4/core").$strict>>;
+    StockRejected: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      orderId: import("zod").ZodString;
+      reason: import("zod").ZodEnum<{
+        "released-before-reserved": "released-before-reserved";
+        "product-unknown": "product-unknown";
+        "stock-insufficient": "stock-insufficient";
+      }>;
+      productIds: import("zod").ZodArray<import("zod").ZodString>;
+    }, import("zod/v4/core").$strict>>;
+    StockReleased: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      orderId: import("zod").ZodString;
+      lines: import("zod").ZodArray<import("zod").ZodObject<{
+        productId: import("zod").ZodString;
+        quantity: import("zod").ZodInt;
+      }, import("zod/v4/core").$strict>>;
+    }, import("zod/v4/core").$strict>>;
+    StockSold: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      orderId: import("zod").ZodString;
+      lines: import("zod").ZodArray<import("zod").ZodObject<{
+        productId: import("zod").ZodString;
+        quantity: import("zod").ZodInt;
+      }, import("zod/v4/core").$strict>>;
+    }, import("zod/v4/core").$strict>>;
+    StockReturned: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      refundId: import("zod").ZodString;
+      orderId: import("zod").ZodString;
+      lines: import("zod").ZodArray<import("zod").ZodObject<{
+        productId: import("zod").ZodString;
+        quantity: import("zod").ZodInt;
+      }, import("zod/v4/core").$strict>>;
+    }, import("zod/v4/core").$strict>>;
+    QuantityReserved: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      productId: import("zod").ZodString;
+      orderId: import("zod").ZodString;
+      quantity: import("zod").ZodInt;
+    }, import("zod/v4/core").$strict>>;
+    QuantityReleased: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      productId: import("zod").ZodString;
+      orderId: import("zod").ZodString;
+      quantity: import("zod").ZodInt;
+    }, import("zod/v4/core").$strict>>;
+    QuantitySold: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      productId: import("zod").ZodString;
+      orderId: import("zod").ZodString;
+      quantity: import("zod").ZodInt;
+    }, import("zod/v4/core").$strict>>;
+    CustomerRegistered: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      customerId: import("zod").ZodString;
+      name: import("zod").ZodString;
+      creditLimit: import("zod").ZodObject<{
+        amount: import("zod").ZodInt;
+        currency: import("zod").ZodString;
+      }, import("zod/v4/core").$strict>;
+    }, import("zod/v4/core").$strict>>;
+    RevolvingCreditGranted: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      customerId: import("zod").ZodString;
+    }, import("zod/v4/core").$strict>>;
+    CreditLimitChanged: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      customerId: import("zod").ZodString;
+      creditLimit: import("zod").ZodObject<{
+        amount: import("zod").ZodInt;
+        currency: import("zod").ZodString;
+      }, import("zod/v4/core").$strict>;
+    }, import("zod/v4/core").$strict>>;
+    CreditReserved: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      customerId: import("zod").ZodString;
+      orderId: import("zod").ZodString;
+      amount: import("zod").ZodObject<{
+        amount: import("zod").ZodInt;
+        currency: import("zod").ZodString;
+      }, import("zod/v4/core").$strict>;
+    }, import("zod/v4/core").$strict>>;
+    CreditRejected: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      customerId: import("zod").ZodString;
+      orderId: import("zod").ZodString;
+      amount: import("zod").ZodObject<{
+        amount: import("zod").ZodInt;
+        currency: import("zod").ZodString;
+      }, import("zod/v4/core").$strict>;
+      reason: import("zod").ZodEnum<{
+        "customer-unknown": "customer-unknown";
+        "credit-insufficient": "credit-insufficient";
+        "currency-mismatch": "currency-mismatch";
+        "released-before-reserved": "released-before-reserved";
+      }>;
+    }, import("zod/v4/core").$strict>>;
+    CreditReleased: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      customerId: import("zod").ZodString;
+      orderId: import("zod").ZodString;
+      amount: import("zod").ZodObject<{
+        amount: import("zod").ZodInt;
+        currency: import("zod").ZodString;
+      }, import("zod/v4/core").$strict>;
+    }, import("zod/v4/core").$strict>>;
+    CreditUsed: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      customerId: import("zod").ZodString;
+      orderId: import("zod").ZodString;
+      amount: import("zod").ZodObject<{
+        amount: import("zod").ZodInt;
+        currency: import("zod").ZodString;
+      }, import("zod/v4/core").$strict>;
+    }, import("zod/v4/core").$strict>>;
+    CreditRepaid: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      customerId: import("zod").ZodString;
+      orderId: import("zod").ZodString;
+      amount: import("zod").ZodObject<{
+        amount: import("zod").ZodInt;
+        currency: import("zod").ZodString;
+      }, import("zod/v4/core").$strict>;
+    }, import("zod/v4/core").$strict>>;
+    CreditRestored: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      customerId: import("zod").ZodString;
+      orderId: import("zod").ZodString;
+      amount: import("zod").ZodObject<{
+        amount: import("zod").ZodInt;
+        currency: import("zod").ZodString;
+      }, import("zod/v4/core").$strict>;
+      refundId: import("zod").ZodString;
+    }, import("zod/v4/core").$strict>>;
+    SagaStarted: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      orderId: import("zod").ZodString;
+      customerId: import("zod").ZodString;
+      paymentMethod: import("zod").ZodString;
+      total: import("zod").ZodObject<{
+        amount: import("zod").ZodInt;
+        currency: import("zod").ZodString;
+      }, import("zod/v4/core").$strict>;
+      lines: import("zod").ZodArray<import("zod").ZodObject<{
+        productId: import("zod").ZodString;
+        quantity: import("zod").ZodInt;
+      }, import("zod/v4/core").$strict>>;
+    }, import("zod/v4/core").$strict>>;
+    SagaStepDone: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      orderId: import("zod").ZodString;
+      step: import("zod").ZodUnion<readonly [import("zod").ZodEnum<{
+        "reserve-credit": "reserve-credit";
+        "reserve-stock": "reserve-stock";
+        "take-payment": "take-payment";
+        "use-credit": "use-credit";
+        "sell-stock": "sell-stock";
+      }>, import("zod").ZodEnum<{
+        "refund-payment": "refund-payment";
+        "release-stock": "release-stock";
+        "release-credit": "release-credit";
+      }>]>;
+    }, import("zod/v4/core").$strict>>;
+    SagaStepResent: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      orderId: import("zod").ZodString;
+      step: import("zod").ZodUnion<readonly [import("zod").ZodEnum<{
+        "reserve-credit": "reserve-credit";
+        "reserve-stock": "reserve-stock";
+        "take-payment": "take-payment";
+        "use-credit": "use-credit";
+        "sell-stock": "sell-stock";
+      }>, import("zod").ZodEnum<{
+        "refund-payment": "refund-payment";
+        "release-stock": "release-stock";
+        "release-credit": "release-credit";
+      }>]>;
+      attempt: import("zod").ZodInt;
+    }, import("zod/v4/core").$strict>>;
+    SagaCompensating: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      orderId: import("zod").ZodString;
+      reason: import("zod").ZodEnum<{
+        "requested-by-customer": "requested-by-customer";
+        "credit-rejected": "credit-rejected";
+        "stock-rejected": "stock-rejected";
+        "payment-declined": "payment-declined";
+        "step-timed-out": "step-timed-out";
+      }>;
+      steps: import("zod").ZodArray<import("zod").ZodEnum<{
+        "refund-payment": "refund-payment";
+        "release-stock": "release-stock";
+        "release-credit": "release-credit";
+      }>>;
+    }, import("zod/v4/core").$strict>>;
+    SagaResumed: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      orderId: import("zod").ZodString;
+      step: import("zod").ZodUnion<readonly [import("zod").ZodEnum<{
+        "reserve-credit": "reserve-credit";
+        "reserve-stock": "reserve-stock";
+        "take-payment": "take-payment";
+        "use-credit": "use-credit";
+        "sell-stock": "sell-stock";
+      }>, import("zod").ZodEnum<{
+        "refund-payment": "refund-payment";
+        "release-stock": "release-stock";
+        "release-credit": "release-credit";
+      }>]>;
+      by: import("zod").ZodString;
+    }, import("zod/v4/core").$strict>>;
+    SagaEnded: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      orderId: import("zod").ZodString;
+      outcome: import("zod").ZodEnum<{
+        confirmed: "confirmed";
+        cancelled: "cancelled";
+      }>;
+    }, import("zod/v4/core").$strict>>;
+    OrderPlaced: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      orderId: import("zod").ZodString;
+      customerId: import("zod").ZodString;
+      paymentMethod: import("zod").ZodString;
+      lines: import("zod").ZodArray<import("zod").ZodObject<{
+        productId: import("zod").ZodString;
+        quantity: import("zod").ZodInt;
+        unitPrice: import("zod").ZodObject<{
+          amount: import("zod").ZodInt;
+          currency: import("zod").ZodString;
+        }, import("zod/v4/core").$strict>;
+      }, import("zod/v4/core").$strict>>;
+      total: import("zod").ZodObject<{
+        amount: import("zod").ZodInt;
+        currency: import("zod").ZodString;
+      }, import("zod/v4/core").$strict>;
+    }, import("zod/v4/core").$strict>>;
+    OrderConfirmed: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      orderId: import("zod").ZodString;
+      customerId: import("zod").ZodString;
+      total: import("zod").ZodObject<{
+        amount: import("zod").ZodInt;
+        currency: import("zod").ZodString;
+      }, import("zod/v4/core").$strict>;
+    }, import("zod/v4/core").$strict>>;
+    OrderCancelled: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      orderId: import("zod").ZodString;
+      customerId: import("zod").ZodString;
+      reason: import("zod").ZodEnum<{
+        "requested-by-customer": "requested-by-customer";
+        "credit-rejected": "credit-rejected";
+        "stock-rejected": "stock-rejected";
+        "payment-declined": "payment-declined";
+        "step-timed-out": "step-timed-out";
+      }>;
+      detail: import("zod").ZodOptional<import("zod").ZodString>;
+    }, import("zod/v4/core").$strict>>;
+    RefundRequested: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      refundId: import("zod").ZodString;
+      orderId: import("zod").ZodString;
+      customerId: import("zod").ZodString;
+      amount: import("zod").ZodObject<{
+        amount: import("zod").ZodInt;
+        currency: import("zod").ZodString;
+      }, import("zod/v4/core").$strict>;
+      lines: import("zod").ZodArray<import("zod").ZodObject<{
+        productId: import("zod").ZodString;
+        quantity: import("zod").ZodInt;
+        unitPrice: import("zod").ZodObject<{
+          amount: import("zod").ZodInt;
+          currency: import("zod").ZodString;
+        }, import("zod/v4/core").$strict>;
+      }, import("zod/v4/core").$strict>>;
+      restock: import("zod").ZodBoolean;
+      reason: import("zod").ZodOptional<import("zod").ZodString>;
+      by: import("zod").ZodString;
+    }, import("zod/v4/core").$strict>>;
+    OrderRefunded: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      refundId: import("zod").ZodString;
+      orderId: import("zod").ZodString;
+      customerId: import("zod").ZodString;
+      amount: import("zod").ZodObject<{
+        amount: import("zod").ZodInt;
+        currency: import("zod").ZodString;
+      }, import("zod/v4/core").$strict>;
+    }, import("zod/v4/core").$strict>>;
+    RefundRejected: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      refundId: import("zod").ZodString;
+      orderId: import("zod").ZodString;
+      customerId: import("zod").ZodString;
+      amount: import("zod").ZodObject<{
+        amount: import("zod").ZodInt;
+        currency: import("zod").ZodString;
+      }, import("zod/v4/core").$strict>;
+      detail: import("zod").ZodString;
+    }, import("zod/v4/core").$strict>>;
+    SagaParked: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      orderId: import("zod").ZodString;
+      step: import("zod").ZodUnion<readonly [import("zod").ZodEnum<{
+        "reserve-credit": "reserve-credit";
+        "reserve-stock": "reserve-stock";
+        "take-payment": "take-payment";
+        "use-credit": "use-credit";
+        "sell-stock": "sell-stock";
+      }>, import("zod").ZodEnum<{
+        "refund-payment": "refund-payment";
+        "release-stock": "release-stock";
+        "release-credit": "release-credit";
+      }>]>;
+      detail: import("zod").ZodString;
+    }, import("zod/v4/core").$strict>>;
+  };
+  export const commandDefinitions: {
+    NotifyCustomer: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      orderId: import("zod").ZodString;
+      customerId: import("zod").ZodString;
+      kind: import("zod").ZodEnum<{
+        "order-confirmed": "order-confirmed";
+        "order-cancelled": "order-cancelled";
+      }>;
+      total: import("zod").ZodOptional<import("zod").ZodObject<{
+        amount: import("zod").ZodInt;
+        currency: import("zod").ZodString;
+      }, import("zod/v4/core").$strict>>;
+      reason: import("zod").ZodOptional<import("zod").ZodString>;
+    }, import("zod/v4/core").$strict>>;
+    NotifyRefund: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      refundId: import("zod").ZodString;
+      orderId: import("zod").ZodString;
+      customerId: import("zod").ZodString;
+      amount: import("zod").ZodObject<{
+        amount: import("zod").ZodInt;
+        currency: import("zod").ZodString;
+      }, import("zod/v4/core").$strict>;
+    }, import("zod/v4/core").$strict>>;
+    TakePayment: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      orderId: import("zod").ZodString;
+      customerId: import("zod").ZodString;
+      amount: import("zod").ZodObject<{
+        amount: import("zod").ZodInt;
+        currency: import("zod").ZodString;
+      }, import("zod/v4/core").$strict>;
+      paymentMethod: import("zod").ZodString;
+    }, import("zod/v4/core").$strict>>;
+    RefundPayment: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      orderId: import("zod").ZodString;
+    }, import("zod/v4/core").$strict>>;
+    ReturnPayment: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      refundId: import("zod").ZodString;
+      orderId: import("zod").ZodString;
+      amount: import("zod").ZodObject<{
+        amount: import("zod").ZodInt;
+        currency: import("zod").ZodString;
+      }, import("zod/v4/core").$strict>;
+    }, import("zod/v4/core").$strict>>;
+    ReserveStock: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      orderId: import("zod").ZodString;
+      lines: import("zod").ZodArray<import("zod").ZodObject<{
+        productId: import("zod").ZodString;
+        quantity: import("zod").ZodInt;
+      }, import("zod/v4/core").$strict>>;
+    }, import("zod/v4/core").$strict>>;
+    ReleaseStock: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      orderId: import("zod").ZodString;
+      lines: import("zod").ZodArray<import("zod").ZodObject<{
+        productId: import("zod").ZodString;
+        quantity: import("zod").ZodInt;
+      }, import("zod/v4/core").$strict>>;
+    }, import("zod/v4/core").$strict>>;
+    SellStock: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      orderId: import("zod").ZodString;
+      lines: import("zod").ZodArray<import("zod").ZodObject<{
+        productId: import("zod").ZodString;
+        quantity: import("zod").ZodInt;
+      }, import("zod/v4/core").$strict>>;
+    }, import("zod/v4/core").$strict>>;
+    ReturnStock: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      refundId: import("zod").ZodString;
+      orderId: import("zod").ZodString;
+      lines: import("zod").ZodArray<import("zod").ZodObject<{
+        productId: import("zod").ZodString;
+        quantity: import("zod").ZodInt;
+      }, import("zod/v4/core").$strict>>;
+    }, import("zod/v4/core").$strict>>;
+    CatalogueChanged: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      productIds: import("zod").ZodArray<import("zod").ZodString>;
+    }, import("zod/v4/core").$strict>>;
+    ReserveCredit: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      orderId: import("zod").ZodString;
+      customerId: import("zod").ZodString;
+      amount: import("zod").ZodObject<{
+        amount: import("zod").ZodInt;
+        currency: import("zod").ZodString;
+      }, import("zod/v4/core").$strict>;
+    }, import("zod/v4/core").$strict>>;
+    ReleaseCredit: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      orderId: import("zod").ZodString;
+      customerId: import("zod").ZodString;
+      amount: import("zod").ZodObject<{
+        amount: import("zod").ZodInt;
+        currency: import("zod").ZodString;
+      }, import("zod/v4/core").$strict>;
+    }, import("zod/v4/core").$strict>>;
+    UseCredit: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      orderId: import("zod").ZodString;
+      customerId: import("zod").ZodString;
+      amount: import("zod").ZodObject<{
+        amount: import("zod").ZodInt;
+        currency: import("zod").ZodString;
+      }, import("zod/v4/core").$strict>;
+    }, import("zod/v4/core").$strict>>;
+    RestoreCredit: MessageDefinition<import("zod").ZodType<unknown, unknown, import("zod/v4/core").$ZodTypeInternals<unknown, unknown>> & import("zod").ZodObject<{
+      customerId: import("zod").ZodString;
+      orderId: import("zod").ZodString;
+      amount: import("zod").ZodObject<{
+        amount: import("zod").ZodInt;
+        currency: import("zod").ZodString;
+      }, import("zod/v4/core").$strict>;
+      refundId: import("zod").ZodString;
+    }, import("zod/v4/core").$strict>>;
+  };
+  export type EventName = keyof typeof events;
+  export type CommandName = keyof typeof commands;
+  /** The domain's view of an event: its name and its data at the current version. */
+  export type EventOf<Name extends EventName> = ReturnType<(typeof events)[Name]>;
+  export type CommandOf<Name extends CommandName> = ReturnType<(typeof commands)[Name]>;
+  export type SagaEvent = EventOf<keyof typeof sagaEvents>;
+  export type RefundEvent = EventOf<'RefundRequested' | 'OrderRefunded' | 'RefundRejected'>;
+  export type OrderEvent = Exclude<EventIn<typeof orders>, SagaEvent | RefundEvent>;
+  export type CustomerEvent = EventIn<typeof customers>;
+  export type InventoryEvent = EventIn<typeof inventory>;
+  export type PaymentEvent = EventIn<typeof payments>;
+  export type DomainEvent = EventOf<EventName>;
+  export function definitionsOf<Messages extends Record<string, {
+    definition: MessageDefinition;
+  }>>(messages: Messages): { [Name in keyof Messages]: MessageDefinition<Messages[Name]["definition"]["schema"]>; };
+}
+
+declare module 'tradewind/services/contracts/customers.ts' {
+  import { z } from 'zod';
+  export const customers: import("tradewind/messages/contract.ts").ContractOf<"customers", {
+    ReserveCredit: {
+      type: string;
+      schema: z.ZodObject<{
+        orderId: z.ZodString;
+        customerId: z.ZodString;
+        amount: z.ZodObject<{
+          amount: z.ZodInt;
+          currency: z.ZodString;
+        }, z.core.$strict>;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    ReleaseCredit: {
+      type: string;
+      schema: z.ZodObject<{
+        orderId: z.ZodString;
+        customerId: z.ZodString;
+        amount: z.ZodObject<{
+          amount: z.ZodInt;
+          currency: z.ZodString;
+        }, z.core.$strict>;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    UseCredit: {
+      type: string;
+      schema: z.ZodObject<{
+        orderId: z.ZodString;
+        customerId: z.ZodString;
+        amount: z.ZodObject<{
+          amount: z.ZodInt;
+          currency: z.ZodString;
+        }, z.core.$strict>;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    RestoreCredit: {
+      schema: z.ZodObject<{
+        customerId: z.ZodString;
+        orderId: z.ZodString;
+        amount: z.ZodObject<{
+          amount: z.ZodInt;
+          currency: z.ZodString;
+        }, z.core.$strict>;
+        refundId: z.ZodString;
+      }, z.core.$strict>;
+      summary: string;
+    };
+  }, {
+    CustomerRegistered: {
+      type: string;
+      schema: z.ZodObject<{
+        customerId: z.ZodString;
+        name: z.ZodString;
+        creditLimit: z.ZodObject<{
+          amount: z.ZodInt;
+          currency: z.ZodString;
+        }, z.core.$strict>;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    RevolvingCreditGranted: {
+      schema: z.ZodObject<{
+        customerId: z.ZodString;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    CreditLimitChanged: {
+      type: string;
+      schema: z.ZodObject<{
+        customerId: z.ZodString;
+        creditLimit: z.ZodObject<{
+          amount: z.ZodInt;
+          currency: z.ZodString;
+        }, z.core.$strict>;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    CreditReserved: {
+      type: string;
+      schema: z.ZodObject<{
+        customerId: z.ZodString;
+        orderId: z.ZodString;
+        amount: z.ZodObject<{
+          amount: z.ZodInt;
+          currency: z.ZodString;
+        }, z.core.$strict>;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    CreditRejected: {
+      type: string;
+      schema: z.ZodObject<{
+        customerId: z.ZodString;
+        orderId: z.ZodString;
+        amount: z.ZodObject<{
+          amount: z.ZodInt;
+          currency: z.ZodString;
+        }, z.core.$strict>;
+        reason: z.ZodEnum<{
+          "customer-unknown": "customer-unknown";
+          "credit-insufficient": "credit-insufficient";
+          "currency-mismatch": "currency-mismatch";
+          "released-before-reserved": "released-before-reserved";
+        }>;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    CreditReleased: {
+      type: string;
+      schema: z.ZodObject<{
+        customerId: z.ZodString;
+        orderId: z.ZodString;
+        amount: z.ZodObject<{
+          amount: z.ZodInt;
+          currency: z.ZodString;
+        }, z.core.$strict>;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    CreditUsed: {
+      type: string;
+      schema: z.ZodObject<{
+        customerId: z.ZodString;
+        orderId: z.ZodString;
+        amount: z.ZodObject<{
+          amount: z.ZodInt;
+          currency: z.ZodString;
+        }, z.core.$strict>;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    CreditRepaid: {
+      schema: z.ZodObject<{
+        customerId: z.ZodString;
+        orderId: z.ZodString;
+        amount: z.ZodObject<{
+          amount: z.ZodInt;
+          currency: z.ZodString;
+        }, z.core.$strict>;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    CreditRestored: {
+      schema: z.ZodObject<{
+        customerId: z.ZodString;
+        orderId: z.ZodString;
+        amount: z.ZodObject<{
+          amount: z.ZodInt;
+          currency: z.ZodString;
+        }, z.core.$strict>;
+        refundId: z.ZodString;
+      }, z.core.$strict>;
+      summary: string;
+    };
+  }>;
+}
+
+declare module 'tradewind/services/contracts/inventory.ts' {
+  import { z } from 'zod';
+  /**
+   * Two kinds of stream. A reservation's stream (`reservation-{order}`) says what happened to an order's stock. A product's
+   * stream (`product-{product}`) has its registration, changes, deliveries and write-offs.
+   */
+  export const inventory: import("tradewind/messages/contract.ts").ContractOf<"inventory", {
+    ReserveStock: {
+      type: string;
+      schema: z.ZodObject<{
+        orderId: z.ZodString;
+        lines: z.ZodArray<z.ZodObject<{
+          productId: z.ZodString;
+          quantity: z.ZodInt;
+        }, z.core.$strict>>;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    ReleaseStock: {
+      type: string;
+      schema: z.ZodObject<{
+        orderId: z.ZodString;
+        lines: z.ZodArray<z.ZodObject<{
+          productId: z.ZodString;
+          quantity: z.ZodInt;
+        }, z.core.$strict>>;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    SellStock: {
+      type: string;
+      schema: z.ZodObject<{
+        orderId: z.ZodString;
+        lines: z.ZodArray<z.ZodObject<{
+          productId: z.ZodString;
+          quantity: z.ZodInt;
+        }, z.core.$strict>>;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    ReturnStock: {
+      schema: z.ZodObject<{
+        refundId: z.ZodString;
+        orderId: z.ZodString;
+        lines: z.ZodArray<z.ZodObject<{
+          productId: z.ZodString;
+          quantity: z.ZodInt;
+        }, z.core.$strict>>;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    CatalogueChanged: {
+      type: string;
+      schema: z.ZodObject<{
+        productIds: z.ZodArray<z.ZodString>;
+      }, z.core.$strict>;
+      summary: string;
+      exchange: {
+        name: string;
+        kind: "fanout";
+      };
+    };
+  }, {
+    ProductRegistered: {
+      type: string;
+      schema: z.ZodObject<{
+        productId: z.ZodString;
+        name: z.ZodString;
+        price: z.ZodObject<{
+          amount: z.ZodInt;
+          currency: z.ZodString;
+        }, z.core.$strict>;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    ProductChanged: {
+      schema: z.ZodObject<{
+        productId: z.ZodString;
+        name: z.ZodString;
+        price: z.ZodObject<{
+          amount: z.ZodInt;
+          currency: z.ZodString;
+        }, z.core.$strict>;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    StockReceived: {
+      type: string;
+      schema: z.ZodObject<{
+        productId: z.ZodString;
+        quantity: z.ZodInt;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    StockWrittenOff: {
+      schema: z.ZodObject<{
+        productId: z.ZodString;
+        quantity: z.ZodInt;
+        reason: z.ZodOptional<z.ZodString>;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    StockReserved: {
+      type: string;
+      schema: z.ZodObject<{
+        orderId: z.ZodString;
+        lines: z.ZodArray<z.ZodObject<{
+          productId: z.ZodString;
+          quantity: z.ZodInt;
+        }, z.core.$strict>>;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    StockRejected: {
+      type: string;
+      schema: z.ZodObject<{
+        orderId: z.ZodString;
+        reason: z.ZodEnum<{
+          "released-before-reserved": "released-before-reserved";
+          "product-unknown": "product-unknown";
+          "stock-insufficient": "stock-insufficient";
+        }>;
+        productIds: z.ZodArray<z.ZodString>;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    StockReleased: {
+      type: string;
+      schema: z.ZodObject<{
+        orderId: z.ZodString;
+        lines: z.ZodArray<z.ZodObject<{
+          productId: z.ZodString;
+          quantity: z.ZodInt;
+        }, z.core.$strict>>;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    StockSold: {
+      type: string;
+      schema: z.ZodObject<{
+        orderId: z.ZodString;
+        lines: z.ZodArray<z.ZodObject<{
+          productId: z.ZodString;
+          quantity: z.ZodInt;
+        }, z.core.$strict>>;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    StockReturned: {
+      schema: z.ZodObject<{
+        refundId: z.ZodString;
+        orderId: z.ZodString;
+        lines: z.ZodArray<z.ZodObject<{
+          productId: z.ZodString;
+          quantity: z.ZodInt;
+        }, z.core.$strict>>;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    QuantityReserved: {
+      type: string;
+      schema: z.ZodObject<{
+        productId: z.ZodString;
+        orderId: z.ZodString;
+        quantity: z.ZodInt;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    QuantityReleased: {
+      type: string;
+      schema: z.ZodObject<{
+        productId: z.ZodString;
+        orderId: z.ZodString;
+        quantity: z.ZodInt;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    QuantitySold: {
+      type: string;
+      schema: z.ZodObject<{
+        productId: z.ZodString;
+        orderId: z.ZodString;
+        quantity: z.ZodInt;
+      }, z.core.$strict>;
+      summary: string;
+    };
+  }>;
+}
+
+declare module 'tradewind/services/contracts/orders.ts' {
+  import { z } from 'zod';
+  export const orders: import("tradewind/messages/contract.ts").ContractOf<"orders", {}, {
+    SagaStarted: {
+      type: string;
+      schema: z.ZodObject<{
+        orderId: z.ZodString;
+        customerId: z.ZodString;
+        paymentMethod: z.ZodString;
+        total: z.ZodObject<{
+          amount: z.ZodInt;
+          currency: z.ZodString;
+        }, z.core.$strict>;
+        lines: z.ZodArray<z.ZodObject<{
+          productId: z.ZodString;
+          quantity: z.ZodInt;
+        }, z.core.$strict>>;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    SagaStepDone: {
+      type: string;
+      schema: z.ZodObject<{
+        orderId: z.ZodString;
+        step: z.ZodUnion<readonly [z.ZodEnum<{
+          "reserve-credit": "reserve-credit";
+          "reserve-stock": "reserve-stock";
+          "take-payment": "take-payment";
+          "use-credit": "use-credit";
+          "sell-stock": "sell-stock";
+        }>, z.ZodEnum<{
+          "refund-payment": "refund-payment";
+          "release-stock": "release-stock";
+          "release-credit": "release-credit";
+        }>]>;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    SagaStepResent: {
+      type: string;
+      schema: z.ZodObject<{
+        orderId: z.ZodString;
+        step: z.ZodUnion<readonly [z.ZodEnum<{
+          "reserve-credit": "reserve-credit";
+          "reserve-stock": "reserve-stock";
+          "take-payment": "take-payment";
+          "use-credit": "use-credit";
+          "sell-stock": "sell-stock";
+        }>, z.ZodEnum<{
+          "refund-payment": "refund-payment";
+          "release-stock": "release-stock";
+          "release-credit": "release-credit";
+        }>]>;
+        attempt: z.ZodInt;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    SagaCompensating: {
+      type: string;
+      schema: z.ZodObject<{
+        orderId: z.ZodString;
+        reason: z.ZodEnum<{
+          "requested-by-customer": "requested-by-customer";
+          "credit-rejected": "credit-rejected";
+          "stock-rejected": "stock-rejected";
+          "payment-declined": "payment-declined";
+          "step-timed-out": "step-timed-out";
+        }>;
+        steps: z.ZodArray<z.ZodEnum<{
+          "refund-payment": "refund-payment";
+          "release-stock": "release-stock";
+          "release-credit": "release-credit";
+        }>>;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    SagaParked: {
+      type: string;
+      schema: z.ZodObject<{
+        orderId: z.ZodString;
+        step: z.ZodUnion<readonly [z.ZodEnum<{
+          "reserve-credit": "reserve-credit";
+          "reserve-stock": "reserve-stock";
+          "take-payment": "take-payment";
+          "use-credit": "use-credit";
+          "sell-stock": "sell-stock";
+        }>, z.ZodEnum<{
+          "refund-payment": "refund-payment";
+          "release-stock": "release-stock";
+          "release-credit": "release-credit";
+        }>]>;
+        detail: z.ZodString;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    SagaResumed: {
+      type: string;
+      schema: z.ZodObject<{
+        orderId: z.ZodString;
+        step: z.ZodUnion<readonly [z.ZodEnum<{
+          "reserve-credit": "reserve-credit";
+          "reserve-stock": "reserve-stock";
+          "take-payment": "take-payment";
+          "use-credit": "use-credit";
+          "sell-stock": "sell-stock";
+        }>, z.ZodEnum<{
+          "refund-payment": "refund-payment";
+          "release-stock": "release-stock";
+          "release-credit": "release-credit";
+        }>]>;
+        by: z.ZodString;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    SagaEnded: {
+      type: string;
+      schema: z.ZodObject<{
+        orderId: z.ZodString;
+        outcome: z.ZodEnum<{
+          confirmed: "confirmed";
+          cancelled: "cancelled";
+        }>;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    OrderPlaced: {
+      summary: string;
+      schema: z.ZodObject<{
+        orderId: z.ZodString;
+        customerId: z.ZodString;
+        paymentMethod: z.ZodString;
+        lines: z.ZodArray<z.ZodObject<{
+          productId: z.ZodString;
+          quantity: z.ZodInt;
+          unitPrice: z.ZodObject<{
+            amount: z.ZodInt;
+            currency: z.ZodString;
+          }, z.core.$strict>;
+        }, z.core.$strict>>;
+        total: z.ZodObject<{
+          amount: z.ZodInt;
+          currency: z.ZodString;
+        }, z.core.$strict>;
+      }, z.core.$strict>;
+      earlier: {
+        schema: z.ZodType;
+        upcast: (data: never) => unknown;
+      }[];
+      next<Next extends z.ZodType>(schema: Next, upcast: (old: {
+        orderId: string;
+        customerId: string;
+        paymentMethod: string;
+        lines: {
+          productId: string;
+          quantity: number;
+          unitPrice: {
+            amount: number;
+            currency: string;
+          };
+        }[];
+        total: {
+          amount: number;
+          currency: string;
+        };
+      }) => z.core.output<Next>): import("tradewind/messages/versions.ts").Versioned<Next>;
+      type: string;
+    };
+    OrderConfirmed: {
+      type: string;
+      schema: z.ZodObject<{
+        orderId: z.ZodString;
+        customerId: z.ZodString;
+        total: z.ZodObject<{
+          amount: z.ZodInt;
+          currency: z.ZodString;
+        }, z.core.$strict>;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    OrderCancelled: {
+      type: string;
+      schema: z.ZodObject<{
+        orderId: z.ZodString;
+        customerId: z.ZodString;
+        reason: z.ZodEnum<{
+          "requested-by-customer": "requested-by-customer";
+          "credit-rejected": "credit-rejected";
+          "stock-rejected": "stock-rejected";
+          "payment-declined": "payment-declined";
+          "step-timed-out": "step-timed-out";
+        }>;
+        detail: z.ZodOptional<z.ZodString>;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    RefundRequested: {
+      schema: z.ZodObject<{
+        refundId: z.ZodString;
+        orderId: z.ZodString;
+        customerId: z.ZodString;
+        amount: z.ZodObject<{
+          amount: z.ZodInt;
+          currency: z.ZodString;
+        }, z.core.$strict>;
+        lines: z.ZodArray<z.ZodObject<{
+          productId: z.ZodString;
+          quantity: z.ZodInt;
+          unitPrice: z.ZodObject<{
+            amount: z.ZodInt;
+            currency: z.ZodString;
+          }, z.core.$strict>;
+        }, z.core.$strict>>;
+        restock: z.ZodBoolean;
+        reason: z.ZodOptional<z.ZodString>;
+        by: z.ZodString;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    OrderRefunded: {
+      schema: z.ZodObject<{
+        refundId: z.ZodString;
+        orderId: z.ZodString;
+        customerId: z.ZodString;
+        amount: z.ZodObject<{
+          amount: z.ZodInt;
+          currency: z.ZodString;
+        }, z.core.$strict>;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    RefundRejected: {
+      schema: z.ZodObject<{
+        refundId: z.ZodString;
+        orderId: z.ZodString;
+        customerId: z.ZodString;
+        amount: z.ZodObject<{
+          amount: z.ZodInt;
+          currency: z.ZodString;
+        }, z.core.$strict>;
+        detail: z.ZodString;
+      }, z.core.$strict>;
+      summary: string;
+    };
+  }>;
+}
+
+declare module 'tradewind/services/contracts/payments.ts' {
+  import { z } from 'zod';
+  export const payments: import("tradewind/messages/contract.ts").ContractOf<"payments", {
+    TakePayment: {
+      type: string;
+      schema: z.ZodObject<{
+        orderId: z.ZodString;
+        customerId: z.ZodString;
+        amount: z.ZodObject<{
+          amount: z.ZodInt;
+          currency: z.ZodString;
+        }, z.core.$strict>;
+        paymentMethod: z.ZodString;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    RefundPayment: {
+      type: string;
+      schema: z.ZodObject<{
+        orderId: z.ZodString;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    ReturnPayment: {
+      schema: z.ZodObject<{
+        refundId: z.ZodString;
+        orderId: z.ZodString;
+        amount: z.ZodObject<{
+          amount: z.ZodInt;
+          currency: z.ZodString;
+        }, z.core.$strict>;
+      }, z.core.$strict>;
+      summary: string;
+    };
+  }, {
+    PaymentTaken: {
+      type: string;
+      schema: z.ZodObject<{
+        orderId: z.ZodString;
+        amount: z.ZodObject<{
+          amount: z.ZodInt;
+          currency: z.ZodString;
+        }, z.core.$strict>;
+        providerReference: z.ZodString;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    PaymentDeclined: {
+      type: string;
+      schema: z.ZodObject<{
+        orderId: z.ZodString;
+        amount: z.ZodObject<{
+          amount: z.ZodInt;
+          currency: z.ZodString;
+        }, z.core.$strict>;
+        reason: z.ZodEnum<{
+          "card-declined": "card-declined";
+          "refunded-before-taken": "refunded-before-taken";
+        }>;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    PaymentRefunded: {
+      type: string;
+      schema: z.ZodObject<{
+        orderId: z.ZodString;
+        amount: z.ZodObject<{
+          amount: z.ZodInt;
+          currency: z.ZodString;
+        }, z.core.$strict>;
+        providerReference: z.ZodOptional<z.ZodString>;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    RefundFailed: {
+      type: string;
+      schema: z.ZodObject<{
+        orderId: z.ZodString;
+        detail: z.ZodString;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    PaymentReturned: {
+      schema: z.ZodObject<{
+        refundId: z.ZodString;
+        orderId: z.ZodString;
+        amount: z.ZodObject<{
+          amount: z.ZodInt;
+          currency: z.ZodString;
+        }, z.core.$strict>;
+        providerReference: z.ZodOptional<z.ZodString>;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    PaymentReturnRefused: {
+      schema: z.ZodObject<{
+        refundId: z.ZodString;
+        orderId: z.ZodString;
+        amount: z.ZodObject<{
+          amount: z.ZodInt;
+          currency: z.ZodString;
+        }, z.core.$strict>;
+        detail: z.ZodString;
+      }, z.core.$strict>;
+      summary: string;
+    };
+  }>;
+}
+
+declare module 'tradewind/services/contracts/saga-events.ts' {
+  import { z } from 'zod';
+  export const cancelReason: z.ZodEnum<{
+    "requested-by-customer": "requested-by-customer";
+    "credit-rejected": "credit-rejected";
+    "stock-rejected": "stock-rejected";
+    "payment-declined": "payment-declined";
+    "step-timed-out": "step-timed-out";
+  }>;
+  /** In the order in which the saga runs them. */
+  export const sagaStep: z.ZodEnum<{
+    "reserve-credit": "reserve-credit";
+    "reserve-stock": "reserve-stock";
+    "take-payment": "take-payment";
+    "use-credit": "use-credit";
+    "sell-stock": "sell-stock";
+  }>;
+  export const compensationStep: z.ZodEnum<{
+    "refund-payment": "refund-payment";
+    "release-stock": "release-stock";
+    "release-credit": "release-credit";
+  }>;
+  export const everyStep: ("reserve-credit" | "reserve-stock" | "take-payment" | "use-credit" | "sell-stock" | "refund-payment" | "release-stock" | "release-credit")[];
+  /** The progress of the order saga, stored in the database of orders and published to `tradewind.orders`. */
+  export const sagaEvents: {
+    SagaStarted: {
+      type: string;
+      schema: z.ZodObject<{
+        orderId: z.ZodString;
+        customerId: z.ZodString;
+        paymentMethod: z.ZodString;
+        total: z.ZodObject<{
+          amount: z.ZodInt;
+          currency: z.ZodString;
+        }, z.core.$strict>;
+        lines: z.ZodArray<z.ZodObject<{
+          productId: z.ZodString;
+          quantity: z.ZodInt;
+        }, z.core.$strict>>;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    SagaStepDone: {
+      type: string;
+      schema: z.ZodObject<{
+        orderId: z.ZodString;
+        step: z.ZodUnion<readonly [z.ZodEnum<{
+          "reserve-credit": "reserve-credit";
+          "reserve-stock": "reserve-stock";
+          "take-payment": "take-payment";
+          "use-credit": "use-credit";
+          "sell-stock": "sell-stock";
+        }>, z.ZodEnum<{
+          "refund-payment": "refund-payment";
+          "release-stock": "release-stock";
+          "release-credit": "release-credit";
+        }>]>;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    SagaStepResent: {
+      type: string;
+      schema: z.ZodObject<{
+        orderId: z.ZodString;
+        step: z.ZodUnion<readonly [z.ZodEnum<{
+          "reserve-credit": "reserve-credit";
+          "reserve-stock": "reserve-stock";
+          "take-payment": "take-payment";
+          "use-credit": "use-credit";
+          "sell-stock": "sell-stock";
+        }>, z.ZodEnum<{
+          "refund-payment": "refund-payment";
+          "release-stock": "release-stock";
+          "release-credit": "release-credit";
+        }>]>;
+        attempt: z.ZodInt;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    SagaCompensating: {
+      type: string;
+      schema: z.ZodObject<{
+        orderId: z.ZodString;
+        reason: z.ZodEnum<{
+          "requested-by-customer": "requested-by-customer";
+          "credit-rejected": "credit-rejected";
+          "stock-rejected": "stock-rejected";
+          "payment-declined": "payment-declined";
+          "step-timed-out": "step-timed-out";
+        }>;
+        steps: z.ZodArray<z.ZodEnum<{
+          "refund-payment": "refund-payment";
+          "release-stock": "release-stock";
+          "release-credit": "release-credit";
+        }>>;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    SagaParked: {
+      type: string;
+      schema: z.ZodObject<{
+        orderId: z.ZodString;
+        step: z.ZodUnion<readonly [z.ZodEnum<{
+          "reserve-credit": "reserve-credit";
+          "reserve-stock": "reserve-stock";
+          "take-payment": "take-payment";
+          "use-credit": "use-credit";
+          "sell-stock": "sell-stock";
+        }>, z.ZodEnum<{
+          "refund-payment": "refund-payment";
+          "release-stock": "release-stock";
+          "release-credit": "release-credit";
+        }>]>;
+        detail: z.ZodString;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    SagaResumed: {
+      type: string;
+      schema: z.ZodObject<{
+        orderId: z.ZodString;
+        step: z.ZodUnion<readonly [z.ZodEnum<{
+          "reserve-credit": "reserve-credit";
+          "reserve-stock": "reserve-stock";
+          "take-payment": "take-payment";
+          "use-credit": "use-credit";
+          "sell-stock": "sell-stock";
+        }>, z.ZodEnum<{
+          "refund-payment": "refund-payment";
+          "release-stock": "release-stock";
+          "release-credit": "release-credit";
+        }>]>;
+        by: z.ZodString;
+      }, z.core.$strict>;
+      summary: string;
+    };
+    SagaEnded: {
+      type: string;
+      schema: z.ZodObject<{
+        orderId: z.ZodString;
+        outcome: z.ZodEnum<{
+          confirmed: "confirmed";
+          cancelled: "cancelled";
+        }>;
+      }, z.core.$strict>;
+      summary: string;
+    };
+  };
+}
+
+declare module 'tradewind/services/notifications/domain/notification.ts' {
+  import type { CommandOf } from 'tradewind/services/contracts/catalogue.ts';
+  export type NotifyCustomer = CommandOf<'NotifyCustomer'>['data'];
+  export type NotifyRefund = CommandOf<'NotifyRefund'>['data'];
+  /** Each refund is a kind of its own, by its number in the order. */
+  export type NotificationKind = NotifyCustomer['kind'] | `order-refunded~${number}`;
+  /** A notification to a customer. An order has at most one of each kind. */
+  export interface Notification {
+    orderId: string;
+    customerId: string;
+    kind: NotificationKind;
+    subject: string;
+    text: string;
+    /** Epoch milliseconds. */
+    at: number;
+  }
+}
+
+declare module 'tradewind/services/notifications/model/port.ts' {
+  import type { Notification, NotificationKind } from 'tradewind/services/notifications/domain/notification.ts';
+  /** The notifications that customers got. */
+  export interface NotificationModel {
+    /**
+     * Stores a notification unless the order has one of the same kind.
+     * @returns whether it was stored.
+     * @throws CodedError `store-unavailable` (canRetry; outcome unknown, store it again)
+     */
+    keep(notification: Notification): Promise<boolean>;
+    /** Newest first by (at, orderId, kind), after `cursor`; of one customer or of all. */
+    list(filter: {
+      customerId?: string;
+    }, cursor: NotificationCursor | undefined, limit: number): Promise<NotificationPage>;
+    /** Rejects with `store-unavailable` when the database does not answer. */
+    ping(): Promise<void>;
+    close(): Promise<void>;
+  }
+  /** The last notification of a page. */
+  export interface NotificationCursor {
+    at: number;
+    orderId: string;
+    kind: NotificationKind;
+  }
+  /** `next` is missing on the last page. */
+  export interface NotificationPage {
+    notifications: Notification[];
+    next?: NotificationCursor;
+  }
+}
+
+declare module 'tradewind/services/notifications/sender.ts' {
+  /** Brings notifications to customers, as by mail. */
+  export interface Sender {
+    /**
+     * Sends a notification. It may be called again with the same `key`: give that to the outside as its idempotency key.
+     * After an error it is tried again, and in the end its message is a dead letter.
+     */
+    send(message: {
+      key: string;
+      customerId: string;
+      orderId: string;
+      subject: string;
+      text: string;
+    }): Promise<void>;
+  }
+}
+
+declare module 'tradewind/services/notifications/service.ts' {
+  import type { Port, PortDefinition } from 'tradewind/declaration/part.ts';
+  import { type DeclaredService } from 'tradewind/declaration/service.ts';
+  import type { Sender } from 'tradewind/services/notifications/sender.ts';
+  export const notificationModel: Port<import("tradewind/services/notifications/model/port.ts").NotificationModel>;
+  /** Notifies customers when an order is confirmed, cancelled or refunded. It only stores what it tells them. */
+  const _default: DeclaredService;
+  export default _default;
+  /** The service notifications with a sender of your own. In the simulation and in tests, nothing is sent. */
+  export function notificationsThrough({ uses, open, }: Pick<PortDefinition<Sender>, 'uses' | 'open'>): DeclaredService;
+}
+
+declare module 'tradewind/services/payments/provider/port.ts' {
+  import { type Money } from 'tradewind/messages/money.ts';
+  import { z } from 'zod';
+  /** Moves the money. It has its own durable records, by idempotency key. */
+  export interface PaymentProvider {
+    /**
+     * Takes the money once for each key; later calls get the first answer.
+     * @throws CodedError `provider-unavailable` (canRetry; nothing was done) · `provider-timeout` (canRetry;
+     *   the effect is unknown: look it up)
+     */
+    charge(charge: Charge): Promise<ChargeOutcome>;
+    /** The provider's record of a key. @throws CodedError as `charge` */
+    lookup(key: string): Promise<LookupOutcome>;
+    /**
+     * Refunds what was taken under a key, once. If nothing was taken, it closes the key: a later charge takes nothing.
+     * @throws CodedError as `charge`, and `refund-refused` (permanent: a person must look into it)
+     */
+    refund(key: string): Promise<RefundOutcome>;
+    /**
+     * Gives back a part of a charge, or all of it, and never more than is left. A key keeps its first answer, also a refusal.
+     * @throws CodedError as `charge`
+     */
+    refundPart(refund: PartRefund): Promise<PartRefundOutcome>;
+    /** Delivers the provider's callbacks to `listener`, each at least once. @returns a function that unsubscribes */
+    onCallback(listener: (callback: ProviderCallback) => Promise<void>): () => void;
+  }
+  /** What payments needs of a provider. One outside of this process sends its callbacks over HTTP. */
+  export interface ProviderAdapter extends Omit<PaymentProvider, 'onCallback'> {
+    /**
+     * Finds out what a request to `POST /payments/provider-callbacks` reports. Anybody can send one, so believe only what the
+     * provider confirms, or has signed in the body.
+     * @returns undefined if it reports no outcome of a charge of this shop.
+     */
+    readCallback?(request: {
+      body: Buffer;
+      headers: Record<string, string>;
+    }): Promise<ProviderCallback | undefined>;
+  }
+  export interface Charge {
+    key: string;
+    orderId: string;
+    amount: Money;
+    paymentMethod: string;
+  }
+  export interface PartRefund {
+    key: string;
+    /** The key under which the money was taken. */
+    chargeKey: string;
+    amount: Money;
+  }
+  export type PartRefundOutcome = {
+    status: 'refunded';
+    reference: string;
+  } | {
+    status: 'refused';
+    detail: string;
+  };
+  export type ChargeOutcome = {
+    status: 'taken';
+    reference: string;
+  } | {
+    status: 'declined';
+    reason: string;
+  }
+  /** There was a refund, before the charge or since. */
+   | {
+    status: 'closed';
+  };
+  export type LookupOutcome = {
+    status: 'taken' | 'refunded';
+    reference: string;
+    amount: Money;
+  } | {
+    status: 'declined';
+    reason: string;
+  } | {
+    status: 'closed';
+  } | {
+    status: 'none';
+  };
+  export type RefundOutcome = {
+    status: 'refunded';
+    reference: string;
+    amount: Money;
+  } | {
+    status: 'nothing-taken';
+  };
+  /** Sent by the provider when a charge has an outcome. */
+  export const callbackSchema: z.ZodObject<{
+    id: z.ZodString;
+    orderId: z.ZodString;
+    amount: z.ZodObject<{
+      amount: z.ZodInt;
+      currency: z.ZodString;
+    }, z.core.$strict>;
+    outcome: z.ZodDiscriminatedUnion<[z.ZodObject<{
+      status: z.ZodLiteral<"taken">;
+      reference: z.ZodString;
+    }, z.core.$strict>, z.ZodObject<{
+      status: z.ZodLiteral<"declined">;
+    }, z.core.$strict>], "status">;
+  }, z.core.$strict>;
+  export type ProviderCallback = z.infer<typeof callbackSchema>;
+  /** Idempotency key of an order's payment: an order is charged once. */
+  export function paymentKey(order: string): string;
+  /** Idempotency key of a refund of a confirmed order. */
+  export function refundKey(refund: string): string;
+  export const providerErrors: import("tradewind/messages/errors.ts").ErrorCatalogue<"provider-unavailable" | "provider-timeout" | "refund-refused">;
+}
+
+declare module 'tradewind/services/payments/service.ts' {
+  import type { Port, PortDefinition } from 'tradewind/declaration/part.ts';
+  import { type DeclaredService } from 'tradewind/declaration/service.ts';
+  import type { PaymentProvider, ProviderAdapter } from 'tradewind/services/payments/provider/port.ts';
+  /** No money moves in either adapter: the provider keeps its records in a database of its own, or in memory. */
+  export const provider: Port<PaymentProvider>;
+  /** Charges and refunds orders through a payment provider, as their sagas ask. */
+  const _default: DeclaredService;
+  export default _default;
+  /** The service payments with a provider of your own. The simulation and tests still get the simulated one. */
+  export function paymentsThrough({ uses, open, }: Pick<PortDefinition<ProviderAdapter>, 'uses' | 'open'>): DeclaredService;
+}
+
+declare module 'tradewind/shop' {
+  import type { SystemDefinition } from 'tradewind/declaration/system.ts';
+  export type { Sender } from 'tradewind/services/notifications/sender.ts';
+  export { notificationsThrough } from 'tradewind/services/notifications/service.ts';
+  export { providerErrors, type ProviderAdapter } from 'tradewind/services/payments/provider/port.ts';
+  export { paymentsThrough } from 'tradewind/services/payments/service.ts';
+  /**
+   * The shop as the definition of a system of your own.
+   * @param own the files of the services that take the place of the shop's, relative to your system's file.
+   */
+  export function shopWith(own: {
+    payments?: string;
+    notifications?: string;
+  }): SystemDefinition;
+}
+
+declare module 'tradewind/shop/commands' {
+  const _default: import("tradewind/platform/cli/extension.ts").Extension;
+  export default _default;
 }
 
 declare module 'tradewind/simulation/checks/breach.ts' {

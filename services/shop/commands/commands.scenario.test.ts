@@ -191,17 +191,49 @@ test('products are registered, read, listed and delivered', async () => {
 });
 
 test('a product is changed and written off, and an order of it is refunded in two parts', async () => {
-  await json('products', 'register', '--id', 'fan', '--name', 'Fna', '--price', '900', '--currency', 'JPY', '--stock', '9');
-  await json('customers', 'register', '--id', 'jun', '--name', 'Jun', '--credit-limit', '5000', '--currency', 'JPY', '--revolving');
+  await json(
+    'products',
+    'register',
+    '--id',
+    'fan',
+    '--name',
+    'Fna',
+    '--price',
+    '900',
+    '--currency',
+    'JPY',
+    '--stock',
+    '9',
+  );
+  await json(
+    'customers',
+    'register',
+    '--id',
+    'jun',
+    '--name',
+    'Jun',
+    '--credit-limit',
+    '5000',
+    '--currency',
+    'JPY',
+    '--revolving',
+  );
   expect(await json('products', 'change', 'fan', '--name', 'Fan', '--price', '800')).toMatchObject({
     name: 'Fan',
     price: { amount: 800, currency: 'JPY' },
   });
-  expect(await tradewind('products', 'write-off', 'fan', '2')).toEqual(done(expect.stringMatching(/^written off +2$/m)));
+  expect(await tradewind('products', 'write-off', 'fan', '2')).toEqual(
+    done(expect.stringMatching(/^written off +2$/m)),
+  );
   await tradewind('orders', 'place', '--id', 'o-fans', '--customer', 'jun', '--line', 'fan:3', '--watch');
   const refund = (...more: string[]) => tradewind('orders', 'refund', 'o-fans', ...more);
-  expect(await refund('--line', 'fan', '--no-restock')).toEqual(done(expect.stringMatching(/^o-fans~1 +refunded +JPY 800 +1 × fan/m)));
-  expect(await refund('--line', 'fan:3')).toMatchObject({ code: 2, err: expect.stringContaining('Left to refund: 2 of fan') });
+  expect(await refund('--line', 'fan', '--no-restock')).toEqual(
+    done(expect.stringMatching(/^o-fans~1 +refunded +JPY 800 +1 × fan/m)),
+  );
+  expect(await refund('--line', 'fan:3')).toMatchObject({
+    code: 2,
+    err: expect.stringContaining('Left to refund: 2 of fan'),
+  });
   expect(await refund()).toMatchObject({ code: 0 });
   expect((await tradewind('orders', 'refunds', 'o-fans')).out).toMatch(/^left to refund +nothing$/m);
   expect((await tradewind('orders', 'get', 'o-fans')).out).toMatch(/^refunded +JPY 2,400$/m);
