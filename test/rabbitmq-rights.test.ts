@@ -6,6 +6,7 @@ import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { rabbitDefinitions } from '@tradewind/compose/servers/rabbitmq.ts';
 import customers from '@tradewind/customers/service.ts';
+import { refundNotificationsQueue } from '@tradewind/contracts/notifications.ts';
 import { notificationsQueue, commandQueues } from '@tradewind/contracts/topology.ts';
 import { taskTopologyOf } from '@tradewind/declaration/access.ts';
 import inventory from '@tradewind/inventory/service.ts';

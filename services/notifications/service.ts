@@ -1,6 +1,6 @@
 import { storeUnreadyReasons } from '@tradewind/chassis/service.ts';
 import { notifications } from '@tradewind/contracts/notifications.ts';
-import type { Port, PortDefinition } from '@tradewind/declaration/part.ts';
+import type { Port } from '@tradewind/declaration/part.ts';
 import { part } from '@tradewind/declaration/parts/custom.ts';
 import { count } from '@tradewind/chassis/config.ts';
 import { port } from '@tradewind/declaration/parts/port.ts';
@@ -26,17 +26,7 @@ const consumerSettings = settings({ PREFETCH: count.default(50).describe('Messag
 /** Notifies customers when an order is confirmed, cancelled or refunded. It only stores what it tells them. */
 export default notificationsService();
 
-/** The service notifications with a sender of your own. In the simulation and in tests, nothing is sent. */
-export function notificationsThrough({
-  uses = [],
-  open,
-}: Pick<PortDefinition<Sender>, 'uses' | 'open'>): DeclaredService {
-  return notificationsService(
-    port<Sender>('sender', { uses, open, simulate: () => ({ send: () => Promise.resolve() }) }),
-  );
-}
-
-function notificationsService(sender?: Port<Sender>): DeclaredService {
+export function notificationsService(sender?: Port<Sender>): DeclaredService {
   const outcomes = part({
     uses: [notificationModel, consumerSettings, ...(sender ? [sender] : [])],
     queues,

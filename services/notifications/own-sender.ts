@@ -1,0 +1,15 @@
+import type { PortDefinition } from '@tradewind/declaration/part.ts';
+import { port } from '@tradewind/declaration/parts/port.ts';
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import type { Sender } from './sender.ts';
+import { notificationsService } from './service.ts';
+
+/** The service notifications with a sender of your own. In the simulation and in tests, nothing is sent. */
+export function notificationsThrough({
+  uses = [],
+  open,
+}: Pick<PortDefinition<Sender>, 'uses' | 'open'>): DeclaredService {
+  return notificationsService(
+    port<Sender>('sender', { uses, open, simulate: () => ({ send: () => Promise.resolve() }) }),
+  );
+}
