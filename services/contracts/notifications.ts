@@ -4,7 +4,13 @@ import { z } from 'zod';
 import { customerId, orderId, refundId } from './ids.ts';
 
 const exchange = { name: 'tradewind.notifications', kind: 'topic' } as const;
-const customer = { description: 'Customer id as one word: dots become underscores.' };
+const routingKey = {
+  template: 'order.{outcome}.{customer}',
+  parameters: {
+    outcome: { enum: ['confirmed', 'cancelled', 'refunded'], description: 'What became of the order.' },
+    customer: { description: 'Customer id as one word: dots become underscores.' },
+  },
+};
 
 export const notifications = contract('notifications', {
   commands: {
@@ -19,19 +25,13 @@ export const notifications = contract('notifications', {
       }),
       summary: 'Notify the customer; sent to the topic exchange.',
       exchange,
-      routingKey: {
-        template: 'order.{outcome}.{customer}',
-        parameters: {
-          outcome: { enum: ['confirmed', 'cancelled'], description: 'What became of the order.' },
-          customer,
-        },
-      },
+      routingKey,
     },
     NotifyRefund: {
       schema: z.strictObject({ refundId, orderId, customerId, amount: money }),
       summary: 'Tell the customer of a refund; sent to the topic exchange.',
       exchange,
-      routingKey: { template: 'order.refunded.{customer}', parameters: { customer } },
+      routingKey,
     },
   },
 });

@@ -24,7 +24,7 @@ export function NotificationsPage({ query }: PageProps) {
         label="Notifications"
         columns={['notification', 'customer', 'sent']}
         rows={value?.items.map(({ orderId, customerId, kind, subject, text, at }) => ({
-          key: `${orderId} ${kind}`,
+          key: `${orderId} ${kind} ${at}`,
           cells: [
             <span class="prose">
               <a href={href(['orders', orderId])}>{subject}</a>
