@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { normalizeHead } from './target.ts';
+import { normalizeHead, toOriginForm } from './target.ts';
 
 function normalize(url: string, host: string | undefined) {
   const request = { url, headers: { host }, httpVersion: '1.1' };
@@ -20,6 +20,10 @@ test.each([
   ['*', 'shop', 'shop', '*'],
 ])('%s with the Host %s is for the host %s and the target %s', (target, given, host, path) => {
   expect(normalize(target, given)).toEqual([host, path]);
+});
+
+test('a target for another host has no origin form', () => {
+  expect(toOriginForm('http://elsewhere/orders', 'shop')).toBe('http://elsewhere/orders');
 });
 
 test.each([

@@ -19,12 +19,19 @@ export function normalizeHead(request: RequestHead): void {
     throw new Problem('malformed-http', 'The Host header must name one host.');
   checkTransferCoding(request);
   if (url.startsWith('/')) return;
-  const [, authority, rest = ''] = ABSOLUTE.exec(url) ?? [];
+  const [, authority] = ABSOLUTE.exec(url) ?? [];
   if (authority === undefined) return;
   if (!AUTHORITY.test(authority))
     throw new Problem('malformed-http', 'The request target must name a host, and no user or password.');
   headers.host = authority;
-  request.url = rest.startsWith('/') ? rest : `/${rest}`;
+  request.url = toOriginForm(url, authority);
+}
+
+/** Path and query of a target in the absolute form that names this host. Any other target stays as it is. */
+export function toOriginForm(target: string, host: string | undefined): string {
+  const [, authority, rest = ''] = ABSOLUTE.exec(target) ?? [];
+  if (authority === undefined || authority.toLowerCase() !== host?.toLowerCase()) return target;
+  return rest.startsWith('/') ? rest : `/${rest}`;
 }
 
 /** Node.js decodes `chunked` only, and would hand on a body that still has another coding (RFC 9112, 6.1). */
