@@ -2,6 +2,7 @@ import { readableId } from '@tradewind/messages/readable-id.ts';
 import { Action, call, Failure, formatExactTime, href, Panel, Trace, usePolled } from 'tradewind/console';
 import { formatMoney } from './money.ts';
 import { OrderState, type Order } from './order.tsx';
+import { Refunds } from './refunds.tsx';
 
 interface AuditEntry {
   time: string;
@@ -49,6 +50,7 @@ export function Audit({ orderId, version }: { orderId: string; version: string |
           <a href={href(['sagas', 'saga', orderId])}>Its saga</a>
         </div>
       </Panel>
+      {order?.status === 'confirmed' && <Refunds orderId={orderId} total={order.total} />}
       <Trace id={orderId} />
     </>
   );

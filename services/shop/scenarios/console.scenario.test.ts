@@ -30,7 +30,7 @@ describeWith('chromium', withBrowser);
 
 function withBrowser(): void {
   beforeAll(async () => {
-    running = await RunningPlatform.start();
+    running = await RunningPlatform.start(undefined, { env: { CORRECTIONS: 'true' } });
     browser = await launchBrowser();
     client = new RetryingClient({
       origin: () => running.platform.origin,
@@ -58,6 +58,8 @@ function withBrowser(): void {
   );
   test('after a lost answer the page says how old it is, and becomes live again', recovers, 60_000);
   test('older orders are paged to, filtered and looked up, and the focus stays', pagesOrders, 60_000);
+  test('a refund shows at its order, and a new price in a form that is open', showsCorrections, 60_000);
+  test('traces are searched, and paged to the last', pagesTraces, 60_000);
   test('the command line works at an address with a path', callsUnderPrefix, 60_000);
   test('a link to a trace, as dashboards have it, shows the request and leads to its order', followsLink, 60_000);
   test('prices have the decimals of their currency', showsPrices, 60_000);
@@ -243,6 +245,38 @@ function recovers(): Promise<void> {
     await pulse('partly out of date');
     faults.clear();
     await pulse('live');
+  });
+}
+
+async function showsCorrections(): Promise<void> {
+  const { customerId, productIds } = await running.createShop();
+  const [productId = ''] = productIds;
+  const { body } = await running.placeOrder({ customerId, lines: [{ productId, quantity: 2 }] });
+  await running.checkLedger();
+  const refund = { lines: [{ productId, quantity: 1 }], reason: 'It came broken.' };
+  await client.send({ method: 'POST', path: `/orders/${body.orderId}/refunds`, key: 'refund', body: refund });
+  await onConsole(`#/orders/${body.orderId}`, async (page) => {
+    await page.getByRole('row', { name: `1 × ${productId} refunded It came broken.` }).waitFor();
+    await page.getByRole('link', { name: 'Place an order' }).click();
+    await page.getByRole('searchbox').fill(productId);
+    await page.getByText(`Id ${productId}.`).waitFor();
+    const change = { name: 'Teapot', price: { amount: 777, currency: 'EUR' } };
+    await client.send({ method: 'PATCH', path: `/products/${productId}`, key: 'change', body: change });
+    await page.getByRole('option', { name: 'Teapot, €7.77', selected: true }).waitFor({ state: 'attached' });
+  });
+}
+
+async function pagesTraces(): Promise<void> {
+  for (let n = 1; n <= 31; n += 1) {
+    const traceparent = `00-${String(n).padStart(32, 'f')}-b7ad6b7169203331-01`;
+    await running.request('GET', '/products?limit=1', { headers: { traceparent } });
+  }
+  await onConsole('#/traces?show=all&search=ffffffffff', async (page) => {
+    const rows = page.getByRole('table').getByRole('link');
+    await rows.nth(29).waitFor();
+    await page.getByRole('link', { name: 'Next page' }).click();
+    await rows.nth(1).waitFor({ state: 'detached' });
+    expect(await rows.getAttribute('href')).toMatch(/f1$/);
   });
 }
 
