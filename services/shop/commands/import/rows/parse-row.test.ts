@@ -33,6 +33,7 @@ test.each<[Partial<Fields>, number, string]>([
   [{ currency: 'JPY', unitPrice: '1250' }, 1_250, 'JPY'],
   [{ currency: 'kwd', unitPrice: '1.250' }, 1_250, 'KWD'],
   [{ currency: 'USD', unitPrice: '$7.95' }, 795, 'USD'],
+  [{ currency: 'ＵＳＤ' }, 1_250, 'USD'],
   [{ unitPrice: 'US $7.95' }, 795, 'USD'],
   [{ unitPrice: 'A$7.95' }, 795, 'AUD'],
   [{ unitPrice: '12,50 €' }, 1_250, 'EUR'],

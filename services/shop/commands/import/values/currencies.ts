@@ -30,7 +30,7 @@ const CODES = new Set(Intl.supportedValuesOf('currency'));
 
 /** The currency that a text names: by its code, or by its sign. */
 export function readCurrency(text: string): string | undefined {
-  const code = text.trim().toUpperCase();
+  const code = text.normalize('NFKC').trim().toUpperCase();
   return CODES.has(code) ? code : splitCurrency(text).currencies[0];
 }
 
