@@ -2,8 +2,8 @@ import { unzipSync, zipSync } from 'fflate';
 import readXlsxFile, { type Sheet } from 'read-excel-file/node';
 import { listNames, quote } from '../problem.ts';
 
-/** A workbook is read in memory. This is the most that it may hold, unpacked. */
-const MOST_MEGABYTES = 200;
+/** The most that a workbook may hold, unpacked. The library reads it in memory, and its parser overflows the stack at about twice this. */
+const MOST_MEGABYTES = 100;
 /** Spreadsheets keep so many digits of a number. */
 const DIGITS = 15;
 const ROWS_A_CHUNK = 1_000;
