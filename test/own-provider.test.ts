@@ -29,10 +29,7 @@ let mailFailures: number;
 /** The two services outside. The payment method is the state that a charge begins in. */
 function answer(url: URL, { method, headers, body }: RequestInit): [status: number, body?: unknown] {
   const sent = JSON.parse(String(body)) as { paymentMethod: string; amount: unknown };
-  if (url.host === 'mail.example') {
-    if ((mailFailures -= 1) >= 0) return [500];
-    return [200, mails.set(Object(headers)['idempotency-key'], sent)];
-  }
+  if (url.host === 'mail.example') return receiveMail(Object(headers)['idempotency-key'], sent);
   const [, , key = '', action, refundKey = ''] = url.pathname.split('/');
   if (method === 'PUT' && !charges.has(key))
     charges.set(key, { ...sent, id: `ch-${key}`, state: sent.paymentMethod, refunds: {} });
@@ -42,6 +39,12 @@ function answer(url: URL, { method, headers, body }: RequestInit): [status: numb
   if (action !== 'refunds') return [200, charge];
   charge.refunds[refundKey] = sent.amount;
   return [200, { id: `re-${refundKey}` }];
+}
+
+function receiveMail(key: string, mail: unknown): [status: number] {
+  if ((mailFailures -= 1) >= 0) return [500];
+  mails.set(key, mail);
+  return [200];
 }
 
 beforeEach(async () => {

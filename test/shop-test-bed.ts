@@ -59,17 +59,17 @@ export class ShopTestBed extends SystemTestBed {
     { as = 'operator:olga', key = this.random.id() }: RequestOptions = {},
   ) {
     const [method = '', path = ''] = line.split(' ');
-    const isText = typeof body === 'string';
+    const [type, text] = encode(body);
     const headers = {
       ...(as && { authorization: `Bearer ${as}` }),
       'idempotency-key': key,
-      'content-type': isText ? 'application/x-www-form-urlencoded' : 'application/json',
+      'content-type': type,
     };
     const answer = await this.#gateway({
       method,
       path,
       headers,
-      body: Buffer.from(isText ? body : (JSON.stringify(body) ?? '')),
+      body: Buffer.from(text),
     });
     return { status: answer.status, body: JSON.parse(answer.body.toString() || '{}') as ReturnType<typeof JSON.parse> };
   }
@@ -107,4 +107,10 @@ export class ShopTestBed extends SystemTestBed {
 
 export function toLines(units: Record<string, number>) {
   return Object.entries(units).map(([productId, quantity]) => ({ productId, quantity }));
+}
+
+function encode(body: object | string | undefined): [type: string, text: string] {
+  return typeof body === 'string'
+    ? ['application/x-www-form-urlencoded', body]
+    : ['application/json', JSON.stringify(body) ?? ''];
 }

@@ -182,8 +182,10 @@ describe('a refund', () => {
     expect(await shop.call('GET /orders/o1/refunds', undefined, { as: 'customer:bo' })).toMatchObject({ status: 404 });
     expect(await shop.call('POST /orders/o9/refunds')).toMatchObject(refused(404, 'order-unknown'));
     await shop.place('o2', { tea: 1 }, 'card-declined');
-    expect(await shop.call('POST /orders/o2/refunds')).toMatchObject(refused(409, 'order-not-settled'));
+    const early = () => shop.call('POST /orders/o2/refunds', {}, { key: 'early' });
+    expect(await early()).toMatchObject(refused(409, 'order-not-settled'));
     expect(await shop.settle()).toEqual({});
+    expect(await early()).toMatchObject(refused(409, 'order-not-settled'));
     expect(await shop.call('POST /orders/o2/refunds')).toMatchObject(refused(409, 'order-not-refundable'));
     expect(await paidBack()).toEqual([]);
   });

@@ -1,4 +1,5 @@
 import { requireIdempotencyKey } from '@tradewind/chassis/http/idempotency.ts';
+import { keepRefusal } from '@tradewind/declaration/routes/keep-refusal.ts';
 import { toLineage } from '@tradewind/declaration/routes/write-request.ts';
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { name, textLine } from '@tradewind/chassis/http/fields.ts';
@@ -14,6 +15,7 @@ import type { ProductCommand } from '../domain/product.ts';
 import { catalogueChangedMessage } from '../messaging/catalogue-changed.ts';
 import type { KeptProduct } from '../products.ts';
 import { messageAttributes, type Stock } from '../stock.ts';
+import { problems } from './problems.ts';
 import { productSchema, toProductBody } from './views.ts';
 
 interface Parts {
@@ -159,7 +161,7 @@ interface ProductChange {
 
 /** Commits the events, the messages that follow, and the response under the request's key together. */
 async function changeProduct(
-  { stock, clock }: Parts,
+  { stock, store, clock }: Parts,
   answers: Answers,
   request: RouteRequest,
   { command, status, headers = {}, tasks }: ProductChange,
@@ -174,11 +176,10 @@ async function changeProduct(
   });
   return answers.respondOnce(idempotency, clock.now(), async (keep) => {
     const more = tasks?.(lineage);
-    return answer(
-      await stock.change(command, { lineage, checkVersion }, (after) => ({
-        response: keep(answer(after)),
-        ...(more && { tasks: more }),
-      })),
-    );
+    const effects = (after: KeptProduct) => ({ response: keep(answer(after)), ...(more && { tasks: more }) });
+    const keeping = { store, keep, problems, requestId: request.requestId, codes: ['write-off-too-large'] };
+    return stock
+      .change(command, { lineage, checkVersion }, effects)
+      .then(answer, (error: unknown) => keepRefusal(error, keeping));
   });
 }

@@ -54,7 +54,7 @@ export const problems: ProblemKinds = {
   'order-not-settled': {
     status: 409,
     title: 'The order is still in progress, and cannot be refunded yet',
-    help: 'Cancel it, or send the request again when its saga has ended.',
+    help: 'Cancel it, or ask again with a new key when its saga has ended.',
   },
   'order-not-refundable': {
     status: 409,

@@ -8,12 +8,15 @@ import { orders } from '@tradewind/contracts/orders.ts';
 import { assertCorrectionsOn, switches, switchProblems } from '@tradewind/contracts/switches.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
 import { part } from '@tradewind/declaration/parts/custom.ts';
+import { keepRefusal } from '@tradewind/declaration/routes/keep-refusal.ts';
 import { IdempotentResponses } from '@tradewind/event-store/idempotent-responses.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
+import { Refusal } from '@tradewind/messages/decider.ts';
 import { money } from '@tradewind/messages/money.ts';
 import { z } from 'zod';
 import { MAX_LINES } from '../domain/order.ts';
 import { refundableLines, requestRefund } from '../domain/refund.ts';
+import { problems } from '../http/problems.ts';
 import { toCause } from '../http/views.ts';
 import { MessageFactory } from '../messaging/message-factory.ts';
 import { orderSaga } from '../saga/saga.ts';
@@ -104,7 +107,15 @@ function refund(context: PartContext): Route {
           const events = new MessageFactory(runtime, orderId, toCause(request)).events([event]);
           await store.append([{ ...place, events }], { response: keep(accepted) });
           return accepted;
-        });
+        }).catch((error: unknown) =>
+          keepRefusal(error, {
+            store,
+            keep,
+            problems,
+            requestId: request.requestId,
+            codes: ['order-not-settled', 'refund-too-large'],
+          }),
+        );
         if (response === 'already-handled') throw new Error('a request has no inbox row');
         return response;
       });
@@ -112,13 +123,13 @@ function refund(context: PartContext): Route {
   });
 }
 
-/** Credit and stock can come back only after the order's own saga has used and sold them. @throws Problem `order-not-settled` */
+/** Credit and stock can come back only after the order's own saga has used and sold them. @throws Refusal `order-not-settled` */
 async function waitUntilSettled({ use, runtime }: PartContext, orderId: string): Promise<void> {
   for (let poll = 0; (await use(orderSaga).load(orderId)).status !== 'ended'; poll += 1) {
     if (poll === SETTLING.polls)
-      throw new Problem(
+      throw new Refusal(
         'order-not-settled',
-        `The saga of order ${orderId} has not ended yet: send the request again later.`,
+        `The saga of order ${orderId} has not ended yet: ask again later, with a new key.`,
       );
     await runtime.clock.sleep(SETTLING.everyMs);
   }

@@ -51,8 +51,9 @@ export class SimulatedRefunds {
   }
 
   async #ask(orderId: string, name: string, body: object): Promise<GatewayReply> {
-    const [path, key] = [`/orders/${orderId}/refunds`, `refund-${orderId}-${name}`];
+    const path = `/orders/${orderId}/refunds`;
     for (let times = 1; ; times += 1) {
+      const key = `refund-${orderId}-${name}-${times}`;
       const reply = await this.#clients.gateway.send({
         method: 'POST',
         path,

@@ -1,0 +1,29 @@
+import { mapErrorToProblem } from '@tradewind/chassis/http/map-error.ts';
+import type { ProblemKinds } from '@tradewind/chassis/http/problem.ts';
+import type { RouteResponse } from '@tradewind/chassis/http/route.ts';
+import type { EventStore, StoredResponse } from '@tradewind/event-store/port.ts';
+import { Refusal } from '@tradewind/messages/decider.ts';
+
+interface Keeping {
+  store: EventStore;
+  keep(response: RouteResponse): StoredResponse;
+  problems: ProblemKinds;
+  requestId: string;
+  /** The refusals that a later state could lift. */
+  codes: readonly string[];
+}
+
+/**
+ * Makes a refusal the answer to its idempotency key. Otherwise another attempt under that key, which a stalled replica still
+ * holds, could succeed after the client was told that nothing was done.
+ * @throws any other error as it is.
+ */
+export async function keepRefusal(
+  error: unknown,
+  { store, keep, problems, requestId, codes }: Keeping,
+): Promise<RouteResponse> {
+  if (!(error instanceof Refusal && codes.includes(error.code))) throw error;
+  const { response } = mapErrorToProblem(error, problems, requestId);
+  await store.append([], { response: keep(response) });
+  return response;
+}
