@@ -1,7 +1,15 @@
 import base from './jest.config.js';
 
-/** Files that wait for minutes until servers come back. `BROKERS_SHORT=1` leaves them out. */
-const LONG = ['kafka/outages', 'rabbitmq/restarts', 'rabbitmq/leader-loss'];
+/** Files that wait long for servers to come back, leases to end or scrapes to add up. `BROKERS_SHORT=1` leaves them out. */
+const LONG = [
+  'kafka/outages',
+  'rabbitmq/outages',
+  'rabbitmq/restarts',
+  'rabbitmq/leader-loss',
+  'relay/takeover',
+  'signals/kafka-lag',
+  'dashboards/replicas',
+];
 
 /** Tests against real servers in containers, one file after another. */
 export default {
