@@ -61,7 +61,7 @@ module.exports = {
     forbid(
       'examples-import-only-tradewind',
       { path: '^examples/([^/]+)/', pathNot: [TESTS, '^examples/insights/'].flat() },
-      { pathNot: ['^examples/$1/', '^platform/library/index\\.ts$', '^services/shop/(index|commands)\\.ts$'] },
+      { pathNot: ['^examples/$1/', '^platform/(library|cli)/index\\.ts$', '^services/shop/(index|commands)\\.ts$'] },
     ),
     forbid(
       'template-imports-only-tradewind',

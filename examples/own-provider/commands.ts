@@ -1,1 +1,4 @@
-export { default } from 'tradewind/shop/commands';
+import { extension } from 'tradewind/cli';
+import shop from 'tradewind/shop/commands';
+
+export default extension(shop);
