@@ -1579,6 +1579,27 @@ declare module 'tradewind/declaration/public-route.ts' {
   export function announceRoutes({ name: service, routes }: Pick<Service, 'name' | 'routes'>): Route;
 }
 
+declare module 'tradewind/declaration/routes/keep-refusal.ts' {
+  import type { ProblemKinds } from 'tradewind/chassis/http/problem.ts';
+  import type { RouteResponse } from 'tradewind/chassis/http/route.ts';
+  import type { EventStore, StoredResponse } from 'tradewind/event-store/port.ts';
+  interface Keeping {
+    store: EventStore;
+    keep(response: RouteResponse): StoredResponse;
+    problems: ProblemKinds;
+    requestId: string;
+    /** The refusals that a later state could lift. */
+    codes: readonly string[];
+  }
+  /**
+   * Makes a refusal the answer to its idempotency key. Otherwise another attempt under that key, which a stalled replica still
+   * holds, could succeed after the client was told that nothing was done.
+   * @throws any other error as it is.
+   */
+  export function keepRefusal(error: unknown, { store, keep, problems, requestId, codes }: Keeping): Promise<RouteResponse>;
+  export {};
+}
+
 declare module 'tradewind/declaration/routes/post.ts' {
   import type { CommandType } from 'tradewind/messages/contract.ts';
   import type { Part } from 'tradewind/declaration/part.ts';
