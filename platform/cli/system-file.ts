@@ -6,7 +6,7 @@ import { UserError, type CommandContext } from './terminal.ts';
 
 const ENDINGS = ['ts', 'mts', 'js', 'mjs'];
 const IMPORTS_SYSTEM = /['"](tradewind|@?tradewind\/declaration\/system\.ts)['"]/;
-const IMPORTS_COMMAND_LINE = /['"](tradewind\/cli|@tradewind\/cli\/index\.ts)['"]/;
+const IMPORTS_COMMAND_LINE = /['"](tradewind\/cli|tradewind\/\w+\/commands|@tradewind\/cli\/index\.ts)['"]/;
 
 /** The file of a folder that declares a system. */
 export function findSystemFile(folder: string): string | undefined {
