@@ -234,6 +234,10 @@ test('a product is changed and written off, and an order of it is refunded in tw
     code: 2,
     err: expect.stringContaining('Left to refund: 2 of fan'),
   });
+  expect(await tradewind('sagas', 'show', 'o-fans~1')).toMatchObject({
+    code: 2,
+    err: expect.stringContaining('There is no order o-fans~1; --saga refund'),
+  });
   expect(await refund()).toMatchObject({ code: 0 });
   expect((await tradewind('orders', 'refunds', 'o-fans')).out).toMatch(/^left to refund +nothing$/m);
   expect((await tradewind('orders', 'get', 'o-fans')).out).toMatch(/^refunded +JPY 2,400$/m);

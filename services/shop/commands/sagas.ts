@@ -1,4 +1,13 @@
-import { apiPath, colourStates, formatNumber, formatTable, writeResult, type OwnSagas } from '@tradewind/cli/index.ts';
+import {
+  apiPath,
+  colourStates,
+  formatNumber,
+  formatTable,
+  Refused,
+  UserError,
+  writeResult,
+  type OwnSagas,
+} from '@tradewind/cli/index.ts';
 import type { Order } from './orders/order.ts';
 import { platformId } from './platform-id.ts';
 
@@ -40,7 +49,12 @@ export const orderSagas: OwnSagas = {
   async show(api, context, { id: orderId, json }) {
     const path = apiPath`/orders/${platformId(orderId)}`;
     const [order, { sagas: listed }] = await Promise.all([
-      api.request<Order>({ method: 'GET', path }),
+      api.request<Order>({ method: 'GET', path }).catch((error: unknown) => {
+        const isRefund = error instanceof Refused && error.code === 'order-unknown' && /~\d+$/.test(orderId);
+        throw isRefund
+          ? new UserError(`There is no order ${orderId}; --saga refund shows the saga of a refund (order-unknown)`)
+          : error;
+      }),
       api.request<FailedCompensations>({ method: 'GET', path: route }),
     ]);
     const parked = listed.find((each) => each.orderId === orderId);

@@ -33,7 +33,7 @@ const DESCRIPTION = [
     'The platform places orders at its own time and at the prices of the file: dates decide the pace and the order only (UTC where no zone stands).',
   '',
   'Customers and products that the platform does not know are registered first: a product at the price of its first ' +
-    'line and with --stock units, a customer with --credit-limit. Those it knows stay as they are.',
+    'line, after its discount, and with --stock units, a customer with --credit-limit. Those it knows stay as they are.',
   '',
   'A row in error is reported by its line and skipped, with the whole order it belongs to; where its order cannot be told, with the orders in front ' +
     'of it and behind it. Nothing of such an order is placed: put the file right, and import it again. ' +

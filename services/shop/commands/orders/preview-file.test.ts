@@ -198,6 +198,12 @@ test.each<Kind>([
     [['--column', 'status=Phase', '--cancelled', 'skip'], 0, 'EUR 10.00'],
   ],
   [
+    'a status that is not read, with only its cancellations in a known word',
+    lines(',Stan', '1,ada,lamp,1,10,Zrealizowane', '2,bo,lamp,1,10,Anulowane'),
+    [[], 2, 'has "Anulowane" on line 3; --column status=Stan'],
+    [['--column', 'status=Stan', '--status', 'Zrealizowane=sold', '--cancelled', 'skip'], 0, 'EUR 10.00'],
+  ],
+  [
     'a status in unknown words',
     lines(',Status zamówienia', '1,ada,lamp,1,10,wysłane', '2,bo,lamp,1,10,zwrócone'),
     [[], 0, 'note: column "Status zamówienia" is not read'],

@@ -65,7 +65,7 @@ export function refund(parent: Command, context: CommandContext): void {
     .addOption(
       new Option(
         '--line <product[:quantity]>',
-        'what is refunded; repeat it for each product. Left out, all that is left',
+        'what is refunded, one unit unless a quantity is given; repeat it for each product. Left out, all that is left',
       ).argParser(parseLine),
     )
     .option('--no-restock', 'the units do not come back into the stock')

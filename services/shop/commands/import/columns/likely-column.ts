@@ -6,7 +6,7 @@ export type Role = Column | 'kind';
 /** Parts of normalized names, in the languages that shops export in. The first pattern that matches counts. */
 const PATTERNS: [Role, RegExp][] = [
   ['discount', /discount|rabat|nachlass|remise|descuento|desconto|sconto|korting|diskon|割引|値引|折扣/],
-  ['status', /status|statut|orderstate|^stato.|^estado.|situac|^etat|状況|状態|状态/],
+  ['status', /status|statut|orderstate|^stato.|^estado.|situac|^etat|^stan(?:zamowienia)?$|状況|状態|状态/],
   ['cancelledAt', /cancel|refund|returned|voided|storn|annul/],
   ['currency', /currenc|^(?:cur|curr|ccy)$|wahrung|devise|moneda|moeda|valuta|matauang|通貨|币/],
   ['kind', /^(?:transaction|event|record|entry|row|line|lineitem)?(?:type|typ|kind)$/],

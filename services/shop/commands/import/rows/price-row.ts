@@ -75,7 +75,10 @@ function readPrice(column: Column, text: string, { currency, decimal }: Notation
   if (text === '') return problem(`${column} is blank`);
   const amount = resolve(readAmount(text, currency), decimal);
   if (amount !== undefined && amount < 0)
-    return problem(`${column} {} is below 0; take a discount off the prices, and delete its row`, text);
+    return problem(
+      `${column} {} is below 0; take a discount off the prices, and delete its row; --except NAME=VALUE leaves out fees and payouts`,
+      text,
+    );
   if (amount !== undefined) return amount;
   const example = formatMoney({ amount: 125_000, currency }).slice(4);
   return problem(`${column} {} is not an amount in ${currency} such as ${example}`, text);

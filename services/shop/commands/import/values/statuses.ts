@@ -17,7 +17,7 @@ const WENT_THROUGH = new Set(
 );
 /** In the languages that shops export in. */
 const CAME_TO_NOTHING =
-  /cancel|refund|void|return|fail|declin|reject|expire|abandon|unavailable|draft|trash|annul|rembours|stornier|erstattet|devuel|devolv|reembols|rimbors|geannuleerd|batal|キャンセル|取消|返金/i;
+  /cancel|refund|void|return|fail|declin|reject|expire|abandon|unavailable|draft|trash|annul|\banul|rembours|stornier|erstattet|devuel|devolv|reembols|rimbors|geannuleerd|batal|キャンセル|取消|返金/i;
 
 /**
  * `Shipped - Delivered to Buyer` is shipped, and `wc-completed` completed.
