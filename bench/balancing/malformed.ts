@@ -100,7 +100,7 @@ async function describe({ proxy, replicas }: Standing, text: string): Promise<st
   const answer = await exchange(Number(new URL(proxy.origin).port), text);
   const statuses = [...answer.matchAll(/^HTTP\/1\.[01] (\d{3})/gm)].map(([, status]) => status).join(', ');
   const seen = (await Promise.all(replicas.map((replica) => replica.seen()))).flat().length;
-  const reached = seen === 0 ? 'refused' : seen === 1 ? 'passed on' : `**${seen} requests** passed on`;
+  const reached = seen === 0 ? 'not passed on' : seen === 1 ? 'passed on' : `**${seen} requests** passed on`;
   const forged = /^x-saw: (.*)$/im.exec(answer)?.[1];
   return `${statuses || (answer ? 'no HTTP/1.1' : 'no answer')}, ${reached}${forged === undefined ? '' : `; the replica is told ${forged}`}`;
 }

@@ -137,6 +137,9 @@ test('one gateway serves; when it is killed or hangs the other takes its port, a
 test('a page of another site cannot stop a replica, and nobody one that does not exist', async () => {
   expect(await control('orders-2', 'kill', { origin: 'https://elsewhere.example' })).toBe(403);
   expect(await control(randomUUID(), 'kill')).toBe(404);
+  const behindProxy = (site: string) => ({ origin: 'https://shop.example', 'sec-fetch-site': site });
+  expect(await control('orders-2', 'revive', behindProxy('same-origin'))).toBe(204);
+  expect(await control('orders-2', 'kill', behindProxy('same-site'))).toBe(403);
   expect(await control('orders-2', 'sell' as ReplicaAction)).toBe(404);
   expect(await find('orders-2')).toMatchObject({ condition: 'running' });
 });
