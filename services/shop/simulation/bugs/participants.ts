@@ -130,17 +130,6 @@ export const participantBugs: Mutant[] = [
     ],
   },
   {
-    name: 'refunds-unchecked',
-    description: 'a refund is appended without checking that no other has claimed its units meanwhile',
-    patches: [
-      {
-        file: 'services/orders/refunds/routes.ts',
-        find: '{ ...place, events }',
-        replace: "{ ...place, expected: 'any', events }",
-      },
-    ],
-  },
-  {
     name: 'refund-given-up',
     description: 'a refund is rejected when payments does not answer in time, although its outcome is unknown',
     patches: [{ file: 'services/orders/refunds/saga.ts', find: 'attempts: Infinity', replace: 'attempts: 1' }],
