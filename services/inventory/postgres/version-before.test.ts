@@ -124,6 +124,20 @@ test('once the version before is gone, an order is one event; should it come bac
   });
 });
 
+test('units that a refund returns get no event by product, whichever client without a name is connected', async () => {
+  const stock = new Stock(store, { clock, random });
+  const data = { orderId: 'f', lines: [{ productId: 'tea', quantity: 4 }] };
+  await stock.handle({ type: 'SellStock', data }, lineage, { consumer: 'c', messageId: 'o' });
+  const [before] = await store.load([{ stream: 'product-tea' }]);
+  await stock.handle({ type: 'ReturnStock', data: { ...data, refundId: 'f~1' } }, lineage, {
+    consumer: 'c',
+    messageId: 'p',
+  });
+  const [after] = await store.load([{ stream: 'product-tea' }]);
+  expect(after?.events.slice(before?.events.length)).toEqual([]);
+  expect(await unitsOf('tea')).toEqual([11, 4, 11, 5]);
+});
+
 test('a store is taken over while the version before appends to it', async () => {
   const { url, drop } = await testDatabase();
   await migrateStore(url);
