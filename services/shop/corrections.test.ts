@@ -107,6 +107,31 @@ test('a write-off counts once under its key, and takes no reserved unit', async 
   expect(await read('/products/tea')).toMatchObject({ available: 0, sold: 4, writtenOff: 6, received: 10 });
 });
 
+test('a correction that is sent again to a replica without the setting gets its first answer', async () => {
+  await open();
+  const correct = async () => [
+    await shop.call('POST /products/tea/write-offs', { quantity: 3 }, { key: 'k' }),
+    await shop.call('PATCH /products/tea', { name: 'Green tea' }, { key: 'k' }),
+  ];
+  const first = await correct();
+  await shop.open({});
+  expect(await correct()).toEqual(first);
+});
+
+test('an order with the longest id and a free line is refunded line by line', async () => {
+  await open();
+  const id = 'o'.repeat(64);
+  await shop.call('PATCH /products/tea', { price: eur(0) });
+  await shop.settle();
+  await buy(id, { tea: 1, mug: 1 });
+  for (const line of toLines({ tea: 1, mug: 1 })) await shop.call(`POST /orders/${id}/refunds`, { lines: [line] });
+  expect(await shop.settle()).toEqual({});
+  expect(await read(`/orders/${id}/refunds`)).toMatchObject({
+    items: [{ status: 'refunded' }, { status: 'refunded' }],
+    refunded: eur(1_250),
+  });
+});
+
 describe('a refund', () => {
   const refund = (units?: Record<string, number>, more: object = {}, options = {}) =>
     shop.call('POST /orders/o1/refunds', { lines: units && toLines(units), ...more }, options);

@@ -118,10 +118,10 @@ function change(parts: Parts, answers: Answers): Route {
     responses: { 200: { description: 'The product as it is now.', schema: productSchema } },
     problems: ['product-unknown', 'corrections-off'],
     handle: (request) => {
-      assertCorrectionsOn(parts.switched, 'A change of a product');
       const { productId } = request.params;
       return changeProduct(parts, answers, request, {
         command: { type: 'ChangeProduct', data: { ...request.body, productId } },
+        correction: 'A change of a product',
         status: 200,
         tasks: (lineage) => [catalogueChangedMessage(productId, messageAttributes(parts, lineage))],
       });
@@ -145,15 +145,20 @@ function writeOff(parts: Parts, answers: Answers): Route {
     responses: { 200: { description: 'The product with its new stock.', schema: productSchema } },
     problems: ['product-unknown', 'write-off-too-large', 'corrections-off'],
     handle: (request) => {
-      assertCorrectionsOn(parts.switched, 'A write-off');
       const data = { ...request.params, ...request.body };
-      return changeProduct(parts, answers, request, { command: { type: 'WriteOffStock', data }, status: 200 });
+      return changeProduct(parts, answers, request, {
+        command: { type: 'WriteOffStock', data },
+        correction: 'A write-off',
+        status: 200,
+      });
     },
   });
 }
 
 interface ProductChange {
   command: ProductCommand;
+  /** What a refusal calls the change, if it needs `CORRECTIONS=true`. A repeated request gets its first answer without it. */
+  correction?: string;
   status: number;
   headers?: Record<string, string>;
   tasks?: (lineage: Lineage) => AppendEffects['tasks'];
@@ -161,10 +166,10 @@ interface ProductChange {
 
 /** Commits the events, the messages that follow, and the response under the request's key together. */
 async function changeProduct(
-  { stock, store, clock }: Parts,
+  { stock, store, clock, switched }: Parts,
   answers: Answers,
   request: RouteRequest,
-  { command, status, headers = {}, tasks }: ProductChange,
+  { command, correction, status, headers = {}, tasks }: ProductChange,
 ): Promise<RouteResponse> {
   const { checkVersion } = request;
   const idempotency = requireIdempotencyKey(request);
@@ -175,6 +180,7 @@ async function changeProduct(
     body: toProductBody(after),
   });
   return answers.respondOnce(idempotency, clock.now(), async (keep) => {
+    if (correction !== undefined) assertCorrectionsOn(switched, correction);
     const more = tasks?.(lineage);
     const effects = (after: KeptProduct) => ({ response: keep(answer(after)), ...(more && { tasks: more }) });
     const keeping = { store, keep, problems, requestId: request.requestId, codes: ['write-off-too-large'] };
