@@ -167,6 +167,32 @@ test.each<Kind>([
     [['--column', 'discount='], 0, 'EUR 30.00'],
   ],
   [
+    'a discount under another word',
+    lines(',Coupon amount', '1,ada,lamp,2,10.00,0.50'),
+    [[], 2, '--column discount="Coupon amount"'],
+  ],
+  [
+    'a percentage that is stored as a fraction, as in a workbook',
+    lines(',Discount %', '1,ada,lamp,2,10.00,0.15'),
+    [[], 2, '--column discountRate="Discount %"'],
+  ],
+  [
+    'the number of a discount, and a count of coupons',
+    lines(',discount_id,Discount code,Coupons used', '1,ada,lamp,2,10.00,7,2026,1'),
+    [[], 0, 'EUR 20.00'],
+  ],
+  [
+    'a status whose second part undoes the first',
+    lines(',status', '1,ada,lamp,1,10,Shipped - Returned to Seller', '2,bo,mug,1,3,Paid - Partially refunded'),
+    [[], 1, 'EUR 3.00', 'the order is "Shipped - Returned to Seller"'],
+  ],
+  [
+    'a status that denies a return',
+    lines(',Return status', '1,ada,lamp,1,10,Not Returned', '2,bo,mug,1,3,Returned'),
+    [[], 2, 'has "Returned" on line 3'],
+    [['--column', 'status=Return status', '--cancelled', 'skip'], 0, 'EUR 10.00'],
+  ],
+  [
     'the discount of a whole order',
     lines(',Order discount', '1,ada,lamp,2,10.00,3.00'),
     [[], 0, 'EUR 20.00', 'note: column "Order discount" is not read, and has "3.00" on line 2'],

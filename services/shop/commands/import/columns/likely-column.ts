@@ -5,7 +5,12 @@ export type Role = Column | 'kind';
 
 /** Parts of normalized names, in the languages that shops export in. The first pattern that matches counts. */
 const PATTERNS: [Role, RegExp][] = [
-  ['discount', /discount|rabat|nachlass|remise|descuento|desconto|sconto|korting|diskon|割引|値引|折扣/],
+  // The id or the code of a discount is no amount.
+  [
+    'discount',
+    /^(?!.*(?:(?<!pa)id|code|key|number)s?$).*(?:discount|rabat|nachlass|remise|descuento|desconto|sconto|korting|diskon|割引|値引|折扣)/,
+  ],
+  ['discount', /(?:coupon|promo|promotion|rebate)(?:amount|value)$|^rebate$/],
   ['status', /status|statut|orderstate|^stato.|^estado.|situac|^etat|^stan(?:zamowienia)?$|状況|状態|状态/],
   ['cancelledAt', /cancel|refund|returned|voided|storn|annul/],
   ['currency', /currenc|^(?:cur|curr|ccy)$|wahrung|devise|moneda|moeda|valuta|matauang|通貨|币/],

@@ -192,7 +192,10 @@ function guessDiscount(name: string, cell: string): [Column, string] {
   };
   const isFraction = Math.abs(readRoughly(cell) ?? 1) < 1;
   const isPercent = /%|percent|pct|prozent/i.test(name + cell);
-  const column = isPercent ? 'discountPercent' : isFraction ? 'discountRate' : 'discount';
+  // A spreadsheet stores 15% as 0.15.
+  if (isPercent && isFraction) return ['discountRate', 'as a fraction of 1 (discountPercent=NAME as a percentage)'];
+  const isRate = isFraction && !/amount|betrag|montant|importe/i.test(name);
+  const column = isPercent ? 'discountPercent' : isRate ? 'discountRate' : 'discount';
   return [column, as[column]];
 }
 

@@ -18,9 +18,12 @@ const WENT_THROUGH = new Set(
 /** In the languages that shops export in. */
 const CAME_TO_NOTHING =
   /cancel|refund|void|return|fail|declin|reject|expire|abandon|unavailable|draft|trash|annul|\banul|rembours|stornier|erstattet|devuel|devolv|reembols|rimbors|geannuleerd|batal|キャンセル|取消|返金/i;
+/** A second part such as `Return window open` or `Partially refunded` leaves the sale standing. */
+const UNDONE_LATER = / [-–] *(?:cancel+ed|refunded|returned|returning|rejected)\b/i;
+const DENIED = /^(?:not|no|non) (?:cancel+ed|cancel+ation|refund(?:ed)?|return(?:ed)?)$/;
 
 /**
- * `Shipped - Delivered to Buyer` is shipped, and `wc-completed` completed.
+ * `Shipped - Delivered to Buyer` is shipped, `Shipped - Returned to Seller` returned, and `wc-completed` completed.
  * @param own what the user says of some words, by `normalizeStatus`
  * @returns undefined for a word that is not known.
  */
@@ -28,8 +31,8 @@ export function readStatus(status: string, own?: ReadonlyMap<string, StatusMeani
   const word = normalizeStatus(status.replace(/^wc-/i, '').replace(/ [-–].*$/, ''));
   const said = own?.get(normalizeStatus(status)) ?? own?.get(word);
   if (said !== undefined) return said;
-  if (WENT_THROUGH.has(word)) return 'sold';
-  return CAME_TO_NOTHING.test(status) ? 'cancelled' : undefined;
+  if (!WENT_THROUGH.has(word) && !DENIED.test(word)) return CAME_TO_NOTHING.test(status) ? 'cancelled' : undefined;
+  return UNDONE_LATER.test(status) ? 'cancelled' : 'sold';
 }
 
 export function normalizeStatus(status: string): string {
