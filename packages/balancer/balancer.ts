@@ -19,6 +19,7 @@ import type { Candidate, Strategy } from './strategies/strategy.ts';
 const FAIR_MS = 200;
 /** So many answers without an error end the probation of a former outlier. */
 const PROBATION = 20;
+const SIGNS_OF_LIFE = new Set<HealthEvent>(['answered', 'probe-passed', 'draining']);
 
 export type AttemptEnd =
   | Extract<HealthEvent, 'answered' | 'timed-out' | 'unreachable'>
@@ -112,7 +113,7 @@ export class Balancer {
     const endpoint = this.#endpoints.get(origin);
     if (!endpoint || this.#endpoints.size === 1) return;
     const now = this.#options.clock.elapsed();
-    if (event === 'answered' || event === 'probe-passed' || event === 'draining') this.#hear(endpoint, now);
+    if (SIGNS_OF_LIFE.has(event)) this.#hear(endpoint, now);
     const before = endpoint.health;
     endpoint.health = observe(before, event, now, this.#policy);
     if (endpoint.health.status === before.status) return;
@@ -163,12 +164,7 @@ export class Balancer {
   #end(endpoint: KnownEndpoint, end: AttemptEnd, begun: number): void {
     const now = this.#options.clock.elapsed();
     const event = end === 'timed-out' && now - begun < FAIR_MS ? 'given-up' : end;
-    const { health, latency } = endpoint;
-    const beganBeforeReturn = health.status === 'active' && begun < health.since;
-    if (!beganBeforeReturn) {
-      if (event === 'answered' || event === 'timed-out') endpoint.latency = observeLatency(latency, now - begun, now);
-      if (event === 'given-up') endpoint.latency = observeAtLeast(latency, now - begun, now);
-    }
+    measureLatency(endpoint, event, begun, now);
     if (event === 'timed-out' || event === 'unreachable') this.observe(endpoint.origin, event);
     else if (event !== 'given-up') this.#count(endpoint, event === 'server-error');
   }
@@ -210,6 +206,14 @@ export class Balancer {
       this.#options.onDoubt?.(other.origin);
     }
   }
+}
+
+function measureLatency(endpoint: KnownEndpoint, end: AttemptEnd, begun: number, now: number): void {
+  const { health, latency } = endpoint;
+  const beganBeforeReturn = health.status === 'active' && begun < health.since;
+  if (beganBeforeReturn) return;
+  if (end === 'answered' || end === 'timed-out') endpoint.latency = observeLatency(latency, now - begun, now);
+  if (end === 'given-up') endpoint.latency = observeAtLeast(latency, now - begun, now);
 }
 
 function tellWaiting({ waiting }: KnownEndpoint, how: Stuck): void {

@@ -80,9 +80,6 @@ function whileActive(health: Active, event: HealthEvent, now: number, policy: He
       return health.failures === 0 ? health : { ...health, failures: 0 };
     case 'probe-passed':
       return { ...health, failedProbes: 0, draining: false, ejections: ejectionsLately(health, now, policy) };
-    case 'unreachable':
-    case 'outlier':
-      return eject(health, event, now, policy);
     case 'timed-out':
       if (health.failures + 1 >= policy.maxFailures) return eject(health, 'failing', now, policy);
       return { ...health, failures: health.failures + 1 };
@@ -91,6 +88,8 @@ function whileActive(health: Active, event: HealthEvent, now: number, policy: He
       return { ...health, failedProbes: health.failedProbes + 1 };
     case 'draining':
       return { ...health, draining: true };
+    default:
+      return eject(health, event, now, policy);
   }
 }
 

@@ -201,7 +201,11 @@ test('a write that may have arrived is not reported as unsent when the last repl
 
 describe.each(strategyNames)('with %s', (strategy) => {
   /** Sends requests one after another, from many clients unless `request` names one. @returns their statuses */
-  async function askMany({ ask, clock }: ReturnType<typeof open>, count: number, { everyMs = 1, ...request }: Partial<HttpRequest> & { everyMs?: number } = {}) {
+  async function askMany(
+    { ask, clock }: ReturnType<typeof open>,
+    count: number,
+    { everyMs = 1, ...request }: Partial<HttpRequest> & { everyMs?: number } = {},
+  ) {
     const statuses = [];
     for (let at = 0; at < count; at += 1) {
       statuses.push(await ask({ client: `10.0.0.${at % 100}`, ...request }));

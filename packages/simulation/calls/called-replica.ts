@@ -52,9 +52,7 @@ export class CalledReplica implements Host, Machine {
       case 'slows':
         this.slowness += fault.factor;
         return () => void (this.slowness -= fault.factor);
-      case 'fails':
-      case 'errs':
-      case 'breaks':
+      default:
         this.#faults[fault.kind] += 1;
         return () => void (this.#faults[fault.kind] -= 1);
     }
