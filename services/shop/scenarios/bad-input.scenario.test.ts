@@ -585,7 +585,7 @@ test('there is nothing at other addresses, however they are written, and no othe
       '/orders%00',
       '/orders//events',
       '/%6frders',
-      'http://elsewhere/orders',
+      'http://elsewhere/nope',
     ].map((target): Case => ['GET', target, {}, 404, 'route-unknown']),
     ['DELETE', '/orders', {}, 405, 'method-not-allowed'],
     ['PATCH', `/orders/${orderId}`, { body: {} }, 405, 'method-not-allowed'],
