@@ -149,7 +149,7 @@ compat-behaviour: ## clients and data folders of each release work on today's co
 
 compat-rolling: ## the newest release beside today's code under load: a rolling upgrade, then a rollback; and a new step of the saga (LOAD=n)
 	@./scripts/install complete
-	@$(NODE) compat/behaviour/main.ts compat/behaviour/rolling/
+	@$(NODE) compat/behaviour/main.ts --runInBand compat/behaviour/rolling/
 
 e2e: ## make each server and service fail under load, then check the ledger: docs/e2e.md (needs Docker, or TOPOLOGY=kind and `make up VALUES=charts/platform/values-failures.yaml`; ONLY=kafka-killed LOAD=n E2E_SHORT=1 E2E_KEEP=1)
 	@./scripts/install complete
