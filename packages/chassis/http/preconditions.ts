@@ -13,8 +13,9 @@ type TagCondition = '*' | string[] | undefined;
  * tag weak. A tag is compared without either, also in `If-Match`, where RFC 9110 compares strongly: ours name a version
  * and a body before any coding, and no route serves ranges of bytes.
  */
-const CODING_SUFFIX = /^(?:(?:--?|[;+])(?:gzip|br|zstd|deflate))*$/;
-const VERSION = /^(\d+)(?:$|\.|(?:--?|[;+])(?:gzip|br|zstd|deflate)$)/;
+const CODING = '(?:--?|[;+])(?:gzip|br|zstd|deflate)';
+const CODING_SUFFIX = new RegExp(`^(?:${CODING})*$`);
+const VERSION = new RegExp(String.raw`^(\d+)(?:$|\.|${CODING}$)`);
 
 /** They describe a body, which a 304 does not have. */
 const CONTENT_HEADERS = ['content-type', 'content-length'];

@@ -68,6 +68,11 @@ function evolve(order: Order, event: OrderEvent): Order {
 /** An order: placed once, then confirmed or cancelled, never both. */
 export const order: Decider<OrderCommand, OrderEvent, Order> = { decide, evolve, initial: { status: 'absent' } };
 
+/** What lines cost together, in minor units. */
+export function totalOf(lines: NewOrderData['lines']): number {
+  return lines.reduce((sum, line) => sum + line.quantity * line.unitPrice.amount, 0);
+}
+
 function placed(data: NewOrderData, largestTotal = MAX_AMOUNT): OrderEvent {
   const { lines } = data;
   const [first] = lines;
@@ -82,7 +87,7 @@ function placed(data: NewOrderData, largestTotal = MAX_AMOUNT): OrderEvent {
       'currency-mixed',
       `Product ${first.productId} is sold in ${currency}, ${other.productId} in ${other.unitPrice.currency}.`,
     );
-  const amount = lines.reduce((sum, line) => sum + line.quantity * line.unitPrice.amount, 0);
+  const amount = totalOf(lines);
   if (amount > largestTotal)
     return refuse('order-too-large', `The total must be at most ${describeLimit(largestTotal, currency)}.`);
   return { type: 'OrderPlaced', data: { ...data, total: { amount, currency } } };

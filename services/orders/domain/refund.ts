@@ -2,6 +2,7 @@ import type { EventOf, OrderEvent, RefundEvent } from '@tradewind/contracts/cata
 import { toRefundId } from '@tradewind/contracts/ids.ts';
 import { orders } from '@tradewind/contracts/orders.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
+import { totalOf } from './order.ts';
 
 type Placed = EventOf<'OrderPlaced'>['data'];
 type Line = Placed['lines'][number];
@@ -76,7 +77,7 @@ export function requestRefund(
   const left = refundableLines(order);
   if (left.length === 0) throw new Refusal('refund-too-large', `Nothing of order ${orderId} is left to refund.`);
   const lines = wanted ? wanted.map((units) => priceLine(units, wanted, left)) : left;
-  const amount = { ...total, amount: lines.reduce((sum, line) => sum + line.quantity * line.unitPrice.amount, 0) };
+  const amount = { ...total, amount: totalOf(lines) };
   const refundId = toRefundId(orderId, order.refunds.length + 1);
   return orders.RefundRequested({ ...request, refundId, orderId, customerId, lines, amount });
 }

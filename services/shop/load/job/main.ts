@@ -22,10 +22,8 @@ try {
   const told = waitForSignal();
   const settings = readConfig(config, process.env);
   const issuer = await openIssuerFromFile(process.env);
-  const [origin, token] = [
-    () => settings.GATEWAY_URL.replace(/\/$/, ''),
-    cacheToken(() => issuer.issue({ operator: 'load' })),
-  ];
+  const origin = () => settings.GATEWAY_URL.replace(/\/$/, '');
+  const token = cacheToken(() => issuer.issue({ operator: 'load' }));
   const [plan, { RUN: run, PERSIST_MS: persist }] = [createLongWorkload(settings.SEED), settings];
   const client = new RetryingClient({ origin, token, retryWindowMs: persist });
   await registerWorkload(client, plan, run, () => undefined).finally(() => client.close());
