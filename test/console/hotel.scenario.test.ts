@@ -75,8 +75,6 @@ describeWith('chromium', () => {
       await panel(page, 'Events').getByText('hold · answered by Held').waitFor();
       await panel(page, 'Events').getByText('Confirmed', { exact: true }).waitFor();
       await panel(page, 'Trace').getByText('process rooms.hold').waitFor();
-      await page.getByRole('link', { name: 'Map', exact: true }).click();
-      await row(page, /Hold, Release(0\.)?[1-9][\d.]*\/s/).waitFor();
       await page.getByRole('link', { name: 'Views' }).click();
       await page.getByRole('textbox', { name: 'status' }).fill('confirmed');
       await page.keyboard.press('Enter');
@@ -85,6 +83,11 @@ describeWith('chromium', () => {
       expect(await row(page, ODD_ID).count()).toBe(0);
       await page.getByRole('button', { name: 'Rebuild from the log' }).click();
       await page.getByText('Both were equal: 2 rows.').waitFor();
+      await page.getByRole('link', { name: 'Map', exact: true }).click();
+      await row(page, 'Hold, Release').first().waitFor();
+      // A rate covers only the last ten seconds, so the booking that it counts is made while the map is open.
+      await post('/bookings', { bookingId: 'b2', roomId: '102', card: 'expired' });
+      await row(page, /Hold, Release(0\.)?[1-9][\d.]*\/s/).waitFor();
     }));
 
   test('sagas are listed by state, and one whose id is markup has an address and stays text', () =>
