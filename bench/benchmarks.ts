@@ -20,9 +20,11 @@ import { eventStore } from './event-store.ts';
 import { growth } from './growth.ts';
 import { observability } from './observability.ts';
 import { released } from './released.ts';
+import { replicas } from './replicas.ts';
 import { many } from './scaling/many.ts';
 import { reaction } from './scaling/reaction.ts';
 import { cycles } from './scaling/whole-cycles.ts';
+import { slowDisk } from './slow-disk.ts';
 
 /** By the name for `ONLY=`. */
 export const benchmarks: Record<string, Benchmark> = {
@@ -47,7 +49,9 @@ export const benchmarks: Record<string, Benchmark> = {
   growth,
   observability,
   released,
+  replicas,
   'scaling/cycles': cycles,
   'scaling/many': many,
   'scaling/reaction': reaction,
+  'slow-disk': slowDisk,
 };

@@ -1,43 +1,39 @@
-import path from 'node:path';
+import { releases } from '../compat/releases.ts';
 import type { Benchmark } from './benchmark.ts';
-import { describeLimits, rows, type Goals, type Sides } from './embedded/rows.ts';
-import { PEERS } from './embedded/peers.ts';
-import { measureInTurns, type Side } from './embedded/turns.ts';
+import { releasedSides, side } from './embedded/peers.ts';
+import { describeLimits, OURS, rows } from './embedded/rows.ts';
+import { sizes } from './embedded/sizes.ts';
+import { measureInTurns } from './embedded/turns.ts';
 
-const OURS = 'Tradewind, compose';
-const EMBEDDED = 'Tradewind, embedded';
-const side = (file: string): Side => ({ program: path.join(import.meta.dirname, file) });
-const SIDES = {
-  [OURS]: side('compose/tradewind.ts'),
-  [EMBEDDED]: side('embedded/tradewind.ts'),
-  ...PEERS,
-};
-const WINDOW = 80;
-const FULL = { runs: 3, products: 1_000, customers: 500, window: WINDOW, warmUpMs: 8_000, measureMs: 15_000 };
-const SHORT = { runs: 1, products: 100, customers: 30, window: WINDOW, warmUpMs: 1_000, measureMs: 2_000 };
-const GOALS: Goals = {
-  'orders settled': { [EMBEDDED]: { atLeast: 150 } },
-  'CPU per order': { [EMBEDDED]: { atMost: 12 } },
-};
+const PROGRAM = 'compose/tradewind.ts';
 
-/** The order saga in the compose topology, beside the embedded one and beside other workflow engines. */
+/** The order saga in the compose topology, beside the newest release. */
 export const compose: Benchmark = async ({ short, say }) => {
-  const options = short ? SHORT : FULL;
-  const { [OURS]: ours = [], ...peers } = Object.fromEntries(await measureInTurns({ ...options, sides: SIDES, say }));
-  const sides: Sides = { ours, peers: new Map(Object.entries(peers)) };
+  const options = sizes(short, [{ window: 80, warmUpMs: 10_000, measureMs: 10_000 }]);
+  const theirs = await releasedSides(releases.slice(-1), PROGRAM, say);
+  const [version] = Object.keys(theirs);
+  if (version === undefined) return undefined;
+  const [busy] = await measureInTurns({ ...options, sides: { [OURS]: side(PROGRAM), ...theirs }, say });
   return {
     title: 'The order saga in the compose topology',
     method,
     runs: options.runs,
-    limits: `${describeLimits(sides)} ${profile}`,
-    rows: rows(sides, GOALS),
+    limits: `${describeLimits(busy)} ${profile}`,
+    rows: rows(busy, 'compose, 80 in flight', {
+      rate: { [version]: { ratio: 1.6 } },
+      p50: {},
+      p99: {},
+      cpu: {},
+      nodeCpu: {},
+      memory: {},
+    }),
   };
 };
 
 const method =
-  `As in the embedded topology: the same workload, ${WINDOW} orders unsettled at any time, sides in turns, books checked after each run. ` +
-  'Compose is seven processes, Kafka, RabbitMQ and PostgreSQL in containers with TLS, users and permissions, all on this machine; ' +
-  'its CPU and memory are those of the processes and of the containers. Latencies include both brokers.';
+  'The workload is that of the embedded topology; the sides take turns, and the books are checked after each run. ' +
+  'Compose is seven processes, and Kafka, RabbitMQ and PostgreSQL in containers with TLS, users and permissions, all on this machine. ' +
+  'Its CPU and memory are those of the processes and of the containers. Latencies include both brokers.';
 
 const profile =
-  '`node bench/profile-compose.ts` shows half of the CPU in the seven services, and half in Kafka, PostgreSQL and RabbitMQ; Docker’s port proxies and health checks take a tenth more, which the table does not count. Each process pays for a request rather than a message, and 80 orders spread over a dozen steps make small batches.';
+  '`node bench/profile-compose.ts` shows the CPU by process and thread, with Docker’s port proxies and health checks, which the table does not count. Each process pays for a request rather than a message, and 80 orders spread over a dozen steps make small batches.';

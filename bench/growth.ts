@@ -1,27 +1,26 @@
 import path from 'node:path';
 import type { Benchmark } from './benchmark.ts';
 import type { ProgramMeasurement } from './embedded/measure-program.ts';
+import { sizes } from './embedded/sizes.ts';
 import { measureInTurns, type Side } from './embedded/turns.ts';
 import { row, type BenchmarkRow, type Goal } from './result.ts';
 
 const PROGRAM = path.join(import.meta.dirname, 'embedded/tradewind.ts');
 /** Each measurement spans one round of autovacuum. */
-const FULL = { runs: 3, products: 1_000, customers: 500, window: 80, warmUpMs: 4_000, measureMs: 15_000 };
-const SHORT = { runs: 1, products: 50, customers: 30, window: 80, warmUpMs: 500, measureMs: 1_000 };
+const PHASE = { window: 80, warmUpMs: 4_000, measureMs: 15_000 };
 const TEN_TIMES = 10;
 
 /** Whether an order costs the same when much is there already, and when all want the same product. */
 export const growth: Benchmark = async ({ short, say }) => {
-  const options = short ? SHORT : FULL;
+  const options = { ...sizes(short, [PHASE]), ...(!short && { runs: 3 }) };
   const orders = short ? 20 : 1_000;
   const few = `${orders.toLocaleString('en')} orders, ${options.products.toLocaleString('en')} products`;
   const moreOrders = `${(TEN_TIMES * orders).toLocaleString('en')} orders`;
   const moreProducts = `${(TEN_TIMES * options.products).toLocaleString('en')} products`;
   const hot = 'one product in every order';
   const side = (different: Partial<Side> = {}): Side => ({ program: PROGRAM, ordersBefore: orders, ...different });
-  const measured = await measureInTurns({
+  const [measured] = await measureInTurns({
     ...options,
-    plenty: true,
     sides: {
       [few]: side(),
       [moreOrders]: side({ ordersBefore: TEN_TIMES * orders }),
@@ -30,8 +29,8 @@ export const growth: Benchmark = async ({ short, say }) => {
     },
     say,
   });
-  const usual = measured.get(few) ?? [];
-  const beside = (name: string, goal?: Goal) => compare(name, measured.get(name) ?? [], { few, usual }, goal);
+  const usual = measured?.get(few) ?? [];
+  const beside = (name: string, goal?: Goal) => compare(name, measured?.get(name) ?? [], { few, usual }, goal);
   return {
     title: 'How an order’s cost grows',
     method:

@@ -2,8 +2,10 @@ import { rmSync } from 'node:fs';
 import path from 'node:path';
 import { measureProgram } from './embedded/measure-program.ts';
 import { cpuByThread, type ThreadUsage } from './embedded/process-usage.ts';
+import { describeMeasurement } from './embedded/turns.ts';
+import { profiledPhase } from './profile/phase.ts';
 
-/** Prints what each thread of this machine spends on an order in the compose topology. `SECONDS=n` of load, default 10. */
+/** Prints what each thread of this machine spends on an order in the compose topology. */
 const folder = `/var/tmp/tradewind-profile-${process.pid}`;
 const say = (line: string) => void process.stdout.write(`${line}\n`);
 let before = new Map<string, ThreadUsage>();
@@ -15,9 +17,7 @@ try {
     seed: 1,
     products: 1_000,
     customers: 500,
-    window: 80,
-    warmUpMs: 8_000,
-    measureMs: Number(process.env.SECONDS || 10) * 1_000,
+    phases: [profiledPhase(process.env)],
     begun() {
       before = cpuByThread();
       return Promise.resolve();
@@ -34,7 +34,7 @@ try {
       return Promise.resolve();
     },
   });
-  say(`\n${JSON.stringify(measured, null, 2)}`);
+  say(`\n${measured.map(describeMeasurement).join('')}`);
 } finally {
   rmSync(folder, { recursive: true, force: true });
 }

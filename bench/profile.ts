@@ -1,16 +1,18 @@
 import { once } from 'node:events';
 import { mkdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { readActivity } from './embedded/database-activity.ts';
+import { activityPerOrder, readActivity, type DatabaseActivity } from './embedded/database-activity.ts';
 import { measureProgram } from './embedded/measure-program.ts';
 import type { MeasuredProgram } from './embedded/measured-program.ts';
+import { describeMeasurement } from './embedded/turns.ts';
 import { costs, type Cost } from './profile/costs.ts';
+import { profiledPhase } from './profile/phase.ts';
 import type { Profiled } from './profile/preload.ts';
 
-/** Prints what the embedded platform spends on an order: CPU, statements, commits. `SECONDS=n` of load, default 10. */
+/** Prints what the embedded platform spends on an order: rows, statements and CPU. */
 const folder = `/var/tmp/tradewind-profile-${process.pid}`;
 const say = (line: string) => void process.stdout.write(`${line}\n`);
-let before: Map<string, number>;
+let before: DatabaseActivity;
 
 async function begun(subject: MeasuredProgram): Promise<void> {
   subject.process.send('profile');
@@ -23,10 +25,11 @@ async function ended(subject: MeasuredProgram, settled: number): Promise<void> {
   subject.process.send('profiled');
   const [{ statements, profile }] = (await heard) as [Profiled];
   const per = (value: number) => (value / settled).toFixed(3).padStart(9);
-  say(`${settled} orders settled while profiled\n\ncommits and rollbacks, WAL\n    order`);
-  for (const [name, value] of after) {
-    const more = value - (before.get(name) ?? 0);
-    if (more / settled >= 0.05) say(`${per(more)}  ${name}`);
+  say(`${settled} orders settled while profiled\n\n inserted  updated  deleted     read  KB more  an order`);
+  for (const [name, table] of activityPerOrder(before, after, settled).tables) {
+    const counts = [table.inserted, table.updated, table.deleted, table.read, table.kilobytes];
+    if (counts.some((count) => count >= 0.05))
+      say(`${counts.map((count) => count.toFixed(2).padStart(9)).join('')}  ${name}`);
   }
   say('\nround trips\n    order     ms each');
   const rows = Object.entries(statements)
@@ -52,14 +55,12 @@ try {
     seed: 1,
     products: 1_000,
     customers: 500,
-    window: 80,
-    warmUpMs: 6_000,
-    measureMs: Number(process.env.SECONDS || 10) * 1_000,
+    phases: [{ ...profiledPhase(process.env), counted: true }],
     flags: ['--import', path.join(import.meta.dirname, 'profile/preload.ts')],
     begun,
     ended,
   });
-  say(`\n${JSON.stringify(measured, null, 2)}`);
+  say(`\n${measured.map(describeMeasurement).join('')}`);
 } finally {
   rmSync(folder, { recursive: true, force: true });
 }

@@ -4,7 +4,7 @@ import { findFreeServerPorts } from '@tradewind/compose/servers/free-ports.ts';
 import { shop } from '@tradewind/shop/loaded.ts';
 import { serveMeasuredProgram } from '../embedded/measured-program.ts';
 
-/** The platform in the compose topology, with the data folder given as argument. */
+/** The platform in the compose topology, with the data folder given as argument. `PODS=n` processes run each service. */
 const [, , data = ''] = process.argv;
 const platform = await startCompose({
   system: shop,
@@ -12,6 +12,7 @@ const platform = await startCompose({
   data,
   project: `tradewind-bench-${process.pid}`,
   ports: await findFreeServerPorts(),
+  replicas: Object.fromEntries(shop.services.map(({ name }) => [name, Number(process.env.PODS || 1)])),
   atEnd: 'remove-all',
   say: () => undefined,
   logLevel: 'error',

@@ -11,8 +11,14 @@ export interface LoadOptions {
   client: RetryingClient;
   run: string;
   steps: Iterator<WorkloadStep>;
+}
+
+/** How hard a load presses. */
+export interface Pressure {
   /** Number of unsettled orders at any time. */
   window: number;
+  /** With this, no more orders than so many a second are placed. */
+  perSecond?: number;
 }
 
 /** A client of a measured program's API, as an operator. */
@@ -30,24 +36,22 @@ export interface ShopOptions extends Omit<LoadOptions, 'steps'> {
   customers: number;
   /** This product is in every order. */
   hotProduct?: string | undefined;
-  /** Neither stock nor credit runs out, so late orders go the same way as early ones. */
-  plenty?: boolean | undefined;
 }
 
-/** Registers products and customers with a program, and makes a load of orders for them. */
+/**
+ * Registers products and customers with a program, and makes a load of orders for them.
+ * Neither stock nor credit runs out, so a fast program gets the same work as a slow one.
+ */
 export async function prepareLoad({
   seed,
   products,
   customers,
   hotProduct,
-  plenty,
   ...options
 }: ShopOptions): Promise<ClosedLoopLoad> {
   const plan = createWorkload(seed, { products, customers, orders: 1_000_000 });
-  if (plenty) {
-    for (const product of plan.products) product.stock = 1_000_000;
-    for (const customer of plan.customers) customer.creditLimit = 2_000_000_000;
-  }
+  for (const product of plan.products) product.stock = 1_000_000;
+  for (const customer of plan.customers) customer.creditLimit = 2_000_000_000;
   await registerWorkload(options.client, plan, options.run, () => undefined);
   const steps = hotProduct ? withProduct(plan.steps(), hotProduct) : plan.steps();
   const load = new ClosedLoopLoad({ ...options, steps });
@@ -82,9 +86,11 @@ export class ClosedLoopLoad {
   }
 
   /** Keeps the window full for `ms`. */
-  async runFor(ms: number): Promise<void> {
-    for (const until = performance.now() + ms; performance.now() < until;) {
-      while (this.#sent - this.settled < this.#options.window) this.#next();
+  async runFor(ms: number, { window, perSecond = Infinity }: Pressure): Promise<void> {
+    const [start, sentBefore] = [performance.now(), this.#sent];
+    const isDue = () => (this.#sent - sentBefore) / perSecond <= (performance.now() - start) / 1_000;
+    for (const until = start + ms; performance.now() < until;) {
+      while (this.#sent - this.settled < window && isDue()) this.#next();
       await sleep(Math.min(POLL_MS, Math.max(1, until - performance.now())));
       await this.refresh();
     }

@@ -2,42 +2,80 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import pg from 'pg';
 
-/**
- * Counts of the embedded platform's PostgreSQL: transactions, WAL, and rows, by name. They are up to a second old.
- * @param data the platform's data folder
- */
-export async function readActivity(data: string): Promise<Map<string, number>> {
-  const { databases } = JSON.parse(readFileSync(path.join(data, 'platform.json'), 'utf8')) as {
-    databases: Record<string, string>;
-  };
-  const counted = await readCounts(databases.brokers, SERVER_COUNTS);
-  for (const url of new Set(Object.values(databases)))
-    for (const [name, value] of await readCounts(url, ROWS_READ)) counted.set(name, value);
-  return counted;
+/** What a PostgreSQL has done since it was made. Counts of rows are up to a second old; the others are exact. */
+export interface DatabaseActivity {
+  /** Transactions that have written. */
+  commits: number;
+  walKilobytes: number;
+  /** By database, schema and name. */
+  tables: Map<string, TableActivity>;
 }
 
-const SERVER_COUNTS = `
-  select 'commits ' || datname as name, xact_commit as value from pg_stat_database where datname is not null
-  union all select 'rollbacks ' || datname, xact_rollback from pg_stat_database where datname is not null
-  union all select 'wal records', wal_records from pg_stat_wal union all select 'wal KB', wal_bytes / 1024 from pg_stat_wal
-  union all select 'wal syncs', wal_sync from pg_stat_wal
-  union all select 'rows inserted', sum(tup_inserted) from pg_stat_database
-  union all select 'rows updated', sum(tup_updated) from pg_stat_database
-  union all select 'rows deleted', sum(tup_deleted) from pg_stat_database
-  union all select 'rows fetched', sum(tup_fetched) from pg_stat_database
-  order by 1`;
+export interface TableActivity {
+  inserted: number;
+  updated: number;
+  deleted: number;
+  read: number;
+  /** The size on disk, with indexes. */
+  kilobytes: number;
+}
 
-/** Live rows that were read from each table. */
-const ROWS_READ = `
-  select 'rows read ' || current_database() || ' ' || schemaname || '.' || relname as name,
-    coalesce(idx_tup_fetch, 0) + coalesce(seq_tup_read, 0) as value from pg_stat_user_tables`;
+const SERVER = `
+  select pg_snapshot_xmax(pg_current_snapshot())::text::float8 as commits,
+    (pg_current_wal_insert_lsn() - '0/0')::float8 / 1024 as "walKilobytes",
+    array(select datname::text from pg_database where not datistemplate and datname <> 'postgres') as databases`;
 
-async function readCounts(url: string | undefined, query: string): Promise<Map<string, number>> {
-  const client = new pg.Client({ connectionString: url });
+const TABLES = `
+  select current_database() || ' ' || schemaname || '.' || relname as name,
+    n_tup_ins::float8 as inserted, n_tup_upd::float8 as updated, n_tup_del::float8 as deleted,
+    (coalesce(idx_tup_fetch, 0) + coalesce(seq_tup_read, 0))::float8 as read,
+    pg_total_relation_size(relid)::float8 / 1024 as kilobytes
+  from pg_stat_user_tables`;
+
+/** Asks the PostgreSQL of a measured program. Peers and releases keep theirs in the same place of their data folder. */
+export async function readActivity(data: string): Promise<DatabaseActivity> {
+  const [server] = await query<{ commits: number; walKilobytes: number; databases: string[] }>(
+    data,
+    'postgres',
+    SERVER,
+  );
+  if (!server) throw new Error(`The PostgreSQL in ${data} did not answer.`);
+  const tables = await Promise.all(
+    server.databases.map((database) => query<TableActivity & { name: string }>(data, database, TABLES)),
+  );
+  return { ...server, tables: new Map(tables.flat().map(({ name, ...table }) => [name, table])) };
+}
+
+/** The activity between two readings, divided by a number of orders. */
+export function activityPerOrder(before: DatabaseActivity, after: DatabaseActivity, orders: number): DatabaseActivity {
+  const ofTable = (name: string, table: TableActivity): TableActivity => {
+    const of = (count: keyof TableActivity) => (table[count] - (before.tables.get(name)?.[count] ?? 0)) / orders;
+    return {
+      inserted: of('inserted'),
+      updated: of('updated'),
+      deleted: of('deleted'),
+      read: of('read'),
+      kilobytes: of('kilobytes'),
+    };
+  };
+  return {
+    commits: (after.commits - before.commits) / orders,
+    walKilobytes: (after.walKilobytes - before.walKilobytes) / orders,
+    tables: new Map([...after.tables].map(([name, table]) => [name, ofTable(name, table)])),
+  };
+}
+
+export function rowsWritten({ inserted, updated, deleted }: TableActivity): number {
+  return inserted + updated + deleted;
+}
+
+async function query<Row extends pg.QueryResultRow>(data: string, database: string, sql: string): Promise<Row[]> {
+  const folder = path.join(data, 'postgres');
+  const [, , , port, , address] = readFileSync(path.join(folder, 'postmaster.pid'), 'utf8').split('\n');
+  const client = new pg.Client({ host: address || folder, port: Number(port), user: 'tradewind', database });
   await client.connect();
   try {
-    const { rows } = await client.query<{ name: string; value: string }>(query);
-    return new Map(rows.map(({ name, value }) => [name, Number(value)]));
+    return (await client.query<Row>(sql)).rows;
   } finally {
     await client.end();
   }

@@ -1,25 +1,33 @@
 import { rmSync } from 'node:fs';
+import type { RetryingClient } from '@tradewind/client/client.ts';
 import { fetchOutcomes } from '@tradewind/shop/demo/outcomes.ts';
+import { openClient, prepareLoad, type ClosedLoopLoad, type Pressure, type ShopOptions } from './closed-loop-load.ts';
+import { startCounting, type OrderCounts } from './counts.ts';
+import { startMeasuredProgram, type MeasuredProgram, type StartOptions } from './measured-program.ts';
 import { processTreeUsage } from './process-usage.ts';
-import { openClient, prepareLoad, type ShopOptions } from './closed-loop-load.ts';
-import { startMeasuredProgram, type MeasuredProgram } from './measured-program.ts';
 
-export interface MeasureOptions extends Omit<ShopOptions, 'client' | 'run'> {
+/** One load under which a program is measured. */
+export interface Phase extends Pressure {
+  warmUpMs: number;
+  measureMs: number;
+  /** Whether the work of the program's own PostgreSQL is counted too. */
+  counted?: boolean;
+}
+
+export interface MeasureOptions extends Omit<ShopOptions, 'client' | 'run'>, StartOptions {
   /** The program to measure. */
   program: string;
   folder: string;
-  warmUpMs: number;
+  /** The program gets these loads one after the other, and settles all orders between them. */
+  phases: Phase[];
   /** Orders that are there before the warm-up, at least. The program restarts after them, so that they do not warm it up. */
   ordersBefore?: number;
-  measureMs: number;
-  /** More flags for Node. */
-  flags?: string[];
-  /** Called when the measured part of the load begins, and when it has ended. */
+  /** Called when the measured part of a phase begins, and when it has ended. */
   begun?(subject: MeasuredProgram): Promise<void>;
   ended?(subject: MeasuredProgram, settled: number): Promise<void>;
 }
 
-/** Results of one run of a program. */
+/** Results of one phase of one run of a program. */
 export interface ProgramMeasurement {
   perSecond: number;
   latency: { p50: number; p95: number; p99: number };
@@ -32,71 +40,82 @@ export interface ProgramMeasurement {
   /** CPU of the program and of the load generator, in cores. */
   cores: number;
   loadCores: number;
+  counts?: OrderCounts | undefined;
 }
 
-/** Starts a program without data, and measures it in the middle of a load. @throws Error when its data is inconsistent */
-export async function measureProgram(options: MeasureOptions): Promise<ProgramMeasurement> {
-  const { program, folder, flags } = options;
-  const subject = await startMeasuredProgram(program, folder, { ...(flags && { flags }) });
+interface Running {
+  subject: MeasuredProgram;
+  client: RetryingClient;
+  load: ClosedLoopLoad;
+  run: string;
+}
+
+/** Starts a program without data, and measures it in the middle of each phase. @throws Error when its data is inconsistent */
+export async function measureProgram(options: MeasureOptions): Promise<ProgramMeasurement[]> {
+  const { program, folder, phases } = options;
+  const subject = await startMeasuredProgram(program, folder, options);
+  const client = openClient(subject);
   try {
-    const measured = await measure(subject, options);
+    const run = `b${options.seed}`;
+    const running = { subject, client, run, load: await prepareLoad({ ...options, client, run }) };
+    if (options.ordersBefore) await fill(running, options.ordersBefore);
+    const measured: ProgramMeasurement[] = [];
+    for (const phase of phases) measured.push(await measure(running, phase, options));
     const breaches = await subject.check();
     if (breaches.length > 0) throw new Error(`${program}: ${breaches.join('; ')}`);
     return measured;
   } finally {
+    await client.close();
     await subject.stop();
     rmSync(folder, { recursive: true, force: true });
   }
 }
 
-async function measure(subject: MeasuredProgram, options: MeasureOptions): Promise<ProgramMeasurement> {
-  const { seed, warmUpMs, ordersBefore = 0, measureMs } = options;
-  const client = openClient(subject);
-  try {
-    const run = `b${seed}`;
-    const load = await prepareLoad({ ...options, client, run });
-    if (ordersBefore > 0) {
-      while (load.settled < ordersBefore) await load.runFor(1_000);
-      await load.drain(60_000);
-      await subject.restart();
-    }
-    const { pids } = subject;
-    await load.runFor(warmUpMs);
-    await options.begun?.(subject);
+async function fill({ subject, load }: Running, orders: number): Promise<void> {
+  while (load.settled < orders) await load.runFor(1_000, { window: 80 });
+  await load.drain(60_000);
+  await subject.restart();
+}
+
+async function measure(
+  { subject, client, load, run }: Running,
+  phase: Phase,
+  hooks: Pick<MeasureOptions, 'begun' | 'ended'>,
+): Promise<ProgramMeasurement> {
+  const observe = async () => {
     await load.refresh();
-    const before = {
-      ...processTreeUsage(pids),
+    return {
       settled: load.settled,
       at: performance.now(),
       load: process.cpuUsage(),
+      ...processTreeUsage(subject.pids),
     };
-    const since = new Date().toISOString();
-    await load.runFor(measureMs);
-    const after = {
-      ...processTreeUsage(pids),
-      settled: load.settled,
-      at: performance.now(),
-      load: process.cpuUsage(before.load),
-    };
-    await options.ended?.(subject, after.settled - before.settled);
-    await load.drain(60_000);
-    const { latency, byKind } = await fetchOutcomes(client, run, since);
-    const wallMs = after.at - before.at;
-    const settled = after.settled - before.settled;
-    if (settled === 0) throw new Error('no order settled while it was measured');
-    const nodeMs = after.nodeCpuMs - before.nodeCpuMs;
-    const serverMs = after.otherCpuMs - before.otherCpuMs;
-    return {
-      perSecond: settled / (wallMs / 1000),
-      latency,
-      megabytes: after.megabytes,
-      confirmed: (byKind.get('confirmed') ?? 0) / [...byKind.values()].reduce((sum, each) => sum + each, 0),
-      nodeMs: nodeMs / settled,
-      serverMs: serverMs / settled,
-      cores: (nodeMs + serverMs) / wallMs,
-      loadCores: (after.load.user + after.load.system) / 1000 / wallMs,
-    };
-  } finally {
-    await client.close();
-  }
+  };
+  await load.runFor(phase.warmUpMs, phase);
+  await hooks.begun?.(subject);
+  const endCounting = phase.counted ? await startCounting(subject) : undefined;
+  const before = await observe();
+  const since = new Date().toISOString();
+  await load.runFor(phase.measureMs, phase);
+  const after = await observe();
+  const settled = after.settled - before.settled;
+  if (settled === 0) throw new Error('No order settled while the program was measured.');
+  const counts = await endCounting?.(settled);
+  await hooks.ended?.(subject, settled);
+  await load.drain(60_000);
+  const { latency, byKind } = await fetchOutcomes(client, run, since);
+  const wallMs = after.at - before.at;
+  const nodeMs = after.nodeCpuMs - before.nodeCpuMs;
+  const serverMs = after.otherCpuMs - before.otherCpuMs;
+  return {
+    perSecond: settled / (wallMs / 1000),
+    latency,
+    megabytes: after.megabytes,
+    confirmed: (byKind.get('confirmed') ?? 0) / [...byKind.values()].reduce((sum, each) => sum + each, 0),
+    nodeMs: nodeMs / settled,
+    serverMs: serverMs / settled,
+    cores: (nodeMs + serverMs) / wallMs,
+    loadCores: (after.load.user + after.load.system - before.load.user - before.load.system) / 1000 / wallMs,
+    counts,
+  };
 }

@@ -1,6 +1,8 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 
+const NODE_FLAGS = ['--max-semi-space-size=8', '--import', import.meta.resolve('./count-trips.ts')];
+
 /** `servers`: ids of processes that it uses, but did not start itself, such as those of containers. */
 interface ProgramReady {
   origin: string;
@@ -8,8 +10,9 @@ interface ProgramReady {
   servers?: number[];
 }
 /** Messages from a measured program to the benchmark. */
-export type ProgramMessage = ({ type: 'ready' } & ProgramReady) | { type: 'checked'; breaches: string[] };
-export type ProgramCommand = 'check' | 'stop';
+export type ProgramMessage =
+  ({ type: 'ready' } & ProgramReady) | { type: 'checked'; breaches: string[] } | { type: 'trips'; trips: number };
+export type ProgramCommand = 'check' | 'count-trips' | 'stop';
 
 /** A program that is measured, in a process of its own. */
 export interface MeasuredProgram {
@@ -22,6 +25,8 @@ export interface MeasuredProgram {
   token: string;
   /** Checks the program's data. @returns what is inconsistent */
   check(): Promise<string[]>;
+  /** The statements that it has sent to PostgreSQL since the first call. */
+  countTrips(): Promise<number>;
   stop(): Promise<void>;
   /** Starts it anew on its data: its processes and its origin change. */
   restart(): Promise<void>;
@@ -32,16 +37,21 @@ export interface StartOptions {
   flags?: string[];
   /** More variables of its environment. */
   env?: Record<string, string>;
+  /** A command that runs Node, such as a tracer. */
+  wrapper?: string[];
 }
 
 /** Starts a program; all get the same flags. @param folder for its data */
 export async function startMeasuredProgram(
   program: string,
   folder: string,
-  { flags = [], env = {} }: StartOptions = {},
+  options: StartOptions = {},
 ): Promise<MeasuredProgram> {
+  const { flags = [], env = {}, wrapper = [] } = options;
+  const [execPath, ...execArgv] = [...wrapper, process.execPath, ...NODE_FLAGS, ...flags];
   const child = fork(program, [folder], {
-    execArgv: ['--max-semi-space-size=8', ...flags],
+    execPath,
+    execArgv,
     env: { ...process.env, ...env },
     stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
   });
@@ -56,6 +66,10 @@ export async function startMeasuredProgram(
       child.send('check' satisfies ProgramCommand);
       return (await waitForMessage(child, 'checked')).breaches;
     },
+    async countTrips() {
+      child.send('count-trips' satisfies ProgramCommand);
+      return (await waitForMessage(child, 'trips')).trips;
+    },
     async stop() {
       if (!child.connected) return;
       const exited = once(child, 'exit');
@@ -64,7 +78,7 @@ export async function startMeasuredProgram(
     },
     async restart(this: MeasuredProgram) {
       await this.stop();
-      Object.assign(this, await startMeasuredProgram(program, folder, { flags, env }));
+      Object.assign(this, await startMeasuredProgram(program, folder, options));
     },
   };
 }

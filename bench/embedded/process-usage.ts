@@ -63,7 +63,7 @@ function cpuMsOf(task: string): { own: number; endedChildren: number } {
 function nameOf(pid: number): string {
   try {
     const command = readFileSync(`/proc/${pid}/cmdline`, 'utf8').replaceAll('\0', ' ');
-    return /services\/([a-z-]+)\//.exec(command)?.[1] ?? readFileSync(`/proc/${pid}/comm`, 'utf8').trim();
+    return /fleet\/main\.ts (\S+)/.exec(command)?.[1] ?? readFileSync(`/proc/${pid}/comm`, 'utf8').trim();
   } catch {
     return 'ended';
   }

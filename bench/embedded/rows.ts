@@ -2,43 +2,61 @@ import { cpus } from 'node:os';
 import { row, type Goal, type BenchmarkRow } from '../result.ts';
 import { summarize, type Better } from '../statistics.ts';
 import type { ProgramMeasurement } from './measure-program.ts';
+import type { PhaseResults } from './turns.ts';
 
-const METRICS = [
-  { what: 'orders settled', unit: '1/s', better: 'higher', of: (each) => each.perSecond },
-  { what: 'placed → settled, p50', unit: 'ms', better: 'lower', of: (each) => each.latency.p50 },
-  { what: 'placed → settled, p95', unit: 'ms', better: 'lower', of: (each) => each.latency.p95 },
-  { what: 'placed → settled, p99', unit: 'ms', better: 'lower', of: (each) => each.latency.p99 },
-  { what: 'CPU per order', unit: 'ms', better: 'lower', of: (each) => each.nodeMs + each.serverMs },
-  { what: 'of it Node', unit: 'ms', better: 'lower', of: (each) => each.nodeMs },
-  { what: 'of it servers', unit: 'ms', better: 'lower', of: (each) => each.serverMs },
-  { what: 'memory, all processes (PSS)', unit: 'MB', better: 'lower', of: (each) => each.megabytes },
-] as const satisfies { what: string; unit: string; better: Better; of: (slice: ProgramMeasurement) => number }[];
+export const OURS = 'Tradewind';
 
-/** By what is measured, and the peer in whose row they stand. */
-export type Goals = Partial<Record<(typeof METRICS)[number]['what'], Record<string, Goal>>>;
-
-export interface Sides {
-  ours: ProgramMeasurement[];
-  peers: Map<string, ProgramMeasurement[]>;
+interface Metric {
+  what: string;
+  unit: string;
+  better: Better;
+  of(measured: ProgramMeasurement): number | undefined;
 }
 
-/** One row for each metric and peer. */
-export function rows({ ours, peers }: Sides, goals: Goals): BenchmarkRow[] {
-  return METRICS.flatMap(({ of, ...figure }) =>
-    [...peers].map(([name, slices]) => {
-      const goal = goals[figure.what]?.[name];
-      return row({ ...figure, ours: ours.map(of), peer: { name, values: slices.map(of) }, ...(goal && { goal }) });
-    }),
-  );
+const cost = (what: string, unit: string, of: Metric['of']): Metric => ({ what, unit, better: 'lower', of });
+
+const METRICS = {
+  rate: { what: 'orders settled', unit: '1/s', better: 'higher', of: (each) => each.perSecond },
+  p50: cost('placed → settled, p50', 'ms', (each) => each.latency.p50),
+  p99: cost('placed → settled, p99', 'ms', (each) => each.latency.p99),
+  cpu: cost('CPU per order', 'ms', (each) => each.nodeMs + each.serverMs),
+  nodeCpu: cost('CPU per order in Node', 'ms', (each) => each.nodeMs),
+  memory: cost('memory, all processes (PSS)', 'MB', (each) => each.megabytes),
+  commits: cost('commits per order', 'commits', (each) => each.counts?.commits),
+  trips: cost('round trips per order', 'trips', (each) => each.counts?.trips),
+  rows: cost('rows written per order', 'rows', (each) => each.counts?.rows),
+  wal: cost('WAL per order', 'KB', (each) => each.counts?.walKilobytes),
+  kept: cost('disk kept per order', 'KB', (each) => each.counts?.keptKilobytes),
+} satisfies Record<string, Metric>;
+
+/** The metrics to show, each with its goals by the name of the peer in whose row they stand. */
+export type Shown = Partial<Record<keyof typeof METRICS, Record<string, Goal>>>;
+
+/** One row for each metric and peer. @param load says under which load they were measured */
+export function rows(results: PhaseResults | undefined, load: string, shown: Shown): BenchmarkRow[] {
+  const { [OURS]: ours = [], ...peers } = Object.fromEntries(results ?? []);
+  return Object.entries(shown).flatMap(([metric, goals]) => {
+    const { what, of, ...figure }: Metric = METRICS[metric as keyof Shown];
+    const values = (turns: ProgramMeasurement[]) => turns.map((each) => of(each) ?? NaN);
+    return Object.entries(peers).map(([name, turns]) =>
+      row({
+        ...figure,
+        what: `${load}: ${what}`,
+        ours: values(ours),
+        peer: { name, values: values(turns) },
+        ...(goals[name] && { goal: goals[name] }),
+      }),
+    );
+  });
 }
 
 /** One sentence for each program: what limited it. */
-export function describeLimits({ ours, peers }: Sides): string {
-  return [['Ours', ours] as const, ...peers].map(([name, slices]) => describeLimit(name, slices)).join(' ');
+export function describeLimits(results: PhaseResults | undefined): string {
+  return [...(results ?? [])].map(([name, turns]) => describeLimit(name, turns)).join(' ');
 }
 
-function describeLimit(name: string, slices: ProgramMeasurement[]): string {
-  const middle = (of: (slice: ProgramMeasurement) => number) => summarize(slices.map(of)).median;
+function describeLimit(name: string, turns: ProgramMeasurement[]): string {
+  const middle = (of: (turn: ProgramMeasurement) => number) => summarize(turns.map(of)).median;
   const [node, servers] = [middle((each) => each.nodeMs), middle((each) => each.serverMs)];
   const full = middle((each) => each.cores + each.loadCores) >= 0.85 * cpus().length;
   return (

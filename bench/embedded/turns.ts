@@ -3,7 +3,10 @@ import path from 'node:path';
 import { measureProgram, type ProgramMeasurement, type MeasureOptions } from './measure-program.ts';
 
 /** A program to measure, with what is different for it. */
-export type Side = Pick<MeasureOptions, 'program'> & Partial<Omit<MeasureOptions, 'folder' | 'seed'>>;
+export type Side = Pick<MeasureOptions, 'program'> & Partial<Omit<MeasureOptions, 'folder' | 'seed' | 'phases'>>;
+
+/** The measurements of one phase: for the name of each side, one a turn. */
+export type PhaseResults = Map<string, ProgramMeasurement[]>;
 
 interface TurnsOptions extends Omit<MeasureOptions, 'program' | 'folder' | 'seed'> {
   runs: number;
@@ -12,27 +15,24 @@ interface TurnsOptions extends Omit<MeasureOptions, 'program' | 'folder' | 'seed
   say(line: string): void;
 }
 
-/** Measures all sides in turns. Each turn has its own seed, the same for all. @returns measurements by name */
-export async function measureInTurns({
-  runs,
-  sides,
-  say,
-  ...options
-}: TurnsOptions): Promise<Map<string, ProgramMeasurement[]>> {
+/** Measures all sides in turns. Each turn has its own seed, the same for all. @returns the results of each phase */
+export async function measureInTurns({ runs, sides, say, ...options }: TurnsOptions): Promise<PhaseResults[]> {
   const folder = `/var/tmp/tradewind-bench-${process.pid}`;
   mkdirSync(folder, { mode: 0o755 });
-  const found = new Map<string, ProgramMeasurement[]>(Object.keys(sides).map((name) => [name, []]));
+  const found = options.phases.map((): PhaseResults => new Map(Object.keys(sides).map((name) => [name, []])));
   try {
     for (let run = 1; run <= runs; run += 1)
       for (const [at, [name, side]] of Object.entries(sides).entries()) {
-        const measured = await measureProgram({
+        const phases = await measureProgram({
           ...options,
           ...side,
           folder: path.join(folder, `${at}-${run}`),
           seed: run,
         });
-        say(`  ${name} ${run}: ${describeMeasurement(measured)}`);
-        found.get(name)?.push(measured);
+        for (const [phase, measured] of phases.entries()) {
+          say(`  ${name}, turn ${run} of ${runs}: ${describeMeasurement(measured)}`);
+          found[phase]?.get(name)?.push(measured);
+        }
       }
   } finally {
     rmSync(folder, { recursive: true, force: true });
@@ -40,17 +40,14 @@ export async function measureInTurns({
   return found;
 }
 
-function describeMeasurement({
-  perSecond,
-  latency,
-  megabytes,
-  nodeMs,
-  serverMs,
-  cores,
-  confirmed,
-}: ProgramMeasurement): string {
-  return (
+export function describeMeasurement(measured: ProgramMeasurement): string {
+  const { perSecond, latency, megabytes, nodeMs, serverMs, cores, confirmed, counts } = measured;
+  const times =
     `${perSecond.toFixed(1)}/s, p50 ${latency.p50} ms, p99 ${latency.p99} ms, ${megabytes.toFixed(0)} MB, CPU per order: Node ${nodeMs.toFixed(2)} ms, ` +
-    `servers ${serverMs.toFixed(2)} ms, ${cores.toFixed(2)} cores, ${(100 * confirmed).toFixed(0)} % confirmed`
+    `servers ${serverMs.toFixed(2)} ms, ${cores.toFixed(2)} cores, ${(100 * confirmed).toFixed(0)} % confirmed`;
+  if (!counts) return times;
+  return (
+    `${times}; ${counts.commits.toFixed(1)} commits, ${counts.trips.toFixed(1)} trips, ${counts.rows.toFixed(0)} rows, ` +
+    `${counts.walKilobytes.toFixed(1)} KB of WAL, ${counts.keptKilobytes.toFixed(1)} KB kept`
   );
 }

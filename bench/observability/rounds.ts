@@ -67,7 +67,7 @@ class Side {
   ): Promise<Side> {
     const program = await startMeasuredProgram(PROGRAM, folder, start);
     const client = openClient(program);
-    const load = await prepareLoad({ client, run: RUN, seed: 1, ...workload, window: WINDOW });
+    const load = await prepareLoad({ client, run: RUN, seed: 1, ...workload });
     return new Side(program, client, load);
   }
 
@@ -75,7 +75,7 @@ class Side {
   async measure(ms: number): Promise<number> {
     const settled = this.#load.settled;
     const before = this.#cpuMs();
-    await this.#load.runFor(ms);
+    await this.#load.runFor(ms, { window: WINDOW });
     await this.#load.drain(60_000);
     await sleep(AFTERWARDS_MS);
     return (this.#cpuMs() - before) / (this.#load.settled - settled);

@@ -1,0 +1,33 @@
+import { activityPerOrder, readActivity, rowsWritten, type TableActivity } from './database-activity.ts';
+import type { MeasuredProgram } from './measured-program.ts';
+
+/** What one order makes PostgreSQL do. Unlike times, these counts hardly depend on the machine. */
+export interface OrderCounts {
+  commits: number;
+  trips: number;
+  rows: number;
+  walKilobytes: number;
+  /** The growth of the tables whose rows stay for ever, with their indexes. */
+  keptKilobytes: number;
+}
+
+/** The rows of these tables are deleted when their work is done, or by pruning. */
+const TRANSIENT = /\.(outbox_\w+|timers|inbox|answers)$| tasks\./;
+
+/** Starts to count. @returns a function that ends the count, and divides it by the number of orders */
+export async function startCounting(program: MeasuredProgram): Promise<(orders: number) => Promise<OrderCounts>> {
+  const [before, tripsBefore] = await Promise.all([readActivity(program.folder), program.countTrips()]);
+  return async (orders) => {
+    const [after, tripsAfter] = await Promise.all([readActivity(program.folder), program.countTrips()]);
+    const { commits, walKilobytes, tables } = activityPerOrder(before, after, orders);
+    const sum = (of: (table: TableActivity, name: string) => number) =>
+      [...tables].reduce((total, [name, table]) => total + of(table, name), 0);
+    return {
+      commits,
+      walKilobytes,
+      trips: (tripsAfter - tripsBefore) / orders,
+      rows: sum(rowsWritten),
+      keptKilobytes: sum(({ kilobytes }, name) => (TRANSIENT.test(name) ? 0 : kilobytes)),
+    };
+  };
+}
