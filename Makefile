@@ -174,9 +174,10 @@ lint: ## types, eslint, arrows, dead code, stale documents
 	@./scripts/install complete
 	@npm run --silent lint
 
-docs: ## write the generated documents (schemas, AsyncAPI, errors, features, configuration, dashboards, the shop's chart, Dockerfiles and skaffold.yaml, the charts' READMEs, the types of the import `tradewind`)
+docs: ## write the generated documents (schemas, AsyncAPI, errors, features, configuration, dashboards, the benchmarks' pages, the shop's chart, Dockerfiles and skaffold.yaml, the charts' READMEs, the types of the import `tradewind`)
 	@./scripts/install complete
 	@$(NODE) scripts/docs-generator/generate.ts
+	@$(NODE) bench/pages/main.ts
 	@$(NODE) services/shop/cli.ts generate services/shop/system.ts
 	@$(NODE) scripts/library.ts
 	@./scripts/chart-readmes

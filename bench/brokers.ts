@@ -49,6 +49,6 @@ const limits =
   "CPU: two cores carry the brokers, PostgreSQL and Node at the same time. Of the time from commit to acknowledgement, half is the relay's " +
   'pace (it gathers for up to 6 ms, docs/adr/0010), which sets the median; the 99th percentile is how long scan, publish and the appends of the load ' +
   'wait for a core, and it doubles when anything else runs. ' +
-  'On a shared host it varies severalfold from day to day: the first release, run in turns with this one, took as long (142 and 188 ms, beside 58 to 182). ' +
+  'On a shared host it varies severalfold from day to day. ' +
   'A publish to RabbitMQ keeps, beside what the plain loop does, a record of each message, so that ' +
   'it can say which one came back unroutable or unconfirmed.';

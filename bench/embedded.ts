@@ -24,6 +24,15 @@ export const embedded: Benchmark = async ({ short, long, say }) => {
   const [busy, crowded, quiet] = await measureInTurns({ ...options, sides, say });
   return {
     title: 'The order saga in the embedded topology',
+    headlines: [
+      { what: 'orders settled', label: 'Orders settled, in one process', peers: ['DBOS', 'Restate'], readme: true },
+      {
+        what: 'placed → settled, p50',
+        label: 'From placed to settled, median, in one process',
+        peers: ['DBOS', 'Restate'],
+      },
+      { what: 'CPU per order', label: 'CPU per order, in one process', peers: ['DBOS', 'Restate'], readme: true },
+    ],
     method,
     runs: options.runs,
     limits: `At 80 in flight: ${describeLimits(busy)} ${profile}`,

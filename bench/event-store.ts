@@ -21,7 +21,14 @@ export const eventStore: Benchmark = async (options) => {
   });
   try {
     await server.createDatabases(['ours', 'plain', 'emmett', 'relayed', 'consumed', 'log', 'model']);
-    return { title: 'The event store', method, runs: runs.slices, rows: await measure(server, options, runs), limits };
+    return {
+      title: 'The event store',
+      headlines: [{ what: 'appends, 8 writers', label: 'Appends to the event store, 8 writers', peers: ['Emmett'] }],
+      method,
+      runs: runs.slices,
+      rows: await measure(server, options, runs),
+      limits,
+    };
   } catch (error) {
     options.say(`  failed: ${error instanceof Error ? error.stack : String(error)}`); // stopping the server below may throw another error
     throw error;

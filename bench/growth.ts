@@ -33,6 +33,7 @@ export const growth: Benchmark = async ({ short, say }) => {
   const beside = (name: string, goal?: Goal) => compare(name, measured?.get(name) ?? [], { few, usual }, goal);
   return {
     title: 'How an order’s cost grows',
+    ratiosOnly: ['ours', few],
     method:
       `The embedded platform under the load of the order saga, measured when ${few.replace(', ', ' and ')} are there; then when ten times as many orders are, ` +
       'when ten times as many products are, and when every order has a line of the same product. Neither stock nor credit runs out. The sides take turns, each with a database of its own. Each restarts once its orders are there, so that all are equally warm.',

@@ -21,6 +21,12 @@ export const observability: Benchmark = async ({ short, say }) => {
     say(`  ${(sink.bytes / 1e6).toFixed(0)} MB of spans were sent`);
     return {
       title: 'What tracing costs an order',
+      headlines: [
+        {
+          what: 'every order traced: times what it costs without',
+          label: 'CPU of a traced order, against an untraced one',
+        },
+      ],
       method,
       runs: rounds.length,
       rows: rows(rounds),
@@ -54,7 +60,7 @@ function rows(rounds: Round[]): BenchmarkRow[] {
       {
         ...row({ what: `${name}: times what it costs without`, unit: '×', better: 'lower', ours: [times.median] }),
         ours: times,
-        ...(goal !== undefined && { goal: `≤ ${goal} ×`, holds: times.min <= goal }),
+        goal: goal === undefined ? null : { atMost: goal },
       },
     ];
   });
@@ -64,7 +70,7 @@ const method =
   'The demo’s orders in the embedded topology, four platforms beside each other, each with a PostgreSQL of its own. In each round every one of them gets the load for ' +
   'three seconds, one after the other and in another order each time; its CPU time is that of all its processes until the last order has settled. Spans are sent by OTLP, as ' +
   'OpenTelemetry’s SDK does by default, to a server of the load generator’s process, which is not counted. The ratio is that within a round: the median of all, ' +
-  'with its 95 % confidence interval in brackets; a goal is missed where the whole interval lies above it. Automatic instrumentation is ' +
+  'with its 95 % confidence interval in brackets. Automatic instrumentation is ' +
   '`@opentelemetry/auto-instrumentations-node` as it comes, every request traced.';
 
 const limits =

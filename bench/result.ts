@@ -9,11 +9,22 @@ export interface BenchmarkRow {
   unit: string;
   ours: Spread;
   peer: (Spread & { name: string }) | null;
-  /** By which factor ours is better; null without a peer. */
-  ratio: number | null;
-  /** Such as `≥ 2×` or `≤ 100 ms`; null if there is none. */
-  goal: string | null;
-  holds: boolean | null;
+  /** The factor by which ours is better; null without a peer, or with `noRatio`. */
+  ratio: Spread | null;
+  noRatio?: string;
+  goal: Goal | null;
+}
+
+/** Puts a figure of a benchmark into the opening table of docs/benchmarks.md. */
+export interface Headline {
+  /** The `what` of the rows to show. */
+  what: string;
+  /** Says what the figure is to a reader who does not see the benchmark's title. */
+  label: string;
+  /** The peers to show. By default, all that those rows have. */
+  peers?: string[];
+  /** Shows the figure in the README too. */
+  readme?: boolean;
 }
 
 /** What a benchmark found: the content of `results/NAME.json`. */
@@ -27,6 +38,9 @@ export interface BenchmarkResult {
   at: string;
   runs: number;
   rows: BenchmarkRow[];
+  headlines?: Headline[];
+  /** Sides whose own figures stand in another benchmark: `'ours'`, or names of peers. The page shows only their ratios. */
+  ratiosOnly?: string[];
   /** What is told in words: a row of titles, then the others. */
   table?: string[][];
   pictures?: Picture[];
@@ -40,37 +54,41 @@ export interface Measured {
   what: string;
   unit: string;
   better: Better;
-  /** One value a run. */
+  /** One value a run, in the order of the turns. */
   ours: number[];
   peer?: { name: string; values: number[] };
+  /** A sentence on why a ratio would mislead: the peer was not measured, or its figure restates one of its settings. */
+  noRatio?: string;
   goal?: Goal;
 }
 
-export function row({ what, unit, better, ours, peer, goal }: Measured): BenchmarkRow {
-  const mine = summarize(ours);
-  const theirs = peer ? { name: peer.name, ...summarize(peer.values) } : null;
-  const times = theirs && ratio(mine, theirs, better);
+export function row({ what, unit, better, ours, peer, noRatio, goal }: Measured): BenchmarkRow {
   return {
     what,
     unit,
-    ours: mine,
-    peer: theirs,
-    ratio: times,
-    goal: goal ? describeGoal(goal, unit) : null,
-    holds: goal ? reached(goal, mine.median, times ?? NaN) : null,
+    ours: summarize(ours),
+    peer: peer ? { name: peer.name, ...summarize(peer.values) } : null,
+    ratio: peer && !noRatio ? ratio(ours, peer.values, better) : null,
+    ...(peer && noRatio && { noRatio }),
+    goal: goal ?? null,
   };
 }
 
-function describeGoal(goal: Goal, unit: string): string {
-  if ('ratio' in goal) return `≥ ${goal.ratio}×`;
-  return 'atLeast' in goal
-    ? `≥ ${goal.atLeast.toLocaleString('en')} ${unit}`
-    : `≤ ${goal.atMost.toLocaleString('en')} ${unit}`;
+export type Verdict = 'holds' | 'missed' | 'undecided';
+
+/** A goal holds if both ends of the row's interval reach it, and is missed if neither does. */
+export function verdict({ goal, ours, ratio: times }: BenchmarkRow): Verdict | undefined {
+  if (!goal) return undefined;
+  const judged = 'ratio' in goal ? times : ours;
+  if (!judged) return 'undecided';
+  const reaching = [judged.min, judged.max].filter((value) => reaches(goal, value)).length;
+  return (['missed', 'undecided', 'holds'] as const)[reaching];
 }
 
-function reached(goal: Goal, median: number, times: number): boolean {
-  if ('ratio' in goal) return times >= goal.ratio;
-  return 'atLeast' in goal ? median >= goal.atLeast : median <= goal.atMost;
+function reaches(goal: Goal, saved: number | null): boolean {
+  const value = saved ?? Infinity; // JSON saves Infinity as null
+  if ('atMost' in goal) return value <= goal.atMost;
+  return value >= ('ratio' in goal ? goal.ratio : goal.atLeast);
 }
 
 const folder = path.join(import.meta.dirname, 'results');

@@ -1,7 +1,7 @@
-import { writeFileSync } from 'node:fs';
-import path from 'node:path';
 import { benchmarks } from './benchmarks.ts';
-import { page } from './page.ts';
+import { writePages } from './pages/files.ts';
+import { headlineTable } from './pages/overview.ts';
+import { section } from './pages/section.ts';
 import { writePictures } from './picture.ts';
 import { machine, readAll, write } from './result.ts';
 
@@ -18,9 +18,12 @@ for (const name of names) {
   const found = await benchmarks[name]?.({ short: short === '1', long: long === '1', say });
   if (!found) continue;
   const result = { name, machine: machine(), at: new Date().toISOString(), ...found };
-  process.stdout.write(page([result]).slice(page([]).length));
-  if (short === '1') continue;
+  process.stdout.write(`${section(result).join('\n')}\n`);
+  if (short === '1') {
+    headlineTable([result], { folder: '' }); // throws if a headline names no row
+    continue;
+  }
   write(result);
   await writePictures(result.pictures ?? []);
 }
-if (short !== '1') writeFileSync(path.join(import.meta.dirname, '../docs/benchmarks.md'), page(readAll()));
+if (short !== '1') writePages(readAll());

@@ -16,9 +16,19 @@ export function summarize(values: number[]): Spread {
   return { median, min: sorted[0] ?? NaN, max: sorted.at(-1) ?? NaN };
 }
 
-/** By which factor ours is better than the peer's, by medians: above 1 ours is better. */
-export function ratio(ours: Spread, peer: Spread, better: Better): number {
-  return better === 'higher' ? ours.median / peer.median : peer.median / ours.median;
+/**
+ * The factor by which ours is better than the peer: above 1 is in our favour. The middle is the ratio of the medians.
+ * Sides with equally many runs took turns, so the bounds are those of the ratios within a turn, which leaves out
+ * what the machine did to both. Otherwise the bounds pair the worst run of one side with the best of the other.
+ */
+export function ratio(ours: number[], peer: number[], better: Better): Spread {
+  const [above, below] = better === 'higher' ? [ours, peer] : [peer, ours];
+  const [top, bottom] = [summarize(above), summarize(below)];
+  const { min, max } =
+    above.length === below.length
+      ? summarize(above.map((value, turn) => (value === below[turn] ? 1 : value / (below[turn] ?? NaN))))
+      : { min: top.min / bottom.max, max: top.max / bottom.min };
+  return { median: top.median / bottom.median, min, max };
 }
 
 /** The median with its 95 % confidence interval, by ranks: it assumes nothing about how the values are spread. */

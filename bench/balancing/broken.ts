@@ -45,7 +45,15 @@ export const broken: Benchmark = ({ short, say }) =>
       method,
       runs,
       rows: [
-        ...count('of the first hundred reads, at the broken replica', 'reads', all.first),
+        ...compare(
+          {
+            what: 'of the first hundred reads, at the broken replica',
+            unit: 'reads',
+            better: 'lower',
+            noRatio: 'Envoy’s count is its setting: it ejects after five errors in a row.',
+          },
+          all.first,
+        ),
         ...[...second].flatMap(([strategy, found]) => count(`of the second hundred, ${strategy}`, 'reads', found, 5)),
         ...count('errors that clients got in both hundreds', 'reads', all.noticed, 0),
         ...count('all three answer 500: ejected', 'replicas', all.ejected, 0),

@@ -21,6 +21,14 @@ export const killed: Benchmark = ({ short, say }) =>
       const hangs = await inTurns(standing, runs.hangs, HANG);
       return {
         title: 'A replica is killed, or hangs',
+        headlines: [
+          {
+            what: `killed ${runs.kills} times: failed requests`,
+            label: `Failed requests when a replica is killed under load, ${runs.kills} times`,
+            peers: ['HAProxy'],
+            readme: true,
+          },
+        ],
         method: method(runs),
         runs: runs.kills,
         rows: [

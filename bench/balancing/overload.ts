@@ -42,11 +42,21 @@ export const overload: Benchmark = ({ short, say }) =>
     const during = `${phases.forMs / 1_000} s of ten times the capacity`;
     return {
       title: 'Ten times more load than capacity',
+      headlines: [
+        { what: `${during}: answered`, label: `Requests answered at ten times the capacity of ${CAPACITY} a second` },
+      ],
       method: method(phases),
       runs: 1,
       rows: [
         ...compare(
-          { what: `${during}: answered, of its own peak`, unit: '%', better: 'higher', goal: { atLeast: 95 } },
+          {
+            what: `${during}: answered, of its own peak`,
+            unit: '%',
+            better: 'higher',
+            goal: { atLeast: 95 },
+            noRatio:
+              'Each side has another peak: Envoy’s is low, since it admits few requests until it has measured more.',
+          },
           found.ofPeak,
         ),
         ...compare({ what: `${during}: answered`, unit: '1/s', better: 'higher' }, found.goodput),

@@ -45,9 +45,21 @@ export const pair: Benchmark = ({ short, say }) =>
       await gateways.stop();
       await Promise.all(replicas.map((replica) => replica.stop()));
     }
-    const common = { unit: 'ms', better: 'lower', peer: KEEPALIVED } as const;
+    const common = {
+      unit: 'ms',
+      better: 'lower',
+      peer: KEEPALIVED,
+      noRatio: 'keepalived was not measured: its time is calculated from its default settings.',
+    } as const;
     return {
       title: 'The active gateway of a pair fails',
+      headlines: [
+        {
+          what: 'killed: longest time without an answer',
+          label: 'Time without an answer when the active gateway is killed',
+          peers: [],
+        },
+      ],
       method,
       runs: rounds,
       rows: [
@@ -64,7 +76,7 @@ export const pair: Benchmark = ({ short, say }) =>
         bars('balancing-pair', {
           alt: 'Longest time without an answer when the active gateway is killed or hangs, and for keepalived',
           unit: 'ms without an answer',
-          bars: { killed: gaps.SIGKILL, hung: gaps.SIGSTOP, 'keepalived, defaults': KEEPALIVED.values },
+          bars: { killed: gaps.SIGKILL, hung: gaps.SIGSTOP, 'keepalived, calculated': KEEPALIVED.values },
         }),
       ],
       limits,

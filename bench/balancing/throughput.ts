@@ -41,6 +41,14 @@ export const throughput: Benchmark = ({ short, say }) =>
         );
         return {
           title: 'What a request costs the gateway',
+          headlines: [
+            {
+              what: 'requests a second and core',
+              label: 'Requests that the gateway carries on one core',
+              peers: [EXPRESS, 'HAProxy'],
+              readme: true,
+            },
+          ],
           method,
           runs,
           rows: [

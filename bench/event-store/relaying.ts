@@ -115,6 +115,8 @@ function p99(what: string, found: RelayLatency[][]): BenchmarkRow {
     better: 'lower',
     ours: of(0),
     peer: { name: 'Emmett', values: of(1) },
+    noRatio:
+      'Emmett’s consumer waits on purpose: up to a second after a page that was not full, and until every older transaction has ended.',
     goal: { atMost: 100 },
   });
 }

@@ -61,11 +61,11 @@ export const many: Benchmark = ({ short, say }) =>
   );
 
 const method =
-  'On a cluster of kind, the operator looks after Deployments without pods, each by the lag of a consumer group. One after another, some of their resources are changed; the time is that ' +
+  'On a cluster of kind, the operator manages Deployments without pods, each by the lag of a consumer group. One after another, some of their resources are changed; the time is that ' +
   'until the status shows the change, as a watch tells it. Memory and CPU are those of the pod that leads; its memory is the working set that the kubelet counts.';
 
 const limits =
-  'With more than 20 resources, the operator looks at each less than ten times a second: 200 looks a second in all. Its memory is Node.js with the clients of Kubernetes and Kafka, the watched objects, and the garbage of those looks.';
+  'With more than 20 resources, the operator reconciles each less than ten times a second: 200 reconciliations a second in all. Its memory is Node.js with the clients of Kubernetes and Kafka, the watched objects, and the garbage of those reconciliations.';
 
 /** Has the operator look after many Deployments of no pods, and changes some of their resources one after another. */
 async function measureMany(test: TestCluster, resources: number, changes: number): Promise<ManyResources> {

@@ -26,6 +26,9 @@ export const reaction: Benchmark = ({ short, say }) =>
     const times = { unit: 'ms', better: 'lower' } as const;
     return {
       title: 'Scaling by what waits: the reaction',
+      headlines: [
+        { what: 'the same, median', label: 'From a burst of work until the operator has scaled, median', peers: [] },
+      ],
       method,
       runs: ours.length,
       rows: [
@@ -35,7 +38,14 @@ export const reaction: Benchmark = ({ short, say }) =>
           ours: [percentile(ours, 0.99)],
           goal: { atMost: 250 },
         }),
-        row({ what: 'the same, median', ...times, ours, peer: { name: 'KEDA', values: found.get('keda') ?? [] } }),
+        row({
+          what: 'the same, median',
+          ...times,
+          ours,
+          peer: { name: 'KEDA', values: found.get('keda') ?? [] },
+          noRatio:
+            'KEDA’s time is mostly the 15 seconds that Kubernetes waits between two passes over a HorizontalPodAutoscaler.',
+        }),
       ],
       pictures: [reactionPicture(found)],
       limits,
@@ -48,4 +58,4 @@ const method =
   'KEDA asks Kafka each second, and may grow tenfold in one step, at once.';
 
 const limits =
-  'The operator asks Kafka ten times a second. KEDA hands its figures to a HorizontalPodAutoscaler, which Kubernetes looks at every 15 seconds.';
+  'The operator asks Kafka ten times a second. KEDA does not scale by itself: it hands its figures to a HorizontalPodAutoscaler.';

@@ -28,10 +28,11 @@ function linksIn(page: string): Link[] {
   });
 }
 
-/** Anchors of a page's headings, as GitHub makes them. */
+/** Anchors of a page's headings, as GitHub makes them, and those that the page sets itself. */
 function anchorsOf(page: string): string[] {
   const headings = [...proseOf(page).matchAll(/^#+ (.+)$/gm)].map(([, heading = '']) => heading.toLowerCase());
-  return headings.map((heading) => heading.replace(/[^\p{L}\p{N}\s_-]/gu, '').replaceAll(' ', '-'));
+  const explicit = [...proseOf(page).matchAll(/<a id="([^"]+)">/g)].map(([, id = '']) => id);
+  return [...explicit, ...headings.map((heading) => heading.replace(/[^\p{L}\p{N}\s_-]/gu, '').replaceAll(' ', '-'))];
 }
 
 /** Whether a file declares `Name`, or `Name.member` of a class or interface. */

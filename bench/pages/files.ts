@@ -1,0 +1,37 @@
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { staleIn, write } from '../../scripts/docs-generator/stale.ts';
+import type { BenchmarkResult } from '../result.ts';
+import { headlineTable, overview } from './overview.ts';
+import { section } from './section.ts';
+import { byTopic } from './topics.ts';
+
+const ROOT = path.join(import.meta.dirname, '../..');
+const GENERATED = '<!-- Written by `make docs` from bench/results. -->';
+const README_FIGURES = /(?<=<!-- figures: .* -->\n)[^]*?(?=<!-- end of figures -->)/;
+
+/** Writes the pages and the README's table of figures. @returns the files that changed. */
+export const writePages = (results: BenchmarkResult[]): string[] => write(ROOT, files(results));
+
+export const stalePages = (results: BenchmarkResult[]): string[] => staleIn(ROOT, files(results));
+
+function files(results: BenchmarkResult[]): Map<string, string> {
+  const page = (lines: string[]) => [GENERATED, '', ...lines, ''].join('\n');
+  const topics = byTopic(results).map(([{ file, title }, own]): [string, string] => [
+    `docs/benchmarks/${file}.md`,
+    page([
+      `# ${title}`,
+      '',
+      'Part of [the benchmarks](../benchmarks.md), which say [how to read the tables](../benchmarks.md#how-to-read-the-tables).',
+      ...own.flatMap(section),
+    ]),
+  ]);
+  return new Map([['README.md', readme(results)], ['docs/benchmarks.md', page(overview(results))], ...topics]);
+}
+
+function readme(results: BenchmarkResult[]): string {
+  const text = readFileSync(path.join(ROOT, 'README.md'), 'utf8');
+  if (!README_FIGURES.test(text)) throw new Error('README.md has lost the comments around its table of figures.');
+  const table = headlineTable(results, { folder: 'docs/benchmarks/', readmeOnly: true });
+  return text.replace(README_FIGURES, () => `\n${table.join('\n')}\n\n`);
+}

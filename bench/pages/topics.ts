@@ -1,0 +1,49 @@
+import type { BenchmarkResult } from '../result.ts';
+
+export interface Topic {
+  /** The page is docs/benchmarks/FILE.md. */
+  file: string;
+  title: string;
+  /** Names of benchmarks, in the order of the page. A name that ends in a slash takes the rest of that folder. */
+  benchmarks: string[];
+}
+
+const ORDERS: Topic = {
+  file: 'orders',
+  title: 'What an order costs',
+  benchmarks: ['embedded', 'compose', 'released', 'growth', 'observability'],
+};
+
+const inBalancing = (...names: string[]) => names.map((name) => `balancing/${name}`);
+
+const TOPICS: Topic[] = [
+  ORDERS,
+  { file: 'storage', title: 'The event store and the brokers', benchmarks: ['event-store', 'brokers'] },
+  {
+    file: 'gateway',
+    title: 'The gateway and load balancing',
+    benchmarks: inBalancing('throughput', 'spread', 'killed', 'broken', 'slow', 'restarted', 'pair', ''),
+  },
+  {
+    file: 'resilience',
+    title: 'Overload and failing services',
+    benchmarks: inBalancing('overload', 'storm', 'hung', 'breaker', 'policies'),
+  },
+  { file: 'scaling', title: 'The operator', benchmarks: ['scaling/reaction', 'scaling/'] },
+];
+
+/** A benchmark that no topic lists goes to the end of the page about orders. */
+export function topicOf(name: string): Topic {
+  const listing = (entry: string) => TOPICS.find(({ benchmarks }) => benchmarks.includes(entry));
+  return listing(name) ?? listing(name.replace(/[^/]*$/, '')) ?? ORDERS;
+}
+
+/** The topics that have results, each with them in the order of its page. */
+export function byTopic(results: BenchmarkResult[]): [Topic, BenchmarkResult[]][] {
+  return TOPICS.flatMap((topic) => {
+    const place = ({ name }: BenchmarkResult) =>
+      topic.benchmarks.includes(name) ? topic.benchmarks.indexOf(name) : topic.benchmarks.length;
+    const own = results.filter(({ name }) => topicOf(name) === topic).sort((a, b) => place(a) - place(b));
+    return own.length ? [[topic, own]] : [];
+  });
+}
