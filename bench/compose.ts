@@ -28,6 +28,14 @@ export const compose: Benchmark = async ({ short, say }) => {
     method,
     runs: options.runs,
     limits: `${describeLimits(busy)} ${profile}`,
+    headlines: [
+      {
+        what: 'compose, 80 in flight: orders settled',
+        label: 'Orders settled as seven processes on Kafka and RabbitMQ',
+        peers: [],
+        readme: true,
+      },
+    ],
     rows: rows(busy, 'compose, 80 in flight', {
       rate: { [version]: { ratio: 1.6 } },
       p50: {},

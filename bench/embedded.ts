@@ -22,6 +22,7 @@ export const embedded: Benchmark = async ({ short, long, say }) => {
     ...(await releasedSides(releases.slice(-1), PROGRAM, say)),
   };
   const [busy, crowded, quiet] = await measureInTurns({ ...options, sides, say });
+  const peers = Object.keys(PEERS);
   return {
     title: 'The order saga in the embedded topology',
     headlines: [
@@ -36,6 +37,22 @@ export const embedded: Benchmark = async ({ short, long, say }) => {
     method,
     runs: options.runs,
     limits: `At 80 in flight: ${describeLimits(busy)} ${profile}`,
+    headlines: [
+      {
+        what: '1 in flight: placed → settled, p50',
+        label: 'One order alone, from placed to settled',
+        peers,
+        readme: true,
+      },
+      {
+        what: '80 in flight: orders settled',
+        label: 'Orders settled in one process, 80 in flight',
+        peers,
+        readme: true,
+      },
+      { what: '500 in flight: orders settled', label: 'Orders settled in one process, 500 in flight', peers },
+      { what: '80 in flight: CPU per order', label: 'CPU per order in one process, 80 in flight', peers, readme: true },
+    ],
     rows: [
       ...rows(quiet, '1 in flight', { p50: { DBOS: { ratio: 1 / 1.2 } }, cpu: {} }),
       ...rows(busy, '80 in flight', {

@@ -19,6 +19,7 @@ export const released: Benchmark = async ({ short, say }) => {
       'The embedded platform and each release, in a checkout of its own, get the load of the order saga. They take turns, ' +
       'each from an empty database. WAL and rows are PostgreSQL’s own counts for all databases.',
     runs: options.runs,
+    ratiosOnly: ['ours'],
     rows: rows(busy, '80 in flight', { rate: {}, cpu: {}, memory: {}, rows: {}, wal: {} }),
     limits: 'Node and PostgreSQL share the processors, so the rate follows what an order costs them.',
   };

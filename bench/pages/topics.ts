@@ -11,7 +11,7 @@ export interface Topic {
 const ORDERS: Topic = {
   file: 'orders',
   title: 'What an order costs',
-  benchmarks: ['embedded', 'compose', 'released', 'growth', 'observability'],
+  benchmarks: ['embedded', 'slow-disk', 'compose', 'replicas', 'released', 'growth', 'observability'],
 };
 
 const inBalancing = (...names: string[]) => names.map((name) => `balancing/${name}`);
