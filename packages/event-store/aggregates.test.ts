@@ -78,6 +78,23 @@ test('cached states are not loaded again; with `fresh`, only newer events are', 
   ]);
 });
 
+test('replicas that take turns with a stream soon stop conflicting, and one that is left alone soon stops loading', async () => {
+  let appends = 0;
+  const over: EventStore = { ...store, append: (...parameters) => ((appends += 1), store.append(...parameters)) };
+  const replicas = [sums({ over }), sums({ over })];
+  const play = async (among: number) => {
+    [appends, asked] = [0, []];
+    for (let turn = 0; turn < 100; turn += 1)
+      await replicas[turn % among]?.handle('a', { decide: () => [{ n: 1 }], encode: () => [newEvent(1)] });
+    return { appends, loads: asked.length };
+  };
+  await play(2);
+  expect(await play(2)).toEqual({ appends: 100, loads: 100 });
+  await play(1);
+  expect(await play(1)).toEqual({ appends: 100, loads: 0 });
+  expect((await sums().loadOne('a')).state).toBe(400);
+});
+
 test('what was appended need not be loaded', async () => {
   const aggregates = sums();
   const before = await aggregates.loadOne('a');

@@ -2,6 +2,7 @@ import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
 import { fold, type Decider } from '@tradewind/messages/decider.ts';
 import type { Envelope, NewEvent } from '@tradewind/messages/envelope.ts';
+import { CacheTrust } from './cache-trust.ts';
 import type { AppendEffects, EventStore, LoadedStream, StreamRead, Version } from './port.ts';
 import { retryOnConflict } from './retry-on-conflict.ts';
 
@@ -51,6 +52,7 @@ export interface CommandResult<State, Event> {
 export class Aggregates<State, Event> {
   readonly #options: AggregatesOptions<State, Event>;
   readonly #cache = new Map<string, VersionedState<State>>();
+  readonly #trust = new CacheTrust();
 
   constructor(options: AggregatesOptions<State, Event>) {
     this.#options = options;
@@ -85,10 +87,11 @@ export class Aggregates<State, Event> {
     return loaded;
   }
 
-  /** States of `streams`, in that order: from the cache, or with `fresh` as the store holds them now. */
+  /** States of `streams`, in that order: from the cache, or as the store holds them now with `fresh`, or while the cache is often stale. */
   async load(streams: string[], fresh = false): Promise<VersionedState<State>[]> {
     const known = new Map(streams.map((stream) => [stream, this.#cache.get(stream)]));
-    const wanted = streams.filter((stream) => fresh || !known.get(stream));
+    const checks = fresh || !this.#trust.isTrusted;
+    const wanted = streams.filter((stream) => checks || !known.get(stream));
     const loaded =
       wanted.length > 0
         ? await this.#options.store.load(wanted.map((stream) => this.#wanted(stream, known.get(stream))))
@@ -98,6 +101,8 @@ export class Aggregates<State, Event> {
       return this.load(streams, true);
     }
     const folded = new Map(loaded.map((each) => [each.stream, this.#fold(each, known.get(each.stream))]));
+    for (const [stream, cached] of known)
+      if (cached) this.#trust.observe((folded.get(stream) ?? cached).version > cached.version);
     return streams.map((stream) => folded.get(stream) ?? known.get(stream) ?? this.#initial(stream));
   }
 

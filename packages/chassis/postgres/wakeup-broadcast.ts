@@ -6,6 +6,9 @@ import { PostgresClient, applySessionSettings } from './client.ts';
  * PostgreSQL commits transactions with a NOTIFY one at a time. So there are few of them, and never one with an append.
  */
 const SEND_INTERVAL_MS = 5;
+/** A slow NOTIFY means that the machines are busy: the next one then waits so many times as long, up to a limit. */
+const PAUSES_PER_TRIP = 4;
+const MAX_SEND_INTERVAL_MS = 50;
 const QUERY_TIMEOUT_MS = 5_000;
 const CLOSE_TIMEOUT_MS = 1_000;
 const RECONNECT_MS = 500;
@@ -36,7 +39,7 @@ export class WakeupBroadcast {
   #client: pg.Client | undefined;
   #listening = false;
   #scheduled = false;
-  #sentAt = 0;
+  #nextSendAt = 0;
   #closed = false;
   #cancelTimer: () => void = () => undefined;
 
@@ -97,20 +100,21 @@ export class WakeupBroadcast {
     if (this.#scheduled) return;
     this.#scheduled = true;
     const { clock } = this.#options;
-    const wait = this.#sentAt + SEND_INTERVAL_MS - clock.elapsed();
-    clock.after(Math.max(0, wait), () => void this.#flush());
+    clock.after(Math.max(0, this.#nextSendAt - clock.elapsed()), () => void this.#flush());
   }
 
   /** Sends one batch at a time. Names that arrive in the meantime go with the next one. */
   async #flush(): Promise<void> {
     const { clock, channel } = this.#options;
     const [client, page] = [this.#client, this.#page()];
-    this.#sentAt = clock.elapsed();
+    const sentAt = clock.elapsed();
     try {
       await client?.query({ name: 'notify', text: 'select pg_notify($1, $2)', values: [channel, page] });
     } catch {
       if (client) this.#lost(client);
     }
+    const intervalMs = Math.max(SEND_INTERVAL_MS, PAUSES_PER_TRIP * (clock.elapsed() - sentAt));
+    this.#nextSendAt = sentAt + Math.min(intervalMs, MAX_SEND_INTERVAL_MS);
     this.#scheduled = false;
     if (this.#pending.size > 0) this.#schedule();
   }

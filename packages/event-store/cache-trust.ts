@@ -1,0 +1,21 @@
+/** A decision on a stale state costs three more round trips than one on a current state, and a check costs one. */
+const CHECK_FROM_SHARE = 1 / 4;
+/** The weight of the newest observation in the share. */
+const NEWEST_WEIGHT = 0.05;
+
+/**
+ * Decides whether cached states are used as they are, or compared with the store first. In a single process they are
+ * always current. Where replicas take turns with the commands of a stream, each second state is stale.
+ */
+export class CacheTrust {
+  #staleShare = 0;
+
+  get isTrusted(): boolean {
+    return this.#staleShare < CHECK_FROM_SHARE;
+  }
+
+  /** A cached state that is used unchecked counts as current. If it was not, the conflict leads to a check that says so. */
+  observe(isStale: boolean): void {
+    this.#staleShare += NEWEST_WEIGHT * (Number(isStale) - this.#staleShare);
+  }
+}
