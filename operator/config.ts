@@ -25,9 +25,14 @@ export const config = z.object({
   NAMESPACE: z
     .string()
     .optional()
-    .describe('Namespace that it looks after; default: that of its pod, or of the context'),
-  POD_NAME: z.string().optional().describe('Who it is among several operators; default: host name and process id'),
-  PROMETHEUS_URL: httpUrl.optional().describe('Prometheus, for signals of its own; with its path, if it has one'),
+    .describe('Namespace that the operator manages; default: that of its pod, or of the context'),
+  POD_NAME: z
+    .string()
+    .optional()
+    .describe('Identity of this process in the leader election; default: host name and process id'),
+  PROMETHEUS_URL: httpUrl
+    .optional()
+    .describe('URL of Prometheus, for `prometheus` signals; with its path, if it has one'),
   KUBERNETES_URL: httpUrl
     .default('https://kubernetes.default.svc')
     .describe('The API server. If this or KUBERNETES_ACCOUNT is set, no kubeconfig is read'),
@@ -46,7 +51,7 @@ export const config = z.object({
     .int('must be milliseconds')
     .min(20, 'must be 20 or more')
     .default(100)
-    .describe('Time between two looks at the signals of a resource'),
+    .describe('Interval between two reconciles of a resource, each of which reads its signals'),
 });
 
 export type Settings = z.infer<typeof config>;

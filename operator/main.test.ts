@@ -125,13 +125,17 @@ test('it loads nothing of the platform or the shop, and no library that knows a 
   const notKafka = await startPod('not-kafka');
   start({ KAFKA_BROKERS: `127.0.0.1:${notKafka.spec.containers[0]!.livenessProbe.httpGet.port}` });
   const loaded = () => readFileSync(path.join(folder, 'modules'), { encoding: 'utf8', flag: 'a+' }).split(' ');
-  await waitUntil('a look at Kafka', () => conditionOf('Ready') !== undefined && loaded().join().includes('kafkajs'));
+  await waitUntil(
+    'a reading of Kafka',
+    () => conditionOf('Ready') !== undefined && loaded().join().includes('kafkajs'),
+  );
   const files = loaded()
     .filter((url) => url.startsWith('file:'))
     .map((url) => new URL(url));
   const root = path.dirname(import.meta.dirname);
   const foreign = /^(platform|services)\/|^packages\/events\/(catalogue\/|topology)/;
   expect(files.map(({ pathname }) => path.relative(root, pathname)).filter((file) => foreign.test(file))).toEqual([]);
-  const metadata = /^(?!\s*(\/?\*|\/\/)).*(169\.254\.169\.254|metadata\.google\.internal|fd00:ec2::254)/m; // outside comments
+  // The pattern matches only lines that are not comments.
+  const metadata = /^(?!\s*(\/?\*|\/\/)).*(169\.254\.169\.254|metadata\.google\.internal|fd00:ec2::254)/m;
   expect(files.filter((file) => metadata.test(readFileSync(file, 'utf8'))).map(String)).toEqual([]);
 });

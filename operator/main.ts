@@ -16,7 +16,7 @@ import { withDecisions } from './explain/serve-decisions.ts';
 import { ApiServer } from './kubernetes/api-server.ts';
 import { checkAccess } from './kubernetes/check-access.ts';
 import { describeCluster, findCluster } from './kubernetes/find-cluster.ts';
-import { Leadership } from './kubernetes/leadership.ts';
+import { LeaderElection } from './kubernetes/leader-election.ts';
 import { registerOperatorMetrics } from './metrics.ts';
 import { Controller } from './reconcile/controller.ts';
 import { OUT_OF_REACH } from './reconcile/out-of-reach.ts';
@@ -42,7 +42,8 @@ try {
   await api.logIn();
   // In a pod, the CRD or the Role may be applied a moment later, so the operator waits for them, unready.
   if (source === 'kubeconfig') await checkAccess(api, namespace);
-  if (!reachesPods) logger.warn({}, 'pods are not asked from here: health and failover pause while this process leads');
+  if (!reachesPods)
+    logger.warn({}, 'pods cannot be probed from here: health and failover pause while this process leads');
   const lag = openLagReader(NAME, settings, runtime);
   const queues = new RabbitQueueReader(NAME, settings, runtime);
   const controller = new Controller({
@@ -63,27 +64,27 @@ try {
     pods: () => controller.pods,
     probed: () => controller.probed,
   });
-  const leadership = new Leadership({
+  const election = new LeaderElection({
     ...runtime,
     api,
     namespace,
     name: NAME,
     identity,
-    changed: (office) => controller.lead(office),
+    changed: (leaderState) => controller.lead(leaderState),
   });
-  registerActivity(metrics, () => leadership.leads);
+  registerActivity(metrics, () => election.leads);
   let ready = false;
   const health = {
     unreadyReasons: () => Promise.resolve(ready ? [] : ['starting']),
     stuckReasons: () => controller.stuckReasons(),
-    readinessDetails: () => Promise.resolve({ leads: leadership.leads }),
+    readinessDetails: () => Promise.resolve({ leads: election.leads }),
   };
   const [host, port] = [listenHost(settings), settings.ADMIN_PORT];
   const extend = (handler: Handler) =>
     withDecisions(handler, {
       clock,
       decisions: () => controller.decisions,
-      leader: () => (reachesPods ? controller.findAddress(leadership.holder ?? '') : undefined),
+      leader: () => (reachesPods ? controller.findAddress(election.holder ?? '') : undefined),
       port,
     });
   await runUntilSignal(
@@ -93,12 +94,12 @@ try {
         name: 'controller',
         async start() {
           await controller.start();
-          leadership.start();
+          election.start();
           ready = true;
         },
         async stop() {
           ready = false;
-          await leadership.stop();
+          await election.stop();
           await controller.stop();
           await Promise.all([lag.close(), queues.close(), api.close()]);
         },
@@ -109,4 +110,4 @@ try {
 } catch (error) {
   exitWithError(NAME, error);
 }
-process.exit(0); // a library may still hold a timer or a socket
+process.exit(0); // The exit is explicit, since a library may still hold a timer or a socket.

@@ -6,14 +6,17 @@ import type { Reading } from './plan/plan.ts';
 import { isSuspended } from './probes/readiness.ts';
 
 interface Sources {
-  /** Undefined in a process that does not lead. */
+  /** Returns the latest scaling decisions, or undefined if this process is not the leader. */
   decisions(): ReadonlyMap<string, Decision> | undefined;
   pods(): Iterable<Pod>;
   /** The Deployments whose health is watched. Their gauges show 0 while all is well. */
   probed(): Iterable<string>;
 }
 
-/** Shows what the leader decided last, and the pods that it took out. Other processes show nothing, so that each counts once. */
+/**
+ * Registers gauges for the latest scaling decisions and the pods that are out of the traffic. Only the leader reports
+ * values, so that sums count each of them once.
+ */
 export function registerOperatorMetrics(metrics: Registry, { decisions, pods, probed }: Sources): void {
   const registers = [metrics];
   const scaled = () =>
@@ -22,7 +25,7 @@ export function registerOperatorMetrics(metrics: Registry, { decisions, pods, pr
     );
   new Gauge({
     name: 'scaling_replicas',
-    help: 'Replicas that a Deployment is set to.',
+    help: 'Desired replicas of a Deployment.',
     labelNames: ['deployment'],
     registers,
     collect() {
@@ -45,10 +48,14 @@ export function registerOperatorMetrics(metrics: Registry, { decisions, pods, pr
     });
   ofSignals(
     'scaling_signal',
-    'What a signal says: records, messages, requests, or what its query counts.',
+    'Current value of a scaling signal: records, messages, requests, or the result of its query.',
     (each) => each.value,
   );
-  ofSignals('scaling_wanted_replicas', 'Replicas that a signal wants, before bounds.', (each) => each.replicas);
+  ofSignals(
+    'scaling_wanted_replicas',
+    'Replicas that a signal asks for, before minReplicas and maxReplicas apply.',
+    (each) => each.replicas,
+  );
   const ofPods = (name: string, help: string, deploymentIfCounted: (pod: Pod) => string | undefined) =>
     new Gauge({
       name,
@@ -63,7 +70,7 @@ export function registerOperatorMetrics(metrics: Registry, { decisions, pods, pr
           if (deployment !== undefined) this.inc({ deployment });
       },
     });
-  ofPods('pods_taken_out', 'Pods that were taken out of the traffic, and are kept for a look.', (pod) =>
+  ofPods('pods_taken_out', 'Pods that were taken out of the traffic, and are kept for inspection.', (pod) =>
     isTakenOut(pod) ? (pod.metadata.ownerReferences?.[0]?.name ?? '') : undefined,
   );
   ofPods('pods_suspended', 'Pods that are kept out of the traffic until they answer in time again.', (pod) =>
@@ -71,7 +78,7 @@ export function registerOperatorMetrics(metrics: Registry, { decisions, pods, pr
   );
 }
 
-/** A ReplicaSet is named after its Deployment and the hash of its template. */
+/** Derives a pod's Deployment from the name of its ReplicaSet, which is the Deployment's name and a template hash. */
 function deploymentOf({ metadata }: Pod): string {
   return metadata.ownerReferences?.[0]?.name.replace(/-[^-]*$/, '') ?? '';
 }

@@ -2,7 +2,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
-import type { Office } from '@tradewind/operator/kubernetes/leadership.ts';
+import type { LeaderState } from '@tradewind/operator/kubernetes/leader-election.ts';
 import { compileCache } from './compile-cache.ts';
 
 const MAIN = path.join(import.meta.dirname, '../operator/main.ts');
@@ -30,9 +30,9 @@ export class OperatorProcess {
     });
     if (!this.#process.stderr) throw new Error('it cannot be heard');
     createInterface(this.#process.stderr).on('line', (line) => {
-      const { office, part } = JSON.parse(line) as { office?: Office; part?: string };
+      const { leaderState, part } = JSON.parse(line) as { leaderState?: LeaderState; part?: string };
       if (part === 'controller') this.hasStarted = true;
-      if (office) this.leads = office === 'leads';
+      if (leaderState) this.leads = leaderState === 'leads';
     });
   }
 

@@ -1,6 +1,6 @@
 import { observeCommits, type CommittedPace } from '@tradewind/operator/plan/committed-pace.ts';
 import { replicasForDelay } from '@tradewind/operator/plan/lag.ts';
-import { plan, type Wish } from '@tradewind/operator/plan/plan.ts';
+import { plan, type DesiredSize } from '@tradewind/operator/plan/plan.ts';
 
 interface Consumers {
   /** Records a second, in each second. */
@@ -34,7 +34,7 @@ export function simulateConsumers({
   let [written, handled] = [backlog, 0];
   let committed = 0;
   let seen: CommittedPace | undefined;
-  let wishes: Wish[] = [];
+  let history: DesiredSize[] = [];
   for (let tick = 1; tick <= minutes * 600; tick += 1) {
     const current = sizes.at(-1)!;
     const ready = Math.min(...sizes.slice(-START_TICKS));
@@ -58,10 +58,10 @@ export function simulateConsumers({
     const records = position.written - position.handled;
     const replicas = replicasForDelay({ records, partitions }, pace, { targetMs: TARGET_MS, current });
     const planned = plan(
-      { bounds, current, readings: [{ signal: 'lag', state: 'read', value: records, replicas, handles: '' }], wishes },
+      { bounds, current, readings: [{ signal: 'lag', state: 'read', value: records, replicas, handles: '' }], history },
       at,
     );
-    wishes = planned.wishes;
+    history = planned.history;
     sizes.push(planned.replicas);
     delays.push(records / Math.max(1, arriving(tick / 10)));
   }

@@ -19,7 +19,7 @@ replicas: 2
 # -- How long a new pod has to be ready before the next old one goes.
 minReadySeconds: 0
 
-# -- Time between two looks at the signals of a ResilientService.
+# -- Interval between two reconciles of a ResilientService, each of which reads its signals.
 signalsEveryMs: 100
 
 # -- What is logged: `debug`, `info`, `warn` or `error`.

@@ -2,7 +2,7 @@ import { port } from 'tradewind';
 
 type Charges = Map<string, { bookingId: string; refunded: boolean }>;
 
-/** No money moves here. Like a real bank, it charges once for each idempotency key. */
+/** A fake bank in which no money moves. Like a real bank, it charges once for each idempotency key. */
 function pretendBank(charges: Charges) {
   return {
     async charge({ key, bookingId, card }: { key: string; bookingId: string; card: string }) {
@@ -13,7 +13,7 @@ function pretendBank(charges: Charges) {
       const charge = charges.get(key);
       if (charge) charge.refunded = true;
     },
-    /** The booking of each charge that was not refunded. */
+    /** Lists the booking id of each charge that was not refunded. */
     async paid() {
       return [...charges.values()].filter(({ refunded }) => !refunded).map(({ bookingId }) => bookingId);
     },

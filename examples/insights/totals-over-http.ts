@@ -4,7 +4,7 @@ type Page = { events: Event[]; nextCursor: string; more: boolean };
 
 const orders = { placed: 0, confirmed: 0, cancelled: 0 };
 const sales: Record<string, number> = {};
-const seen = new Set<string>(); // The log may have an event twice.
+const seen = new Set<string>(); // The log delivers at least once, so events are deduplicated by id.
 
 const gateway = (process.argv[2] ?? 'http://127.0.0.1:8080').replace(/\/$/, '');
 const url = new URL(`${gateway}/log/orders?limit=500`);

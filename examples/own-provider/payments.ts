@@ -12,7 +12,7 @@ const charge = z.object({
 const refund = z.object({ id: z.string(), error: z.string().optional() });
 
 function connect(url: string, secret: string): ProviderAdapter {
-  /** Gives the JSON of the answer, or undefined for a 404. */
+  /** Calls the provider's API, and returns the JSON response, or undefined for a 404. */
   async function call(method: string, key: string, path = '', body?: object): Promise<unknown> {
     const response = await fetch(`${url}/charges/${encodeURIComponent(key)}${path}`, {
       method,
@@ -47,7 +47,7 @@ function connect(url: string, secret: string): ProviderAdapter {
       const { id, error } = refund.parse(await call('PUT', chargeKey, `/refunds/${key}`, { amount }));
       return error === undefined ? { status: 'refunded', reference: id } : { status: 'refused', detail: error };
     },
-    // The callback only names a charge, as `key=payment-7f3a`. The provider itself is asked what became of it.
+    // The callback only names a charge, as `key=payment-7f3a`. Its outcome is then fetched from the provider.
     async readCallback({ body }) {
       const key = new URLSearchParams(body.toString()).get('key') ?? '';
       const found = /^payment-[\w.-]+$/.test(key) ? charge.optional().parse(await call('GET', key)) : undefined;

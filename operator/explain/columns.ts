@@ -1,6 +1,6 @@
 const FIGURE = /^[\d.]+$/;
 
-/** Aligns rows in columns. Below a row of heads, a column of figures is aligned to the right. */
+/** Aligns rows in columns. If the table has a header row, numeric columns are aligned to the right. */
 export function formatColumns(rows: string[][], heads?: string[]): string {
   const all = [...(heads ? [heads] : []), ...rows].map((row) =>
     row.map((cell) => cell.replaceAll(/[\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}]+/gu, ' ')),
@@ -12,7 +12,7 @@ export function formatColumns(rows: string[][], heads?: string[]): string {
   return all.map((row) => row.map(align).join('  ').trimEnd()).join('\n');
 }
 
-/** One line for each field that has a value. */
+/** Formats name-value pairs, one line each. Fields without a value are left out. */
 export function formatFields(fields: Record<string, string | undefined>): string {
   return formatColumns(Object.entries(fields).flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])));
 }

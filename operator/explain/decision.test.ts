@@ -12,7 +12,7 @@ const decision: Decision = {
   finding: {
     state: 'scaled',
     from: 3,
-    plan: { replicas: 3, reason: 'SignalUnreadable', wishes: [], shrinksAt: 42_000 },
+    plan: { replicas: 3, reason: 'SignalUnreadable', history: [], shrinksAt: 42_000 },
     readings: [
       { signal: 'queueDepth letters', state: 'read', value: 120, replicas: 2, handles: '100 at a time' },
       { signal: 'prometheus up', state: 'unreadable', problem: 'no answer' },
@@ -39,7 +39,7 @@ deployment  letters
 decided     0.5 s ago
 bounds      0 to 5 replicas
 result      stays at 3
-why         a signal cannot be read: none is taken away
+why         a signal cannot be read, so the Deployment is not scaled down
 until       ${new Date(now + 39_500).toISOString()}
 problem     prometheus up: no answer
 `,

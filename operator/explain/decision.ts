@@ -3,24 +3,27 @@ import type { Finding } from '../reconcile/scaling-status.ts';
 import type { ResilientServiceSpec } from '../resource/resilient-service.ts';
 import { formatColumns, formatFields } from './columns.ts';
 
-/** What the leader found last of the size of a Deployment, and did about it. */
+/** The leader's latest scaling decision for a Deployment, with the signal readings that led to it. */
 export interface Decision {
   spec: ResilientServiceSpec;
   finding: Finding;
-  /** Epoch milliseconds, and by the monotonic clock that plans go by. */
+  /** Time of the decision: in epoch milliseconds, and on the monotonic clock that `plan` uses. */
   at: { now: number; elapsed: number };
 }
 
 const WHY: Record<Plan['reason'], string> = {
-  Pinned: 'spec.replicas holds it at this size',
-  Scaled: 'the signals want it so',
-  Enough: 'the signals want it so',
-  WaitsToScaleDown: 'fewer would do, but not for scaleDownAfterSeconds yet',
+  Pinned: 'spec.replicas pins the Deployment at this size',
+  Scaled: 'the signals ask for this size',
+  Enough: 'the signals ask for this size',
+  WaitsToScaleDown: 'fewer replicas would be enough, but scaleDownAfterSeconds has not passed yet',
   AtMaximum: 'the signals want more than maxReplicas',
-  SignalUnreadable: 'a signal cannot be read: none is taken away',
+  SignalUnreadable: 'a signal cannot be read, so the Deployment is not scaled down',
 };
 
-/** For people, at a terminal. @param now epoch milliseconds */
+/**
+ * Formats a scaling decision as text for a terminal.
+ * @param now epoch milliseconds
+ */
 export function describeDecision({ spec, finding, at }: Decision, now: number): string {
   const about = { deployment: spec.deployment, decided: `${((now - at.now) / 1_000).toFixed(1)} s ago` };
   if (finding.state === 'left-alone')

@@ -1,11 +1,11 @@
-// Only what Node.js has: it runs beside the operator, within the memory of its pod.
+// This command imports only Node.js modules, because it runs in the operator's pod and shares its memory limit.
 import { get } from 'node:http';
 import { text } from 'node:stream/consumers';
 
 const [command, name, ...others] = process.argv.slice(2);
 if (command !== 'explain' || !name || others.length > 0) {
   process.stderr.write(
-    'usage: tradewind-operator explain NAME\n\nTells how the size of a Deployment was decided on, by its ResilientService.\n',
+    'usage: tradewind-operator explain NAME\n\nShows the latest scaling decision for the ResilientService NAME.\n',
   );
   process.exit(2);
 }

@@ -7,11 +7,11 @@ import { describeDecision, type Decision } from './decision.ts';
 
 interface DecisionPages {
   clock: Clock;
-  /** By the name of the resource; undefined in a process that does not lead. */
+  /** Returns the latest scaling decisions by resource name, or undefined if this process is not the leader. */
   decisions(): ReadonlyMap<string, Decision> | undefined;
-  /** Address of the pod that leads. */
+  /** Returns the address of the leader's pod. */
   leader(): string | undefined;
-  /** At which all processes serve them. */
+  /** The port on which every operator process serves the decisions. */
   port: number;
 }
 
@@ -19,7 +19,7 @@ const PATH = '/decisions/';
 const ASKED_BY_ANOTHER = 'x-asked-by-another';
 const ANSWER_WITHIN_MS = 3_000;
 
-/** Adds `/decisions/NAME`: any process of the operator tells what the leader decided. */
+/** Adds the route `/decisions/NAME`, so that any operator process can show the leader's latest scaling decision. */
 export function withDecisions(handler: Handler, { clock, decisions, leader, port }: DecisionPages): Handler {
   return async (asked) => {
     if (asked.method !== 'GET' || !asked.path.startsWith(PATH)) return handler(asked);
@@ -34,7 +34,7 @@ export function withDecisions(handler: Handler, { clock, decisions, leader, port
     const decision = known.get(name);
     return decision
       ? text(200, describeDecision(decision, clock.now()))
-      : text(404, `There is no ResilientService ${name} with signals, or it has not been looked at yet.`);
+      : text(404, `There is no ResilientService ${name} with signals, or it has not been reconciled yet.`);
   };
 }
 

@@ -6,9 +6,9 @@ import type { Candidate, Health } from './choice.ts';
 
 const TEMPLATE = 'pod-template-hash';
 
-/** How the pods of a Deployment are, by what Kubernetes and the operator's own questions say. */
+/** Rates the health of each pod of a Deployment, from its Kubernetes status and the operator's own probes. */
 export function judgePods(pods: readonly Pod[], probes: Pick<PodProbes, 'stateOf' | 'heardAt'>): Candidate[] {
-  // Kubernetes makes new pods only from the present template.
+  // Kubernetes creates pods only from the current template, so the newest pod shows which template that is.
   const newest = pods.reduce<Pod | undefined>(
     (latest, pod) => (latest && latest.metadata.creationTimestamp >= pod.metadata.creationTimestamp ? latest : pod),
     undefined,

@@ -7,7 +7,7 @@ const silent: Health = { state: 'silent', flaw: 'does not answer', sinceMs: 600 
 const answeredBefore: Health = { state: 'answers', lastMs: 650 };
 const unfit: Health = { state: 'unfit', flaw: 'is being deleted' };
 
-/** Pods a, b, c, … of which a is active, and each was ready before the next. */
+/** Builds the pods a, b, c, … in the order in which they became ready. Pod a is the active one. */
 const pods = (...states: Health[]): Candidate[] =>
   states.map((health, index) => ({
     name: 'abcdef'.charAt(index),

@@ -1,28 +1,28 @@
-/** A pod of the Deployment, and how it is. */
+/** A pod that could become the active one, with its health. */
 export interface Candidate {
   name: string;
   health: Health;
-  /** Whether it was made from the Deployment's present template. */
+  /** Whether the pod was created from the Deployment's current template. */
   isCurrent: boolean;
-  /** RFC 3339. */
+  /** When the pod became ready, in RFC 3339 format. */
   readySince: string;
 }
 
 export type Health =
-  /** Ready, and it answers the operator: last at that time, in milliseconds. */
+  /** The pod is ready and answers the operator's probes. `lastMs` is the time of its last answer. */
   | { state: 'answers'; lastMs: number }
-  /** Ready, and not asked by the operator. */
+  /** The pod is ready, and the operator does not probe it. */
   | { state: 'ready' }
-  /** Ready, but it has not answered the operator since then. */
+  /** The pod is ready, but has not answered the operator's probes since `sinceMs`. */
   | { state: 'silent'; flaw: string; sinceMs: number }
   | { state: 'unfit'; flaw: string };
 
 export interface Situation {
-  /** The pod that is active, or was. */
+  /** Name of the pod that is active, or was active last. */
   active: string | undefined;
-  /** For how long. */
+  /** How long that pod has been active. */
   activeForMs: number;
-  /** After which time without an answer a pod is silent. */
+  /** A pod counts as silent after this long without an answer to a probe. */
   silentForMs: number;
   pods: readonly Candidate[];
 }
@@ -35,20 +35,23 @@ interface Move {
 
 export type Choice =
   | Move
-  /** @property flaw what is wrong with it, while no other is better */
+  /** The active pod stays active. `flaw` says what is wrong with it, if it stays only because no pod is better. */
   | { state: 'stays'; pod: string; flaw?: string }
   | { state: 'nobody' };
 
 /**
- * How much later another pod must have answered than a silent one, as a part of `silentForMs`. Pods are asked four times within
- * it: if all answer for the last time at about the same time, it is the operator that is cut off.
+ * A pod replaces a silent one only if it answered later by this fraction of `silentForMs`. Pods are probed four times
+ * in that period, so if all stop answering at about the same time, it is the operator that is cut off.
  */
 const LATER = 0.5;
-/** The same for a pod that took over just now: on a busy machine, where all are slow, the role would never rest. */
+/**
+ * Replaces `LATER` for a pod that has just become active. On a busy machine all pods are slow, and the active role
+ * would otherwise keep moving.
+ */
 const LATER_THAN_NEWCOMER = 5;
 const NEWCOMER_MS = 10_000;
 
-/** Decides which pod serves: the present one, until it fails and another is better. */
+/** Decides which pod serves. The active pod stays active until it fails and another pod is healthier. */
 export function chooseActive({ active, activeForMs, silentForMs, pods }: Situation): Choice {
   const present = pods.find(({ name }) => name === active);
   const others = rankOthers(active, pods);
@@ -68,7 +71,10 @@ function answered({ health }: Candidate, afterMs: number): boolean {
   return health.state === 'answers' && health.lastMs >= afterMs;
 }
 
-/** Decides on a user's request for another pod. @param wanted a pod's name, or `next` for any */
+/**
+ * Accepts or refuses a user's request to switch over to another pod.
+ * @param wanted a pod's name, or `next` for any
+ */
 export function answerRequest(
   { active, pods }: Situation,
   wanted: string,
@@ -85,7 +91,7 @@ function explainRefusal(wanted: string, asked: Candidate | undefined): string {
   return `${wanted} ${'flaw' in asked.health ? asked.health.flaw : 'is active already'}`;
 }
 
-/** The other pods that could serve, the best first. */
+/** Returns the standby pods that could take over, best first. */
 function rankOthers(active: string | undefined, pods: readonly Candidate[]): Candidate[] {
   const rank = ({ health, isCurrent }: Candidate) => (health.state === 'answers' ? 0 : 2) + (isCurrent ? 0 : 1);
   return pods

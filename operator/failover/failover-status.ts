@@ -2,7 +2,10 @@ import type { StatusPart } from '../reconcile/status-writer.ts';
 import type { Choice } from './choice.ts';
 import type { Holder } from './role-writer.ts';
 
-/** Which pod is active, and why; or why none is. @param refusal of a user's last request */
+/**
+ * Builds the status that names the active pod and the reason, or says why no pod is active.
+ * @param refusal why the user's last switch-over request was refused
+ */
 export function describeActive(choice: Choice, active: Holder | undefined, refusal: string | undefined): StatusPart {
   if (choice.state === 'nobody' || !active)
     return { condition: { status: 'False', reason: 'NoPodReady', message: 'No pod is ready to be active.' } };

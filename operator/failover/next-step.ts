@@ -1,32 +1,30 @@
-/** Who shall be active, by the Lease. Each change has a term of its own, higher than those before. */
+/** The pod that the Lease names as active. Each appointment has a higher term number than the one before. */
 export interface Appointment {
   pod: string;
   term: number;
 }
 
-/** What a pod was told last: whether it is active, and in which term. */
+/** The role that was last written to a pod: whether it is active, and in which term. */
 export interface Role {
   pod: string;
   active: boolean;
-  /** 0 when it was told nothing yet. */
+  /** The term in which the role was written; 0 if the pod has no role yet. */
   term: number;
 }
 
 export type Step =
-  /** Write the Lease. */
+  /** Write a new appointment to the Lease. */
   | { do: 'appoint'; term: number }
-  /** Tell pods whether they are active. */
+  /** Write the active or standby role to these pods. */
   | { do: 'tell'; pods: string[]; active: boolean; term: number }
   | { do: 'nothing' };
 
 /**
- * The next write on the way to a pod being the only active one.
- *
- * Two are never active, whoever else writes, and however late: a pod is activated only after each other pod was told that it
- * is not active in this term. That has changed the version of those pods, so that whoever still wants to activate one of them
- * for an earlier term, and names the version that it saw, is refused.
- * @param roles of all pods, as they were at one moment
- * @param wanted name of the pod
+ * Returns the next write that is needed to make `wanted` the only active pod. Two pods are never active at once, even
+ * with concurrent or delayed writers: a pod is activated only after every other pod was deactivated in the same term.
+ * That write changes their resourceVersion, so the API server refuses a stale activation from an earlier term.
+ * @param roles the roles of all pods, from one consistent list
+ * @param wanted name of the pod that should be active
  */
 export function nextStep(appointment: Appointment | undefined, roles: readonly Role[], wanted: string): Step {
   const own = roles.find(({ pod }) => pod === wanted);
@@ -40,7 +38,7 @@ export function nextStep(appointment: Appointment | undefined, roles: readonly R
   return isActive ? { do: 'nothing' } : { do: 'tell', pods: [wanted], active: true, term };
 }
 
-/** Whether a pod was told that it is not active in this term: then it can be so only in another one. */
+/** Whether a pod was deactivated in this term. Such a pod can become active only in a later term. */
 function isRelieved(role: Role, term: number): boolean {
   return role.term === term && !role.active;
 }

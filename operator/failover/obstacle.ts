@@ -6,11 +6,11 @@ import type { ResilientService } from '../resource/resilient-service.ts';
 interface Surroundings {
   failover: FailoverSpec;
   deployment: Deployment | undefined;
-  /** All of the namespace. */
+  /** All ResilientServices of the namespace. */
   services: readonly ResilientService[];
 }
 
-/** Why no pod of a Deployment is made the active one, and what to do. */
+/** Returns the misconfiguration that prevents failover for a Deployment, with advice on how to fix it. */
 export function findObstacle(
   service: ResilientService,
   { failover: { label }, deployment, services }: Surroundings,
@@ -18,7 +18,8 @@ export function findObstacle(
   const others = services.filter(({ spec }) => spec.failover);
   const obstacle = plan.findObstacle(service, { deployment, services: others, autoscalers: [] });
   if (obstacle || deployment?.spec.template?.metadata?.labels?.[label] === undefined) return obstacle;
-  // Each new pod would begin as an active one; and a pod that loses a label which its Deployment selects is replaced.
+  // With the label in the template, every new pod would start as active. And a pod that loses a label which its
+  // Deployment selects is replaced.
   return {
     reason: 'LabelInTemplate',
     message: `The pods' template of ${service.spec.deployment} has the label ${label} itself. Remove it there.`,

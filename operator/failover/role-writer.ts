@@ -10,11 +10,11 @@ interface RoleWriterOptions {
   api: { coordination: Leases; core: Pick<CoreV1Api, 'listNamespacedPod' | 'patchNamespacedPod'> };
   namespace: string;
   clock: Clock;
-  /** The resource, with which the Lease goes. */
+  /** The ResilientService that owns the Lease, so that the Lease is deleted with it. */
   owner: OwnerReference;
-  /** Name of the label that is `active` at one pod. */
+  /** Name of the label that has the value `active` on the active pod. */
   label: string;
-  /** Whether a pod is one of the Deployment's. */
+  /** Whether a pod belongs to the Deployment. */
   isOwn(pod: Pod): boolean;
 }
 
@@ -22,23 +22,23 @@ interface RoleWriterOptions {
 export interface Holder {
   pod: string;
   because: string;
-  /** Milliseconds since the epoch, by the clock of the operator that wrote it. */
+  /** When the pod was appointed, in epoch milliseconds on the clock of the operator that appointed it. */
   since: number;
 }
 
-/** Annotation of a pod: the term in which it was told last whether it is active. */
+/** Pod annotation that holds the term in which the pod's role was last written. */
 const TERM = 'tradewind.dev/term';
-/** Annotation of the Lease. */
+/** Lease annotation that holds the reason for the last change of the active pod. */
 const BECAUSE = 'tradewind.dev/because';
 const UNEXPLAINED = 'it was so before';
 const CONFLICT = 409;
 const MISSING = 404;
 
-/** Makes one pod of a Deployment the active one: in a Lease, and by a label that a Service selects. */
+/** Makes one pod of a Deployment active, by recording it in a Lease and setting a label that a Service selects. */
 export class RoleWriter {
   readonly #options: RoleWriterOptions;
   readonly #record: LeaseRecord;
-  /** As it was read or written last; undefined when that is not known. */
+  /** The Lease as last read or written; undefined if it must be read again. */
   #lease: { found: Lease | undefined } | undefined;
 
   constructor(options: RoleWriterOptions) {
@@ -49,7 +49,10 @@ export class RoleWriter {
     });
   }
 
-  /** Who is appointed; without a Lease, who has the label. @param pods the Deployment's */
+  /**
+   * Returns the pod that the Lease names as active or, without a Lease, the pod that has the label.
+   * @param pods the pods of the Deployment
+   */
   async holder(pods: readonly Pod[]): Promise<Holder | undefined> {
     const lease = await this.#read();
     if (lease) return holderOf(lease);
@@ -67,30 +70,33 @@ export class RoleWriter {
   }
 
   /**
-   * Does all that is left to do for a pod to be the only active one. If another writes the Lease at the same time, nothing:
-   * then look again.
-   * @param wish a pod, and why it takes over
-   * @param seen the Deployment's pods, as a watch tells of them
-   * @returns whether the pod was made active by this
+   * Performs the remaining writes that make a pod the only active one. If another process writes the Lease at the same
+   * time, this stops, and the next reconcile tries again.
+   * @param desired the pod that should be active, and why it takes over
+   * @param seen the Deployment's pods, from the watch cache
+   * @returns whether this call made the pod active
    * @throws when the API server refuses or does not answer
    */
-  async give(wish: { pod: string; because?: string }, seen: readonly Pod[], stopped: AbortSignal): Promise<boolean> {
+  async give(desired: { pod: string; because?: string }, seen: readonly Pod[], stopped: AbortSignal): Promise<boolean> {
     let pods = seen;
     let told = false;
     while (!stopped.aborted) {
       const roles = pods.map((each) => this.#roleOf(each));
       const { holderIdentity: pod, leaseTransitions: term = 0 } = (await this.#read())?.spec ?? {};
-      const step = nextStep(pod === undefined ? undefined : { pod, term }, roles, wish.pod);
+      const step = nextStep(pod === undefined ? undefined : { pod, term }, roles, desired.pod);
       if (step.do === 'nothing') return told && roles.some(({ active }) => active);
       if (step.do === 'tell') {
         pods = await this.#tell(pods, step);
         told = step.active;
-      } else if (!(await this.#appoint(step.term, wish))) return false;
+      } else if (!(await this.#appoint(step.term, desired))) return false;
     }
     return false;
   }
 
-  /** @returns whether nobody else had written the Lease meanwhile */
+  /**
+   * Writes an appointment to the Lease.
+   * @returns false if another process wrote the Lease first
+   */
   async #appoint(term: number, { pod, because }: { pod: string; because?: string }): Promise<boolean> {
     const before = this.#lease?.found;
     const reason = because ?? before?.metadata.annotations?.[BECAUSE] ?? UNEXPLAINED;
@@ -115,7 +121,10 @@ export class RoleWriter {
     return (items as Pod[]).filter(isOwn);
   }
 
-  /** @returns all pods as they are then */
+  /**
+   * Writes a role to the named pods.
+   * @returns all pods, with these writes applied
+   */
   async #tell(pods: readonly Pod[], { pods: names, active, term }: Extract<Step, { do: 'tell' }>): Promise<Pod[]> {
     const { api, namespace, label } = this.#options;
     const change = { labels: { [label]: active ? ACTIVE : null }, annotations: { [TERM]: String(term) } };
@@ -146,12 +155,12 @@ function holderOf({ spec, metadata: { annotations } }: Lease): Holder | undefine
   return { pod: spec.holderIdentity, because: annotations?.[BECAUSE] ?? UNEXPLAINED, since };
 }
 
-/** Whether an object has been changed or deleted since it was read. */
+/** Whether an error says that the object was changed or deleted since it was read. */
 function isOutdated(error: unknown): boolean {
   return error instanceof ApiServerError && [CONFLICT, MISSING].includes(error.status);
 }
 
-/** Users may write into it, too. */
+/** Parses the term annotation. Users can edit it, so anything that is not a number counts as 0. */
 function readTerm(text = ''): number {
   return /^\d{1,9}$/.test(text) ? Number(text) : 0;
 }

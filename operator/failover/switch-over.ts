@@ -2,13 +2,13 @@ import { ApiServerError } from '../kubernetes/api-server-error.ts';
 import type { ApiServer } from '../kubernetes/api-server.ts';
 import { RESOURCE, type ResilientService } from '../resource/resilient-service.ts';
 
-/** By which a user asks for another pod: its name, or `next`. */
+/** Annotation by which a user requests a switch-over. Its value is a pod's name, or `next`. */
 const SWITCH_OVER = 'tradewind.dev/switch-over';
 const CONFLICT = 409;
 
 /**
- * Takes a user's request off the resource, so that it is acted on once, by one operator.
- * @returns what is asked for
+ * Removes a switch-over request from the resource, so that only one operator acts on it, and only once.
+ * @returns the requested pod
  */
 export async function takeRequest(
   { metadata: { name, namespace, resourceVersion, annotations } }: ResilientService,
@@ -25,7 +25,8 @@ export async function takeRequest(
     });
     return wanted;
   } catch (error) {
-    if (error instanceof ApiServerError && error.status === CONFLICT) return undefined; // changed, or taken already
+    // The resource has changed, or another operator has taken the request.
+    if (error instanceof ApiServerError && error.status === CONFLICT) return undefined;
     throw error;
   }
 }

@@ -10,7 +10,7 @@ import { RoleWriter } from './role-writer.ts';
 
 const LABEL = 'tradewind.dev/role';
 
-/** Looks again and again, with a view of its own of how the pods are. */
+/** A simulated operator that reconciles in a loop, with its own, possibly stale, view of the pods. */
 class Operator {
   readonly #server: SlowApiServer;
   readonly #stopped = new AbortController();
@@ -23,12 +23,12 @@ class Operator {
     void this.#run();
   }
 
-  /** The watch tells of changes. */
+  /** Updates the operator's view of the pods, as a watch event would. */
   refresh(): void {
     this.#seen = structuredClone([...this.#server.pods.values()]);
   }
 
-  /** A pod fails, or comes back, as far as this operator knows. */
+  /** Makes this operator believe that a pod has failed, or has recovered. */
   toggle(name: string): void {
     if (!this.#flawed.delete(name)) this.#flawed.add(name);
   }
@@ -59,7 +59,7 @@ class Operator {
         });
         if (choice.state !== 'nobody') await writer.give(choice, this.#seen, signal);
       } catch {
-        // the API server did not answer: it looks again
+        // The API server did not answer. The loop reconciles again.
       }
     }
   }
@@ -71,13 +71,13 @@ class Operator {
   }
 }
 
-/** Two operators at a time, each of which believes that it leads; those that were replaced go on, too. */
+/** A random run of two operators that both believe they are the leader. Replaced operators keep running too. */
 class Story {
   readonly #server = new SlowApiServer();
   readonly #random: Random;
   readonly #operators: Operator[] = [];
   #created = 0;
-  /** What may happen next, and how often it does, compared with the others. */
+  /** The events that can happen next, each with its relative weight. */
   readonly #events: [number, () => void][] = [
     [40, () => this.#take(this.#server.requests)?.arrive()],
     [40, () => this.#take(this.#server.answers)?.()],
@@ -108,7 +108,10 @@ class Story {
     await untilIdle();
   }
 
-  /** Everything works again, and one operator leads. @returns after how many answers one pod is active for good */
+  /**
+   * Ends all faults and leaves one operator as the leader.
+   * @returns the number of API responses until one pod stays active
+   */
   async calmDown(): Promise<number> {
     for (const operator of this.#operators) operator.stop();
     const leader = new Operator(this.#server);

@@ -2,15 +2,18 @@ import type { PodState, Silence } from '../probes/pod-probes.ts';
 
 export interface AskedPod {
   name: string;
-  /** `suspended` is ready by the kubelet, and kept out of the traffic by the operator. */
+  /**
+   * Whether the pod gets traffic. `suspended` means that the kubelet finds it ready, but the operator marked it not
+   * ready.
+   */
   traffic: 'serves' | 'suspended' | 'unready';
   probe: PodState;
 }
 
 export interface JudgedPod extends AskedPod {
-  /** Whether the pod has been lifeless for long enough to be replaced. */
+  /** Whether the pod has given no answer at all for long enough to be replaced. */
   overdue: boolean;
-  /** Whether the pod is silent, but late answers keep coming. */
+  /** Whether the pod misses the probe timeout, but still answers late. */
   answersLate: boolean;
   maySuspend: boolean;
   /** Whether a suspended pod that answers has waited long enough to return. */
@@ -24,16 +27,16 @@ export function isSilent<Asked extends AskedPod>(pod: Asked): pod is SilentPod<A
 }
 
 interface Standing<Judged extends JudgedPod> {
-  /** The pods that the Deployment counts as its own. */
+  /** The pods that belong to the Deployment. */
   pods: readonly Judged[];
-  /** How many pods it should have. */
+  /** The Deployment's desired number of replicas. */
   replicas: number;
-  /** How many pods were taken out and are still there. */
+  /** The number of pods that were taken out and are not deleted yet. */
   takenOut: number;
 }
 
 interface Measures<Judged extends JudgedPod> {
-  /** These pods return to the traffic first: the other measures count on them. */
+  /** Pods to return to the traffic. This is done first, because the other measures rely on these pods serving. */
   resume: Judged[];
   suspend: SilentPod<Judged>[];
   replace: SilentPod<Judged>[];
@@ -52,12 +55,13 @@ export function chooseMeasures<Judged extends JudgedPod>(standing: Standing<Judg
   const recovered = pods.filter((pod) => pod.traffic === 'suspended' && answers(pod));
   const out = pods.filter((pod) => isCounted(pod) && pod.traffic !== 'serves' && !recovered.includes(pod));
   const unfit = silent.filter((pod) => pod.traffic === 'serves' && (pod.overdue || pod.maySuspend));
-  // A slow pod serves better than a hung or a missing one, so it gives up its place among those that are out.
+  // A slow pod serves better than a hung or missing one, so it returns to the traffic to make room for suspending
+  // those.
   const lacking = out.length + unfit.filter((pod) => !pod.answersLate).length - allowed;
   const recalled = out.filter(isSlowReserve).slice(0, Math.max(0, lacking));
   const room = Math.max(0, allowed - out.length + recalled.length);
   const leaving = unfit.slice(0, room);
-  // While a silent pod stays in the traffic, every pod that answers is needed, not least as the successor of an active pod.
+  // While a silent pod still gets traffic, every pod that answers is needed, also as a successor of the active pod.
   const spare = silent.some((pod) => pod.traffic === 'serves' && !leaving.includes(pod)) ? 0 : room - leaving.length;
   const waiting = recovered.filter((pod) => !pod.mayReturn).slice(0, spare);
   return {
@@ -67,7 +71,10 @@ export function chooseMeasures<Judged extends JudgedPod>(standing: Standing<Judg
   };
 }
 
-/** The pods that return although none answers in time: the slow ones if all that serve hang, and all if none serves. */
+/**
+ * Chooses suspended pods to resume when no pod answers in time: the slow ones if all serving pods hang, and all of them
+ * if no pod serves.
+ */
 function chooseLastResort<Judged extends JudgedPod>(pods: readonly Judged[]): Judged[] {
   const serving = pods.filter(({ traffic }) => traffic === 'serves');
   if (serving.length === 0) return pods.filter((pod) => pod.traffic === 'suspended' && isSilent(pod));
@@ -84,7 +91,7 @@ function countAllowedOut({ pods, replicas, takenOut }: Standing<JudgedPod>): num
   return Math.max(0, Math.floor((counted + unreplaced) / 2) - unreplaced);
 }
 
-/** Pods that start are not counted. */
+/** Whether a pod counts towards the limit of pods that may be out of the traffic. Starting pods do not. */
 function isCounted(pod: AskedPod): boolean {
   return pod.traffic !== 'unready' || isSilent(pod);
 }

@@ -1,16 +1,16 @@
 import { deletePod } from '../kubernetes/pods.ts';
-import type { Keeper, KeeperOptions } from '../reconcile/keeper.ts';
+import type { Reconciler, ReconcilerOptions } from '../reconcile/reconciler.ts';
 import { isDue } from './taken-out.ts';
 
-/** Deletes pods that were taken out when their time is over, even if nobody looks after their Deployment any more. */
-export class Cleaner implements Keeper {
-  readonly #options: Pick<KeeperOptions, 'api' | 'pods' | 'clock' | 'logger'>;
+/** Deletes pods that were taken out once their retention ends, even if their ResilientService is gone. */
+export class Cleaner implements Reconciler {
+  readonly #options: Pick<ReconcilerOptions, 'api' | 'pods' | 'clock' | 'logger'>;
 
-  constructor(options: Pick<KeeperOptions, 'api' | 'pods' | 'clock' | 'logger'>) {
+  constructor(options: Pick<ReconcilerOptions, 'api' | 'pods' | 'clock' | 'logger'>) {
     this.#options = options;
   }
 
-  async look(stopped: AbortSignal): Promise<void> {
+  async reconcile(stopped: AbortSignal): Promise<void> {
     const { api, pods, clock, logger } = this.#options;
     for (const pod of pods.values().filter((each) => isDue(each, clock.now()))) {
       if (stopped.aborted) return;

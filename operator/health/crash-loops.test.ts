@@ -32,8 +32,8 @@ const pod = (status: Partial<ContainerStatus>) =>
   }) as Pod;
 const waits = { state: { waiting: { reason: 'CrashLoopBackOff' } } };
 const read = async (status: Partial<ContainerStatus>) => {
-  await waitUntil('the log', () => Boolean(loops.look([pod(status)])[0]?.log), { everyMs: 5 });
-  return loops.look([pod(status)])[0]!;
+  await waitUntil('the log', () => Boolean(loops.observe([pod(status)])[0]?.log), { everyMs: 5 });
+  return loops.observe([pod(status)])[0]!;
 };
 
 test('the last lines of the log are read, once a crash, as text and no more', async () => {
@@ -52,8 +52,8 @@ test('the last lines of the log are read, once a crash, as text and no more', as
 test('a container that runs between two crashes still counts, until it is ready', async () => {
   log = 'any';
   const runs = { state: { running: {} } };
-  expect(loops.look([pod(runs)])).toEqual([]);
+  expect(loops.observe([pod(runs)])).toEqual([]);
   await read(waits);
-  expect(loops.look([pod({ ...runs, restartCount: 4 })])).toMatchObject([{ restarts: 3 }]);
-  expect(loops.look([pod({ ...runs, restartCount: 4, ready: true })])).toEqual([]);
+  expect(loops.observe([pod({ ...runs, restartCount: 4 })])).toMatchObject([{ restarts: 3 }]);
+  expect(loops.observe([pod({ ...runs, restartCount: 4, ready: true })])).toEqual([]);
 });

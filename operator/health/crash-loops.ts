@@ -1,34 +1,37 @@
 import { stripVTControlCharacters } from 'node:util';
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import type { ContainerStatus, Pod } from '../kubernetes/objects.ts';
-import type { KeeperOptions } from '../reconcile/keeper.ts';
+import type { ReconcilerOptions } from '../reconcile/reconciler.ts';
 
 export interface CrashLoop {
   pod: string;
   container: string;
   restarts: number;
-  /** Its last lines; undefined until they are read. */
+  /** The last lines of the container's log; undefined until they are read. */
   log?: string;
 }
 
-/** Enough for an error with its stack. */
+/** Number of log lines to show, enough for an error with its stack trace. */
 const LINES = 12;
 const LINE_LENGTH = 200;
-/** Of the log, however long its lines are. */
+/** At most this many bytes of a container's log are read, however long its lines are. */
 const MAX_BYTES = 16_384;
 
-/** Containers that crash again and again. */
+/** Tracks containers that are in a crash loop. */
 export class CrashLoops {
-  readonly #options: Pick<KeeperOptions, 'api' | 'wake'>;
-  /** By the pod's UID and the container's name. */
+  readonly #options: Pick<ReconcilerOptions, 'api' | 'wake'>;
+  /** The known crash loops, by pod UID and container name. */
   #known = new Map<string, CrashLoop>();
 
-  constructor(options: Pick<KeeperOptions, 'api' | 'wake'>) {
+  constructor(options: Pick<ReconcilerOptions, 'api' | 'wake'>) {
     this.#options = options;
   }
 
-  /** A container that runs between two crashes still counts until it is ready. Only the first one's log is read. */
-  look(pods: readonly Pod[]): CrashLoop[] {
+  /**
+   * Returns the crash loops among these pods. A container that is running between two crashes counts until it is ready.
+   * Only the log of the first crash loop is read.
+   */
+  observe(pods: readonly Pod[]): CrashLoop[] {
     const found = pods.flatMap((pod) =>
       statusesOf(pod).flatMap((status): [string, CrashLoop][] => {
         const id = `${pod.metadata.uid}/${status.name}`;
@@ -66,7 +69,7 @@ function statusesOf({ status }: Pod): ContainerStatus[] {
   return [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
 }
 
-/** Whatever a log contains, it ends up in terminals and pages: only its letters do. */
+/** Keeps the last lines of a log and removes control characters, since the text is shown in terminals and web pages. */
 function tidy(log: string): string {
   const lines = log.trimEnd().split('\n').slice(-LINES);
   return lines

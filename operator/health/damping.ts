@@ -1,7 +1,7 @@
 const WINDOW_MS = 15_000;
 const MAX_SUSPENSIONS = 3;
 const FIRST_STAY_MS = 1_000;
-/** The kubelet makes a pod ready again within this time anyway. */
+/** How long a pod that was suspended repeatedly stays out. The kubelet marks it ready again within this time anyway. */
 const REPEATED_STAY_MS = 10_000;
 
 /**
@@ -16,7 +16,7 @@ export function damp(suspendedAgoMs: readonly number[]): { maySuspend: boolean; 
   };
 }
 
-/** Whether a suspension still counts. */
+/** Whether a suspension is recent enough to count for flap damping. */
 export function isRecent(agoMs: number): boolean {
   return agoMs < WINDOW_MS;
 }

@@ -38,6 +38,6 @@ test('the message names a container that the operator chose itself', () => {
   const messageBy = (by: 'guess' | 'field') =>
     describeHealth({ ...usual, targets: [{ state: 'found', target, container: { name: 'web' }, by }] }).condition
       .message;
-  expect(messageBy('guess')).toContain('asks the container web');
+  expect(messageBy('guess')).toContain('probes the container web');
   expect(messageBy('field')).not.toContain('container');
 });

@@ -5,11 +5,11 @@ import type { CrashLoop } from './crash-loops.ts';
 import type { TakenOutPod } from './taken-out.ts';
 
 export interface HealthFinding {
-  /** Without those that were taken out. */
+  /** The Deployment's pods, without those that were taken out. */
   pods: readonly AskedPod[];
-  /** How many the Deployment should have. */
+  /** The Deployment's desired number of replicas. */
   replicas: number;
-  /** What each pod is asked. */
+  /** The probe target of each pod. */
   targets: readonly TargetFinding[];
   takenOut: readonly TakenOutPod[];
   crashLoops: readonly CrashLoop[];
@@ -22,7 +22,7 @@ type Condition = StatusPart['condition'];
 export const MISSING_RIGHT =
   "The operator's Role lacks the right to patch pods/status, so a pod that is only slow is replaced too. Upgrade the chart.";
 
-/** Which pods do not answer, why, and what to look at. */
+/** Builds the `Healthy` condition: which pods do not answer, why, and what the user should check. */
 export function describeHealth(finding: HealthFinding): StatusPart {
   const { takenOut, targets, lacksRight } = finding;
   const { status, reason, message } = findObstacle(finding) ?? judgeSilence(finding.pods) ?? judgeReadiness(finding);
@@ -40,7 +40,11 @@ function findObstacle({ targets, crashLoops }: HealthFinding): Condition | undef
   if (crash) return { status: 'False', reason: 'CrashLoop', message: describeCrash(crash, crashLoops.length - 1) };
   const [first] = targets;
   if (first?.state !== 'nothing' || targets.some(({ state }) => state !== 'nothing')) return undefined;
-  return { status: 'Unknown', reason: 'NothingToAsk', message: `Nothing says what to ask the pods: ${first.advice}.` };
+  return {
+    status: 'Unknown',
+    reason: 'NothingToAsk',
+    message: `The operator has no target to probe on the pods: ${first.advice}.`,
+  };
 }
 
 function judgeSilence(pods: readonly AskedPod[]): Condition | undefined {
@@ -51,7 +55,7 @@ function judgeSilence(pods: readonly AskedPod[]): Condition | undefined {
     return {
       status: 'False',
       reason: 'NobodyAnswers',
-      message: `Silent: ${names(silent)}. Where nobody answers, nobody is taken out. Do NetworkPolicies let the operator in?`,
+      message: `Silent: ${names(silent)}. No pod is taken out while none answers. Do NetworkPolicies let the operator in?`,
     };
   if (silent.some(({ traffic }) => traffic !== 'suspended'))
     return {
@@ -83,7 +87,7 @@ function judgeReadiness({ pods, replicas, takenOut }: HealthFinding): Condition 
 
 function describeGuess(targets: readonly TargetFinding[]): string | undefined {
   const guess = targets.filter((each) => each.state === 'found').find(({ by }) => by === 'guess');
-  return guess && `The operator asks the container ${guess.container.name}; spec.health.container names another.`;
+  return guess && `The operator probes the container ${guess.container.name}; spec.health.container names another.`;
 }
 
 function describeCrash({ pod, container, restarts, log }: CrashLoop, others: number): string {

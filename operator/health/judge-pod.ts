@@ -6,7 +6,7 @@ import { damp } from './damping.ts';
 import { isOverdue, judgeNode, type Witness } from './node-state.ts';
 import type { ObservedPod } from './observed-pods.ts';
 
-/** Says what may be done with one pod, apart from how many of the others are out. */
+/** Decides which measures are allowed for one pod. The limit on how many pods may be out is applied later. */
 export function judgePod(
   observed: ObservedPod,
   { health, failover }: ResilientService['spec'],
@@ -14,19 +14,22 @@ export function judgePod(
 ): ObservedPod & JudgedPod {
   const replaceAfterMs = (health?.replaceAfterSeconds ?? REPLACE_AFTER_SECONDS) * 1_000;
   const { maySuspend, mayReturn } = damp(observed.suspendedAgoMs);
-  // The Service of an active pod has no other endpoint. Failover moves the role first.
+  // The active pod is its Service's only endpoint, so it stays in the traffic until failover has moved the role.
   const isActive = failover !== undefined && observed.pod.metadata.labels?.[failover.label] === ACTIVE;
   return {
     ...observed,
     overdue: isSilent(observed) && isOverdue(observed.probe, judgeNode(observed, witnesses()), replaceAfterMs),
     answersLate: answersLate(observed, health),
     maySuspend: maySuspend && !isActive,
-    // A suspended standby cannot take over, and gets no traffic when it returns.
+    // A standby may always return: while suspended it cannot take over, and it gets no traffic when it returns.
     mayReturn: mayReturn || failover !== undefined,
   };
 }
 
-/** A pod that hangs is lifeless for about `silentForMs` when it falls silent. A slow one answers several times within that time. */
+/**
+ * Tells a slow pod from a hung one. When a pod falls silent, a hung one has given no answer for about `silentForMs`,
+ * while a slow one has answered late several times.
+ */
 function answersLate(observed: ObservedPod, health: HealthSpec | undefined): boolean {
   return health !== undefined && isSilent(observed) && observed.probe.lifelessForMs < health.silentForMs / 2;
 }

@@ -8,8 +8,8 @@ interface Selectors {
 }
 
 /**
- * The label that a pod can lose so that neither its Deployment nor any Service selects it, and NetworkPolicies let in and out
- * what they did before, or less.
+ * Finds a label whose removal detaches a pod from its Deployment and from every Service, without making NetworkPolicies
+ * allow more than before.
  */
 export function findLooseLabel(pod: Pod, { deployment, services, policies }: Selectors): string | undefined {
   const { labels = {} } = pod.metadata;

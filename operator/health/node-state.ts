@@ -1,6 +1,6 @@
 import type { PodState } from '../probes/pod-probes.ts';
 
-/** What the probes of one pod tell about its node. */
+/** The probe results of one pod, used as evidence about the health of its node. */
 export interface Witness {
   name: string;
   node: string | undefined;
@@ -18,12 +18,18 @@ export interface Witness {
 export type NodeState = 'dead' | 'busy' | 'well';
 
 const BUSY_FOR_MS = 60_000;
-/** On a busy node, a pod may be lifeless this many times as long before it is replaced. */
+/** On a busy node, the time until an unresponsive pod is replaced is multiplied by this factor. */
 const BUSY_PATIENCE = 6;
-/** The same for a pod that refuses connections. Usually the kubelet restarts its container, which takes minutes on a busy node. */
+/**
+ * The factor on a busy node for a pod that refuses connections. Usually the kubelet is restarting its container, which
+ * takes minutes there.
+ */
 const RESTART_PATIENCE = 30;
 
-/** Judges the node of a pod. @param witnesses pods of any Deployment and node, with the pod itself */
+/**
+ * Judges whether a pod's node is dead, busy or well, from the probes of all pods on it.
+ * @param witnesses pods of any Deployment and node, with the pod itself
+ */
 export function judgeNode({ name, node }: Pick<Witness, 'name' | 'node'>, witnesses: readonly Witness[]): NodeState {
   const there = witnesses.filter((each) => each.node === node && each.probe.state !== 'unknown');
   if (there.some(({ slowAgoMs = Infinity }) => slowAgoMs < BUSY_FOR_MS)) return 'busy';
@@ -31,12 +37,15 @@ export function judgeNode({ name, node }: Pick<Witness, 'name' | 'node'>, witnes
   return there.some((other) => other.name !== name && fellSilentLately(other)) ? 'busy' : 'well';
 }
 
-/** A pod that never answers, for example behind a NetworkPolicy, says nothing about its node. */
+/**
+ * Whether a pod stopped answering recently. A pod that never answered, for example behind a NetworkPolicy, says nothing
+ * about its node.
+ */
 function fellSilentLately({ takenOut, probe }: Witness): boolean {
   return !takenOut && probe.state === 'silent' && probe.lifelessForMs < BUSY_FOR_MS;
 }
 
-/** Whether a pod has been lifeless for long enough to be replaced. */
+/** Whether a pod has given no answer at all for long enough to be replaced. */
 export function isOverdue(probe: PodState, node: NodeState, replaceAfterMs: number): boolean {
   if (probe.state !== 'silent') return false;
   const patience = probe.refuses ? RESTART_PATIENCE : node === 'busy' ? BUSY_PATIENCE : 1;

@@ -3,7 +3,7 @@ import { isPodOf, isReady } from '../kubernetes/pods.ts';
 import { PodProbes } from '../probes/pod-probes.ts';
 import { isSuspended } from '../probes/readiness.ts';
 import { findTarget } from '../probes/target.ts';
-import type { KeeperOptions } from '../reconcile/keeper.ts';
+import type { ReconcilerOptions } from '../reconcile/reconciler.ts';
 import type { HealthSpec } from '../resource/health.ts';
 import type { AskedPod } from './choice.ts';
 import { isRecent } from './damping.ts';
@@ -13,35 +13,35 @@ import { isTakenOut, isTakenOutOf } from './taken-out.ts';
 
 export interface ObservedPod extends AskedPod, PlacedPod, Witness {
   pod: Pod;
-  /** How long ago this process suspended the pod, for each recent time. */
+  /** The age of each recent suspension of the pod by this process. */
   suspendedAgoMs: number[];
-  /** Whether the watch has yet to tell of a change to the pod. A write to its status would be refused. */
+  /** Whether the watch cache has a stale version of the pod. A write to its status would be refused. */
   outdated: boolean;
 }
 
-/** A write to a pod's status, over the version that the watch told last. */
+/** A write to a pod's status that the watch has not reported yet. `over` is the resourceVersion that it replaced. */
 interface Write {
   over: string;
   traffic: AskedPod['traffic'];
 }
 
-/** Questions to a pod within the time after which it is silent: one may get lost. */
+/** Number of probes that a pod gets before it counts as silent, so that one lost probe does no harm. */
 const QUESTIONS = 4;
 
-/** What is known of the pods of one Deployment: by the watch, and by asking them. */
+/** Tracks the pods of one Deployment, combining the watch cache with probe results. */
 export class ObservedPods {
-  readonly #options: Pick<KeeperOptions, 'pods' | 'clock' | 'wake'>;
+  readonly #options: Pick<ReconcilerOptions, 'pods' | 'clock' | 'wake'>;
   readonly #probes: PodProbes;
   #deployment: Deployment;
-  /** By UID, since when a pod has been on a node whose kubelet took no note of it. */
+  /** When each pod was first seen scheduled to a node whose kubelet has not picked it up, by pod UID. */
   #ignored = new Map<string, number>();
-  /** UIDs of pods that were taken out, until the watch tells of it. */
+  /** UIDs of pods that were taken out, until the watch reports that change. */
   #taken = new Set<string>();
-  /** By UID. */
+  /** Status writes that the watch has not reported yet, by pod UID. */
   readonly #writes = new Map<string, Write>();
   #suspensions: { uid: string; at: number }[] = [];
 
-  constructor(deployment: Deployment, health: HealthSpec, options: Pick<KeeperOptions, 'pods' | 'clock' | 'wake'>) {
+  constructor(deployment: Deployment, health: HealthSpec, options: Pick<ReconcilerOptions, 'pods' | 'clock' | 'wake'>) {
     this.#deployment = deployment;
     this.#options = options;
     this.#probes = new PodProbes({
@@ -54,8 +54,8 @@ export class ObservedPods {
     });
   }
 
-  /** @returns pods that the Deployment counts as its own, without those that end, and pods that were taken out of it */
-  look(deployment: Deployment): { own: ObservedPod[]; takenOut: ObservedPod[] } {
+  /** Returns the Deployment's own pods, without terminating ones, and the pods that were taken out of it. */
+  observe(deployment: Deployment): { own: ObservedPod[]; takenOut: ObservedPod[] } {
     this.#deployment = deployment;
     const all = this.#all();
     this.#noteIgnored(all);
@@ -72,7 +72,10 @@ export class ObservedPods {
     this.#taken.add(uid);
   }
 
-  /** Notes that a newer version of a pod exists. @param traffic what the pod counts as until the watch tells of that version */
+  /**
+   * Records that the cached version of a pod is stale.
+   * @param traffic the state to assume until the watch reports the new version
+   */
   expect({ pod: { metadata }, traffic: before }: ObservedPod, traffic: AskedPod['traffic']): void {
     const { uid, resourceVersion: over } = metadata;
     this.#writes.set(uid, { over, traffic });

@@ -2,18 +2,22 @@ import type { PodState } from '../probes/pod-probes.ts';
 
 export interface PlacedPod {
   node: string | undefined;
-  /** How long its node has left the pod alone; undefined once the kubelet took note of it. */
+  /** How long the pod has waited for its node's kubelet; undefined once the kubelet has picked it up. */
   ignoredForMs: number | undefined;
   probe: PodState;
 }
 
-/** A kubelet that lives takes note of a new pod at once, unless its node is busy. A busy node still accepts connections. */
+/**
+ * How long a new pod may wait for its kubelet. A live kubelet picks it up at once unless the node is busy, and a busy
+ * node is still reachable.
+ */
 const PATIENCE_MS = { unreachable: 1_000, reachable: 30_000 };
 
 /**
- * Finds pods that nobody will start, since their node seems dead: all that was ever started there is silent. The scheduler
- * learns of a node's death only after 40 s.
- * @param takenOut pods that were taken out before. The more of them were stranded too, the longer the next may wait.
+ * Finds pods that will never start because their node seems dead: every pod that ran there is silent. The scheduler
+ * learns of a dead node only after 40 s.
+ * @param takenOut pods that were taken out before. The more of them were stranded too, the longer the next pod may
+ * wait.
  */
 export function findStranded<Placed extends PlacedPod>(
   pods: readonly Placed[],

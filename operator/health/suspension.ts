@@ -7,14 +7,18 @@ import { SUSPENDED } from '../probes/readiness.ts';
 
 export type Change = { to: 'suspended'; because: string } | { to: 'serves' };
 
-/** `outdated`: the pod has changed or gone since it was read. `forbidden`: the Role lacks the right to `pods/status`. */
+/**
+ * The result of writing a pod's status. `outdated`: the pod changed or was deleted since it was read. `forbidden`: the
+ * Role lacks the right to `pods/status`.
+ */
 export type WriteResult = 'written' | 'outdated' | 'forbidden';
 
 const REFUSALS: Record<number, WriteResult> = { 403: 'forbidden', 404: 'outdated', 409: 'outdated' };
 
 /**
- * Takes a pod out of the traffic, or puts it back, by its condition `Ready`. The kubelet writes its own verdict back within
- * 10 s, so no pod stays out without the operator. The write names the pod's version: it never replaces a newer verdict.
+ * Takes a pod out of the traffic, or puts it back, by setting its `Ready` condition. The kubelet restores its own value
+ * within 10 s, so no pod stays out if the operator dies. The write carries the pod's resourceVersion, so it never
+ * overwrites a newer status.
  * @throws when the API server does not answer, or refuses for another reason
  */
 export async function writeReadiness(

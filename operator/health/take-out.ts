@@ -14,13 +14,13 @@ interface TakeOutOptions {
   because: string;
 }
 
-/** By then Kubernetes knows that the node is dead, and places no pod there. */
+/** How long a stranded pod is kept. By then Kubernetes knows that the node is dead, and schedules no pod there. */
 const LEFT_BEHIND_FOR_MS = 60_000;
 
 /**
- * Takes a pod out of the traffic and of its Deployment, which makes another. Where no label can go without changing what
- * NetworkPolicies let the pod do, it is deleted, which does the same.
- * @returns whether it stays for a look
+ * Detaches a pod from its Services and its Deployment by removing a label, so that the Deployment creates a
+ * replacement. If removing any label would change what NetworkPolicies allow, the pod is deleted instead.
+ * @returns whether the pod is kept for inspection
  */
 export async function takeOut(pod: Pod, { api, clock, deployment, health, because }: TakeOutOptions): Promise<boolean> {
   const { namespace } = deployment.metadata;
@@ -40,8 +40,8 @@ export async function takeOut(pod: Pod, { api, clock, deployment, health, becaus
 }
 
 /**
- * Has the Deployment make another pod in the place of one that nobody starts. It keeps its labels, and stays a while: so the
- * scheduler counts it when it spreads pods over nodes, and rather chooses another node.
+ * Makes the Deployment replace a pod that is stranded on a dead node. The pod keeps its labels and stays for a while,
+ * so the scheduler counts it when spreading pods, and prefers another node.
  */
 export async function leaveBehind(
   pod: Pod,

@@ -1,21 +1,21 @@
 import type { Deployment, Pod } from '../kubernetes/objects.ts';
 
-/** Label of pods that were taken out, and annotation that says why and which labels went. */
+/** Key of the label that marks a pod as taken out, and of the annotation with the reason and the removed labels. */
 const TAKEN_OUT = 'tradewind.dev/taken-out';
-/** Annotation with the time when such a pod is deleted. Who wants to keep it longer changes it. */
+/** Annotation with the time at which a pod that was taken out is deleted. Users can edit it to keep the pod longer. */
 const DELETE_AFTER = 'tradewind.dev/delete-after';
 
 interface Removal {
   because: string;
-  /** Name of the label that it loses, if any. */
+  /** Name of the label to remove from the pod, if any. */
   label?: string;
-  /** Milliseconds since the epoch. */
+  /** When the pod is to be deleted, in epoch milliseconds. */
   deleteAfter: number;
 }
 
 /**
- * Changes a pod so that its Deployment makes another. The Deployment, instead of its ReplicaSet, owns it from then on: with
- * the Deployment it goes, and `kubectl drain` may evict it.
+ * Builds the patch that detaches a pod from its ReplicaSet, which then creates a replacement. The Deployment becomes
+ * the pod's owner, so the pod is deleted with it, and `kubectl drain` may evict it.
  */
 export function takeOutPatch(
   { metadata }: Pod,
@@ -55,7 +55,7 @@ export function describeTakenOut({ metadata: { name, annotations = {} } }: Pod):
   return { name, because: readReason(annotations[TAKEN_OUT]), deleteAfter: annotations[DELETE_AFTER] ?? 'never' };
 }
 
-/** People may have changed the annotation. */
+/** Reads the reason from the taken-out annotation. Users may have edited it, so it need not be JSON. */
 function readReason(text = ''): string {
   try {
     return String((JSON.parse(text) as { because?: unknown }).because);
@@ -64,7 +64,10 @@ function readReason(text = ''): string {
   }
 }
 
-/** The oldest of those that were taken out, beyond as many as may stay: a fault that comes again and again must not fill nodes. */
+/**
+ * Returns the oldest taken-out pods beyond the number that may be kept, so that a recurring fault cannot fill the
+ * nodes.
+ */
 export function findSurplus(takenOut: readonly Pod[], mayStay: number): Pod[] {
   const staying = takenOut.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
   return staying

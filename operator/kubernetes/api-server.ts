@@ -31,7 +31,7 @@ import { kubeConfigAt, type Address } from './kube-config.ts';
 import { ANSWER_WITHIN_MS, PooledKubeConfig } from './pooled-kube-config.ts';
 
 const REQUESTS_AT_A_TIME = 16;
-/** A status that has queued for this long is dropped: its reason may have passed. */
+/** A status write that has been queued for this long is dropped, since it may be out of date. */
 const QUEUED_AT_MOST_MS = 30_000;
 const UNAUTHORIZED = 401;
 
@@ -50,7 +50,7 @@ export class ApiServer {
   readonly core: CoreV1Api;
   readonly custom: CustomObjectsApi;
   readonly networking: NetworkingV1Api;
-  /** For the leader's Lease only: these requests never queue behind others. */
+  /** The client for leader election. Its requests never queue behind others. */
   readonly election: CoordinationV1Api;
   readonly #kubeConfig: PooledKubeConfig;
   readonly #http = new IsomorphicFetchHttpLibrary();
@@ -65,7 +65,7 @@ export class ApiServer {
     this.url = this.#kubeConfig.getCurrentCluster()?.server ?? '';
     this.#requests = new Counter({
       name: 'kubernetes_requests_total',
-      help: 'Requests to the API server; `none` is one without an answer.',
+      help: 'Requests to the API server. The status `none` means that no answer came.',
       labelNames: ['method', 'status'],
       registers: [metrics],
     });
@@ -98,8 +98,8 @@ export class ApiServer {
   }
 
   /**
-   * Opens a watch with the client's `Watch`, which cuts it off after 30 s of silence. Never rejects: `done` is told of
-   * every failure, and gets nothing when the server ends the watch.
+   * Opens a watch with the client's `Watch`, which cuts it off after 30 s of silence. Never rejects: `done` is called
+   * with every failure, and without an error when the server ends the watch.
    */
   async watch(...[path, query, onEvent, done]: Parameters<Watch['watch']>): Promise<AbortController> {
     let status = '200';

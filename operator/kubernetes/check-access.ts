@@ -20,7 +20,7 @@ const RIGHTS = [
 ];
 
 /**
- * Finds out at once what would keep the operator from working in a namespace.
+ * Checks at startup that the operator has the credentials, rights and CRD that it needs in a namespace.
  * @throws CodedError `config-invalid` for refused credentials, missing rights or a missing CRD
  */
 export async function checkAccess(api: ApiServer, namespace: string): Promise<void> {

@@ -9,7 +9,10 @@ import { allowPlainHttp, kubeConfigAt } from './kube-config.ts';
 
 /** The cluster and namespace that the operator acts on. */
 export interface Cluster {
-  /** What named the cluster: KUBERNETES_URL and KUBERNETES_ACCOUNT, the pod's surroundings, or a kubeconfig. */
+  /**
+   * Where the cluster's address came from: KUBERNETES_URL and KUBERNETES_ACCOUNT, the pod's service account, or a
+   * kubeconfig.
+   */
   source: 'variables' | 'pod' | 'kubeconfig';
   kubeConfig: KubeConfig;
   namespace: string;
@@ -18,8 +21,9 @@ export interface Cluster {
 type ClusterSettings = Pick<Settings, 'KUBERNETES_URL' | 'KUBERNETES_ACCOUNT' | 'KUBECONFIG' | 'CONTEXT' | 'NAMESPACE'>;
 
 /**
- * Chooses the first of: the operator's own variables, KUBECONFIG, the pod's account, ~/.kube/config.
- * @param env tells which variables are set, where `settings` has their defaults
+ * Finds the cluster from the first source that exists: the operator's own variables, KUBECONFIG, the pod's service
+ * account, ~/.kube/config.
+ * @param env shows which variables are really set, since `settings` includes defaults
  * @param root the folder that has a pod's `/var/run/secrets`
  * @throws CodedError `config-invalid`
  */
@@ -36,7 +40,7 @@ export function findCluster(settings: ClusterSettings, env: NodeJS.ProcessEnv, r
   return { source: isInPod ? 'pod' : 'kubeconfig', kubeConfig, namespace };
 }
 
-/** Fields for the log. */
+/** Returns log fields that describe the chosen cluster. */
 export function describeCluster({ source, kubeConfig, namespace }: Cluster): Record<string, string | undefined> {
   const { name, server } = kubeConfig.getCurrentCluster() ?? {};
   return {
@@ -57,8 +61,8 @@ function loadInPod(root: string): KubeConfig {
 }
 
 /**
- * Merges as kubectl does: files that do not exist are skipped, and the first file to set a name or the current context
- * wins. The client's `loadFromDefault` lets the last context win, and falls back to localhost:8080.
+ * Merges kubeconfig files as kubectl does: files that do not exist are skipped, and the first file to set a name or the
+ * current context wins. The client's `loadFromDefault` lets the last context win, and falls back to localhost:8080.
  */
 function loadFiles({ KUBECONFIG, CONTEXT }: ClusterSettings, env: NodeJS.ProcessEnv): KubeConfig {
   const wanted = KUBECONFIG ?? path.join(env['HOME'] ?? homedir(), '.kube', 'config');
@@ -83,7 +87,7 @@ function loadFile(file: string): KubeConfig {
   try {
     kubeConfig.loadFromFile(path.resolve(file));
   } catch (error) {
-    // The lines after the first quote the file, which holds credentials.
+    // Only the error's first line is shown: the others quote the file, which holds credentials.
     throw invalid(`the kubeconfig ${file} cannot be read: ${errorMessage(error).split('\n')[0]}`);
   }
   return kubeConfig;

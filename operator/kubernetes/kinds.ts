@@ -5,7 +5,7 @@ import type { ApiServer } from './api-server.ts';
 
 /** A kind of object that the operator watches. */
 export interface Kind {
-  /** Name of the client's model. */
+  /** Name of the kind's model class in `@kubernetes/client-node`. */
   model: string;
   path(namespace: string): string;
   list(

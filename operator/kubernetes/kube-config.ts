@@ -2,7 +2,7 @@ import { KubeConfig, type Cluster } from '@kubernetes/client-node';
 
 /** An API server that is named without a kubeconfig. */
 export interface Address {
-  /** Such as `https://10.96.0.1:443`. */
+  /** The API server's URL, such as `https://10.96.0.1:443`. */
   url: string;
   /** Folder with `token` and `ca.crt`, as a pod has it. Without one there are no credentials, as for `kubectl proxy`. */
   account?: string | undefined;

@@ -37,9 +37,9 @@ export class LeaseRecord {
   }
 
   /**
-   * Counts a transition when the holder is another one.
-   * @param before what was read or written last; undefined when there was none
-   * @throws ApiServerError 409 when it was changed or made meanwhile
+   * Creates or updates the Lease, and counts a transition if the holder changes.
+   * @param before the Lease as last read or written; undefined if there was none
+   * @throws ApiServerError 409 if the Lease was changed or created meanwhile
    */
   async write(before: Lease | undefined, { spec, ...metadata }: LeaseChange): Promise<Lease> {
     const { leases, namespace, clock } = this.#options;

@@ -5,7 +5,7 @@ import { isSelected } from './selector.ts';
 
 const MISSING = 404;
 
-/** Whether Services lead to the pod. */
+/** Whether the pod is ready, which means that Services send it traffic. */
 export function isReady({ status }: Pod): boolean {
   return status?.conditions?.some((each) => each.type === 'Ready' && each.status === 'True') ?? false;
 }
@@ -26,18 +26,25 @@ export function isPodOf(
   );
 }
 
-/** An IP address as a URL has it. */
+/** Formats an IP address as the host of a URL, with brackets for IPv6. */
 export function urlHost(address: string): string {
   return address.includes(':') ? `[${address}]` : address;
 }
 
-/** @param patch a JSON merge patch. @throws as any request to the API server, but not when the pod is gone */
+/**
+ * Patches a pod.
+ * @param patch a JSON merge patch.
+ * @throws as any request to the API server, but not when the pod is gone
+ */
 export async function changePod(api: ApiServer, pod: Pod, patch: object): Promise<void> {
   const { namespace, name } = pod.metadata;
   await ignoreMissing(api.core.patchNamespacedPod({ namespace, name, body: patch }));
 }
 
-/** @throws as any request to the API server, but not when the pod is gone */
+/**
+ * Deletes a pod.
+ * @throws as any request to the API server, but not when the pod is gone
+ */
 export async function deletePod(api: ApiServer, pod: Pod): Promise<void> {
   const { namespace, name, uid } = pod.metadata;
   await ignoreMissing(api.core.deleteNamespacedPod({ namespace, name, body: { preconditions: { uid } } }));

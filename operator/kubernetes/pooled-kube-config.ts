@@ -2,7 +2,10 @@ import { HttpMethod, KubeConfig, RequestContext } from '@kubernetes/client-node'
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { Agent, type Dispatcher } from 'undici';
 
-/** New connections follow a renewed certificate, and spread over the API servers behind a load balancer. */
+/**
+ * The connection pool is replaced this often, so that it uses a renewed certificate and spreads over the API servers
+ * behind a load balancer.
+ */
 const POOL_LIFETIME_MS = 60_000;
 /** A credential plugin that has not ended after this time is run again. */
 const PLUGIN_PATIENCE_MS = 60_000;

@@ -1,6 +1,6 @@
 import type { Selector } from './objects.ts';
 
-/** Whether a selector finds an object with these labels. */
+/** Whether a label selector matches these labels. */
 export function isSelected(
   { matchLabels = {}, matchExpressions = [] }: Selector,
   labels: Readonly<Record<string, string>> = {},

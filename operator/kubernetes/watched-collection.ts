@@ -18,22 +18,25 @@ interface CollectionOptions<Resource> {
   clock: Clock;
   random: Random;
   logger: Logger;
-  /** Called after each change, with the object as it is, or was last. */
+  /** Called after each change, with the object's current state, or its last state if it was deleted. */
   changed(name: string, object: Resource): void;
 }
 
 const PAGE = 500;
-/** The server sends a bookmark and ends the watch before the client would take a quiet watch for a dead one, at 30 s. */
+/** Server-side timeout of a watch. It ends the watch with a bookmark before the client's 30 s idle timeout. */
 const WATCH_SECONDS = 25;
 const SHORTEST_WATCH_MS = 1_000;
 const PAUSE = { firstMs: 150, maxMs: 15_000, jitter: 2 / 3 };
 const GONE = 410;
-/** The server is busy. What else it refuses may be the version to watch from: forgotten, or lost with a restored backup. */
+/**
+ * HTTP status of a busy API server. Any other refusal may mean that the watch's resourceVersion has expired, or was
+ * lost when a backup was restored.
+ */
 const BUSY = 429;
 
 /**
- * All objects of one kind in a namespace, kept up to date by the client's informer. The informer gives up at any error
- * but 410; this class starts it again after a pause.
+ * A cache of all objects of one kind in a namespace, kept up to date by the client's informer. The informer stops at
+ * any error except 410, so this class restarts it after a pause.
  */
 export class WatchedCollection<Resource extends KubernetesObject> {
   readonly #options: CollectionOptions<Resource>;
@@ -62,7 +65,7 @@ export class WatchedCollection<Resource extends KubernetesObject> {
     return this.#informer.list() as Resource[];
   }
 
-  /** Resolves with the first whole list. */
+  /** Starts the informer, and resolves once the first complete list is in the cache. */
   start(): Promise<void> {
     void this.#informer.start();
     return this.#listed.promise;
@@ -123,7 +126,8 @@ export class WatchedCollection<Resource extends KubernetesObject> {
       },
       (broken: unknown) => {
         const error = refusal ?? broken;
-        if (error instanceof ApiServerError && error.status !== BUSY) onEvent('ERROR', { code: GONE }); // lists anew
+        // A 410 makes the informer list all objects again.
+        if (error instanceof ApiServerError && error.status !== BUSY) onEvent('ERROR', { code: GONE });
         const wasShort = clock.elapsed() - begun < SHORTEST_WATCH_MS;
         if (!error && !wasShort) this.#failures = 0;
         done(error ?? (wasShort ? new Error('the server ended the watch at once') : null));
@@ -134,7 +138,7 @@ export class WatchedCollection<Resource extends KubernetesObject> {
   }
 }
 
-/** Who set which field, and what `kubectl apply` was given, are most of an object, and nothing here reads them. */
+/** Drops managed fields and the last-applied annotation to save memory. They are most of an object, and unused here. */
 function withoutHistory<Resource extends KubernetesObject>(object: Resource): Resource {
   delete object.metadata.managedFields;
   delete object.metadata.annotations?.['kubectl.kubernetes.io/last-applied-configuration'];

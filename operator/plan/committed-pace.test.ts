@@ -1,7 +1,10 @@
 import { expect, test } from '@jest/globals';
 import { observeCommits, type CommittedPace } from './committed-pace.ts';
 
-/** What is learned of two busy members with a partition each. @param offsetsAt by the second */
+/**
+ * Returns the throughput that is learned from two busy consumers with one partition each.
+ * @param offsetsAt gives their committed offsets at each second
+ */
 function learn(seconds: number, offsetsAt: (second: number) => [number, number]): number | undefined {
   let seen: CommittedPace | undefined;
   for (let second = 0; second <= seconds; second += 1) {

@@ -1,19 +1,22 @@
 import { beginPace, observeArrivals, observeHandling, SPAN_MS, type Pace, type Position } from './pace.ts';
 
 /**
- * The pace of a consumer group. Its members commit now and then what they have handled since: each 250 ms to 1 s, or each 5 s as many
- * clients do, and each at its own time. So what they did is counted from a commit until a partition is committed once more:
- * by then, every member has had its turn.
+ * The measured throughput of a Kafka consumer group. Members commit at different times, every 250 ms to 5 s. So
+ * throughput is measured from one commit until some partition is committed a second time: by then every member has
+ * committed.
  */
 export interface CommittedPace {
   pace: Pace;
-  /** Of each partition, as last read. */
+  /** The committed offset of each partition, as last read. */
   offsets: readonly number[];
-  /** The commit at which the present span began, and the partitions that were committed then or since. */
+  /** The current measuring interval: the commit that began it, and the partitions that were committed since. */
   span: { from: Position; partitions: ReadonlySet<number> } | undefined;
 }
 
-/** @param known what a replica could do when it was watched before */
+/**
+ * Updates a group's measured throughput with its latest committed offsets.
+ * @param known a replica's throughput from an earlier measurement
+ */
 export function observeCommits(
   seen: CommittedPace | undefined,
   { offsets, ...now }: Position & Pick<CommittedPace, 'offsets'>,

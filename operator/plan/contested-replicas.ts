@@ -1,28 +1,31 @@
 import type { V1ManagedFieldsEntry } from '@kubernetes/client-node';
 import type { Deployment } from '../kubernetes/objects.ts';
 
-/** The name under which the operator writes a Deployment's size. */
+/** The field manager under which the operator writes a Deployment's replicas. */
 export const FIELD_MANAGER = 'tradewind-operator';
-/** A contest is over when nobody else has set the size for this long. */
+/** Replicas no longer count as contested when no other writer has set them for this long. */
 export const QUIET_MS = 600_000;
 
-/** Somebody other than the operator has set the size of a Deployment. */
+/** A change to a Deployment's replicas by a writer other than the operator. */
 export interface Override {
   from: number;
   to: number;
-  /** Undefined where the API server does not tell, as after the field was removed or scaled to 0. */
+  /** The field manager that made the change. It is undefined if the field was removed or scaled to 0. */
   manager: string | undefined;
-  /** Whether it was a single command, as a person gives it, rather than a manifest that will be applied again. */
+  /** Whether the change came from a one-off command, rather than from a manifest that will be applied again. */
   isCommand: boolean;
 }
 
-/** Whether somebody competes for the size. `at` is the time of the last override, by a monotonic clock. */
+/**
+ * Whether another writer competes with the operator for the replicas. `at` is the monotonic time of the last override.
+ */
 export type Contest =
   { state: 'none' } | { state: 'overridden-once'; at: number } | { state: 'contested'; at: number; message: string };
 
 const COMMANDS = ['kubectl-edit', 'kubectl-patch'];
 
 /**
+ * Detects whether another writer has changed a Deployment's replicas.
  * @param live the Deployment as the API server has it now, with its managed fields.
  * @param expected the size that the operator set or saw last.
  */
@@ -32,7 +35,8 @@ export function findOverride({ metadata, spec }: Deployment, expected: number): 
   const owners = managedFields.filter(ownsReplicas);
   if (size === expected || owners.some(({ manager }) => manager === FIELD_MANAGER)) return undefined;
   const [owner] = owners;
-  // Scaling to 0 leaves the field without an owner, and further scaling records none. A manifest would have become one.
+  // Scaling to 0 leaves the field without a manager, and further scaling records none. Applying a manifest would have
+  // recorded one.
   const isCommand = owner ? isCommandOf(owner) : managedFields.length > 0;
   return { from: expected, to: size, manager: owner?.manager, isCommand };
 }
@@ -45,7 +49,10 @@ function isCommandOf({ manager = '', subresource }: V1ManagedFieldsEntry): boole
   return subresource === 'scale' || COMMANDS.includes(manager);
 }
 
-/** A manifest contests the size at once. A command does when it is not the first override of late. */
+/**
+ * Updates the contest state. One override by a manifest makes the replicas contested; commands do so only when
+ * repeated.
+ */
 export function nextContest(before: Contest, override: Override | undefined, now: number): Contest {
   const recent: Contest = before.state !== 'none' && now - before.at < QUIET_MS ? before : { state: 'none' };
   if (!override) return recent;

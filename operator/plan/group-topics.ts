@@ -1,9 +1,9 @@
 interface TopicEvidence {
-  /** What the members subscribe to; undefined while the group is empty or rebalancing. */
+  /** The topics that the members subscribe to; undefined while the group is empty or rebalancing. */
   subscribed: readonly string[] | undefined;
   /** Topics in which the group has just committed. */
   committedIn: readonly string[];
-  /** Whether the Deployment is set to no replicas. */
+  /** Whether the Deployment is scaled to zero. */
   isStopped: boolean;
 }
 

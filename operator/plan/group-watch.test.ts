@@ -8,7 +8,7 @@ const partition = { topic: 'jobs', partition: 0 };
 const stable = (...topics: string[]): GroupMembership => ({ state: 'stable', topics, assigned: [partition] });
 const EMPTY: GroupMembership = { state: 'unsettled' };
 
-/** A watch of one partition that may not be read. `during` looks once a second, and returns how many records wait at the end. */
+/** Watches one partition without the right to read it. `during` polls once a second, and returns the final lag. */
 function watchWithoutRead(memory?: GroupMemory, presumes = true) {
   const watch = new GroupWatch(memory);
   let now = 0;
@@ -34,7 +34,7 @@ test('the last offset is presumed to be a marker only after a live member has le
   const tail = { committed: 7, next: 8 };
   expect(during(600, tail, EMPTY)).toBe(1);
   expect(during(14, tail)).toBe(1);
-  during(1, tail, EMPTY); // a rebalance
+  during(1, tail, EMPTY); // The group rebalances, and has no members for a second.
   expect(during(14, tail)).toBe(1);
   expect(during(2, tail)).toBe(0);
   expect(during(600, tail, EMPTY)).toBe(0);
@@ -81,20 +81,20 @@ test('records of an open transaction count for a group that reads them', () => {
 
 test('the topics of a group outlast rebalances and members that leave one by one', () => {
   const watch = new GroupWatch();
-  const look = (members: GroupMembership, { isStopped = false, inFormer = 0 } = {}) => {
+  const observe = (members: GroupMembership, { isStopped = false, inFormer = 0 } = {}) => {
     watch.observeMembers(members, 0);
     return watch.observeCommits([{ topic: 'former', partition: 0, committed: inFormer, next: 99 }], isStopped);
   };
-  expect(look(EMPTY)).toBeUndefined();
-  expect(look(stable('former'))).toEqual(['former']);
-  expect(look(stable('jobs', 'mail'))).toEqual(['jobs', 'mail']);
-  expect(look(EMPTY)).toEqual(['jobs', 'mail']);
-  expect(look(stable('mail'), { isStopped: true })).toEqual(['jobs', 'mail']);
-  expect(look(EMPTY, { inFormer: 1 })).toEqual(['former', 'jobs', 'mail']);
+  expect(observe(EMPTY)).toBeUndefined();
+  expect(observe(stable('former'))).toEqual(['former']);
+  expect(observe(stable('jobs', 'mail'))).toEqual(['jobs', 'mail']);
+  expect(observe(EMPTY)).toEqual(['jobs', 'mail']);
+  expect(observe(stable('mail'), { isStopped: true })).toEqual(['jobs', 'mail']);
+  expect(observe(EMPTY, { inFormer: 1 })).toEqual(['former', 'jobs', 'mail']);
 });
 
 test.each([
-  ['one look later', {}, [0, 1]],
+  ['one reading later', {}, [0, 1]],
   ['at once if it would wake a stopped Deployment', { isStopped: true }, [1, 1]],
   ['at once in a topic with transactions', { stable: 3 }, [1, 1]],
 ])('a burst is read %s', (_, { isStopped = false, stable = 5 }: { isStopped?: boolean; stable?: number }, expected) => {

@@ -16,39 +16,42 @@ import {
   type PartitionOffsets,
 } from './partition-lag.ts';
 
-/** Members, and the first offsets of partitions, are asked for less often than positions. */
+/** Interval for refreshing a group's members and the partitions' first offsets. Positions are polled more often. */
 const REFRESH_MS = 1_000;
-/** Three times the interval at which most clients commit. */
+/**
+ * Shortest wait before an unread offset is presumed to be a transaction marker: three times most clients' commit
+ * interval.
+ */
 const LEAST_PATIENCE_MS = 15_000;
 const MOST_PATIENCE_MS = 3_600_000;
 /** Brokers log each refusal, so a topic that may not be read is seldom tried again. */
 const READ_AGAIN_AFTER_MS = 300_000;
 
 /**
- * What has been seen of one consumer group, from which follows how many records really wait for it. It does no I/O: it says
- * what to ask Kafka, and takes the answers. Times are milliseconds by a monotonic clock.
+ * Tracks one consumer group to work out how many real records wait for it, without transaction markers. It does no I/O:
+ * it says what to ask Kafka, and takes the answers. Times are milliseconds on a monotonic clock.
  */
 export class GroupWatch {
   #topics: readonly string[] | undefined;
-  /** From the status, until the first look at the partitions. */
+  /** Partition tails restored from the resource's status. They are used until the partitions are first read. */
   #restoredTails: readonly PartitionTail[];
   #membership: GroupMembership = { state: 'unsettled' };
   #refreshedAt = -Infinity;
   #commits: ReadonlyMap<string, number> | undefined;
   #partitions = new Map<string, PartitionLag>();
   #patienceMs = LEAST_PATIENCE_MS;
-  /** The partitions that have grown by more than a few offsets since the last look. */
+  /** The partitions that have grown by more than a few offsets since the last reading. */
   readonly #bursts = new Set<string>();
   readonly #transactionalTopics = new Set<string>();
   readonly #readRefusedAt = new Map<string, number>();
 
-  /** @param memory what an earlier watch wrote down. */
+  /** @param memory the state that an earlier watch saved in the resource's status. */
   constructor({ topics, tails = [] }: GroupMemory = {}) {
     this.#topics = topics;
     this.#restoredTails = tails;
   }
 
-  /** What cannot be seen again once the group has no members. */
+  /** The state to save in the resource's status, because Kafka cannot report it once the group has no members. */
   get memory(): GroupMemory {
     const tails = [...this.#restoredTails, ...[...this.#partitions.values()].flatMap((each) => this.#tailOf(each))];
     return { ...(this.#topics && { topics: [...this.#topics] }), ...(tails.length > 0 && { tails }) };
@@ -63,7 +66,10 @@ export class GroupWatch {
     this.#refreshedAt = now;
   }
 
-  /** @returns the topics that the group reads; undefined until members have been seen. */
+  /**
+   * Records the group's committed offsets.
+   * @returns the topics that the group reads; undefined until members have been seen.
+   */
   observeCommits(commits: readonly GroupLag[], isStopped: boolean): readonly string[] | undefined {
     const before = this.#commits;
     const moved = before ? commits.filter((each) => before.get(partitionName(each)) !== each.committed) : [];
@@ -76,14 +82,17 @@ export class GroupWatch {
     return this.#topics;
   }
 
-  /** The readable range of a partition, if the last one still holds. */
+  /** Returns the cached readable range of a partition, if it is still valid. */
   knownRange(lag: GroupLag, isRefreshDue: boolean): ReadableRange | undefined {
     const last = this.#partitions.get(partitionName(lag))?.offsets;
     if (last?.next !== lag.next || last.stable !== last.next) return undefined;
     return isRefreshDue && lag.committed < lag.next ? undefined : { first: last.first, stable: last.stable };
   }
 
-  /** @param all the partitions that count. */
+  /**
+   * Records the latest offsets.
+   * @param all the partitions whose lag counts.
+   */
   observeOffsets(all: readonly PartitionOffsets[], now: number): void {
     const assigned = new Set(this.#membership.state === 'stable' ? this.#membership.assigned.map(partitionName) : []);
     this.#bursts.clear();
@@ -100,8 +109,8 @@ export class GroupWatch {
   }
 
   /**
-   * The ranges whose records should be counted by reading them. Reading would delay the reaction to a burst, so a burst is read
-   * one look later, unless it may be an aborted transaction or would wake a stopped Deployment.
+   * Returns the offset ranges whose records should be counted by fetching them. Fetching would delay scaling up, so a
+   * burst is fetched one reading later, unless it may be an aborted transaction or would wake a stopped Deployment.
    */
   rangesToCount(now: number, isStopped = false): (TopicPartition & { from: number; to: number })[] {
     const mayRead = (topic: string) => now - (this.#readRefusedAt.get(topic) ?? -Infinity) >= READ_AGAIN_AFTER_MS;
@@ -140,7 +149,7 @@ export class GroupWatch {
     });
   }
 
-  /** A group that was seen to take long over a record gets twice that time for the next one. */
+  /** Raises the wait before a marker is presumed to twice the longest time that the group took over a record. */
   #learnPatience({ offsets: last, unchangedSince }: PartitionLag, offsets: PartitionOffsets, now: number): void {
     if (unchangedSince === undefined || offsets.next !== last.next || offsets.committed <= last.committed) return;
     this.#patienceMs = Math.min(Math.max(this.#patienceMs, 2 * (now - unchangedSince)), MOST_PATIENCE_MS);

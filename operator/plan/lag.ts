@@ -1,13 +1,13 @@
 import type { GroupLag } from '@tradewind/log/port.ts';
 import type { Pace } from './pace.ts';
 
-/** Share of its best rate that a replica is planned to work at: at full use, any hiccup leaves a backlog. */
+/** Target utilisation of a replica, as a share of its peak throughput. At 100 %, any hiccup would leave a backlog. */
 const PLANNED_USE = 0.85;
 
 export interface Backlog {
-  /** Records, or messages, that came and are not handled. */
+  /** The number of records or messages that have arrived and are not handled yet. */
   records: number;
-  /** Parts of which each is read by one replica at most. */
+  /** The number of partitions. Each is read by at most one replica. */
   partitions: number;
 }
 
@@ -18,15 +18,15 @@ export function backlogOf(lag: readonly GroupLag[]): Backlog {
   };
 }
 
-/** Replicas for a backlog of which each takes so many records. More than there are partitions would have nothing to read. */
+/** Returns the replicas that a backlog needs at `perReplica` records each, capped at the number of partitions. */
 export function replicasForRecords({ records, partitions }: Backlog, perReplica: number): number {
   return Math.min(Math.ceil(records / perReplica), partitions);
 }
 
 /**
- * Replicas that keep the delay of records under `targetMs`: they handle what arrives, and what would wait longer than that.
- * Until it is known what a replica can handle, there will be no more than the present ones, and fewer only if those did as much
- * before.
+ * Returns the replicas needed to keep the delay of records under `targetMs`: enough for the arrival rate plus the
+ * excess backlog. While a replica's throughput is unknown, the result is never above the current number, and below it
+ * only if fewer replicas were seen to handle as much.
  */
 export function replicasForDelay(
   { records, partitions }: Backlog,
@@ -34,7 +34,7 @@ export function replicasForDelay(
   { targetMs, current }: { targetMs: number; current: number },
 ): number {
   const seconds = targetMs / 1_000;
-  // An average of what came never gets to nothing by itself.
+  // A moving average of arrivals never reaches zero, so a negligible rate counts as none.
   if (records === 0 && arriving * seconds < 1) return 0;
   const late = Math.max(0, records - arriving * seconds);
   const needed = (rate: number) => Math.ceil((arriving + late / seconds) / (rate * PLANNED_USE));
@@ -43,7 +43,7 @@ export function replicasForDelay(
   return Math.min(atLeast > 0 ? needed(atLeast) : present, present, partitions);
 }
 
-/** What a replica is planned to handle a second, once that is known. */
+/** Returns the records per second that one replica is planned to handle, once its throughput is known. */
 export function usefulRate({ perReplica }: Pace): number | undefined {
   return perReplica === undefined ? undefined : perReplica * PLANNED_USE;
 }

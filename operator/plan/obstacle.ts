@@ -1,7 +1,7 @@
 import type { Deployment, HorizontalPodAutoscaler } from '../kubernetes/objects.ts';
 import type { ResilientService } from '../resource/resilient-service.ts';
 
-/** Why a Deployment must be left alone, and what to do. */
+/** A reason why the operator must not scale a Deployment, with advice on how to fix it. */
 export interface Obstacle {
   reason: 'DeploymentMissing' | 'DeploymentTaken' | 'OtherAutoscaler' | 'ScaledToZero';
   message: string;
@@ -9,7 +9,7 @@ export interface Obstacle {
 
 interface Surroundings {
   deployment: Deployment | undefined;
-  /** All of the namespace. */
+  /** All ResilientServices of the namespace. */
   services: readonly ResilientService[];
   autoscalers: readonly HorizontalPodAutoscaler[];
 }
@@ -31,7 +31,7 @@ export function findObstacle(
   if (other)
     return {
       reason: 'OtherAutoscaler',
-      message: `The HorizontalPodAutoscaler ${other.metadata.name} scales ${wanted} too. Delete one of both.`,
+      message: `The HorizontalPodAutoscaler ${other.metadata.name} scales ${wanted} too. Delete one of the two.`,
     };
   const [first = metadata] = services
     .filter(({ spec }) => spec.deployment === wanted)
@@ -40,14 +40,14 @@ export function findObstacle(
   if (first.name === metadata.name) return undefined;
   return {
     reason: 'DeploymentTaken',
-    message: `The ResilientService ${first.name} looks after ${wanted} already. Delete one of both.`,
+    message: `The ResilientService ${first.name} already manages ${wanted}. Delete one of the two.`,
   };
 }
 
 /**
- * Whether somebody else set a Deployment to no replicas where the least is one or more: to stop it, as with any autoscaler of
- * Kubernetes. What the operator set itself stands in the status.
- * @param size that it is set to
+ * Whether a user has scaled the Deployment to zero although `minReplicas` is at least 1. As with the
+ * HorizontalPodAutoscaler, that pauses scaling. The status shows whether the operator set zero itself.
+ * @param size the Deployment's current `spec.replicas`
  */
 export function isScaledToZero({ spec, status }: ResilientService, size: number): boolean {
   return size === 0 && spec.minReplicas > 0 && spec.replicas === undefined && status?.desiredReplicas !== 0;

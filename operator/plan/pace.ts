@@ -1,55 +1,58 @@
-/** Positions of a consumer group, summed over its partitions, at a time. */
+/** A sample of a consumer group's offsets, summed over its partitions. */
 export interface Position {
-  /** Milliseconds by a monotonic clock. */
+  /** Time of the sample, in milliseconds on a monotonic clock. */
   at: number;
-  /** Records that were written. */
+  /** The total number of records produced so far. */
   written: number;
-  /** Records that were handled. */
+  /** The total number of records consumed so far. */
   handled: number;
-  /** Replicas that were ready to handle them. */
+  /** The number of ready replicas. */
   replicas: number;
   partitions: number;
 }
 
-/** How fast records come, and how many one replica handles a second. */
+/** The arrival rate of records and the throughput of one replica, both per second. */
 export interface Pace {
   last: Position;
   arriving: number;
-  /** What it can do, once it has been seen with enough to do. */
+  /** The peak throughput of one replica; undefined until the replicas have been seen saturated. */
   perReplica: number | undefined;
-  /** The most that it was seen to do: it can do that at least. */
+  /** The highest throughput seen for one replica, which is a lower bound of its peak. */
   atLeast: number;
 }
 
-/** Shorter spans say little. */
+/** Shortest interval over which a rate is measured. Shorter ones are too noisy. */
 export const SPAN_MS = 1_000;
-/** Weight of a new second for the rate of arrival. */
+/** Smoothing factor of the moving average of the arrival rate, per second. */
 const NEW = 0.3;
 /**
- * How fast a replica's best rate is forgotten, each second. The best counts, not the mean: a replica without records, or whose
- * group is being rebalanced, is not slow.
+ * Decay per second of a replica's peak throughput. The peak counts, not the mean: a replica that is idle, or whose
+ * group is rebalancing, is not slow.
  */
 const FORGOTTEN = 0.01;
-/** A longer span weighs no more: it may have been an outage. */
+/** A longer interval gets no more weight than this many seconds, since it may have been an outage. */
 const LONGEST_SPAN_SECONDS = 10;
 
-/** Who was only looked at. @param known what a replica could do when it was watched before */
+/**
+ * Starts measuring from a first sample.
+ * @param known a replica's throughput from an earlier measurement
+ */
 export function beginPace(now: Position, known?: number): Pace {
   return { last: now, arriving: 0, perReplica: known, atLeast: known ?? 0 };
 }
 
-/** How fast records come, from the last position to this one. */
+/** Updates the arrival rate with the records produced since the last sample. */
 export function observeArrivals(pace: Pace, now: Position): Pace {
   const { last, arriving } = pace;
   if (now.at - last.at < SPAN_MS) return pace;
-  // A partition that the group begins with brings its whole past along.
+  // A new partition adds all its old records to the sum, so this interval says nothing about the arrival rate.
   if (now.partitions !== last.partitions) return { ...pace, last: now };
   const seconds = (now.at - last.at) / 1_000;
   const rate = Math.max(0, now.written - last.written) / seconds;
   return { ...pace, last: now, arriving: arriving + (rate - arriving) * weightOf(NEW, seconds) };
 }
 
-/** What replicas did between two positions, each of which was taken when they had just told what they had handled. */
+/** Updates a replica's throughput from two samples, each taken just after the consumers reported their progress. */
 export function observeHandling(pace: Pace, from: Position, to: Position): Pace {
   if (to.partitions !== from.partitions) return pace;
   const seconds = (to.at - from.at) / 1_000;
@@ -64,8 +67,9 @@ export function observeHandling(pace: Pace, from: Position, to: Position): Pace 
 }
 
 /**
- * Only who begins with more work than he does shows how fast he is. That something waits at the end shows nothing: a group that
- * keeps up has always some records in its hands. And who has just begun has done little yet: his first span does not count.
+ * Updates a replica's peak throughput. Only an interval that began with more backlog than it handled shows the peak; a
+ * backlog at its end shows nothing, since a group that keeps up always has records in flight. A new replica's first
+ * interval does not count, because it was still starting.
  */
 function bestRate({ perReplica: best, atLeast }: Pace, rate: number, seconds: number): number | undefined {
   if (rate === 0) return best;
@@ -73,7 +77,7 @@ function bestRate({ perReplica: best, atLeast }: Pace, rate: number, seconds: nu
   return Math.max(rate, best + (rate - best) * weightOf(FORGOTTEN, Math.min(seconds, LONGEST_SPAN_SECONDS)));
 }
 
-/** Of a span, by that of a second. */
+/** Converts a smoothing factor per second into the factor for an interval of `seconds`. */
 function weightOf(weight: number, seconds: number): number {
   return 1 - (1 - weight) ** seconds;
 }

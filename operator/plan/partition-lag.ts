@@ -4,7 +4,7 @@ import type { GroupLag } from '@tradewind/log/port.ts';
 /** The offsets of a partition, and the group's position in it. */
 export interface PartitionOffsets extends GroupLag, ReadableRange {}
 
-/** What has been seen of one partition. Times are milliseconds by a monotonic clock. */
+/** The observed lag of one partition. Times are milliseconds on a monotonic clock. */
 export interface PartitionLag {
   offsets: PartitionOffsets;
   /** When the group was last seen to commit in the partition. */
@@ -15,15 +15,15 @@ export interface PartitionLag {
   lastRecord: number;
   /** The offsets from the position up to this one are presumed to be transaction markers. */
   markersUntil: number | undefined;
-  /** The result of reading on from the position. */
+  /** The number of real records that were found by fetching from the group's position. */
   counted: (RecordCount & { at: number }) | undefined;
 }
 
-/** A transaction leaves one marker in a partition, and concurrent producers one each. */
+/** The most offsets at a partition's end that are presumed to be markers. Each concurrent transaction leaves one. */
 export const MOST_MARKERS = 10;
-/** Retention and compaction may remove records that were counted. */
+/** A count of records expires after this time, because retention and compaction may remove them. */
 const COUNT_LASTS_MS = 30_000;
-/** A long backlog in which the group commits this often is not read: it is being worked off. */
+/** A long backlog is not fetched for counting if the group has committed within this time: it is being worked off. */
 const ACTIVE_WITHIN_MS = 5_000;
 
 export function beginPartition(offsets: PartitionOffsets): PartitionLag {
@@ -37,7 +37,7 @@ export function beginPartition(offsets: PartitionOffsets): PartitionLag {
   };
 }
 
-/** @param isAssigned whether a member of a stable group has the partition. */
+/** Updates the observed lag of a partition with its latest offsets. */
 export function observePartition(
   before: PartitionLag,
   offsets: PartitionOffsets,
@@ -81,7 +81,7 @@ export function isWorthCounting(partition: PartitionLag, now: number): boolean {
 
 interface Presumption {
   now: number;
-  /** How long a live member must have left the offsets unread. */
+  /** How long a live member must have left offsets unread before they are presumed to be markers. */
   patienceMs: number;
   /** Whether an open transaction was seen in the topic. */
   isTransactional: boolean;

@@ -1,17 +1,17 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { plan, type Bounds, type Plan, type Reading, type Wish } from './plan.ts';
+import { plan, type Bounds, type Plan, type Reading, type DesiredSize } from './plan.ts';
 
 const bounds: Bounds = { minReplicas: 1, maxReplicas: 8, scaleDownAfterSeconds: 60 };
 const wants = (replicas: number): Reading => ({ signal: 'lag', state: 'read', value: 0, replicas, handles: '' });
 const unreadable: Reading = { signal: 'depth', state: 'unreadable', problem: 'no answer' };
 
-/** Follows a signal from a start of the operator on: one look a second. */
-function follow(wished: Reading[][], current = 1, within: Bounds = bounds): Plan[] {
-  let wishes: Wish[] = [];
-  return wished.map((readings, second) => {
-    const planned = plan({ bounds: within, current, readings, wishes }, second * 1_000);
-    ({ replicas: current, wishes } = planned);
+/** Calls `plan` once a second with these readings, starting as a newly started operator does. */
+function follow(desired: Reading[][], current = 1, within: Bounds = bounds): Plan[] {
+  let history: DesiredSize[] = [];
+  return desired.map((readings, second) => {
+    const planned = plan({ bounds: within, current, readings, history }, second * 1_000);
+    ({ replicas: current, history } = planned);
     return planned;
   });
 }
@@ -29,8 +29,8 @@ describe('a Deployment', () => {
   });
 
   test('shrinks in steps, to the most that was wanted lately', () => {
-    const wished = [8, ...Array<number>(30).fill(4), ...Array<number>(70).fill(1)].map((each) => [wants(each)]);
-    const found = sizes(follow(wished));
+    const desired = [8, ...Array<number>(30).fill(4), ...Array<number>(70).fill(1)].map((each) => [wants(each)]);
+    const found = sizes(follow(desired));
     expect([found[59], found[60], found[89], found[90]]).toEqual([8, 4, 4, 1]);
   });
 
@@ -41,14 +41,14 @@ describe('a Deployment', () => {
     expect(follow([[wants(7), unreadable]], 6)[0]).toMatchObject({ replicas: 7, reason: 'SignalUnreadable' });
   });
 
-  test('is not shrunk by one that could not look for a while, and goes on as before after a moment', () => {
+  test('is not shrunk by one that could not reconcile for a while, and goes on as before after a moment', () => {
     const after = (ms: number) =>
-      plan({ bounds, current: 6, readings: [wants(1)], wishes: [{ at: 0, replicas: 2 }] }, ms).replicas;
+      plan({ bounds, current: 6, readings: [wants(1)], history: [{ at: 0, replicas: 2 }] }, ms).replicas;
     expect([after(5_000), after(50_000), after(500_000)]).toEqual([2, 6, 6]);
   });
 
   test('is held at the size that somebody sets', () => {
-    const held = plan({ bounds: { ...bounds, replicas: 0 }, current: 3, readings: [wants(9)], wishes: [] }, 0);
+    const held = plan({ bounds: { ...bounds, replicas: 0 }, current: 3, readings: [wants(9)], history: [] }, 0);
     expect(held).toMatchObject({ replicas: 0, reason: 'Pinned' });
   });
 });
@@ -71,10 +71,10 @@ describe('whatever the signals say', () => {
   test('the size is within the bounds, and what is remembered stays small', () =>
     fc.assert(
       fc.property(someBounds, current, fc.array(readings, { minLength: 1, maxLength: 60 }), (within, size, seen) => {
-        for (const { replicas, wishes } of follow(seen, size, within)) {
+        for (const { replicas, history } of follow(seen, size, within)) {
           expect(replicas).toBeGreaterThanOrEqual(within.minReplicas);
           expect(replicas).toBeLessThanOrEqual(within.maxReplicas);
-          expect(wishes.length).toBeLessThanOrEqual(within.maxReplicas + 2);
+          expect(history.length).toBeLessThanOrEqual(within.maxReplicas + 2);
         }
       }),
       { seed: 1 },
@@ -119,17 +119,17 @@ describe('whatever the signals say', () => {
         current,
         fc.array(fc.nat(40), { minLength: 1, maxLength: 30 }),
         fc.nat(10),
-        (within, size, wished, more) => {
+        (within, size, desired, more) => {
           const less = sizes(
             follow(
-              wished.map((each) => [wants(each)]),
+              desired.map((each) => [wants(each)]),
               size,
               within,
             ),
           );
           const greater = sizes(
             follow(
-              wished.map((each) => [wants(each + more)]),
+              desired.map((each) => [wants(each + more)]),
               size,
               within,
             ),
@@ -142,12 +142,12 @@ describe('whatever the signals say', () => {
 
   test('under a constant signal it changes twice at most, and then no more', () =>
     fc.assert(
-      fc.property(someBounds, current, fc.nat(40), (within, size, wished) => {
+      fc.property(someBounds, current, fc.nat(40), (within, size, desired) => {
         const found = [
           size,
           ...sizes(
             follow(
-              Array.from({ length: 80 }, () => [wants(wished)]),
+              Array.from({ length: 80 }, () => [wants(desired)]),
               size,
               within,
             ),

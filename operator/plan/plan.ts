@@ -1,12 +1,12 @@
 import type { GroupMemory } from '../resource/signals.ts';
 
-/** What one signal says. Its `memory` is written to the status, for whichever operator leads next. */
+/** One reading of a scaling signal. Its `memory` is saved in the status for the next leader. */
 export type Reading = (WorkReading | ({ signal: string } & Unreadable)) & { memory?: GroupMemory };
 
 export interface Unreadable {
   state: 'unreadable';
   problem: string;
-  /** Replicas without which there will never be anything to read. */
+  /** The replicas needed for the signal to become readable, as when consumers create their own queue. */
   replicas?: number;
 }
 
@@ -14,16 +14,16 @@ export interface WorkReading {
   signal: string;
   state: 'read';
   value: number;
-  /** How many it wants, before bounds. */
+  /** The replicas that this signal asks for, before `minReplicas` and `maxReplicas` apply. */
   replicas: number;
-  /** How much of it a replica handles, for people. */
+  /** How much one replica handles, as text for `explain`. */
   handles: string;
-  /** What a replica was seen to handle a second, at its best. */
+  /** The measured peak throughput of one replica. */
   handledPerSecond?: number | undefined;
 }
 
-/** How many replicas the signals wanted at a time. */
-export interface Wish {
+/** The number of replicas that the signals asked for at one time. */
+export interface DesiredSize {
   at: number;
   replicas: number;
 }
@@ -31,19 +31,19 @@ export interface Wish {
 export interface Bounds {
   minReplicas: number;
   maxReplicas: number;
-  /** Holds this size instead. */
+  /** Pins the Deployment at this size, whatever the signals say. */
   replicas?: number | undefined;
   scaleDownAfterSeconds: number;
 }
 
 export interface Observed {
   bounds: Bounds;
-  /** Replicas that the Deployment is set to. */
+  /** The Deployment's current `spec.replicas`. */
   current: number;
-  /** At least one. */
+  /** The reading of each signal. There is at least one. */
   readings: readonly Reading[];
-  /** Earlier wishes, oldest first: the `wishes` of the last plan. */
-  wishes: readonly Wish[];
+  /** Earlier desired sizes, oldest first: the `history` of the last plan. */
+  history: readonly DesiredSize[];
 }
 
 export type Reason = 'Pinned' | 'Scaled' | 'Enough' | 'WaitsToScaleDown' | 'AtMaximum' | 'SignalUnreadable';
@@ -51,30 +51,31 @@ export type Reason = 'Pinned' | 'Scaled' | 'Enough' | 'WaitsToScaleDown' | 'AtMa
 export interface Plan {
   replicas: number;
   reason: Reason;
-  wishes: Wish[];
-  /** When it shrinks next, unless more is wanted until then. */
+  history: DesiredSize[];
+  /** When the Deployment will next scale down, unless the signals ask for more before then. */
   shrinksAt?: number;
 }
 
-/** How long a gap between two looks may be, for earlier wishes to count. */
+/** The history of desired sizes is discarded after a longer gap between two reconciles. */
 const LONGEST_GAP_MS = 10_000;
 
 /**
- * Decides on the size of a Deployment. The signal that wants most wins. It grows at once; it shrinks to the most that was
- * wanted within `scaleDownAfterSeconds`, so that a short calm changes nothing. While a signal cannot be read, it does not shrink.
+ * Decides the desired size of a Deployment. The signal that asks for the most replicas wins. Scaling up is immediate.
+ * Scaling down goes to the largest size desired within `scaleDownAfterSeconds`, so that a short lull changes nothing,
+ * and does not happen while a signal is unreadable.
  * @param now milliseconds by a monotonic clock
  */
-export function plan({ bounds, current, readings, wishes }: Observed, now: number): Plan {
+export function plan({ bounds, current, readings, history }: Observed, now: number): Plan {
   const clamp = (replicas: number) => Math.min(Math.max(replicas, bounds.minReplicas), bounds.maxReplicas);
-  if (bounds.replicas !== undefined) return { replicas: bounds.replicas, reason: 'Pinned', wishes: [] };
+  if (bounds.replicas !== undefined) return { replicas: bounds.replicas, reason: 'Pinned', history: [] };
   const unreadable = readings.some(({ state }) => state === 'unreadable');
   const wanted = Math.max(
     ...readings.map((each) => (each.state === 'read' ? each.replicas : Math.max(current, each.replicas ?? 0))),
   );
   const since = now - bounds.scaleDownAfterSeconds * 1_000;
-  // Where nobody has looked for a while, nobody knows what was wanted: the present size counts as wanted now.
-  const lastLook = wishes.at(-1)?.at ?? -Infinity;
-  const past = now - lastLook <= LONGEST_GAP_MS ? wishes : [{ at: now, replicas: current }];
+  // After a gap between reconciles the recent demand is unknown, so the current size counts as desired now.
+  const lastPlannedAt = history.at(-1)?.at ?? -Infinity;
+  const past = now - lastPlannedAt <= LONGEST_GAP_MS ? history : [{ at: now, replicas: current }];
   const latest = { at: now, replicas: clamp(wanted) };
   const kept = remember(
     past.filter(({ at }) => at > since),
@@ -83,19 +84,19 @@ export function plan({ bounds, current, readings, wishes }: Observed, now: numbe
   const lately = Math.max(...kept.map(({ replicas }) => replicas));
   const replicas = clamp(wanted >= current ? wanted : Math.min(current, lately));
   const reason = explain({ replicas, current, wanted, unreadable, bounds });
-  // The first wish that is kept is the greatest.
+  // The history is in descending order of size, so its first entry is the largest.
   const greatest = kept[0] ?? latest;
   return {
     replicas,
     reason,
-    wishes: kept,
+    history: kept,
     ...(reason === 'WaitsToScaleDown' && { shrinksAt: greatest.at + bounds.scaleDownAfterSeconds * 1_000 }),
   };
 }
 
-/** Only the greatest of what is left matters: a wish goes as soon as a later one is as great. */
-function remember(wishes: readonly Wish[], latest: Wish): Wish[] {
-  return [...wishes.filter(({ replicas }) => replicas > latest.replicas), latest];
+/** Appends a desired size. Only the window's maximum matters, so earlier entries that are not larger are dropped. */
+function remember(history: readonly DesiredSize[], latest: DesiredSize): DesiredSize[] {
+  return [...history.filter(({ replicas }) => replicas > latest.replicas), latest];
 }
 
 interface Decision {

@@ -1,18 +1,21 @@
 import { beginPace, observeArrivals, observeHandling, type Pace, type Position } from './pace.ts';
 
-/** The pace of consumers that report what they have handled only now and then. */
+/** The measured throughput of consumers whose progress is reported only periodically, as RabbitMQ does. */
 export interface ReportedPace {
   pace: Pace;
-  /** Whether the last position was taken at a report: only what lies between two reports tells how fast they are. */
+  /** Whether the last sample was taken at a report. Throughput can be measured only from one report to another. */
   isAtReport: boolean;
 }
 
-/** RabbitMQ's consumers report every 5 s, each at its own time. */
+/** Shortest interval that throughput is measured over, since RabbitMQ's consumers each report only every 5 s. */
 const REPORTED_AGAIN_MS = 4_000;
-/** Who has reported nothing for so long has nothing to do. */
+/** Consumers that have reported no progress for this long count as idle. */
 const SILENT_MS = 8_000;
 
-/** @param known what a replica could do when it was watched before */
+/**
+ * Updates the consumers' measured throughput with a sample.
+ * @param known a replica's throughput from an earlier measurement
+ */
 export function observeReports(seen: ReportedPace | undefined, now: Position, known?: number): ReportedPace {
   if (!seen) return { pace: beginPace(now, known), isAtReport: false };
   const { pace, isAtReport } = seen;

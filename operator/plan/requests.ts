@@ -1,14 +1,14 @@
-/** Requests that pods answer at a moment. */
+/** The requests that a Deployment's pods are handling at one moment. */
 export interface RequestsInFlight {
-  /** Of the pods that are ready. */
+  /** The sum of in-flight requests over the ready pods. */
   requests: number;
-  /** Pods that are wanted and not ready, which tell nothing. */
+  /** The number of desired pods that are not ready, and so report no count. */
   unready: number;
 }
 
 /**
- * Replicas of which each answers so many requests at a time. Pods that are not ready count for nothing where more are wanted, and as
- * busy where fewer would do: they may have fallen over what they had to do.
+ * Returns the replicas needed at `perReplica` concurrent requests each. Unready pods count as idle when scaling up and
+ * as busy when scaling down, since overload may be why they are unready.
  */
 export function replicasForRequests(
   { requests, unready }: RequestsInFlight,

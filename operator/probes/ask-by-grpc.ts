@@ -6,9 +6,9 @@ import { USER_AGENT, type GrpcTarget } from './target.ts';
 
 /** A message of gRPC begins with one byte for its compression and four for its length. */
 const PREFIX_BYTES = 5;
-/** Protobuf: field 1, a string. */
+/** The Protobuf tag of field 1 as a string, which is `service` in the health request. */
 const SERVICE_FIELD = 0x0a;
-/** Protobuf: field 1, the number 1. */
+/** The Protobuf encoding of a health response whose status is SERVING (field 1, value 1). */
 const SERVING = Buffer.of(0x08, 0x01);
 
 /**
@@ -22,7 +22,8 @@ export async function askByGrpc(
   signal: AbortSignal,
 ): Promise<void> {
   const session = connect(`http://${urlHost(host)}:${port}`, { createConnection: () => socket });
-  session.on('error', () => undefined); // The call fails with the same error.
+  // Session errors can be ignored here, because the call fails with the same error.
+  session.on('error', () => undefined);
   try {
     const call = session.request({
       ':method': 'POST',

@@ -5,7 +5,7 @@ import { connect as connectSecurely } from 'node:tls';
 import { urlHost } from '../kubernetes/pods.ts';
 import type { HttpTarget } from './target.ts';
 
-/** Limits of the kubelet. */
+/** An HTTP probe has the same limits as the kubelet's. */
 const MAX_REQUESTS = 10;
 const MAX_BODY_BYTES = 10_240;
 const REDIRECTS = new Set([301, 302, 303, 307, 308]);
@@ -29,7 +29,10 @@ export async function askByHttp(first: HttpTarget, socket: Socket, signal: Abort
   throw new Error(`it redirected ${MAX_REQUESTS} times`);
 }
 
-/** @returns the response, once its body has ended or is long enough */
+/**
+ * Sends one probe request.
+ * @returns the response, once its body has ended or has reached the size limit
+ */
 async function send(target: HttpTarget, socket: Socket, signal: AbortSignal): Promise<IncomingMessage> {
   const { protocol, host, port, path, headers } = target;
   const connection = protocol === 'https' ? connectSecurely({ socket, rejectUnauthorized: false }) : socket;
@@ -49,7 +52,7 @@ async function send(target: HttpTarget, socket: Socket, signal: AbortSignal): Pr
   }
 }
 
-/** @returns undefined when the location is on another host */
+/** Returns the target of a redirect, or undefined if it points to another host. */
 function redirect(target: HttpTarget, location: string): HttpTarget | undefined {
   const from = new URL(`${target.protocol}://${urlHost(target.host)}:${target.port}${target.path}`);
   const to = new URL(location, from);

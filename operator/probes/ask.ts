@@ -7,12 +7,12 @@ import type { Target } from './target.ts';
 
 export type Outcome =
   | { state: 'answered' }
-  /** @property connection what the kernel of the pod's node did with the connection; `none` when nothing came back */
+  /** The probe failed. `connection` is what the node's kernel did with the connection; `none` if it did not reply. */
   | { state: 'failed'; reason: string; connection: 'accepted' | 'refused' | 'none' };
 
 export const NO_ANSWER = 'no answer in time';
 
-/** Asks once, over a connection of its own, and judges the answer as the kubelet does. */
+/** Probes a target once, over a new connection, and judges the answer as the kubelet does. */
 export async function ask(target: Target, withinMs: number, clock: Clock): Promise<Outcome> {
   const socket = connect({ host: target.host, port: target.port }).on('error', () => undefined);
   const timeout = new AbortController();

@@ -1,10 +1,10 @@
 import type { Container, Deployment, Pod, Probe } from '../kubernetes/objects.ts';
 
 const DEFAULT_CONTAINER = 'kubectl.kubernetes.io/default-container';
-/** Proxies of service meshes. A template has them when they were injected by hand. */
+/** Container names of service mesh proxies. A pod template has them if they were injected manually. */
 const PROXIES = new Set(['linkerd-proxy', 'istio-proxy', 'kuma-sidecar', 'consul-dataplane', 'envoy-sidecar', 'daprd']);
 
-/** What a user says about the container to ask. */
+/** The settings by which a user selects the container to probe. */
 export interface ContainerChoice {
   container?: string | undefined;
   port?: number | undefined;
@@ -12,7 +12,7 @@ export interface ContainerChoice {
 
 export interface ChosenContainer {
   container: Container;
-  /** Who chose: the resource, the pod's annotation, or the operator among several containers. */
+  /** How the container was chosen: by the resource, by the pod's annotation, by a guess, or as the only one. */
   by: 'field' | 'annotation' | 'guess' | 'only';
 }
 
@@ -43,7 +43,7 @@ function chosen(container: Container | undefined, by: ChosenContainer['by']): Ch
   return container && { container, by };
 }
 
-/** Each preference narrows the containers down, unless none of them meets it. */
+/** Guesses the application's container. Each preference narrows the candidates down, unless none of them meets it. */
 function guess(containers: Container[], deployment: Deployment, { port }: ContainerChoice): Container | undefined {
   const inTemplate = deployment.spec.template?.spec?.containers ?? [];
   const preferences: ((container: Container) => boolean)[] = [

@@ -48,7 +48,7 @@ test('a pod that hangs is silent until it answers again, and delays no other', a
   expect(changes.at(-2)).toBe('answers');
 });
 
-test('a pod that refuses connections is silent sooner, if that is wished', async () => {
+test('a pod that refuses connections is silent sooner, if the spec asks for that', async () => {
   const pods = [await startPod('killed'), await startPod('hung')];
   probes = new PodProbes({
     clock,

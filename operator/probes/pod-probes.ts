@@ -6,14 +6,14 @@ import type { Target, TargetFinding } from './target.ts';
 
 export interface PodProbesOptions {
   clock: Clock;
-  /** The pods to ask, as they are now. */
+  /** Returns the pods that are to be probed now. */
   pods(): readonly Pod[];
   findTarget(pod: Pod): TargetFinding;
-  /** Time between two questions to a pod, whether or not it has answered the last one. */
+  /** Interval between two probes of a pod, whether or not it has answered the last one. */
   everyMs: number;
-  /** A pod is silent when it has not answered in time for so long. */
+  /** A pod counts as silent when it has not answered a probe in time for this long. */
   silentAfterMs: number;
-  /** The same for a pod that refuses connections: nobody listens there any more. Default: as long. */
+  /** A pod that refuses connections counts as silent after this long. Default: `silentAfterMs`. */
   refusedAfterMs?: number;
   /** Called when a pod falls silent, or answers for the first time or again. */
   changed(): void;
@@ -21,57 +21,60 @@ export interface PodProbesOptions {
 
 export interface Silence {
   state: 'silent';
-  /** When the pod last answered in time, or was asked first, by `Clock.elapsed`. */
+  /** When the pod last answered in time or, if it never did, was first probed, by `Clock.elapsed`. */
   sinceMs: number;
   reason: string;
-  /** For how long not even a late answer has come. */
+  /** How long the pod has given no answer at all, not even a late one. */
   lifelessForMs: number;
-  /** Whether the kernel of its node accepts or refuses connections. A busy node does, a dead one does not. */
+  /** Whether the node's kernel accepts or refuses connections. A busy node does, a dead one does not. */
   reachable: boolean;
   /** Whether the last connection was refused: no process listens there. */
   refuses: boolean;
 }
 
 export type PodState =
-  /** The pod starts, ends, is not asked, or has not been asked for long enough. */
+  /**
+   * A pod's state by its probes. It is `unknown` while the pod starts or terminates, or has not been probed long
+   * enough.
+   */
   { state: 'unknown' } | { state: 'answers' } | Silence;
 
-/** One run of the container that is asked. Times named `awake` count by `PodProbes#awakeMs`. */
+/** The probe history of one container, from its start to its end. Times named `awake` are on `PodProbes#awakeMs`. */
 interface Run {
   id: string;
   state: PodState['state'];
   /**
-   * The last answer that came in time. For a pod that had been ready before it was first seen here, that is when it was seen:
-   * it must have answered somebody. A pod that starts must answer first.
+   * The time of the last timely answer. A pod that was already ready when first seen counts as heard at that moment,
+   * since it must have answered the kubelet. A starting pod must answer first.
    */
   heard: { at: number; awake: number } | undefined;
-  /** The last answer, however late. */
+  /** The time of the last answer, however late it was. */
   livedAwake: number;
   askedAwake: number;
   /** When an answer last proved that the silent pod was only slow, by `Clock.elapsed`. */
   slowAt: number | undefined;
   /** The last failure since `heard`. */
   failure: Extract<Outcome, { state: 'failed' }> | undefined;
-  /** Questions in a row that got no connection. */
+  /** The number of consecutive probes that got no connection. */
   unreached: number;
-  /** Open questions that wait for a late answer. */
+  /** The number of open probes that wait for a late answer. */
   waiting: number;
 }
 
-/** So many questions to a pod wait this long for a late answer. The others are given up after `silentAfterMs`. */
+/** This many probes of a pod keep waiting for a late answer. The others are cancelled after `silentAfterMs`. */
 const PATIENT_QUESTIONS = 2;
 const PATIENCE_MS = 30_000;
-/** One connection may seem to fail only because this process was busy. */
+/** A node counts as unreachable after this many failed connections. One may fail only because this process was busy. */
 const UNREACHABLE_AFTER = 2;
 
-/** Asks pods again and again, each on its own, whether they live. */
+/** Probes each pod periodically and independently, and tracks which pods have stopped answering. */
 export class PodProbes {
   readonly #options: PodProbesOptions;
   readonly #closed = new AbortController();
   readonly #runs = new Map<string, Run>();
   /**
-   * Time in which this process could have heard an answer. A round that comes late counts for less: meanwhile, answers
-   * waited unread.
+   * The time during which this process could receive answers. A delayed round counts for less, so that a stall of the
+   * operator is not blamed on the pods.
    */
   #awakeMs = 0;
 
@@ -131,7 +134,7 @@ export class PodProbes {
     const hasPassed = (ms: number, sinceAwake: number) => this.#awakeMs - sinceAwake >= ms - everyMs / 2;
     const allowedMs = run.failure?.connection === 'refused' ? refusedAfterMs : silentAfterMs;
     if (run.heard && hasPassed(allowedMs, run.heard.awake)) this.#enter(run, 'silent');
-    // Questions pile up in a pod that is short of CPU, so a silent pod gets fewer.
+    // Probes pile up in a pod that is short of CPU, so a silent pod is probed less often.
     if (run.state !== 'silent' || hasPassed(silentAfterMs, run.askedAwake)) void this.#ask(run, finding.target);
   }
 
@@ -154,7 +157,9 @@ export class PodProbes {
     this.#enter(run, 'answers');
   }
 
-  /** A pod that was ready is asked until the container ends, even if the pod is no longer ready. */
+  /**
+   * Returns a pod's probe history. A pod that was ready is probed until its container ends, even if it turns unready.
+   */
   #runOf(pod: Pod, container: ContainerStatus | undefined): Run | undefined {
     const { name, uid, deletionTimestamp } = pod.metadata;
     if (deletionTimestamp !== undefined || !container?.state?.running) return void this.#runs.delete(name);

@@ -3,7 +3,7 @@ import { isReady } from '../kubernetes/pods.ts';
 
 /** Reason of the condition `Ready` of a pod that the operator has suspended. */
 export const SUSPENDED = 'SuspendedByTradewind';
-/** A readiness that is younger than a container by less than this may be left from the container before. */
+/** A readiness change within this time after a container's start may be left over from the previous container. */
 const SETTLED_AFTER_MS = 10_000;
 
 /** Whether the operator has marked a pod as not ready, which the kubelet considers ready. */
@@ -16,7 +16,10 @@ export function isReadyByKubelet(pod: Pod): boolean {
   return isReady(pod) || isSuspended(pod);
 }
 
-/** Whether a pod is ready, or was since a container started: it became unready when that container had run for a while. */
+/**
+ * Whether a pod is ready, or has been ready since this container started. The latter is assumed if it turned unready
+ * only after the container had run for a while.
+ */
 export function hasBeenReady(pod: Pod, { state }: ContainerStatus): boolean {
   const changedAt = Number(readyConditionOf(pod)?.lastTransitionTime);
   return isReadyByKubelet(pod) || changedAt - Number(state?.running?.startedAt) >= SETTLED_AFTER_MS;

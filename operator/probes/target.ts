@@ -2,9 +2,9 @@ import type { Container, Deployment, Pod, Probe } from '../kubernetes/objects.ts
 import { urlHost } from '../kubernetes/pods.ts';
 import { chooseContainer, portOf, type ChosenContainer, type ContainerChoice } from './container.ts';
 
-/** What to ask in place of what the pod's own probes ask. */
+/** Settings that override the target of the pod's own probes. */
 export interface TargetChoice extends ContainerChoice {
-  /** Without a path, a connection to `port` is enough. */
+  /** The HTTP path to probe. Without one, the probe only opens a connection to `port`. */
   path?: string | undefined;
 }
 
@@ -12,7 +12,7 @@ export interface HttpTarget {
   protocol: 'http' | 'https';
   host: string;
   port: number;
-  /** With its query. */
+  /** The request path, including its query. */
   path: string;
   /** The values of each header, by its name in lower case. */
   headers: Record<string, string[]>;
@@ -25,14 +25,14 @@ export interface GrpcTarget {
   service: string;
 }
 
-/** What to ask a pod, to know that it lives. */
+/** The address and protocol of a liveness probe. */
 export type Target = { protocol: 'tcp'; host: string; port: number } | HttpTarget | GrpcTarget;
 
 export type TargetFinding =
   | ({ state: 'found'; target: Target } & ChosenContainer)
   /** The pod has no address yet. */
   | { state: 'early' }
-  /** @property advice what the user can do about it */
+  /** The pod offers nothing to probe. `advice` says what the user can do about it. */
   | { state: 'nothing'; advice: string };
 
 type HttpGet = NonNullable<Probe['httpGet']>;
@@ -44,9 +44,9 @@ const REWRITTEN_BY_ISTIO = /^\/app-health\/[^/]+\/(livez|readyz)$/;
 const UNPRINTABLE = /[^!-~]+/gu;
 
 /**
- * Finds what the livenessProbe of the application's container asks. Without one, the target is a connection to the port of the
- * readinessProbe: a pod that is not ready still lives. The address is always the pod's, since the `host` of a probe is meant
- * as seen from the pod's node.
+ * Derives the probe target from the livenessProbe of the application's container. Without one, the target is a TCP
+ * connection to the readinessProbe's port, since an unready pod is still alive. The address is always the pod's IP,
+ * because a probe's `host` is meant as seen from the pod's node.
  */
 export function findTarget(pod: Pod, deployment: Deployment, choice: TargetChoice = {}): TargetFinding {
   const chosen = chooseContainer(pod, deployment, choice);
@@ -70,7 +70,10 @@ function explainMissingPort(port: number | string | undefined, { name }: Contain
     : `the container ${name} has no port named ${port}; correct its probe, or set spec.health.port`;
 }
 
-/** @returns undefined when a path is chosen, and the probes no longer tell the application's port */
+/**
+ * Chooses the probe to imitate.
+ * @returns undefined if a path is configured but the probes no longer show the application's port
+ */
 function chooseProbe({ livenessProbe, readinessProbe }: Container, { port, path }: TargetChoice): Probe | undefined {
   if (port !== undefined) return path === undefined ? { tcpSocket: { port } } : { httpGet: { port, path } };
   const own = [livenessProbe, readinessProbe].find((probe) => portOf(probe) !== undefined);
@@ -84,7 +87,7 @@ function withPath(httpGet: HttpGet, path: string): Probe | undefined {
   return REWRITTEN_BY_ISTIO.test(httpGet.path ?? '') ? undefined : { httpGet: { ...httpGet, path } };
 }
 
-/** As the kubelet does: a name counts in this container only, and may be a number in quotes. */
+/** Resolves a port as the kubelet does: a name is looked up in this container only, and may be a quoted number. */
 function resolvePort(port: number | string | undefined, { ports = [] }: Container): number | undefined {
   if (typeof port !== 'string') return port;
   return ports.find(({ name }) => name === port)?.containerPort ?? (/^\d+$/.test(port) ? Number(port) : undefined);

@@ -18,7 +18,7 @@ let server: SmallApiServer;
 let api: ApiServer;
 let controller: Controller;
 let aheadMs: number;
-let looks: number;
+let reconciles: number;
 let size: number;
 /** The conditions as they were written last, by type. */
 let conditions: Record<string, Condition>;
@@ -32,15 +32,15 @@ function setSize(replicas: number, owner?: object): void {
   server.put('web', { kind: 'Deployment', metadata: { uid: 'web', managedFields }, spec: { replicas, selector: {} } });
 }
 
-async function lookAgain(): Promise<void> {
-  const enough = looks + 3;
-  await waitUntil('further looks', () => looks >= enough, { everyMs: 5 });
+async function reconcileAgain(): Promise<void> {
+  const enough = reconciles + 3;
+  await waitUntil('further reconciles', () => reconciles >= enough, { everyMs: 5 });
 }
 
 async function override(replicas: number, owner?: object): Promise<void> {
   setSize(replicas, owner);
   await waitUntil('the size is set again', () => size === WANTED, { everyMs: 5 });
-  await lookAgain();
+  await reconcileAgain();
 }
 
 async function lead(status?: object): Promise<void> {
@@ -57,7 +57,7 @@ async function lead(status?: object): Promise<void> {
 }
 
 beforeEach(async () => {
-  [aheadMs, looks, conditions] = [0, 0, {}];
+  [aheadMs, reconciles, conditions] = [0, 0, {}];
   server = new SmallApiServer();
   server.fault = (request, response) => {
     if (request.method !== 'PATCH') return false;
@@ -73,7 +73,7 @@ beforeEach(async () => {
   const clock = { ...systemClock, elapsed: () => systemClock.elapsed() + aheadMs };
   const lag = Array.from({ length: WANTED }, (_, partition) => ({ topic: 'any', partition, committed: 0, next: 1 }));
   const readLag = async () => {
-    looks += 1;
+    reconciles += 1;
     return { state: 'read' as const, lag };
   };
   api = new ApiServer({ url: await server.start(), clock, metrics: new Registry() });
@@ -106,10 +106,10 @@ test('a manager that sets the size back is named, until it has kept quiet for te
     },
   });
   aheadMs = 540_000;
-  await lookAgain();
+  await reconcileAgain();
   expect(conditions['ReplicasContested']?.status).toBe('True');
   aheadMs = 600_000;
-  await lookAgain();
+  await reconcileAgain();
   expect(conditions['ReplicasContested']?.status).toBe('False');
 });
 
@@ -144,6 +144,6 @@ test('a contest that the last leader reported ends by itself too', async () => {
   await lead({ conditions: [{ ...reported, lastTransitionTime: '2026-01-01T00:00:00Z', observedGeneration: 1 }] });
   expect(conditions['ReplicasContested']).toBeUndefined();
   aheadMs = 600_000;
-  await lookAgain();
+  await reconcileAgain();
   expect(conditions['ReplicasContested']?.status).toBe('False');
 });

@@ -3,22 +3,25 @@ import type { Deployment } from '../kubernetes/objects.ts';
 import { findOverride, nextContest, QUIET_MS, type Contest, type Override } from '../plan/contested-replicas.ts';
 import type { Condition, ResilientService } from '../resource/resilient-service.ts';
 import { writeEvent } from './events.ts';
-import type { KeeperOptions } from './keeper.ts';
+import type { ReconcilerOptions } from './reconciler.ts';
 import { StatusWriter } from './status-writer.ts';
 
 const CONDITION = 'ReplicasContested';
 
-/** Notices when somebody else sets the size of a scaled Deployment, and says so in the condition `ReplicasContested`. */
+/**
+ * Detects when another writer sets the replicas of a scaled Deployment, and reports it in the condition
+ * `ReplicasContested`.
+ */
 export class ContestReporter {
-  readonly #options: KeeperOptions;
+  readonly #options: ReconcilerOptions;
   readonly #status: StatusWriter;
   #expected: { uid: string; replicas: number } | undefined;
-  /** Undefined until the first look at the resource. */
+  /** Whether the replicas are contested; undefined until the resource is first reconciled. */
   #contest: Contest | undefined;
-  /** Whether the present contest has its Event. */
+  /** Whether an Event has been written for the current contest. */
   #isReported = false;
 
-  constructor(options: KeeperOptions) {
+  constructor(options: ReconcilerOptions) {
     this.#options = options;
     this.#status = new StatusWriter({ ...options, condition: CONDITION });
   }
@@ -28,12 +31,15 @@ export class ContestReporter {
     this.#expected = { uid, replicas };
   }
 
-  /** While the operator leaves a Deployment alone, anybody may set its size. */
+  /** Forgets the expected size. While the operator does not scale a Deployment, anybody may set its replicas. */
   forget(): void {
     this.#expected = undefined;
   }
 
-  /** Call it before the size is set again: that makes the operator the field's manager, and the other's name is lost. */
+  /**
+   * Checks for an override. Call it before scaling: that makes the operator the field manager, and the other writer's
+   * name is lost.
+   */
   async observe(service: ResilientService, deployment: Deployment, size: number): Promise<void> {
     const expected = this.#expected;
     if (!expected || expected.uid !== deployment.metadata.uid || expected.replicas === size) return;
@@ -43,7 +49,10 @@ export class ContestReporter {
     this.#advance(service, override);
   }
 
-  /** The condition appears with the first contest, and is `False` after its end. @throws when the API server refuses or does not answer */
+  /**
+   * Writes the condition `ReplicasContested`. It appears with the first contest, and turns `False` when that ends.
+   * @throws when the API server refuses or does not answer
+   */
   async report(service: ResilientService): Promise<void> {
     const contest = this.#advance(service, undefined);
     const written = conditionOf(service);
@@ -71,7 +80,7 @@ export class ContestReporter {
   #advance(service: ResilientService, override: Override | undefined): Contest {
     const now = this.#options.clock.elapsed();
     const written = conditionOf(service);
-    // A contest that an earlier leader reported goes on until this one has seen a quiet time.
+    // A contest that an earlier leader reported lasts until this leader has seen a whole quiet period.
     if (!this.#contest && written?.status === 'True') {
       this.#contest = { state: 'contested', at: now, message: written.message };
       this.#isReported = true;
@@ -79,7 +88,10 @@ export class ContestReporter {
     return (this.#contest = nextContest(this.#contest ?? { state: 'none' }, override, now));
   }
 
-  /** The watch may be behind, and keeps no managed fields. A failure here must not hold up the scaling. */
+  /**
+   * Reads the live Deployment, since the watch cache may be stale and has no managed fields. A failure here must not
+   * hold up scaling.
+   */
   async #readOverride({ metadata: { name } }: Deployment, expected: number): Promise<Override | undefined> {
     const { api, namespace, logger } = this.#options;
     try {

@@ -14,7 +14,7 @@ import { Controller } from './controller.ts';
 let server: SmallApiServer;
 let api: ApiServer;
 let controller: Controller;
-/** Questions to Kafka that wait for an answer. */
+/** Resolvers of the lag requests to Kafka that are still pending. */
 let asked: ((found: GroupReading) => void)[];
 /** How far the controller's clock was put forward. */
 let aheadMs: number;
@@ -68,7 +68,7 @@ test('the size is set once Kafka has answered', async () => {
   await waitUntil('another size', () => timesScaled() === 1, { everyMs: 5 });
 });
 
-test('a leader is not live while a look does not end', async () => {
+test('a leader is not live while a reconcile does not end', async () => {
   const health = { unreadyReasons: () => Promise.resolve([]), stuckReasons: () => controller.stuckReasons() };
   const admin = await serveAdmin(health, new Registry(), { host: '127.0.0.1', port: 0, clock });
   const probe = async () => {
@@ -79,9 +79,9 @@ test('a leader is not live while a look does not end', async () => {
     aheadMs = 60_000;
     expect(await probe()).toEqual([200, { status: 'live' }]);
     aheadMs = 121_000;
-    expect(await probe()).toEqual([503, { status: 'stuck', reasons: ['a look at size-of-web does not end'] }]);
+    expect(await probe()).toEqual([503, { status: 'stuck', reasons: ['the reconcile of size-of-web does not end'] }]);
     asked[0]!(busy);
-    await waitUntil('the next look', () => asked.length === 2, { everyMs: 5 });
+    await waitUntil('the next reconcile', () => asked.length === 2, { everyMs: 5 });
     expect(await probe()).toEqual([200, { status: 'live' }]);
   } finally {
     await admin.stop();
@@ -99,7 +99,7 @@ test('a resource that was deleted or changed while Kafka was asked is not follow
   server.put('size-of-web', service(1, 2));
   await clock.sleep(100);
   asked[0]!(busy);
-  await waitUntil('the next look', () => asked.length === 2, { everyMs: 5 });
+  await waitUntil('the next reconcile', () => asked.length === 2, { everyMs: 5 });
   expect(timesScaled()).toBe(0);
   server.remove('size-of-web');
   await clock.sleep(100);
@@ -145,7 +145,7 @@ test('whoever begins to lead knows the pace that the last one wrote down', async
   });
   await clock.sleep(100);
   asked[0]!(busy);
-  await waitUntil('a look at the new signals', () => asked.length === 2, { everyMs: 5 });
+  await waitUntil('a reading of the new signals', () => asked.length === 2, { everyMs: 5 });
   asked[1]!(busy);
   await waitUntil('another size', () => timesScaled() === 1, { everyMs: 5 });
 });

@@ -1,35 +1,40 @@
 import type { Random } from '@tradewind/chassis/random.ts';
 import type { Decision } from '../explain/decision.ts';
-import { FailoverKeeper } from '../failover/failover-keeper.ts';
+import { FailoverReconciler } from '../failover/failover-reconciler.ts';
 import { Cleaner } from '../health/cleaner.ts';
-import { HealthKeeper } from '../health/health-keeper.ts';
+import { HealthReconciler } from '../health/health-reconciler.ts';
 import type { Witness } from '../health/node-state.ts';
 import type { ApiServer } from '../kubernetes/api-server.ts';
 import { AUTOSCALERS, DEPLOYMENTS, PODS, RESILIENT_SERVICES, type Kind } from '../kubernetes/kinds.ts';
-import type { Office } from '../kubernetes/leadership.ts';
+import type { LeaderState } from '../kubernetes/leader-election.ts';
 import type { Deployment, HorizontalPodAutoscaler, KubernetesObject, Pod } from '../kubernetes/objects.ts';
 import { isSelected } from '../kubernetes/selector.ts';
 import { WatchedCollection } from '../kubernetes/watched-collection.ts';
 import type { ResilientService } from '../resource/resilient-service.ts';
-import type { Keeper } from './keeper.ts';
+import type { Reconciler } from './reconciler.ts';
 import { ReconcileLoop } from './loop.ts';
-import { OutOfReachKeeper } from './out-of-reach.ts';
+import { OutOfReachReconciler } from './out-of-reach.ts';
 import { Scaler, type ScalerOptions } from './scaler.ts';
 
 interface ControllerOptions extends Pick<ScalerOptions, 'namespace' | 'readers' | 'clock' | 'logger'> {
   api: ApiServer;
   random: Random;
-  /** Time between two looks at the signals of a resource, unless there are too many. */
+  /** Interval between two reconciles of a resource. It grows when there are many resources. */
   everyMs: number;
   /** Whether the addresses of pods can be reached from this process. Default: true. */
   reachesPods?: boolean;
 }
 
 const CLEAN_EVERY_MS = 1_000;
-/** So many resources use a fifth of a core. With more, each is looked at less often; what changes is looked at at once. */
-const LOOKS_PER_SECOND = 200;
+/**
+ * Limit on periodic reconciles per second, which costs a fifth of a core. With more resources each is reconciled less
+ * often, but a change still triggers a reconcile at once.
+ */
+const RECONCILES_PER_SECOND = 200;
 
-/** Watches a namespace, and while it leads, keeps each ResilientService as it should be: a loop for each of its keepers. */
+/**
+ * Watches a namespace and, while this process is the leader, runs a loop for each reconciler of each ResilientService.
+ */
 export class Controller {
   readonly #options: ControllerOptions;
   readonly #services: WatchedCollection<ResilientService>;
@@ -40,7 +45,7 @@ export class Controller {
   #cleaning: ReconcileLoop | undefined;
   readonly #decisions = new Map<string, Decision>();
   readonly #witnesses = new Map<string, readonly Witness[]>();
-  #office: Office = 'follows';
+  #leaderState: LeaderState = 'follows';
 
   constructor(options: ControllerOptions) {
     this.#options = options;
@@ -58,43 +63,46 @@ export class Controller {
     this.#autoscalers = this.#watch(AUTOSCALERS, () => undefined);
   }
 
-  /** Resolves once everything has been read. */
+  /** Starts the watches, and resolves once their caches have synced. */
   async start(): Promise<void> {
     await Promise.all([this.#deployments, this.#pods, this.#autoscalers].map((each) => each.start()));
     await this.#services.start();
   }
 
-  /** What was learned stays while nobody else is known to lead. */
-  lead(office: Office): void {
-    this.#office = office;
+  /**
+   * Starts, suspends or stops the loops after a change in the leader election. Reconcilers keep their state unless
+   * another leader is known.
+   */
+  lead(leaderState: LeaderState): void {
+    this.#leaderState = leaderState;
     void this.#cleaning?.stop();
-    this.#cleaning = office === 'leads' ? this.#clean() : undefined;
+    this.#cleaning = leaderState === 'leads' ? this.#clean() : undefined;
     for (const loop of [...this.#loops.values()].flat())
-      if (office === 'leads') loop.resume();
+      if (leaderState === 'leads') loop.resume();
       else loop.suspend();
     for (const name of new Set([...this.#loops.keys(), ...this.#services.values().map((each) => each.metadata.name)]))
       this.#refresh(name);
   }
 
-  /** What was decided last on the size of each resource, while this process leads. */
+  /** The latest scaling decision of each resource; undefined unless this process is the leader. */
   get decisions(): ReadonlyMap<string, Decision> | undefined {
-    return this.#office === 'leads' ? this.#decisions : undefined;
+    return this.#leaderState === 'leads' ? this.#decisions : undefined;
   }
 
-  /** What nobody looks after, though this process leads and so keeps the others from it. */
+  /** Names the reconciles that hang. The leader then fails its liveness probe, since it blocks the other replicas. */
   stuckReasons(): string[] {
-    if (this.#office !== 'leads') return [];
+    if (this.#leaderState !== 'leads') return [];
     const names = [...this.#loops].filter(([, loops]) => loops.some((loop) => loop.isStuck)).map(([name]) => name);
     if (this.#cleaning?.isStuck) names.push('pods that were taken out');
-    return names.map((name) => `a look at ${name} does not end`);
+    return names.map((name) => `the reconcile of ${name} does not end`);
   }
 
-  /** All of the namespace. */
+  /** All pods of the namespace. */
   get pods(): Pod[] {
     return this.#pods.values();
   }
 
-  /** Names of the Deployments whose health a resource has watched. */
+  /** Names of the Deployments whose ResilientService has `spec.health`. */
   get probed(): string[] {
     return this.#services.values().flatMap(({ spec }) => (spec.health ? [spec.deployment] : []));
   }
@@ -118,12 +126,14 @@ export class Controller {
       if (spec.deployment === deployment) this.#wake(metadata.name);
   }
 
-  /** While this process leads, there are loops for each resource. They go when another one does. */
+  /**
+   * Opens or closes a resource's loops. They exist while the resource does, until another process becomes the leader.
+   */
   #refresh(name: string): void {
     const loops = this.#loops.get(name);
     const isThere = this.#services.get(name) !== undefined;
-    if (this.#office === 'leads' && isThere && !loops) this.#loops.set(name, this.#open(name));
-    if (!loops || (this.#office !== 'follows' && isThere)) return;
+    if (this.#leaderState === 'leads' && isThere && !loops) this.#loops.set(name, this.#open(name));
+    if (!loops || (this.#leaderState !== 'follows' && isThere)) return;
     this.#loops.delete(name);
     for (const loop of loops) void loop.stop();
   }
@@ -142,25 +152,25 @@ export class Controller {
       witnesses: this.#witnesses,
       wake: () => this.#wake(name),
     };
-    const keepers: Keeper[] = [
+    const reconcilers: Reconciler[] = [
       new Scaler(name, options),
-      reachesPods ? new HealthKeeper(name, options) : new OutOfReachKeeper(name, 'health', options),
-      reachesPods ? new FailoverKeeper(name, options) : new OutOfReachKeeper(name, 'failover', options),
+      reachesPods ? new HealthReconciler(name, options) : new OutOfReachReconciler(name, 'health', options),
+      reachesPods ? new FailoverReconciler(name, options) : new OutOfReachReconciler(name, 'failover', options),
     ];
-    return keepers.map(
-      (keeper) => new ReconcileLoop({ clock, random, logger, everyMs: () => this.#everyMs(), keeper }),
+    return reconcilers.map(
+      (reconciler) => new ReconcileLoop({ clock, random, logger, everyMs: () => this.#everyMs(), reconciler }),
     );
   }
 
   #everyMs(): number {
-    return Math.max(this.#options.everyMs, (this.#loops.size / LOOKS_PER_SECOND) * 1_000);
+    return Math.max(this.#options.everyMs, (this.#loops.size / RECONCILES_PER_SECOND) * 1_000);
   }
 
   #clean(): ReconcileLoop {
     return new ReconcileLoop({
       ...this.#options,
       everyMs: () => CLEAN_EVERY_MS,
-      keeper: new Cleaner({ ...this.#options, pods: this.#pods }),
+      reconciler: new Cleaner({ ...this.#options, pods: this.#pods }),
     });
   }
 

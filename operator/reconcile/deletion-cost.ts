@@ -9,7 +9,7 @@ import type { SignalReaders } from '../signals/signal-source.ts';
 
 const COST = 'controller.kubernetes.io/pod-deletion-cost';
 const GREATEST_COST = 2 ** 31 - 1;
-/** Partitions that a consumer of Kafka reads: the fewer it has, the fewer must go to another. */
+/** The metric that counts a Kafka consumer's partitions. Deleting the pod with the fewest moves the fewest. */
 const PARTITIONS = 'log_partitions_assigned';
 
 interface DeletionCostOptions {
@@ -18,8 +18,9 @@ interface DeletionCostOptions {
 }
 
 /**
- * Before there are fewer pods, tells Kubernetes how much work each has in hand: it deletes those with the least first. If a pod does
- * not tell, all stay as they are. The active pod of an active-passive Deployment goes last.
+ * Sets each pod's deletion cost from its current work before a scale-down, so that Kubernetes deletes the least busy
+ * pods first. If any pod reports no figure, no cost is changed. The active pod of an active-passive Deployment goes
+ * last.
  */
 export async function writeDeletionCosts(
   pods: readonly Pod[],

@@ -16,7 +16,7 @@ interface Happening {
   message: string;
 }
 
-/** Writes an Event on a resource, as `kubectl describe` shows it. What was done stands without it. */
+/** Writes an Event on a resource, for `kubectl describe`. A failure to write it does not fail the reconcile. */
 export async function writeEvent(
   { metadata: { name, uid } }: ResilientService,
   { type = 'Normal', reason, message }: Happening,

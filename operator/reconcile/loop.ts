@@ -3,54 +3,56 @@ import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { pauseAfter } from '@tradewind/resilience/backoff.ts';
-import type { Keeper } from './keeper.ts';
+import type { Reconciler } from './reconciler.ts';
 
 interface LoopOptions {
   clock: Clock;
   random: Random;
   logger: Logger;
-  /** Time between two looks, asked for after each. */
+  /** Returns the interval until the next reconcile. It is called after each one. */
   everyMs(): number;
-  keeper: Keeper;
+  reconciler: Reconciler;
 }
 
 const MAX_PAUSE_MS = 45_000;
-/** Each request of a look has a timeout of seconds. */
+/** A reconcile counts as stuck after this long. Each of its requests times out within seconds. */
 const STUCK_AFTER_MS = 120_000;
 
-/** Lets a keeper look again and again, never twice at a time: when woken, or after a while. After failures it waits longer. */
+/** Runs a reconciler periodically and whenever it is woken, never twice at a time. After failures it backs off. */
 export class ReconcileLoop {
   readonly #options: LoopOptions;
   readonly #running: Promise<void>;
   #isStopped = false;
-  /** Aborted when the keeper may change nothing any more. */
+  /** Aborted when the reconciler must stop making changes, as when this process is no longer the leader. */
   #allowed = new AbortController();
   #resumed = Promise.withResolvers<void>();
   #pause = new AbortController();
-  #looksSince: number | undefined;
+  #reconcilingSince: number | undefined;
 
   constructor(options: LoopOptions) {
     this.#options = options;
     this.#running = this.#run();
   }
 
-  /** Whether a look does not end. Looks that fail, as when a server is away, do end. */
+  /** Whether the current reconcile hangs. A reconcile that fails, as when a server is down, is not stuck. */
   get isStuck(): boolean {
-    return this.#looksSince !== undefined && this.#options.clock.elapsed() - this.#looksSince > STUCK_AFTER_MS;
+    return (
+      this.#reconcilingSince !== undefined && this.#options.clock.elapsed() - this.#reconcilingSince > STUCK_AFTER_MS
+    );
   }
 
-  /** Something has changed. After a failure, that does not shorten the wait. */
+  /** Triggers a reconcile now. This does not shorten the backoff after a failure. */
   wake(): void {
     this.#pause.abort();
   }
 
-  /** No more looks until `resume`. The keeper stays as it is, with what it has learned. */
+  /** Stops reconciling until `resume` is called. The reconciler keeps its state. */
   suspend(): void {
     this.#allowed.abort();
     this.#pause.abort();
   }
 
-  /** Looks again soon, whatever failed before. */
+  /** Resumes reconciling, and resets the backoff. */
   resume(): void {
     if (!this.#allowed.signal.aborted || this.#isStopped) return;
     this.#allowed = new AbortController();
@@ -63,7 +65,7 @@ export class ReconcileLoop {
     this.suspend();
     this.#resumed.resolve();
     await this.#running;
-    await this.#options.keeper.close?.();
+    await this.#options.reconciler.close?.();
   }
 
   async #run(): Promise<void> {
@@ -74,7 +76,7 @@ export class ReconcileLoop {
       const { signal } = this.#allowed;
       if (this.#pause.signal.aborted) this.#pause = new AbortController();
       try {
-        await this.#look(signal);
+        await this.#reconcile(signal);
         failures = 0;
         await clock.sleep(everyMs(), this.#pause.signal);
       } catch (error) {
@@ -92,17 +94,20 @@ export class ReconcileLoop {
     }
   }
 
-  async #look(stopped: AbortSignal): Promise<void> {
-    const { clock, keeper } = this.#options;
-    this.#looksSince = clock.elapsed();
+  async #reconcile(stopped: AbortSignal): Promise<void> {
+    const { clock, reconciler } = this.#options;
+    this.#reconcilingSince = clock.elapsed();
     try {
-      await keeper.look(stopped);
+      await reconciler.reconcile(stopped);
     } finally {
-      this.#looksSince = undefined;
+      this.#reconcilingSince = undefined;
     }
   }
 
-  /** Many loops begin when this process begins to lead. If all looked at the same time, it would not renew its Lease in time. */
+  /**
+   * Waits for a random part of the interval. A new leader starts many loops, and if all reconciled at once, it would
+   * not renew its Lease in time.
+   */
   async #joinIn(): Promise<void> {
     const { clock, random, everyMs } = this.#options;
     this.#pause = new AbortController();

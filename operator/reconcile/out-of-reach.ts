@@ -1,4 +1,4 @@
-import type { Keeper, KeeperOptions } from './keeper.ts';
+import type { Reconciler, ReconcilerOptions } from './reconciler.ts';
 import { StatusWriter } from './status-writer.ts';
 
 export const OUT_OF_REACH = 'the operator that leads runs outside the cluster, and does not ask pods (REACH_PODS)';
@@ -6,23 +6,23 @@ export const OUT_OF_REACH = 'the operator that leads runs outside the cluster, a
 const CONDITIONS = { health: 'Healthy', failover: 'Active' };
 
 /**
- * Stands in for the keeper of `health` or `failover` where the addresses of pods cannot be reached, so that every pod
- * would seem silent. It changes no pod, and says so in the condition.
+ * Replaces the reconciler of `health` or `failover` when pod IPs cannot be reached from this process, where every pod
+ * would seem silent. It changes no pod, and reports that in the condition.
  */
-export class OutOfReachKeeper implements Keeper {
+export class OutOfReachReconciler implements Reconciler {
   readonly #name: string;
   readonly #field: keyof typeof CONDITIONS;
-  readonly #options: KeeperOptions;
+  readonly #options: ReconcilerOptions;
   readonly #status: StatusWriter;
 
-  constructor(name: string, field: keyof typeof CONDITIONS, options: KeeperOptions) {
+  constructor(name: string, field: keyof typeof CONDITIONS, options: ReconcilerOptions) {
     this.#name = name;
     this.#field = field;
     this.#options = options;
     this.#status = new StatusWriter({ ...options, condition: CONDITIONS[field] });
   }
 
-  async look(): Promise<void> {
+  async reconcile(): Promise<void> {
     const service = this.#options.services.get(this.#name);
     if (!service || service.metadata.deletionTimestamp !== undefined) return;
     const activePod = this.#field === 'failover' ? service.status?.activePod : undefined;

@@ -1,6 +1,6 @@
 import { FIELD_MANAGER } from '../plan/contested-replicas.ts';
 import { findObstacle, isScaledToZero, type Obstacle } from '../plan/obstacle.ts';
-import { plan, type Plan, type Reading, type Wish } from '../plan/plan.ts';
+import { plan, type Plan, type Reading, type DesiredSize } from '../plan/plan.ts';
 import type { Deployment, KubernetesObject, Pod } from '../kubernetes/objects.ts';
 import { isPodOf } from '../kubernetes/pods.ts';
 import { isScaled, type ScaledService } from '../resource/resilient-service.ts';
@@ -10,31 +10,31 @@ import type { Decision } from '../explain/decision.ts';
 import { ContestReporter } from './contest-reporter.ts';
 import { writeDeletionCosts } from './deletion-cost.ts';
 import { writeEvent } from './events.ts';
-import type { Keeper, KeeperOptions } from './keeper.ts';
+import type { Reconciler, ReconcilerOptions } from './reconciler.ts';
 import { describeFinding, type Finding } from './scaling-status.ts';
 import { StatusWriter } from './status-writer.ts';
 
-export interface ScalerOptions extends KeeperOptions {
+export interface ScalerOptions extends ReconcilerOptions {
   readers: SignalReaders;
-  /** By the name of the resource: where each decision is written down, to be explained. */
+  /** The latest scaling decision of each resource, by name, for `explain`. */
   decisions: Map<string, Decision>;
 }
 
-/** Sources of signals, and of what they are. */
+/** The open signal sources. `of` identifies the configuration for which they were opened. */
 interface OpenSignals {
   of: string;
   sources: SignalSource[];
 }
 
-/** Keeps the Deployment of one ResilientService at its size. */
-export class Scaler implements Keeper {
+/** Reconciles `spec.signals`: scales the Deployment of one ResilientService to its desired size. */
+export class Scaler implements Reconciler {
   readonly #name: string;
   readonly #options: ScalerOptions;
   readonly #status: StatusWriter;
   readonly #contest: ContestReporter;
   #signals: OpenSignals | undefined;
-  #wishes: Wish[] = [];
-  /** The size that was set last, until the watch tells of it. */
+  #history: DesiredSize[] = [];
+  /** The size that the operator set last, used until the watch reports the change. */
   #set: { on: Deployment; replicas: number } | undefined;
 
   constructor(name: string, options: ScalerOptions) {
@@ -44,7 +44,7 @@ export class Scaler implements Keeper {
     this.#contest = new ContestReporter(options);
   }
 
-  async look(stopped: AbortSignal): Promise<void> {
+  async reconcile(stopped: AbortSignal): Promise<void> {
     const { services, deployments, autoscalers } = this.#options;
     const service = services.get(this.#name);
     if (!service || service.metadata.deletionTimestamp !== undefined) return;
@@ -69,7 +69,7 @@ export class Scaler implements Keeper {
       this.#readSignals(service, deployment),
       this.#contest.observe(service, deployment, this.#sizeOf(deployment)),
     ]);
-    // Kafka may have taken its time. Whatever changed meanwhile has woken the loop, which looks again.
+    // Reading the signals can be slow. If an object changed meanwhile, the loop has been woken and reconciles again.
     const isCurrent =
       isSame(services.get(this.#name), service) && isSame(deployments.get(deployment.metadata.name), deployment);
     if (stopped.aborted || !isCurrent) return;
@@ -81,14 +81,16 @@ export class Scaler implements Keeper {
     return Promise.resolve();
   }
 
-  /** What was wanted before says nothing of the time after. */
+  /**
+   * Reports why the Deployment is not scaled, and clears the history of desired sizes, which would be stale afterwards.
+   */
   async #leaveAlone(service: ScaledService, obstacle: Obstacle | undefined): Promise<void> {
-    this.#wishes = [];
+    this.#history = [];
     this.#contest.forget();
     if (obstacle) await this.#report(service, { state: 'left-alone', obstacle });
   }
 
-  /** How many replicas it is set to. */
+  /** Returns the Deployment's `spec.replicas`, including a write that the watch has not reported yet. */
   #sizeOf(deployment: Deployment): number {
     return this.#set?.on === deployment ? this.#set.replicas : (deployment.spec.replicas ?? 1);
   }
@@ -101,8 +103,8 @@ export class Scaler implements Keeper {
   ): Promise<void> {
     const { clock, api, readers } = this.#options;
     const current = this.#sizeOf(deployment);
-    const planned = plan({ bounds: service.spec, current, readings, wishes: this.#wishes }, clock.elapsed());
-    this.#wishes = planned.wishes;
+    const planned = plan({ bounds: service.spec, current, readings, history: this.#history }, clock.elapsed());
+    this.#history = planned.history;
     if (planned.replicas > 0 && planned.replicas < current) {
       await writeDeletionCosts(this.#podsOf(deployment), service.spec, { api, ...readers });
       if (stopped.aborted) return;
@@ -119,11 +121,14 @@ export class Scaler implements Keeper {
     return Promise.all(sources.map((each) => each.read(replicas)));
   }
 
-  /** What was learned is forgotten when the signals change, or the Deployment. Whoever led before wrote down the pace. */
+  /**
+   * Returns the signal sources, and opens them anew when the signals or the Deployment change. They start from the
+   * throughput that the previous leader saved in the status.
+   */
   #signalsOf({ metadata: { generation }, spec, status }: ScaledService): OpenSignals {
     const of = JSON.stringify([spec.deployment, spec.signals]);
     if (this.#signals?.of === of) return this.#signals;
-    this.#wishes = [];
+    this.#history = [];
     const known = status?.observedGeneration === generation ? status?.signals : undefined;
     const sources = spec.signals.map((each, index) =>
       openSignal(each, {
@@ -170,7 +175,7 @@ export class Scaler implements Keeper {
   }
 }
 
-/** Whether it is the same object, with the same wishes. */
+/** Whether both are the same object with the same spec. */
 function isSame(now: KubernetesObject | undefined, before: KubernetesObject): boolean {
   return now?.metadata.uid === before.metadata.uid && now.metadata.generation === before.metadata.generation;
 }

@@ -4,12 +4,12 @@ import type { Deployment } from '../kubernetes/objects.ts';
 import type { ResilientService } from '../resource/resilient-service.ts';
 import type { StatusPart } from './status-writer.ts';
 
-/** What a look at a resource found. */
+/** The result of one scaling reconcile. */
 export type Finding =
   | { state: 'scaled'; from: number; plan: Plan; readings: readonly Reading[]; deployment: Deployment }
   | { state: 'left-alone'; obstacle: Obstacle };
 
-/** What to say of it in the status. */
+/** Builds the `Ready` condition and the scaling fields of the status from the result of a reconcile. */
 export function describeFinding({ metadata: { generation }, spec }: ResilientService, finding: Finding): StatusPart {
   return {
     ...(generation !== undefined && { observedGeneration: generation }),
@@ -63,7 +63,7 @@ function describeSize({
   };
 }
 
-/** As the resource's definition takes it. */
+/** Rounds and clamps a value to an integer that the CRD's schema accepts. */
 function whole(value: number): number {
   return Math.round(Math.max(Number.MIN_SAFE_INTEGER, Math.min(value, Number.MAX_SAFE_INTEGER)));
 }

@@ -14,7 +14,7 @@ import {
   type ResilientServiceStatus,
 } from '../resource/resilient-service.ts';
 
-/** What a keeper says in its condition, and fields of the status that are its own. */
+/** The condition and the status fields that one reconciler owns. */
 export interface StatusPart extends Omit<ResilientServiceStatus, 'conditions'> {
   condition: Pick<Condition, 'status' | 'reason' | 'message'>;
 }
@@ -23,7 +23,7 @@ interface StatusWriterOptions {
   api: ApiServer;
   clock: Clock;
   logger?: Logger;
-  /** Type of the keeper's condition, such as `Ready`. */
+  /** Type of the reconciler's condition, such as `Ready`. */
   condition: string;
 }
 
@@ -32,13 +32,13 @@ interface Written {
   at: number;
 }
 
-/** How often figures of the signals are written, when nothing else has changed. */
+/** Interval for writing the status when only the signals' values have changed. */
 const FIGURES_EVERY_MS = 5_000;
 const MISSING = 404;
 
 /**
- * Writes what one keeper knows of a resource: by server-side apply under a name of its own, so that its condition and fields
- * stand beside those of the others.
+ * Writes one reconciler's part of a resource's status. It uses server-side apply with its own field manager, so that it
+ * does not overwrite the other reconcilers' parts.
  */
 export class StatusWriter {
   readonly #options: StatusWriterOptions;
@@ -50,7 +50,8 @@ export class StatusWriter {
   }
 
   /**
-   * @param part undefined when the keeper has nothing to do with the resource (any more)
+   * Writes the status if it has changed.
+   * @param part undefined if the reconciler does not apply to the resource
    * @throws when the API server refuses or does not answer
    */
   async write(service: ResilientService, part: StatusPart | undefined): Promise<void> {
@@ -65,7 +66,7 @@ export class StatusWriter {
     this.#written = { status, at };
   }
 
-  /** Figures of the signals alone can, since nobody acts on them. */
+  /** Whether a write can be postponed. It can if only the signals' values changed, since nothing acts on them. */
   #canWait({ status: before, at }: Written, status: ResilientServiceStatus, now: number): boolean {
     if (isDeepStrictEqual(before, status)) return true;
     return (
@@ -74,7 +75,10 @@ export class StatusWriter {
     );
   }
 
-  /** Helm does not upgrade a CRD, and that of 0.2.0 refuses a status with what is remembered of consumer groups. */
+  /**
+   * Writes the status without the saved state of consumer groups. Helm does not upgrade CRDs, and that of 0.2.0 refuses
+   * those fields.
+   */
   async #sendToOlderDefinition(
     service: ResilientService,
     status: ResilientServiceStatus,
@@ -101,12 +105,13 @@ export class StatusWriter {
         setHeaderOptions('Content-Type', PatchStrategy.ServerSideApply),
       );
     } catch (error) {
-      if (!(error instanceof ApiServerError && error.status === MISSING)) throw error; // it was deleted meanwhile
+      // A 404 means that the resource was deleted meanwhile.
+      if (!(error instanceof ApiServerError && error.status === MISSING)) throw error;
     }
   }
 }
 
-/** Whether the resource says all that already: an operator that begins to lead then need not write it again. */
+/** Whether the resource already has this status, so that a new leader need not write it again. */
 function isContained(
   { conditions: [condition] = [], ...fields }: ResilientServiceStatus,
   known: ResilientServiceStatus = {},
@@ -124,7 +129,7 @@ interface Description {
   type: string;
   part: StatusPart;
   before: Condition | undefined;
-  /** RFC 3339. */
+  /** The current time, in RFC 3339 format. */
   now: string;
 }
 

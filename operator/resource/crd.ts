@@ -10,7 +10,7 @@ import {
 
 type Json = { [name: string]: Json | Json[] | string | number | boolean };
 
-/** The CustomResourceDefinition: its schemas are those of the types. */
+/** Builds the CustomResourceDefinition from the zod schemas that also define the TypeScript types. */
 export function customResourceDefinition(): object {
   return {
     apiVersion: 'apiextensions.k8s.io/v1',
@@ -54,7 +54,7 @@ export function customResourceDefinition(): object {
             openAPIV3Schema: {
               type: 'object',
               description:
-                'Keeps a Deployment at the size that its work needs, its pods healthy, and one of them active.',
+                'Scales a Deployment to its load, replaces unresponsive pods, and can keep exactly one pod active.',
               required: ['spec'],
               properties: { spec: schemaOf(resilientServiceSpec), status: schemaOf(resilientServiceStatus) },
             },
@@ -65,16 +65,17 @@ export function customResourceDefinition(): object {
   };
 }
 
-/** A schema as Kubernetes takes it. */
+/** Converts a zod schema into a structural schema for Kubernetes. */
 function schemaOf(schema: z.ZodType): Json {
   return structural(z.toJSONSchema(schema, { target: 'openapi-3.0', io: 'input' }) as Json);
 }
 
-/** Without keywords that Kubernetes refuses: it drops unknown fields by itself, and knows a bound of whole numbers. */
+/** Removes the schema keywords that Kubernetes refuses. It prunes unknown fields and bounds integers by itself. */
 function structural(node: Json): Json {
   const kept = Object.entries(node).flatMap(([name, value]): [string, Json[string]][] => {
     if (name === '$schema' || name === 'additionalProperties') return [];
-    if (name === 'pattern' && 'format' in node) return []; // Kubernetes knows the formats
+    // Kubernetes validates formats itself, so their patterns are dropped.
+    if (name === 'pattern' && 'format' in node) return [];
     if ((name === 'maximum' || name === 'minimum') && Math.abs(Number(value)) === Number.MAX_SAFE_INTEGER) return [];
     if (name === 'properties') return [[name, mapValues(value as Record<string, Json>, structural)]];
     return [[name, name === 'items' ? structural(value as Json) : value]];

@@ -1,9 +1,9 @@
 import { z } from 'zod';
 
-/** Value of the label at the pod that serves. */
+/** The value of the failover label on the active pod. */
 export const ACTIVE = 'active';
 
-/** Has one pod of the Deployment serve at a time. */
+/** The schema of `spec.failover`, which keeps one pod of the Deployment active at a time. */
 export const failover = z
   .object({
     label: z
@@ -11,7 +11,7 @@ export const failover = z
       .max(317)
       .regex(/^([a-z0-9]([-a-z0-9.]*[a-z0-9])?\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$/)
       .default('tradewind.dev/role')
-      .describe('Name of the label that is `active` at the pod that serves. Let your Service select it.'),
+      .describe('Name of the label that has the value `active` on the pod that serves. Let your Service select it.'),
     silentForMs: z
       .int()
       .min(200)

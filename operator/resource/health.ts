@@ -3,7 +3,7 @@ import { z } from 'zod';
 /** The operator applies this default itself, since Helm does not upgrade the definition of a resource. */
 export const REPLACE_AFTER_SECONDS = 10;
 
-/** Has pods replaced that do not answer. */
+/** The schema of `spec.health`, which has unresponsive pods replaced. */
 export const health = z
   .object({
     container: z
@@ -12,21 +12,21 @@ export const health = z
       .regex(/^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/)
       .optional()
       .describe(
-        'Container whose probes say what to ask. Default: the one that the annotation kubectl.kubernetes.io/default-container names, else the one that seems to be the application.',
+        'Container whose probes the operator imitates. Default: the one that the annotation kubectl.kubernetes.io/default-container names, else the one that seems to be the application.',
       ),
     port: z
       .int()
       .min(1)
       .max(65_535)
       .optional()
-      .describe("Port to ask. Default: that of the container's livenessProbe, else of its readinessProbe."),
+      .describe("Port to probe. Default: that of the container's livenessProbe, else of its readinessProbe."),
     path: z
       .string()
       .regex(/^\/[!-~]*$/)
       .max(1_024)
       .optional()
       .describe(
-        'What to ask by HTTP: a status from 200 to 399 is an answer. Default: what the livenessProbe asks; if there is none, or with a `port`, a pod that accepts connections answers.',
+        'HTTP path to probe: a status from 200 to 399 is an answer. Default: the path of the livenessProbe; if there is none, or with a `port`, a pod that accepts connections answers.',
       ),
     silentForMs: z
       .int()
@@ -47,7 +47,7 @@ export const health = z
       .min(0)
       .max(86_400)
       .default(600)
-      .describe('How long a pod that was taken out stays for a look.'),
+      .describe('How long a pod that was taken out is kept for inspection.'),
   })
   .describe(
     'Takes pods that do not answer out of the traffic, at most half of them at a time, and has those replaced that stay silent.',

@@ -4,7 +4,7 @@ import { failover } from './failover.ts';
 import { health } from './health.ts';
 import { groupMemory, signals } from './signals.ts';
 
-/** The resource's place in the API. */
+/** The API group of ResilientService. */
 export const API_GROUP = 'tradewind.dev';
 export const API_VERSION = 'v1alpha1';
 export const KIND = 'ResilientService';
@@ -14,7 +14,10 @@ export const RESOURCE = { group: API_GROUP, version: API_VERSION, plural: PLURAL
 
 const seconds = z.int().min(0).max(3_600);
 
-/** What users write. The CRD is made from it, so that types, validation and `kubectl explain` say the same. */
+/**
+ * The schema of a ResilientService's `spec`. The CRD is generated from it, so types, validation and `kubectl explain`
+ * agree.
+ */
 export const resilientServiceSpec = z
   .object({
     deployment: z
@@ -33,14 +36,16 @@ export const resilientServiceSpec = z
       .describe(
         'Holds the Deployment at this size, whatever the signals say. `kubectl scale` sets it; remove it to follow the signals again.',
       ),
-    signals: signals.optional().describe('What decides on the size. The one that wants most replicas wins.'),
+    signals: signals
+      .optional()
+      .describe('The measurements that decide the size. The signal that asks for the most replicas wins.'),
     scaleDownAfterSeconds: seconds
       .default(60)
       .describe('How long fewer replicas must have been enough before any is taken away.'),
     health: health.optional(),
     failover: failover.optional(),
   })
-  .describe('Which Deployment, and what to do for it.')
+  .describe('The Deployment to manage, and its desired scaling, health checks and failover.')
   .meta({
     'x-kubernetes-validations': [
       {
@@ -71,12 +76,15 @@ const condition = z.object({
 
 const signalStatus = z.object({
   name: z.string(),
-  value: z.int().optional().describe('What was read last, rounded.'),
-  replicas: z.int().optional().describe('How many replicas it wants, before bounds.'),
+  value: z.int().optional().describe('The latest value of the signal, rounded.'),
+  replicas: z
+    .int()
+    .optional()
+    .describe('The replicas that the signal asks for, before minReplicas and maxReplicas apply.'),
   handledPerSecond: z
     .number()
     .optional()
-    .describe('What one replica was seen to handle a second, at its best. Whoever leads next goes on from it.'),
+    .describe('The measured peak throughput of one replica, per second. The next leader starts from this value.'),
   ...groupMemory.shape,
 });
 
@@ -84,7 +92,7 @@ export const resilientServiceStatus = z
   .object({
     observedGeneration: z.int().optional(),
     replicas: z.int().optional().describe('Replicas that the Deployment has.'),
-    desiredReplicas: z.int().optional().describe('Replicas that it is set to.'),
+    desiredReplicas: z.int().optional().describe('The desired replicas of the Deployment.'),
     selector: z.string().optional().describe("Selector of the Deployment's pods."),
     signals: z.array(signalStatus).optional(),
     activePod: z.string().optional().describe('Name of the pod that serves, of an active-passive Deployment.'),
@@ -109,7 +117,7 @@ export interface ResilientService {
   status?: ResilientServiceStatus;
 }
 
-/** One whose size signals decide on. */
+/** A ResilientService that has scaling signals. */
 export interface ScaledService extends ResilientService {
   spec: ResilientServiceSpec & Required<Pick<ResilientServiceSpec, 'signals' | 'maxReplicas'>>;
 }

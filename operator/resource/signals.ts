@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** How much of what waits is too much: by time or by number, whichever is given. */
+/** The schema fields for a backlog's goal: either a target delay or a number for each replica. */
 const goalOf = (things: string) => ({
   targetDelay: z
     .string()
@@ -13,7 +13,7 @@ const goalOf = (things: string) => ({
     .int()
     .min(1)
     .optional()
-    .describe(`In place of \`targetDelay\`: ${things}s that one replica may have before it.`),
+    .describe(`In place of \`targetDelay\`: the number of waiting ${things}s for each replica.`),
 });
 const oneGoal = {
   'x-kubernetes-validations': [
@@ -66,9 +66,9 @@ const queueDepth = z
 const prometheus = z
   .object({
     query: z.string().min(1).max(4_096).describe('PromQL whose answer is one number, such as `sum(jobs_waiting)`.'),
-    perReplica: z.number().gt(0).describe('How much of that number one replica may have.'),
+    perReplica: z.number().gt(0).describe('The target value of that number for each replica.'),
   })
-  .describe('A number that Prometheus knows. It is asked once a second.');
+  .describe('The result of a Prometheus query, which runs once a second.');
 
 const requestsInFlight = z
   .object({
@@ -86,12 +86,12 @@ const requestsInFlight = z
       .optional()
       .describe('The gauge that counts. Default: `http_requests_in_flight`, which services of the platform have.'),
   })
-  .describe('Requests that the pods answer at a moment, as each counts its own.');
+  .describe('The requests in flight, summed from the metrics of all pods.');
 
 const kinds = { kafkaLag, queueDepth, prometheus, requestsInFlight };
 const given = Object.keys(kinds).map((kind) => `has(self.${kind})`);
 
-/** What may decide on the size of a Deployment. */
+/** The schema of `spec.signals`: the measurements that decide the size of a Deployment. */
 export const signals = z
   .array(
     z
@@ -117,7 +117,10 @@ const partitionTail = z.object({
   holds: z.enum(['Markers', 'Records']),
 });
 
-/** What the status keeps of a consumer group, since Kafka cannot tell it while the group has no members. */
+/**
+ * The state of a consumer group that is saved in the status, since Kafka cannot report it while the group has no
+ * members.
+ */
 export const groupMemory = z.object({
   topics: z.array(z.string()).optional().describe('Topics that the consumer group was last seen to read.'),
   tails: z
@@ -137,7 +140,7 @@ export type PrometheusSpec = z.infer<typeof prometheus>;
 export type RequestsSpec = z.infer<typeof requestsInFlight>;
 export type Goal = Pick<KafkaLagSpec, 'targetDelay' | 'perReplica'>;
 
-/** Milliseconds of `5s` or `2m`. */
+/** Parses a duration such as `5s` or `2m` into milliseconds. */
 export function readDelay(text: string): number {
   return Number(text.slice(0, -1)) * (text.endsWith('m') ? 60_000 : 1_000);
 }

@@ -3,7 +3,7 @@ import type { GroupLag } from '@tradewind/log/port.ts';
 import { VirtualClock } from '../../test/virtual-clock.ts';
 import { KafkaLagSignal } from './kafka-lag-signal.ts';
 
-/** A signal, and how many replicas it wants after each second's lag. */
+/** Opens a lag signal, and returns a function that feeds it one second's lag and returns the desired replicas. */
 function openSignal() {
   const clock = new VirtualClock();
   let lag: GroupLag[] = [];
@@ -18,7 +18,7 @@ function openSignal() {
 }
 
 test('a partition that the group begins with does not make its replicas look fast', async () => {
-  const look = openSignal();
+  const readSignal = openSignal();
   let wanted: number | undefined;
   for (let second = 0; second < 60; second += 1) {
     const partition = (number: number, first: number) => ({
@@ -29,7 +29,7 @@ test('a partition that the group begins with does not make its replicas look fas
     });
     // Old records have been deleted: positions do not begin at 0.
     const lag = [partition(0, 5_000_000), ...(second < 5 ? [] : [partition(1, 3_000_000), partition(2, 4_000_000)])];
-    wanted = await look(lag, { ready: 1, set: 1 });
+    wanted = await readSignal(lag, { ready: 1, set: 1 });
   }
   expect(wanted).toBe(3);
 });
@@ -37,7 +37,7 @@ test('a partition that the group begins with does not make its replicas look fas
 test('until it is known what a replica can do, the size stays while some are not ready, and shrinks when little is left to do', async () => {
   const read = openSignal();
   let written = 0;
-  const look = (arriving: number, ready: number) => {
+  const readSignal = (arriving: number, ready: number) => {
     const committed = written;
     written += arriving;
     const lag = Array.from({ length: 8 }, (_, partition) => ({
@@ -48,15 +48,15 @@ test('until it is known what a replica can do, the size stays while some are not
     }));
     return read(lag, { ready, set: 4 });
   };
-  for (let second = 0; second < 10; second += 1) await look(100, 4);
-  for (let second = 10; second < 60; second += 1) expect(await look(100, second < 30 ? 4 : 3)).toBe(4);
-  for (let second = 60; second < 90; second += 1) await look(10, 4);
-  expect(await look(10, 4)).toBe(1);
+  for (let second = 0; second < 10; second += 1) await readSignal(100, 4);
+  for (let second = 10; second < 60; second += 1) expect(await readSignal(100, second < 30 ? 4 : 3)).toBe(4);
+  for (let second = 60; second < 90; second += 1) await readSignal(10, 4);
+  expect(await readSignal(10, 4)).toBe(1);
 });
 
 test('a replica that has just begun to read does not look slow', async () => {
-  const look = openSignal();
-  // It begins late in the second second, then handles 100 a second.
+  const readSignal = openSignal();
+  // The replica starts late in the second interval, then handles 100 records a second.
   for (const done of [0, 0, 5, 105, 205, 305]) {
     const lag = Array.from({ length: 50 }, (_, partition) => ({
       topic: 'any',
@@ -64,7 +64,7 @@ test('a replica that has just begun to read does not look slow', async () => {
       committed: done / 50,
       next: 20,
     }));
-    expect(await look(lag, { ready: 1, set: 1 })).toBeLessThanOrEqual(3);
+    expect(await readSignal(lag, { ready: 1, set: 1 })).toBeLessThanOrEqual(3);
   }
 });
 

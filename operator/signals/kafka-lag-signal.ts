@@ -6,12 +6,12 @@ import { backlogOf } from '../plan/lag.ts';
 import type { Pace } from '../plan/pace.ts';
 import type { Reading } from '../plan/plan.ts';
 import type { GroupMemory, KafkaLagSpec } from '../resource/signals.ts';
-import { wishForBacklog } from './backlog-wish.ts';
+import { desiredReplicas } from './desired-replicas.ts';
 import type { Replicas, SignalReaders, SignalSource } from './signal-source.ts';
 
-/** What was written down when the group was watched before. */
+/** The state that an earlier leader saved about the consumer group. */
 interface EarlierWatch extends GroupMemory {
-  /** Records that a replica could handle a second. */
+  /** The measured peak throughput of one replica. */
   handledPerSecond?: number | undefined;
 }
 
@@ -19,7 +19,7 @@ export function kafkaLagName({ group }: KafkaLagSpec): string {
   return `kafkaLag ${group}`;
 }
 
-/** Makes a wish for replicas of each reading of one group, and learns the group's pace meanwhile. */
+/** Turns the lag of one consumer group into a desired number of replicas, and measures the group's throughput. */
 export class KafkaLagSignal implements SignalSource {
   readonly #spec: KafkaLagSpec;
   readonly #readers: Pick<SignalReaders, 'readLag'>;
@@ -46,15 +46,16 @@ export class KafkaLagSignal implements SignalSource {
     const { threshold } = this.#spec;
     const isNegligible = threshold !== undefined && records <= threshold;
     const backlog = { records: isNegligible ? 0 : records, partitions };
-    const wish = wishForBacklog(backlog, pace, { goal: this.#spec, current: replicas.set });
-    // Without a position in any partition no lag could ever wake the group, so it keeps a replica.
-    const wanted = partitions === 0 ? 1 : isNegligible && isStopped ? 0 : wish.replicas;
-    return { ...about, state: 'read', ...wish, value: records, replicas: wanted };
+    const desired = desiredReplicas(backlog, pace, { goal: this.#spec, current: replicas.set });
+    // Without a committed offset in any partition, no lag could ever scale the group up from zero, so it keeps a
+    // replica.
+    const wanted = partitions === 0 ? 1 : isNegligible && isStopped ? 0 : desired.replicas;
+    return { ...about, state: 'read', ...desired, value: records, replicas: wanted };
   }
 
   #observePace(lag: GroupLag[], replicas: number): Pace {
     const topics = [...new Set(lag.map(({ topic }) => topic))].join();
-    // The offsets of other topics cannot be compared with the last ones.
+    // If the set of topics has changed, the summed offsets cannot be compared with the last sample.
     const comparable = this.#seen?.topics === topics ? this.#seen : undefined;
     const { records, partitions } = backlogOf(lag);
     const offsets = lag.map(({ committed }) => committed);

@@ -18,7 +18,7 @@ import { KafkaLagSignal } from './kafka-lag-signal.ts';
 import { openLagReader } from './kafka-lag.ts';
 
 const PASSWORD = 'secret';
-/** Users who may describe all topics and groups. The reader may read the topics too. */
+/** Two Kafka users who may describe all topics and groups. The reader may also read the topics. */
 const [DESCRIBER, READER] = ['describer', 'reader'];
 
 let server: SecuredKafka;
@@ -90,7 +90,10 @@ async function endOf(topic: string): Promise<number> {
   return Number((await admin.fetchTopicOffsets(topic))[0]?.high);
 }
 
-/** Opens a transaction with records in it. @returns what ends it, and waits until its marker is written. */
+/**
+ * Opens a transaction with records in it.
+ * @returns a function that ends it, and waits until its marker is written.
+ */
 async function begin(topic: string, messages = records(1), producer = transactional[0]) {
   const transaction = await producer.transaction();
   await transaction.send({ topic, messages });
@@ -127,7 +130,7 @@ describe.each(['kafkajs', 'platformatic'] as const)('the lag of a group, read th
     KAFKA_PASSWORD: PASSWORD,
   });
 
-  /** A signal as the operator opens it. Its clock jumps ahead by `afterSeconds` before each look. */
+  /** Opens a signal as the operator does. Its clock jumps ahead by `afterSeconds` before each reading. */
   function watch(variables: object, spec: KafkaLagSpec, memory?: GroupMemory) {
     let aheadMs = 0;
     const clock = { ...systemClock, elapsed: () => systemClock.elapsed() + aheadMs };
@@ -151,18 +154,18 @@ describe.each(['kafkajs', 'platformatic'] as const)('the lag of a group, read th
     await endOne('commit');
     await endOther('commit');
     await commitAndLeave(topic, { [topic]: 2 });
-    const look = watch(login(READER), { group: topic });
-    expect([await endOf(topic), await look()]).toMatchObject([4, idle]);
+    const readSignal = watch(login(READER), { group: topic });
+    expect([await endOf(topic), await readSignal()]).toMatchObject([4, idle]);
 
     const endLong = await begin(topic, records(500, 'x'.repeat(1_000)));
-    expect(await look()).toMatchObject(idle);
+    expect(await readSignal()).toMatchObject(idle);
     await endLong('abort');
-    expect(await look()).toMatchObject(idle);
+    expect(await readSignal()).toMatchObject(idle);
 
     const endLast = await begin(topic);
-    expect(await look()).toMatchObject(idle);
+    expect(await readSignal()).toMatchObject(idle);
     await endLast('commit');
-    expect(await look()).toMatchObject(waiting(1));
+    expect(await readSignal()).toMatchObject(waiting(1));
     expect(await watch(login(READER), { group: topic })()).toMatchObject(waiting(1));
   });
 
@@ -173,30 +176,30 @@ describe.each(['kafkajs', 'platformatic'] as const)('the lag of a group, read th
     )('commit');
     const consumer = await join(topic, [topic]);
     await consumer.commit(topic, 1);
-    const look = watch(login(DESCRIBER), { group: topic });
-    expect(await look({ set: 1 })).toMatchObject(waiting(1));
-    expect(await look({ set: 1, afterSeconds: 20 })).toMatchObject(idle);
+    const readSignal = watch(login(DESCRIBER), { group: topic });
+    expect(await readSignal({ set: 1 })).toMatchObject(waiting(1));
+    expect(await readSignal({ set: 1, afterSeconds: 20 })).toMatchObject(idle);
     await consumer.leave();
-    const { memory } = await look();
+    const { memory } = await readSignal();
 
     const afterRestart = watch(login(DESCRIBER), { group: topic }, memory);
     expect(await afterRestart()).toMatchObject(idle);
     await send(topic);
-    expect([await look(), await afterRestart()]).toMatchObject([waiting(1), waiting(1)]);
+    expect([await readSignal(), await afterRestart()]).toMatchObject([waiting(1), waiting(1)]);
   });
 
   test('with Describe alone, an open transaction and offsets before the start of the log do not count', async () => {
     const topic = await createTopic('retention');
     await send(topic, 50);
     await commitAndLeave(topic, { [topic]: 10 });
-    const look = watch(login(DESCRIBER), { group: topic });
-    expect(await look()).toMatchObject(waiting(40));
+    const readSignal = watch(login(DESCRIBER), { group: topic });
+    expect(await readSignal()).toMatchObject(waiting(40));
     await admin.deleteTopicRecords({ topic, partitions: [{ partition: 0, offset: '50' }] });
-    expect(await look()).toMatchObject(idle);
+    expect(await readSignal()).toMatchObject(idle);
     const end = await begin(topic, records(3));
-    expect(await look()).toMatchObject(idle);
+    expect(await readSignal()).toMatchObject(idle);
     await end('commit');
-    expect(await look()).toMatchObject({ replicas: 1 });
+    expect(await readSignal()).toMatchObject({ replicas: 1 });
   });
 
   test('a topic that the group has left does not count, also without members and after a restart', async () => {
@@ -208,17 +211,17 @@ describe.each(['kafkajs', 'platformatic'] as const)('the lag of a group, read th
     expect(await watch(login(DESCRIBER), { group, topics: ['misspelt'] })()).toMatchObject({
       problem: expect.stringContaining('topic misspelt was never created'),
     });
-    const look = watch(login(DESCRIBER), { group });
-    expect(await look()).toMatchObject({ value: 100 });
+    const readSignal = watch(login(DESCRIBER), { group });
+    expect(await readSignal()).toMatchObject({ value: 100 });
 
     const consumer = await join(group, [present]);
-    expect(await look({ set: 1 })).toMatchObject(idle);
+    expect(await readSignal({ set: 1 })).toMatchObject(idle);
     await consumer.leave();
-    const { memory } = await look();
+    const { memory } = await readSignal();
     const afterRestart = watch(login(DESCRIBER), { group }, memory);
-    expect([await look(), await afterRestart()]).toMatchObject([idle, idle]);
+    expect([await readSignal(), await afterRestart()]).toMatchObject([idle, idle]);
     await send(present);
-    expect([await look(), await afterRestart()]).toMatchObject([waiting(1), waiting(1)]);
+    expect([await readSignal(), await afterRestart()]).toMatchObject([waiting(1), waiting(1)]);
   });
 
   test('the members of a group with the consumer protocol of Kafka 4 tell its topics too', async () => {
@@ -235,20 +238,20 @@ describe.each(['kafkajs', 'platformatic'] as const)('the lag of a group, read th
     });
     closers.push(() => consumer.close(true));
     await consumer.consume({ topics: [present], autocommit: false });
-    const look = watch(login(DESCRIBER), { group: present });
-    await waitUntil('the topics are known', async () => (await look({ set: 1 })).memory?.topics !== undefined);
-    expect(await look({ set: 1 })).toMatchObject({ ...idle, memory: { topics: [present] } });
+    const readSignal = watch(login(DESCRIBER), { group: present });
+    await waitUntil('the topics are known', async () => (await readSignal({ set: 1 })).memory?.topics !== undefined);
+    expect(await readSignal({ set: 1 })).toMatchObject({ ...idle, memory: { topics: [present] } });
   });
 
   test('a deleted topic does not hide the lag of the others', async () => {
     const [deleted, kept] = [await createTopic('deleted'), await createTopic('kept')];
     await commitAndLeave(kept, { [deleted]: 0, [kept]: 0 });
     await Promise.all([send(deleted, 5), send(kept)]);
-    const look = watch(login(DESCRIBER), { group: kept, fromBeginning: true }, { topics: [deleted, kept] });
-    expect(await look()).toMatchObject({ value: 6 });
+    const readSignal = watch(login(DESCRIBER), { group: kept, fromBeginning: true }, { topics: [deleted, kept] });
+    expect(await readSignal()).toMatchObject({ value: 6 });
     await admin.deleteTopics({ topics: [deleted] });
     await waitUntil('the topic is gone', async () => !(await admin.listTopics()).includes(deleted));
-    expect(await look()).toMatchObject(waiting(1));
+    expect(await readSignal()).toMatchObject(waiting(1));
   });
 
   test('a client certificate that is renewed in its files is used without a restart', async () => {
@@ -262,10 +265,10 @@ describe.each(['kafkajs', 'platformatic'] as const)('the lag of a group, read th
     };
     writeFileSync(files.KAFKA_CA_FILE, server.ca);
     install(await server.issue('operator', 'expired'));
-    const look = watch({ KAFKA_BROKERS: server.mutualTls.join(), ...files }, { group: topic });
-    expect(await look()).toMatchObject({ problem: expect.stringContaining('refused the client certificate') });
+    const readSignal = watch({ KAFKA_BROKERS: server.mutualTls.join(), ...files }, { group: topic });
+    expect(await readSignal()).toMatchObject({ problem: expect.stringContaining('refused the client certificate') });
     install(await server.issue('operator'));
-    expect(await look({ afterSeconds: 5 })).toMatchObject(idle);
+    expect(await readSignal({ afterSeconds: 5 })).toMatchObject(idle);
   });
 
   if (client === 'kafkajs')
@@ -277,11 +280,11 @@ describe.each(['kafkajs', 'platformatic'] as const)('the lag of a group, read th
       });
       await commitAndLeave(topic, { [topic]: 0 });
       await send(topic, 50);
-      const look = watch(login(READER), { group: topic });
-      expect(await look()).toMatchObject(waiting(50));
+      const readSignal = watch(login(READER), { group: topic });
+      expect(await readSignal()).toMatchObject(waiting(50));
       await send(topic); // Only segments before the newest are compacted.
       await waitUntil('one record of each segment is left', async () => {
-        const reading = await look({ afterSeconds: 60 });
+        const reading = await readSignal({ afterSeconds: 60 });
         return reading.state === 'read' && reading.value === 2;
       });
     });

@@ -39,7 +39,7 @@ function onlyWaits(time: VirtualClock) {
   };
 }
 
-test('a server that refuses is asked again after a while, not with each look', async () => {
+test('a server that refuses is asked again after a while, not with each reconcile', async () => {
   const time = new VirtualClock();
   let asked = 0;
   const lag = [{ topic: 'any', partition: 0, committed: 1, next: 2 }];
@@ -49,7 +49,7 @@ test('a server that refuses is asked again after a while, not with each look', a
     return { lag: async () => lag, ends: async () => [], close: async () => undefined };
   }, time);
   const found: string[] = [];
-  for (let look = 0; look < 100; look += 1) {
+  for (let round = 0; round < 100; round += 1) {
     found.push((await reader.read({ group: 'any' })).state);
     await time.sleep(100);
   }
@@ -65,7 +65,7 @@ test('a group that has read nothing, or that Kafka forgot, gets a replica to beg
   );
   const reading = { signal: 'any', ...(await reader.read({ group: 'any' })) } as Reading;
   const bounds = { minReplicas: 0, maxReplicas: 4, scaleDownAfterSeconds: 60 };
-  expect(plan({ bounds, current: 0, readings: [reading], wishes: [] }, 0)).toMatchObject({
+  expect(plan({ bounds, current: 0, readings: [reading], history: [] }, 0)).toMatchObject({
     replicas: 1,
     reason: 'SignalUnreadable',
   });

@@ -16,16 +16,16 @@ import { OpenedLate } from './opened-late.ts';
 export type GroupReading = { state: 'read'; lag: GroupLag[] } | Unreadable;
 
 export interface ConsumerGroup extends Pick<KafkaLagSpec, 'group' | 'fromBeginning' | 'topics' | 'threshold'> {
-  /** Whether its Deployment is set to no replicas. */
+  /** Whether the group's Deployment is scaled to zero. */
   isStopped?: boolean;
-  /** What earlier readings of the group have shown. Each reading adds to it. */
+  /** The state from earlier readings of the group. Each reading updates it. */
   watch?: GroupWatch;
 }
 
 /** A log on PostgreSQL has no inspector, and no transaction markers either. */
 type LagSource = Pick<Log, 'lag' | 'ends' | 'close'> & { inspector?: GroupInspector };
 
-/** Members that cannot be described leave what is known of the group as it is. */
+/** The fallback if a group's members cannot be described. It leaves the tracked state of the group unchanged. */
 const UNSETTLED = { state: 'unsettled' } as const;
 
 /** Reads how far consumer groups lag. */
@@ -101,7 +101,10 @@ async function countedPartitions(
   return (await Promise.all(topics)).flat();
 }
 
-/** Members may subscribe to a topic that was deleted, or that the operator may not see. */
+/**
+ * Ignores the error for a topic that was deleted or that the operator may not see. Members can subscribe to such
+ * topics.
+ */
 function ifGone(error: unknown): [] {
   return logErrors.is(error, 'topic-unknown') || logErrors.is(error, 'log-forbidden') ? [] : raise(error);
 }
@@ -124,7 +127,9 @@ async function observeOffsets(
   watch.observeOffsets(offsets, now);
 }
 
-/** Where counting fails, every offset counts as a record, and the next reading tries again. */
+/**
+ * Counts the real records in a group's backlog. If that fails, every offset counts as a record until the next reading.
+ */
 async function countRecords(
   inspector: GroupInspector,
   watch: GroupWatch,
@@ -140,7 +145,10 @@ async function countRecords(
   await Promise.all(counts);
 }
 
-/** @param name of the client, as Kafka shows it */
+/**
+ * Creates a lag reader that connects on first use.
+ * @param name the client id that Kafka shows
+ */
 export function openLagReader(name: string, settings: LogConfig, runtime: ServiceRuntime): KafkaLagReader {
   // The next reading opens the log again, so no attempt is retried here.
   const resources = new ServiceResources(name, runtime, { ...runtime, until: 0, signal: AbortSignal.abort() });

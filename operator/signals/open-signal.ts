@@ -10,13 +10,16 @@ import type { SignalReaders, SignalSource } from './signal-source.ts';
 interface SignalOptions {
   readers: SignalReaders;
   clock: Clock;
-  /** What a replica was seen to handle, if that was written down. */
+  /** The throughput of one replica, if the status has a saved value. */
   handledPerSecond: number | undefined;
-  /** All signals in the status. What they say of a consumer group holds whatever else has changed in the resource. */
+  /** The signals in the resource's status. Their saved consumer group state stays valid when the spec changes. */
   written: readonly SignalStatus[];
 }
 
-/** @param signal of which one kind is given */
+/**
+ * Creates the source that reads a signal.
+ * @param signal has exactly one kind of signal set
+ */
 export function openSignal(signal: Signal, { readers, clock, handledPerSecond, written }: SignalOptions): SignalSource {
   if (signal.kafkaLag) {
     const name = kafkaLagName(signal.kafkaLag);
@@ -30,12 +33,12 @@ export function openSignal(signal: Signal, { readers, clock, handledPerSecond, w
   return unknownSignal;
 }
 
-/** A resource may have been written by the definition of a later version. */
+/** The source for a kind of signal that only a later version of the CRD knows. It is always unreadable. */
 const unknownSignal: SignalSource = {
   read: () =>
     Promise.resolve({
       signal: 'unknown',
       state: 'unreadable',
-      problem: 'this version of the operator does not know it',
+      problem: 'this version of the operator does not know this kind of signal',
     }),
 };

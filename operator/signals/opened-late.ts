@@ -4,10 +4,10 @@ interface Closable {
   close(): Promise<void>;
 }
 
-/** How long a server that refused, or did not answer, is left alone. */
+/** Wait before reconnecting to a server that refused the connection or did not answer. */
 const OPEN_AGAIN_AFTER_MS = 2_000;
 
-/** A connection that is opened with the first question, and again a while after a failure. */
+/** A connection that is opened on first use, and opened again some time after a failure. */
 export class OpenedLate<Connection extends Closable> {
   readonly #open: () => Promise<Connection>;
   readonly #clock: Clock;
@@ -19,7 +19,10 @@ export class OpenedLate<Connection extends Closable> {
     this.#clock = clock;
   }
 
-  /** @throws as opening it did last */
+  /**
+   * Returns the connection.
+   * @throws the error of the last attempt to open it
+   */
   get(): Promise<Connection> {
     if (this.#failedAt !== undefined && this.#clock.elapsed() - this.#failedAt >= OPEN_AGAIN_AFTER_MS) {
       this.#failedAt = undefined;

@@ -7,7 +7,10 @@ import { urlHost } from '../kubernetes/pods.ts';
 export const METRICS_PORT = 9090;
 const ANSWER_WITHIN_MS = 2_000;
 
-/** A pod's metrics, in Prometheus' text format. @throws saying which pod does not show them */
+/**
+ * Fetches a pod's metrics in Prometheus' text format.
+ * @throws an error that names the pod if it serves none
+ */
 export async function readPodMetrics({ metadata: { name }, status }: Pod, port: number): Promise<string> {
   try {
     const { statusCode, body } = await request(`http://${urlHost(status?.podIP ?? '')}:${port}/metrics`, {

@@ -1,13 +1,13 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 
 interface PolledOptions<Answer> {
-  /** Must settle by itself. */
+  /** Fetches a new value. It must have its own timeout. */
   ask(): Promise<Answer>;
   everyMs: number;
   clock: Clock;
 }
 
-/** Asks a source now and then. Whoever reads meanwhile has its latest answer, or failure, at once. */
+/** Polls a source at an interval. Between polls, readers get the cached value or error at once. */
 export class Polled<Answer> {
   readonly #options: PolledOptions<Answer>;
   #latest: Promise<Answer> | undefined;
@@ -18,7 +18,10 @@ export class Polled<Answer> {
     this.#options = options;
   }
 
-  /** @throws as `ask` did last */
+  /**
+   * Returns the latest value.
+   * @throws the error of the last poll
+   */
   read(): Promise<Answer> {
     const { everyMs, clock } = this.#options;
     const isDue = !this.#isAsking && clock.elapsed() - this.#askedAt >= everyMs;

@@ -5,10 +5,10 @@ import type { PrometheusSpec } from '../resource/signals.ts';
 import { Polled } from './polled.ts';
 import type { SignalReaders, SignalSource } from './signal-source.ts';
 
-/** Prometheus itself looks at its targets less often. */
+/** Interval between two queries. Prometheus scrapes its targets less often than this. */
 const ASK_EVERY_MS = 1_000;
 
-/** A number that Prometheus knows, shared by the replicas. */
+/** A scaling signal from a Prometheus query, whose value is divided among the replicas. */
 export class PrometheusSignal implements SignalSource {
   readonly #spec: PrometheusSpec;
   readonly #value: Polled<number>;

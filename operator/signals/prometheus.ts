@@ -12,16 +12,16 @@ type Answer =
 const ANSWER_WITHIN_MS = 3_000;
 
 /**
- * The one number that an instant query gives.
+ * Runs an instant query that must return one number.
  * @param url undefined when there is no Prometheus
- * @throws when it gives another answer or none, with what to do
+ * @throws an error with advice if the query returns anything else
  */
 export async function queryPrometheus(url: string | undefined, query: string): Promise<number> {
   const base = requireSetting({ PROMETHEUS_URL: url }, 'PROMETHEUS_URL').replace(/\/+$/, '');
   const answer = await ask(`${base}/api/v1/query`, query);
   if (answer.status === 'error') throw new Error(`Prometheus refuses the query: ${answer.error}`);
   const value = Number(sampleOf(answer.data)[1].replace('Inf', 'Infinity'));
-  if (!Number.isFinite(value)) throw new Error(`the query gives ${value}: keep it from dividing by nothing`);
+  if (!Number.isFinite(value)) throw new Error(`the query gives ${value}: keep it from dividing by zero`);
   return value;
 }
 

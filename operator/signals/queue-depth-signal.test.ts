@@ -4,7 +4,7 @@ import { VirtualClock } from '../../test/virtual-clock.ts';
 import { QueueDepthSignal } from './queue-depth-signal.ts';
 import type { QueueReader } from './queue-reader.ts';
 
-/** A quorum queue as RabbitMQ tells of it: what is ready at once, the rest as of each fifth second. */
+/** A fake quorum queue. As in RabbitMQ, the ready count is current, and the other counts are updated every 5 s. */
 class SlowlyCountedQueue implements QueueReader {
   ready = 0;
   unacknowledged = 0;

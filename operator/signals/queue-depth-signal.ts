@@ -4,18 +4,19 @@ import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import type { Reading } from '../plan/plan.ts';
 import { observeReports, type ReportedPace } from '../plan/reported-pace.ts';
 import type { QueueDepthSpec } from '../resource/signals.ts';
-import { wishForBacklog } from './backlog-wish.ts';
+import { desiredReplicas } from './desired-replicas.ts';
 import { Polled } from './polled.ts';
 import type { QueueReader } from './queue-reader.ts';
 import type { Replicas, SignalSource } from './signal-source.ts';
 
 const COUNT_EVERY_MS = 500;
-/** Each refusal costs a channel, and a line in the server's log. */
+/** Wait after RabbitMQ refuses a passive declare, since each refusal costs a channel and a line in the server's log. */
 const REFUSED_FOR_MS = 60_000;
 
 /**
- * Work in one queue. What is ready is asked for with each look, so that new work is seen at once. What is unacknowledged only the
- * server's own count tells, seconds later: until then, the last count stands for what consumers have taken meanwhile.
+ * A scaling signal from the depth of one queue. Ready messages are counted at each reconcile, so new work is seen at
+ * once. Unacknowledged messages show only in the server's statistics, seconds later; until then the last count stands
+ * in for the messages that consumers have taken.
  */
 export class QueueDepthSignal implements SignalSource {
   readonly #spec: QueueDepthSpec;
@@ -27,7 +28,7 @@ export class QueueDepthSignal implements SignalSource {
   #seen: ReportedPace | undefined;
   #refusedUntil = -Infinity;
 
-  /** @param known messages that a replica could handle a second, when it was watched before */
+  /** @param known the messages per second that one replica handled in an earlier measurement */
   constructor(spec: QueueDepthSpec, queues: QueueReader, clock: Clock, known?: number) {
     this.#spec = spec;
     this.#queues = queues;
@@ -47,15 +48,15 @@ export class QueueDepthSignal implements SignalSource {
       const messages = await this.#messages.read();
       const [ready, handled] = await Promise.all([this.#countReady(queue), this.#handled.read()]);
       const backlog = { records: Math.max(ready, messages), partitions: Infinity };
-      // The server's count of what was published would leave out what comes back to the queue.
+      // Arrivals are derived, since the server's publish count leaves out messages that return to the queue.
       const written = handled + backlog.records;
       const position = { at: this.#clock.elapsed(), written, handled, replicas: replicas.ready, partitions: 1 };
       this.#seen = observeReports(this.#seen, position, this.#known);
-      const wish = wishForBacklog(backlog, this.#seen.pace, { goal: this.#spec, current: replicas.set });
-      return { signal, state: 'read', ...wish };
+      const desired = desiredReplicas(backlog, this.#seen.pace, { goal: this.#spec, current: replicas.set });
+      return { signal, state: 'read', ...desired };
     } catch (error) {
       const problem = errorMessage(error);
-      // Consumers make the queue.
+      // Consumers declare their queue, so a missing queue needs one replica to create it.
       return { signal, state: 'unreadable', problem, ...(tasksErrors.is(error, 'queue-unknown') && { replicas: 1 }) };
     }
   }

@@ -9,7 +9,7 @@ import { parseServerUrl } from '@tradewind/tasks/rabbitmq/server.ts';
 import type { RabbitConfig } from '../config.ts';
 import { OpenedLate } from './opened-late.ts';
 
-/** What RabbitMQ says of any queue. */
+/** Reads the message counts of RabbitMQ queues. */
 export interface QueueReader {
   /**
    * Messages that wait for a consumer at this moment.
@@ -18,23 +18,29 @@ export interface QueueReader {
    */
   countReady(queue: string): Promise<number | undefined>;
   /**
-   * All messages, as of the server's last count: up to 5 s ago, unless it is set otherwise.
+   * Counts all messages from the server's statistics, which are up to 5 s old by default.
    * @returns undefined while the queue has no leader
    * @throws as `countReady`
    */
   countMessages(queue: string): Promise<ListedQueue['messages']>;
-  /** Messages that were handled, counted likewise. @throws as `countReady` */
+  /**
+   * Counts the handled messages from the server's statistics.
+   * @throws as `countReady`
+   */
   countHandled(queue: string): Promise<number>;
 }
 
 const ANSWER_WITHIN_MS = 3_000;
 const HEARTBEAT_S = 5;
 
-/** Asks by AMQP what must be fresh, and the management API for the rest. Nothing is declared, taken or changed. */
+/**
+ * Reads the ready count over AMQP, where it is current, and the other counts from the management API. It declares,
+ * consumes and changes nothing.
+ */
 export class RabbitQueueReader implements QueueReader {
   readonly #opened: OpenedLate<{ requests: RequestChannel; management: ManagementApi; close(): Promise<void> }>;
 
-  /** @param name of the connection, as the server shows it */
+  /** @param name the connection name that RabbitMQ shows */
   constructor(name: string, config: RabbitConfig, runtime: ServiceRuntime) {
     this.#opened = new OpenedLate(async () => {
       const server = serverOf(config);

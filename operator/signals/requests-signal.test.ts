@@ -12,7 +12,7 @@ http_requests_in_flight_total 99
 const pod = (name: string, ready: boolean) =>
   ({ metadata: { name }, status: { conditions: [{ type: 'Ready', status: ready ? 'True' : 'False' }] } }) as Pod;
 
-/** What the signal says of pods with so many requests; `undefined` does not answer. */
+/** Reads the signal for pods with these numbers of in-flight requests. A pod with `undefined` does not answer. */
 async function read(counts: Record<string, number | undefined>, unready: string[] = []) {
   const readMetrics = ({ metadata: { name } }: Pod) => {
     const count = counts[name];

@@ -12,7 +12,7 @@ import type { Replicas, SignalReaders, SignalSource } from './signal-source.ts';
 export const IN_FLIGHT = 'http_requests_in_flight';
 const ASK_EVERY_MS = 500;
 
-/** Requests that the pods answer at this moment, as each counts its own. */
+/** A scaling signal from the in-flight requests that each pod reports in its metrics. */
 export class RequestsSignal implements SignalSource {
   readonly #spec: RequestsSpec;
   readonly #readMetrics: SignalReaders['readMetrics'];

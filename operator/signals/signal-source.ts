@@ -3,24 +3,30 @@ import type { Reading } from '../plan/plan.ts';
 import type { ConsumerGroup, GroupReading } from './kafka-lag.ts';
 import type { QueueReader } from './queue-reader.ts';
 
-/** One signal of one resource. It may learn from what it reads. */
+/** Reads one scaling signal of one resource. It may keep state between readings. */
 export interface SignalSource {
   read(replicas: Replicas): Promise<Reading>;
 }
 
-/** How many replicas of the Deployment are ready, how many it is set to, and its pods. */
+/** The ready replicas of a Deployment, its desired replicas (`set`), and its pods. */
 export interface Replicas {
   ready: number;
   set: number;
   pods: readonly Pod[];
 }
 
-/** What signals are read from. */
+/** The clients from which signals are read. */
 export interface SignalReaders {
   readLag(group: ConsumerGroup): Promise<GroupReading>;
   queues: QueueReader;
-  /** The one number that a query gives. @throws when there is none, with what to do */
+  /**
+   * Runs a PromQL query that returns one number.
+   * @throws an error with advice if it returns none
+   */
   query(text: string): Promise<number>;
-  /** Prometheus' text format. @throws when the pod does not answer */
+  /**
+   * Fetches a pod's metrics in Prometheus' text format.
+   * @throws when the pod does not answer
+   */
   readMetrics(pod: Pod, port: number): Promise<string>;
 }

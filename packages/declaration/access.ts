@@ -4,15 +4,18 @@ import type { Topology } from '@tradewind/tasks/port.ts';
 import type { Port } from './part.ts';
 import { hasOwnQueue, type DeclaredService, type ServiceNeeds } from './service.ts';
 
-/** What a service may reach. Users, permissions and the settings of each process derive from it. */
+/**
+ * The databases, topics, queues and services that a service may access. Its credentials, permissions and process
+ * settings are derived from this.
+ */
 export interface ServiceAccess {
-  /** Its databases, by the environment variable that names each. */
+  /** The service's database names, keyed by the environment variable that holds each URL. */
   databases: Record<string, string>;
-  /** Topics of the log; consumer groups by the beginning of their names. */
+  /** The log topics that the service writes and reads, and the name prefixes of its consumer groups. */
   log?: { writes: string[]; reads: string[]; groups: string[] };
-  /** Queues are its own by the beginning of their names. `publishes` and `binds` name exchanges. */
+  /** `queues` is the name prefix of the service's own queues. `publishes` and `binds` list exchanges. */
   tasks?: { queues: string; publishes: string[]; binds: string[] };
-  /** Services that it asks over HTTP. */
+  /** The services that this service calls over HTTP. */
   calls: string[];
 }
 
@@ -56,7 +59,10 @@ export function hasParkingLot({ needs }: Pick<DeclaredService, 'needs'>): boolea
   return needs.groups.some(({ parks }) => parks);
 }
 
-/** The topics that a service writes or reads. @param partitions of those that do not exist yet. */
+/**
+ * Returns the topics that a service writes or reads.
+ * @param partitions the number of partitions for topics that do not exist yet.
+ */
 export function topicsOf(declared: DeclaredService, partitions = PARTITIONS): TopicSpec[] {
   const { writes = [], reads = [] } = accessOf(declared).log ?? {};
   return unique([...writes, ...reads]).map((name) => ({ name, partitions, acceptExisting: true }));

@@ -1,13 +1,13 @@
 import { nameOf, type Contract, type DataOf, type EventType } from '@tradewind/messages/contract.ts';
 import { findRepeated, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 
-/** What the functions of a view or an invariant know of an event besides its data. */
+/** The metadata of an event that the functions of a view or an invariant get besides its data. */
 export interface EventFacts {
   service: string;
-  /** The name in its contract, such as `Held`. */
+  /** The event's name in its contract, such as `Held`. */
   type: string;
   stream: string;
-  /** RFC 3339. */
+  /** When the event happened, in RFC 3339 format. */
   time: string;
 }
 
@@ -19,7 +19,7 @@ type Unambiguous<E, All = E> = E extends EventType
     : E['type']
   : never;
 
-/** `rooms.Held`, and also `Held` unless two of the contracts have an event of that name. */
+/** The name by which a handler refers to an event: `rooms.Held`, or just `Held` if that is unambiguous. */
 export type EventName<C extends Contract> = Qualified<EventsOf<C>> | Unambiguous<EventsOf<C>>;
 
 type DataWithName<E, Name> = E extends EventType
@@ -28,7 +28,7 @@ type DataWithName<E, Name> = E extends EventType
     : DataOf<E>
   : never;
 
-/** The data of the events of some contracts that have one of these names. */
+/** The data types of those events in the contracts `C` that have one of the names `Name`. */
 export type DataNamed<C extends Contract, Name> = DataWithName<EventsOf<C>, Name>;
 
 /** The fields that every member of `Data` has, with a value of the type `Value`. */
@@ -38,7 +38,7 @@ export type FieldsOf<Data, Value> = {
 
 /**
  * Pairs each handler of `on` with the event that it names.
- * @param subject who declares them, such as `the view status`.
+ * @param subject the declaring part, for error messages, such as `the view status`.
  * @throws CodedError `declaration-invalid`
  */
 export function handledEvents<Handle>(

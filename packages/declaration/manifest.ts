@@ -14,7 +14,7 @@ import { SystemMemory } from './runtime/memory-ports.ts';
 import type { DeclaredService } from './service.ts';
 import type { System } from './system.ts';
 
-/** A system as JSON: what the gateway, the charts and tools need to know without loading its code. */
+/** A system described as JSON, so that the gateway, the charts and tools can use it without loading its code. */
 export interface Manifest extends Pick<System, 'name' | 'title' | 'version' | 'description' | 'counts'> {
   services: ServiceManifest[];
   routes: PublicRoute[];
@@ -22,11 +22,11 @@ export interface Manifest extends Pick<System, 'name' | 'title' | 'version' | 'd
 
 export interface ServiceManifest extends ServiceAccess {
   name: string;
-  /** The parameter of its paths whose value the logs of a request show as `correlation_id`. */
+  /** The path parameter whose value is logged as a request's `correlation_id`. */
   correlatedBy?: string;
-  /** Whether its own database has an event store. */
+  /** Whether the service's database has an event store. */
   store: boolean;
-  /** The queues of its commands. */
+  /** The names of the service's command queues. */
   queues: string[];
   groups: { name: string; parks: boolean }[];
 }
@@ -36,7 +36,10 @@ export type { PublicRoute };
 /** Paths that the gateway or every service answers itself. */
 const TAKEN_PATH = /^\/(openapi\.json$|calls$|metrics$|(docs|console|health)(\/|$))/;
 
-/** @throws CodedError `declaration-invalid` for routes that cannot all be served */
+/**
+ * Builds a system's manifest.
+ * @throws CodedError `declaration-invalid` for routes that cannot all be served
+ */
 export function manifestOf({ name, title, version, description, counts, services }: System): Manifest {
   const routes = services.flatMap((each) => inspect(each).routes.map((route) => ({ service: each.name, route })));
   checkRoutes(routes);
@@ -55,7 +58,10 @@ export function manifestOf({ name, title, version, description, counts, services
   };
 }
 
-/** A service on simulated ports that is never started: it tells its routes and problems, the hand-written ones too. */
+/**
+ * Creates a service on simulated ports without starting it, to list its routes and problems, hand-written ones
+ * included.
+ */
 export function inspect(declared: DeclaredService): Pick<Service, 'name' | 'routes' | 'problems'> {
   const runtime = {
     clock: stoppedClock,
@@ -88,7 +94,10 @@ function toServiceManifest(declared: DeclaredService): ServiceManifest {
   };
 }
 
-/** Two paths that differ only in the names of their parameters are the same. An internal route counts in its service only. */
+/**
+ * Refuses duplicate routes. Paths that differ only in parameter names are duplicates. An internal route can conflict
+ * only within its own service.
+ */
 function checkRoutes(routes: { service: string; route: Route }[]): void {
   const seen = new Map<string, string>();
   for (const { service, route } of routes) {
@@ -104,7 +113,9 @@ function checkRoutes(routes: { service: string; route: Route }[]): void {
   }
 }
 
-/** The gateway forwards all that a public tail matches, so no internal route of the same service may lie beneath one. */
+/**
+ * Refuses an internal route beneath a public wildcard path of the same service, since the gateway would forward to it.
+ */
 function checkTails(routes: { service: string; route: Route }[]): void {
   for (const { service, route: tail } of routes.filter(({ route }) => route.audience === 'public' && hasTail(route))) {
     const prefix = tail.path.split('/').slice(0, -1);

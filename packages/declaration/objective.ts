@@ -1,19 +1,22 @@
-/** What clients may expect of a system within 30 days. It gets recording rules, alerts and values in the chart. */
+/** A service level objective over 30 days. The chart gets recording rules, alerts and values for it. */
 export interface Objective {
-  /** Lower-case words with hyphens: the label `objective`. */
+  /** The value of the label `objective`, in lower-case words with hyphens. */
   name: string;
-  /** What `percent` means, as a sentence. */
+  /** A sentence that explains what `percent` measures. */
   description: string;
-  /** The default of the share that must succeed. */
+  /** The default target: the percentage of events that must succeed. */
   percent: number;
-  /** Where what takes too long is a failure. `choices` are the bounds of a histogram. */
+  /** A latency threshold above which an event counts as a failure. `choices` are the histogram's bucket bounds. */
   within?: { seconds: number; description: string; choices?: number[] };
-  /** The name of the alert that tells when its error budget burns. */
+  /** The name of the alert that fires when the error budget burns too fast. */
   alert: string;
-  /** How the summary of that alert begins. */
+  /** The first words of that alert's summary. */
   summary: string;
-  /** It counts seconds and not events, so no least number of failures applies. */
+  /** Whether the objective counts seconds rather than events, so that no minimum number of failures applies. */
   measuresTime?: boolean;
-  /** Two queries of Prometheus over 5 minutes: what could fail a second, and what does. The arguments may be templates of Helm. */
+  /**
+   * Returns two Prometheus queries over 5 minutes: the rate of all events, and the rate of failures. The arguments may
+   * be Helm templates.
+   */
   measure(given: { namespace: string; withinSeconds: string }): { events: string; errors: string };
 }

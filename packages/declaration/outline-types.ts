@@ -1,4 +1,7 @@
-/** A system as JSON for people: its services, who sends and reads what, and its sagas and views. A browser can import this file. */
+/**
+ * A JSON description of a system for the console: its services, who sends and reads which messages, and its sagas and
+ * views. A browser can import this file.
+ */
 export interface Outline {
   name: string;
   description?: string;
@@ -11,7 +14,7 @@ export interface Outline {
 
 export interface ServiceOutline {
   name: string;
-  /** Absent for a service that publishes no events. */
+  /** The service's topic; absent if it publishes no events. */
   topic?: string;
   parts: { kind: string; name: string }[];
   commands: MessageOutline[];
@@ -21,7 +24,7 @@ export interface ServiceOutline {
 }
 
 export interface MessageOutline {
-  /** As in the contract: `Held`. */
+  /** The message's name in its contract, such as `Held`. */
   name: string;
   /** The wire type without its version: `tradewind.rooms.held`. */
   type: string;
@@ -35,7 +38,7 @@ export interface Link {
   messages: string[];
   /** Wire types of the events that show this traffic in the log: the events themselves, or the answers to the commands. */
   countedBy: string[];
-  /** Where its commands wait. */
+  /** The queues in which the link's commands wait. */
   queues: string[];
 }
 
@@ -45,11 +48,11 @@ export interface SagaOutline {
   kind: 'saga';
   service: string;
   name: string;
-  /** Until it is confirmed. The steps of one list run side by side. */
+  /** The steps before the saga is confirmed. The steps of one inner list run in parallel. */
   steps: StepOutline[][];
-  /** After it is confirmed. */
+  /** The steps after the saga is confirmed. */
   afterwards: StepOutline[][];
-  /** Events, as `SERVICE.NAME`. */
+  /** The events that start the saga, as `SERVICE.NAME`. */
   startsOn: string[];
   cancelsOn: string[];
 }
@@ -57,7 +60,7 @@ export interface SagaOutline {
 export interface StepOutline {
   name: string;
   kind: 'command' | 'event' | 'time';
-  /** The command that it sends, or the event that it waits for. */
+  /** The command that the step sends, or the event that it waits for. */
   message?: { service: string; name: string };
   done: string[];
   rejected: string[];
@@ -71,11 +74,11 @@ export interface ViewOutline {
   name: string;
   version: number;
   group: string;
-  /** Absent where a function makes the key. */
+  /** The field that keys the view's rows; absent if a function computes the key. */
   key?: string;
   fields: string[];
   /** The fields that rows can be filtered by. */
   by: string[];
-  /** Events, as `SERVICE.NAME`. */
+  /** The events that the view reads, as `SERVICE.NAME`. */
   reads: string[];
 }

@@ -6,7 +6,7 @@ import type { Link, MessageOutline, Outline, ServiceOutline } from './outline-ty
 import type { DeclaredService } from './service.ts';
 import type { System } from './system.ts';
 
-/** Kinds of parts that people know by their names. */
+/** The kinds of parts that the outline lists by name. */
 const NAMED_KINDS = ['saga', 'aggregate', 'view', 'worker', 'port'];
 
 /** Describes a system for people, as JSON: the console draws it without the system's code. */
@@ -25,7 +25,7 @@ export function outlineOf(system: System, { routes }: Pick<Manifest, 'routes'> =
 }
 
 function toServiceOutline({ name, contract, needs, parts }: DeclaredService): ServiceOutline {
-  // The port that stores views is the runtime's, and nobody has declared it.
+  // The port that stores views belongs to the runtime, so the outline leaves it out.
   const ofViews = parts.flatMap(({ kind, uses = [] }) => (kind === 'view' ? uses : []));
   const declared = parts.filter((part) => !ofViews.includes(part));
   return {

@@ -13,15 +13,17 @@ import type { z } from 'zod';
 import type { PartOutline } from './outline-types.ts';
 
 /**
- * What a part needs of the platform, as data. Topics, queues, databases and rights derive from it, and a service gets no
- * port that none of its parts asks for.
+ * The platform resources that a part needs, as data. Topics, queues, databases and permissions are derived from them,
+ * and a service gets no port that none of its parts asks for.
  */
 export interface Needs {
-  /** The service's event store, with its relay. A service whose contract has events always has one. */
+  /**
+   * Whether the part needs the service's event store and relay. A service whose contract has events always has them.
+   */
   store?: boolean;
-  /** Migrates the event store in the place of its own migration, which it must call. */
+  /** Replaces the event store's standard migration. It must call that migration itself. */
   storeMigration?: (url: string) => Promise<void>;
-  /** The part has the streams `NAME-ID` in that store. No other part may have a name that would share them. */
+  /** The part owns the streams named `NAME-ID` in the event store. No other part may have a name that overlaps them. */
   streams?: string;
   /** Commands that the part consumes. The runtime declares their queues, unless they have an exchange of their own. */
   handles?: readonly CommandType[];
@@ -38,8 +40,7 @@ export interface Needs {
   /** Events that the part must get in answer to its commands. */
   awaits?: readonly { command: CommandType; answer: EventType }[];
   /**
-   * Consumer groups of the log: the service's name, or that with a dot and more. With `parks` the service gets a parking
-   * lot.
+   * The part's consumer groups, each named `SERVICE` or `SERVICE.SUFFIX`. With `parks`, the service gets a parking lot.
    */
   groups?: readonly { name: string; parks?: boolean }[];
   /** Services that the part calls over HTTP. With `optional`, a process also starts without their addresses. */
@@ -51,54 +52,64 @@ export interface Needs {
  * `Value` is what other parts get from `context.use`. `Emits` names the events of the contract that it can publish.
  */
 export interface Part<Value = unknown, Emits extends string = string> {
-  /** Tells tools what it is, such as `saga`; `custom` for one that is written by hand. */
+  /** The kind of part, such as `saga`, for tools. A hand-written part has `custom`. */
   readonly kind: string;
-  /** Unique in its service, among the parts of its kind. */
+  /** The part's name, unique among the service's parts of the same kind. */
   readonly name?: string;
-  /** Other parts that it gets from `context.use`. They belong to the service without being listed, and start first. */
+  /**
+   * Other parts that this part gets from `context.use`. They belong to the service without being listed, and start
+   * first.
+   */
   readonly uses?: readonly Part[];
-  /** @param contract of the service that the part belongs to. @throws CodedError `declaration-invalid` */
+  /**
+   * Returns the resources that the part needs.
+   * @param contract of the service that the part belongs to.
+   * @throws CodedError `declaration-invalid`
+   */
   needs?(contract: Contract): Needs;
-  /** What the console draws of a saga or a view. */
+  /** Describes a saga or a view for the console's diagrams. */
   outline?(contract: Contract): PartOutline;
-  /** Called once in each process. It must not do I/O: that begins in `start`. */
+  /** Instantiates the part, once in each process. It must not do I/O: that begins in `start`. */
   create(context: PartContext): CreatedPart<Value>;
-  /** Never set: it only carries the type. */
+  /** A phantom field that is never set. It only carries the type `Emits`. */
   readonly emits?: Emits;
 }
 
 export interface CreatedPart<Value = unknown> {
   value?: Value;
   routes?: Route[];
-  /** Problems of its routes, by code. */
+  /** The problems that the part's routes can answer with, by code. */
   problems?: ProblemKinds;
-  /** Subscribes and starts workers. The service stops them in reverse. */
+  /** Starts the part's subscriptions and workers. The service stops them in reverse order. */
   start?(): Promise<Stoppable[]> | Stoppable[];
-  /** Why the service cannot handle requests now; empty if it can. The event store is checked anyway. */
+  /** Returns the reasons why the service is not ready; empty if it is. The event store is always checked. */
   unreadyReasons?(): Promise<string[]>;
   /** Further messages that the relay derives from a stored event, and publishes with it. */
   derivedEvents?: PartsOf;
 }
 
-/** What a part gets. To read a port that no part of the service has declared in `needs` throws. */
+/**
+ * The ports and helpers that a part is created with. Reading a port that no part of the service declared in `needs`
+ * throws.
+ */
 export interface PartContext {
   readonly contract: Contract;
   /** Clock, randomness, logger, metrics and tracer. */
   readonly runtime: ServiceRuntime;
   readonly store: EventStore;
-  /** Its `subscribe` is measured. */
+  /** The event log. Its subscriptions are instrumented with metrics. */
   readonly log: Log;
   readonly tasks: Tasks;
   readonly lot: ParkingLot;
-  /** Undefined only if all `calls` are optional, and the process has no address for them. */
+  /** The client for calling other services. It is undefined only if all `calls` are optional and have no address. */
   readonly http: HttpClient | undefined;
   /** All parts of the service, for a part that serves others. */
   readonly parts: readonly Part[];
-  /** The value of another part: the adapter of a port, the values of settings. */
+  /** Returns the value of another part, such as a port's adapter or the values of settings. */
   use<Value>(part: Part<Value>): Value;
 }
 
-/** Environment variables of a service, by their schemas. */
+/** A part that declares environment variables of a service, each with a schema. */
 export interface Settings<Shape extends z.ZodRawShape = z.ZodRawShape> extends Part<
   z.output<z.ZodObject<Shape>>,
   never
@@ -107,42 +118,42 @@ export interface Settings<Shape extends z.ZodRawShape = z.ZodRawShape> extends P
   readonly shape: Shape;
 }
 
-/** A way to the outside, with a real adapter and a simulated one. */
+/** A part that connects to an external system, with a real adapter and a simulated one. */
 export interface Port<Adapter = unknown> extends Omit<Part<Adapter, never>, 'uses'>, PortDefinition<Adapter> {
   readonly kind: 'port';
   readonly name: string;
 }
 
 export interface PortDefinition<Adapter> {
-  /** Settings, and other ports, that its adapters get from `use`. */
+  /** The settings and other ports that this port's adapters get from `use`. */
   readonly uses?: readonly (Settings | Port)[];
-  /** `service`: the adapter works on the service's database. `own`: it gets one that has the name of the port. */
+  /** The adapter's database: `service` shares that of the service, and `own` gets one that is named after the port. */
   readonly database?: 'service' | 'own';
-  /** Brings that database up to date before a release starts. `open` must do so too. */
+  /** Migrates the port's database before a release starts. `open` must migrate it too. */
   migrate?(url: string): Promise<void>;
-  /** Opens the real adapter. Its `close`, if it has one, is called at the end. */
+  /** Opens the real adapter. If the adapter has a `close` method, that is called at shutdown. */
   open(context: OpenContext): Adapter | Promise<Adapter>;
   /** Makes an adapter that does no I/O, for tests and for the simulation. */
   simulate(context: SimulateContext): Adapter;
   /**
-   * What the real adapter throws when a call was `refused` and had no effect, and when its answer was `lost`. The simulation
-   * throws the same. Default: errors with the codes `port-unavailable` and `port-timeout`.
+   * The errors that the real adapter throws when a call was `refused` and had no effect, and when its response was
+   * `lost`. The simulation throws the same. Default: errors with the codes `port-unavailable` and `port-timeout`.
    */
   readonly errors?: { refused(): Error; lost(): Error };
 }
 
 export interface OpenContext {
   runtime: ServiceRuntime;
-  /** Of its database; empty without one. */
+  /** The URL of the port's database; empty if it has none. */
   url: string;
-  /** Counts the connections to that database. */
+  /** Reports the connections to the port's database in the metrics. */
   watch: WatchConnections;
   use<Value>(part: Part<Value>): Value;
 }
 
 export interface SimulateContext {
   runtime: ServiceRuntime;
-  /** State that outlives the process: `create` is called once for all processes of the service. */
+  /** Returns state that survives a simulated crash. `create` is called once for all processes of the service. */
   durable<State>(create: () => State): State;
   use<Value>(part: Part<Value>): Value;
 }

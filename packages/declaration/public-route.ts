@@ -4,12 +4,12 @@ import type { Service } from '@tradewind/chassis/service.ts';
 /** A public operation and the service that handles it. */
 export interface PublicRoute {
   method: Route['method'];
-  /** As in OpenAPI: `/rooms/{roomId}`. */
+  /** The path in OpenAPI syntax, such as `/rooms/{roomId}`. */
   path: string;
   service: string;
-  /** No token is needed. If there is one, it must be valid. */
+  /** Whether the route can be called without a token. A token that is sent must still be valid. */
   tokenOptional?: boolean;
-  /** The service answers a repeated `Idempotency-Key` as it did the first time. */
+  /** Whether the service answers a repeated `Idempotency-Key` as it did the first time. */
   idempotent?: boolean;
   /** When there are too many requests, those of a lower priority are refused first. Default 0. */
   priority?: number;
@@ -27,7 +27,7 @@ export function toPublicRoute({ service, route }: { service: string; route: Rout
   };
 }
 
-/** Where the process of a service tells its public routes, for a gateway whose manifest lacks it. */
+/** The path at which a service lists its public routes, for a gateway whose manifest does not have the service. */
 export const ANNOUNCEMENT_PATH = '/.well-known/tradewind/routes';
 
 export function announceRoutes({ name: service, routes }: Pick<Service, 'name' | 'routes'>): Route {

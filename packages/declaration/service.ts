@@ -7,11 +7,11 @@ import type { Needs, Part, Port } from './part.ts';
 import { isPort } from './parts/port.ts';
 import { isSettings } from './parts/settings.ts';
 
-/** The needs of all parts of a service, each thing once. */
+/** The needs of all parts of a service, merged without duplicates. */
 export type ServiceNeeds = Required<Omit<Needs, 'storeMigration' | 'streams'>> & Pick<Needs, 'storeMigration'>;
 
 export interface ServiceOptions {
-  /** The parameter of its paths, such as `bookingId`, whose value the logs of a request show as `correlation_id`. */
+  /** The path parameter, such as `bookingId`, whose value is logged as a request's `correlation_id`. */
   readonly correlatedBy?: string;
 }
 
@@ -20,11 +20,11 @@ export interface DeclaredService extends ServiceOptions {
   readonly kind: 'service';
   readonly name: string;
   readonly contract: Contract;
-  /** With those that they use, each after what it uses. */
+  /** All parts of the service, including those that are only used by others. Each comes after its dependencies. */
   readonly parts: readonly Part[];
   readonly needs: ServiceNeeds;
   readonly ports: readonly Port[];
-  /** Schemas of the environment variables that its parts declare. */
+  /** The schemas of the environment variables that the service's parts declare. */
   readonly settings: z.ZodRawShape;
 }
 
@@ -72,7 +72,7 @@ function withUsedParts(name: string, listed: readonly Part[]): Part[] {
   return [...all];
 }
 
-/** Each command with a queue of its own has one handler, in the service that owns it. */
+/** Checks that each command with its own queue has exactly one handler, in the service that owns the command. */
 function checkHandlers({ service: name, commands }: Contract, ofParts: Needs[]): void {
   const handled = ofParts.flatMap(({ handles = [] }) => handles).filter(hasOwnQueue);
   const foreign = handled.find((command) => command.service !== name);
@@ -85,7 +85,7 @@ function checkHandlers({ service: name, commands }: Contract, ofParts: Needs[]):
     refuseDeclaration(`nobody handles the command ${nameOf(unhandled)}: add it to an aggregate or a worker`);
 }
 
-/** `room-type-1` could be the stream of the room `type-1`, or of the room type `1`. */
+/** Refuses overlapping stream names: `room-type-1` could be the room `type-1`, or the room type `1`. */
 function checkStreams(name: string, ofParts: Needs[]): void {
   const owners = ofParts.flatMap(({ streams }) => streams ?? []);
   for (const [at, one] of owners.entries()) {
@@ -94,7 +94,7 @@ function checkStreams(name: string, ofParts: Needs[]): void {
   }
 }
 
-/** Whether a command travels on the exchange of commands, to the queue that has its name. */
+/** Whether a command is sent through the shared command exchange, to a queue named after the command. */
 export function hasOwnQueue({ exchange }: { exchange: { name: string } }): boolean {
   return exchange.name === commandExchange.name;
 }

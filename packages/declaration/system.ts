@@ -5,48 +5,59 @@ import type { Objective } from './objective.ts';
 import { hasOwnQueue, type DeclaredService } from './service.ts';
 import type { Workload } from './workload.ts';
 
-/** Something that must be true of a whole system. The ledger defines and checks them. */
+/** An invariant that must hold for a whole system. The ledger package defines and checks invariants. */
 export interface SystemInvariant {
   readonly kind: string;
-  /** The services whose events it reads. */
+  /** The contracts of the services whose events the invariant reads. */
   readonly from: readonly Contract[];
 }
 
 export interface SystemDefinition {
-  /** Each a service, or the path of the file whose default export it is, relative to the system's file. */
+  /**
+   * The services, each given directly or as the path of a file that default-exports it, relative to the system's file.
+   */
   services: readonly (string | DeclaredService)[];
   invariants?: readonly SystemInvariant[];
-  /** What users do in the simulation, or the path of the file whose default export that is. Default: requests that are made from the routes' schemas. */
+  /**
+   * The users' behaviour in the simulation, or the path of a file that default-exports it. Default: requests generated
+   * from the routes' schemas.
+   */
   workload?: string | Workload;
-  /** For the public API's document. Default: the system's name. */
+  /** The title in the OpenAPI document. Default: the system's name. */
   title?: string;
-  /** Of the public API, for its document. */
+  /** The API version in the OpenAPI document. */
   version?: string;
-  /** For the public API's document. */
+  /** The description in the OpenAPI document. */
   description?: string;
   /** The path of a public `GET` that counts things by state, as `{ "bookings": { "open": 3 } }`. `tradewind status` shows them. */
   counts?: string;
   /** The file whose default export adds pages to the console, relative to the system's file. */
   console?: string;
-  /** The contracts of services that are deployed from elsewhere. Its own services may send them commands, read their events and call them. */
+  /**
+   * The contracts of services that are deployed separately. This system's services may send them commands, read their
+   * events and call them.
+   */
   external?: readonly Contract[];
-  /** The name of the system whose servers and gateway it uses in a cluster. Its chart then has only its own services. */
+  /**
+   * The name of another system whose servers and gateway this one shares in a cluster. Its chart then has only its own
+   * services.
+   */
   partOf?: string;
-  /** What its clients may expect besides answers of the gateway. Each gets alerts in a cluster. */
+  /** Service level objectives, in addition to the gateway's availability. Each gets alerts in a cluster. */
   objectives?: readonly Objective[];
   /** The services that get several processes with `REPLICAS`. Default: all. */
   replicated?: readonly string[];
 }
 
-/** What the file of a system exports. */
+/** The default export of a system's file. */
 export interface SystemDeclaration extends SystemDefinition {
   readonly kind: 'system';
   readonly name: string;
 }
 
-/** A system whose services are loaded, and fit together. */
+/** A system whose services are loaded and have been checked against each other. */
 export interface System extends Omit<SystemDeclaration, 'services'> {
-  /** In start order: a service comes after those that it sends commands to, where that is possible. */
+  /** The services in start order: where possible, each comes after those that it sends commands to. */
   services: readonly DeclaredService[];
 }
 
@@ -59,7 +70,7 @@ export function system(name: string, definition: SystemDefinition): SystemDeclar
   return { ...definition, kind: 'system', name };
 }
 
-/** Names that the platform has for processes and databases of its own. */
+/** Names that services may not use, because the platform has processes and databases with these names. */
 const RESERVED = ['gateway', 'console', 'brokers', 'platform', 'operator', 'ledger', 'engine'];
 
 /**

@@ -2,13 +2,13 @@ import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import type { Duration } from '@tradewind/messages/duration.ts';
 import type { Port } from './part.ts';
 
-/** What the gateway answered. */
+/** An HTTP response from the gateway. */
 export interface Answer {
   status: number;
   headers: Record<string, string>;
-  /** The JSON of the answer; an empty object if it has none. */
+  /** The parsed JSON body; an empty object if the response has none. */
   body: ReturnType<typeof JSON.parse>;
-  /** The body as it came. */
+  /** The raw response body. */
   text: string;
 }
 
@@ -19,7 +19,7 @@ export interface RequestOptions {
   key?: string;
 }
 
-/** Choices that follow from the seed. */
+/** Random choices that are determined by the simulation's seed. */
 export interface Choices {
   /** A whole number from `least` to `most`, both included. */
   int(least: number, most: number): number;
@@ -29,9 +29,9 @@ export interface Choices {
   uuid(): string;
 }
 
-/** A client of the gateway. It repeats a request until the answer is none of 429, 503 and 504. */
+/** A simulated client of the gateway. It retries a request as long as the status is 429, 503 or 504. */
 export interface Visitor {
-  /** Unique in a run, such as `guest-3`. Ids that are made from it make a story easy to read. */
+  /** An id that is unique in a run, such as `guest-3`. Ids derived from it make a failure report easy to read. */
   readonly id: string;
   readonly random: Choices;
   get(path: string, options?: RequestOptions): Promise<Answer>;
@@ -41,20 +41,27 @@ export interface Visitor {
   sleep(duration: Duration | number): Promise<void>;
 }
 
-/** What a check can look at, once the system is at rest. */
+/** The read access that a check gets once the system has settled. */
 export interface Inspector extends Pick<Visitor, 'get'> {
-  /** The simulated adapter of a port, without faults. */
+  /** Returns the simulated adapter of a port, without injected faults. */
   use<Adapter>(port: Port<Adapter>): Adapter;
 }
 
 export interface WorkloadDefinition {
-  /** Runs before the visits and the faults. An answer with a status of 400 or more ends the simulation. */
+  /**
+   * Prepares data before the visits and the faults begin. A response with a status of 400 or more ends the simulation.
+   */
   setUp?(visitor: Visitor): Promise<unknown>;
-  /** What users do. A seed plays each of them equally often, side by side, while faults happen. To throw is a breach. */
+  /**
+   * The users' sessions, by name. A seed plays each equally often, concurrently, while faults happen. A visit that
+   * throws is a breach.
+   */
   visits: Record<string, (visitor: Visitor) => Promise<unknown>>;
   /** How many visits a seed plays, from 1 to 1,000. Default: 10 to 14. */
   count?: number;
-  /** By the sentence that says what must be true. Each returns true, or else false or what is wrong. */
+  /**
+   * Final checks, keyed by a sentence that says what must be true. Each returns true, or else false or what is wrong.
+   */
   checks?: Record<string, (inspector: Inspector) => boolean | string | Promise<boolean | string>>;
   /** Values of settings, as the environment would give them. All others have their defaults. */
   settings?: Record<string, string>;

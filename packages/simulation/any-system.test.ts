@@ -33,14 +33,14 @@ const mail = port('mail', {
   },
   simulate({ durable, use }) {
     const sent = durable((): string[] => []);
-    // Neither is the method `async`, nor is it the adapter's own.
+    // This method is not declared `async`, and it is on a nested object rather than on the adapter itself.
     const letters = { send: (to: string) => Promise.resolve(sent.push(`${use(mailSettings).GREETING} ${to}`)) };
     return { letters, sent };
   },
   errors: { refused: () => new MailDown('refused'), lost: () => new MailDown('lost') },
 });
 
-/** A loan is reminded after 14 days, and lost if it is not returned within 30 more. */
+/** A sample system of book loans: a borrower is reminded after 14 days, and the book is lost after 30 more. */
 function library({ retracts = true } = {}) {
   const remind = worker(loans.Remind, {
     uses: [mail],

@@ -4,8 +4,8 @@ import type { DriverOptions, DriverRun } from './runtime/driver-run.ts';
 import type { Simulation } from './runtime/simulation.ts';
 
 /**
- * Drives a system through a simulation. `workload(…)` compiles to one. A system whose ports or checks need more than a
- * workload can say exports one from the file that its `workload` names.
+ * Drives a system through a simulation. `workload(…)` compiles to a driver. A system that needs more than a workload
+ * can express exports its own driver from the file that its `workload` names.
  */
 export interface Driver<S extends Step = Step> extends Planner<S>, DriverOptions {
   readonly kind: 'driver';

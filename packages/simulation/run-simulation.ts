@@ -19,10 +19,10 @@ import type { Scenario, SeedOutcome } from './scenario.ts';
 import { shrinkFurther } from './shrink/shrink-further.ts';
 import type { SimulatedSystem } from './simulated-system.ts';
 
-/** A fault that waits for a port call stays armed so long after the last step. */
+/** A fault that waits for a port call stays armed for this long after the last step. */
 const AFTER_LAST_STEP_MS = 500;
 
-/** A whole system with its users. */
+/** Builds the scenario that simulates a whole system with its users. */
 export function platformScenario(system: SimulatedSystem): Scenario<Plan> {
   return {
     createPlan: (seed) => createPlan(seed, system),
@@ -80,7 +80,10 @@ async function runPlan(simulation: Simulation, driver: Driver): Promise<SeedOutc
   };
 }
 
-/** The set-up has no faults. @returns why it failed */
+/**
+ * Runs the set-up, without faults.
+ * @returns the breach if it failed
+ */
 async function setUp(simulation: Simulation, driven: DriverRun, clients: Clients): Promise<Breach | undefined> {
   const isOver = timeLimit(simulation, LIVENESS_TIMEOUT_MS);
   const areUp = () => simulation.replicas.every((replica) => replica.running?.handler);
@@ -110,7 +113,10 @@ async function playFaults(
   simulation.activeFaults.clear();
 }
 
-/** Checks may send requests, and adapters may sleep. @throws Error if the work does not end */
+/**
+ * Advances virtual time until `work` ends, since checks may send requests and adapters may sleep.
+ * @throws Error if the work does not end
+ */
 async function whileTimePasses<T>(simulation: Simulation, work: Promise<T>): Promise<T> {
   let isDone = false;
   const end = () => (isDone = true);
@@ -134,7 +140,7 @@ function resultSoFar({ plan, trace, activeFaults, scheduler, hits }: Simulation)
   };
 }
 
-/** How often each event of each contract was stored, also those that never were. */
+/** Counts the stored events of each type in each contract, including the types that never occurred. */
 function countEvents({ system, durable }: Simulation): Record<string, number> {
   const counts: Record<string, number> = {};
   for (const { name, contract } of system.services) {

@@ -1,20 +1,20 @@
 import type { Breach } from './checks/breach.ts';
 import type { Moment } from './story/moment.ts';
 
-/** What a seed decides in advance. Steps and faults can be left out one by one. */
+/** The steps and faults that a seed generates before a run. Shrinking can leave them out one by one. */
 export interface SeedPlan {
   readonly seed: number;
   readonly steps: readonly object[];
   readonly faults: readonly object[];
 }
 
-/** What a run of one plan gave. */
+/** The result of running one plan. */
 export interface SeedOutcome {
   seed: number;
   breaches: Breach[];
   /** Hash of the trace: equal runs have equal hashes. */
   hash: string;
-  /** How much happened, by what it is. */
+  /** The run's statistics, keyed by what they count. */
   counts: Record<string, number>;
   /** How often each kind of fault took effect. */
   faults: Record<string, number>;
@@ -36,13 +36,13 @@ export interface SeedOutcome {
 /** Plays a plan. @returns its outcome if that still has the breach, and there are runs left */
 export type Trial<P extends SeedPlan> = (plan: P) => Promise<SeedOutcome | undefined>;
 
-/** Something that every seed plays. */
+/** A simulation that can be run for any seed: it generates a plan and plays it. */
 export interface Scenario<P extends SeedPlan = SeedPlan> {
   createPlan(seed: number): P;
   run(plan: P, options?: { traced?: boolean }): Promise<SeedOutcome>;
-  /** Makes a plan smaller from which no step and no fault can simply be left out. */
+  /** Shrinks a plan further, once no single step or fault can be left out. */
   shrinkRest?(plan: P, trial: Trial<P>, breach: Breach): Promise<P>;
-  /** What a plan has besides steps and faults. */
+  /** Describes the parts of a plan other than its steps and faults. */
   describe(plan: P): string;
 }
 

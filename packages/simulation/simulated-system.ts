@@ -15,7 +15,11 @@ export interface SimulatedSystem extends PreparedSystem {
   driver: Driver;
 }
 
-/** @param given undefined to make requests from the schemas of the routes. @throws CodedError `declaration-invalid` */
+/**
+ * Prepares a system for simulation.
+ * @param given its workload or driver; undefined to generate requests from the routes' schemas.
+ * @throws CodedError `declaration-invalid`
+ */
 export function toSimulated(system: System, given: Workload | Driver | undefined): SimulatedSystem {
   const manifest = manifestOf(system);
   const driver = given?.kind === 'driver' ? given : driverOf(given ?? workloadFromRoutes(system));

@@ -11,13 +11,13 @@ interface Moment {
   aggregate: Aggregate;
   story: Story;
   state: unknown;
-  /** The id that the messages so far have named. */
+  /** The aggregate id that the scenario's messages have used so far. */
   id?: string | undefined;
-  /** What the last command led to. */
+  /** The events or the refusal that the last command produced. */
   outcome?: Named[] | Refusal;
 }
 
-/** One aggregate, after some events and commands. A scenario never changes, so several tests can go on from one. */
+/** A given-when-then test of one aggregate. Scenarios are immutable, so several tests can continue from one. */
 export class AggregateScenario<Command extends Named = Named, Event extends Named = Named, State = unknown> {
   readonly #moment: Moment;
 
@@ -43,7 +43,10 @@ export class AggregateScenario<Command extends Named = Named, Event extends Name
     return this.#moment.state as State;
   }
 
-  /** Decides a command, and applies its events. @param now what `decide` gets as the time: epoch milliseconds, or RFC 3339. */
+  /**
+   * Decides a command, and applies its events.
+   * @param now the time that `decide` gets: epoch milliseconds, or RFC 3339.
+   */
   when(given: Command, { now = BEGINNING }: { now?: number | string } = {}): AggregateScenario<Command, Event, State> {
     const { aggregate, story: before, state } = this.#moment;
     const known = aggregate.commands.find(({ type }) => type === given.type);
@@ -57,7 +60,9 @@ export class AggregateScenario<Command extends Named = Named, Event extends Name
     return new AggregateScenario({ ...moment, outcome, state: after });
   }
 
-  /** The last command led to exactly these events. Without arguments: to none, and it was not refused. */
+  /**
+   * Asserts that the last command produced exactly these events. Without arguments: that it succeeded with no event.
+   */
   thenEvents(...expected: Event[]): this {
     const { story, aggregate } = this.#moment;
     const outcome = this.#outcome();
@@ -70,7 +75,7 @@ export class AggregateScenario<Command extends Named = Named, Event extends Name
     return this;
   }
 
-  /** The last command was refused, with this code if one is given. */
+  /** Asserts that the last command was refused, with this code if one is given. */
   thenRefused(code?: string): this {
     const outcome = this.#outcome();
     if (outcome instanceof Refusal && (code === undefined || code === outcome.code)) return this;
@@ -82,7 +87,7 @@ export class AggregateScenario<Command extends Named = Named, Event extends Name
     );
   }
 
-  /** The state is exactly this. */
+  /** Asserts that the aggregate has exactly this state. */
   thenState(expected: State): this {
     const { story, state } = this.#moment;
     story.expectValue('has another state', 'state', expected, state);
@@ -104,7 +109,10 @@ function decide({ aggregate: { contract, rules }, state }: Moment, { type, data 
   }
 }
 
-/** In a running service, a message with another id would reach another aggregate, with another state. */
+/**
+ * Checks that all messages of a scenario have the same id. In a running service, another id would reach another
+ * aggregate.
+ */
 function withIdOf(moment: Moment, { data }: Named): Moment {
   const { id: field } = moment.aggregate.rules;
   const id: unknown = Object(data)[field];

@@ -21,7 +21,7 @@ export interface SentCommand extends DefinedMessage {
   step: CommandStep;
 }
 
-/** One saga as its store would hold it, and all that it has sent and published. */
+/** The in-memory state of one saga under test, with all messages that it has sent and published. */
 export interface SagaRun {
   definition: SagaDefinition;
   now: number;
@@ -41,7 +41,10 @@ export function beginRun(definition: SagaDefinition): SagaRun {
   return { definition, now: BEGINNING, state: absent, sent: [], published: [] };
 }
 
-/** A start with another id belongs to another saga, and changes nothing. @throws Refusal `id-invalid` */
+/**
+ * Starts the saga. A start with another id belongs to another saga, and changes nothing.
+ * @throws Refusal `id-invalid`
+ */
 export function start(run: SagaRun, given: unknown): SagaRun {
   const { input, id: idField, plan } = run.definition;
   const data = parseData(input.definition, given);
@@ -61,7 +64,7 @@ export function deliver(run: SagaRun, event: EventType, data: unknown, cause?: S
   }, run);
 }
 
-/** Moves the time on, and handles the saga's timer each time that it is due. */
+/** Advances the time, and fires the saga's timer each time that it is due. */
 export function pass(run: SagaRun, ms: number): SagaRun {
   const end = run.now + ms;
   let current = run;
@@ -73,7 +76,10 @@ export function pass(run: SagaRun, ms: number): SagaRun {
   return { ...current, now: end };
 }
 
-/** One transition, with what the runtime would commit for it. @param before the timer that is due, if that is the input. */
+/**
+ * Applies one saga transition, and records what the runtime would commit for it.
+ * @param before the timer that is due, if that is the input.
+ */
 export function apply(run: SagaRun, input: SagaInput, before?: TimerData): SagaRun {
   if (!run.started) return run;
   const { definition, state, started } = run;
@@ -111,7 +117,7 @@ function writerOf(run: SagaRun, causationid = 'test'): EventWriter {
   return new EventWriter({ contract: run.definition.contract, runtime }, id, { correlationid: id, causationid });
 }
 
-/** Time stands still within a transition. */
+/** Returns a frozen clock, since time stands still within a transition. */
 function clockOf({ now }: SagaRun): Clock {
   return { now: () => now, elapsed: () => now, sleep: () => Promise.resolve(), after: () => () => undefined };
 }

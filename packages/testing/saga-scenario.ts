@@ -7,10 +7,10 @@ import type { Saga } from '@tradewind/sagas/saga.ts';
 import { apply, beginRun, deliver, pass, start, type SagaRun, type SentCommand } from './saga-run.ts';
 import { show, showValue, Story } from './story.ts';
 
-/** How far a saga is, as its route shows it. */
+/** A saga's status, as its `GET` route reports it. */
 export type SagaStatus = 'absent' | 'running' | 'completing' | 'compensating' | 'compensation-failed' | 'ended';
 
-/** Needed only where steps that run side by side have commands or answers of the same name. */
+/** Names the step that is meant. It is needed only if parallel steps have commands or answers of the same name. */
 interface WhichStep {
   step?: string;
 }
@@ -24,7 +24,7 @@ interface Moment {
 
 const MAX_SHOWN = 8;
 
-/** One saga, after some inputs. A scenario never changes, so several tests can go on from one. */
+/** A given-when-then test of one saga. Scenarios are immutable, so several tests can continue from one. */
 export class SagaScenario<Input = unknown> {
   readonly #moment: Moment;
 
@@ -37,7 +37,7 @@ export class SagaScenario<Input = unknown> {
     return new SagaScenario({ run, before: run, story: new Story(`the saga ${name}`) });
   }
 
-  /** The saga is started, as by its route. */
+  /** Starts the saga, as a request to its route would. */
   whenStarted(input: Input): SagaScenario<Input> {
     const { run, story } = this.#moment;
     if (run.started) story.fail('has started already');
@@ -45,7 +45,7 @@ export class SagaScenario<Input = unknown> {
     return this.#next(`it starts with ${showValue(data)}`, start(run, data));
   }
 
-  /** An event arrives: the answer to a command, or one for `waitFor`, `startOn` or `cancelOn`. */
+  /** Delivers an event to the saga: the answer to a command, or an event for `waitFor`, `startOn` or `cancelOn`. */
   when(event: Named, which: WhichStep = {}): SagaScenario<Input> {
     const { run, story } = this.#moment;
     const isNamed = ({ type }: EventType) => type === event.type;
@@ -60,7 +60,7 @@ export class SagaScenario<Input = unknown> {
     return this.#next(show({ type: event.type, data }), deliver(run, known, data, byId));
   }
 
-  /** The handler of a command threw a `Refusal`. */
+  /** Tells the saga that the handler of a command threw a `Refusal`. */
   whenRefused(
     command: CommandType,
     { detail = 'refused', ...which }: WhichStep & { detail?: string } = {},
@@ -68,46 +68,48 @@ export class SagaScenario<Input = unknown> {
     return this.#answer(command, which, { outcome: 'rejected', detail }, 'is refused');
   }
 
-  /** The handler of a command had no event, or a compensation found nothing to undo. */
+  /** Tells the saga that the handler of a command produced no event, or that a compensation found nothing to undo. */
   whenNothingToDo(command: CommandType, which: WhichStep = {}): SagaScenario<Input> {
     return this.#answer(command, which, { outcome: 'done' }, 'has nothing to do');
   }
 
-  /** Time passes without any answer. */
+  /** Advances the time without delivering any answer to the saga. */
   whenTimePasses(duration: Duration): SagaScenario<Input> {
     return this.#next(`${duration} pass`, pass(this.#started(), toMilliseconds(duration, 'the time that passes')));
   }
 
-  /** Somebody calls the saga's route `cancel`. */
+  /** Cancels the saga, as a request to its `cancel` route would. */
   whenCancelled(): SagaScenario<Input> {
     return this.#next('it is told to cancel', apply(this.#started(), { type: 'cancel', reason: 'requested' }));
   }
 
-  /** An operator has a failed compensation tried again. */
+  /** Retries a failed compensation, as an operator would. */
   whenResumed(): SagaScenario<Input> {
     return this.#next('an operator resumes it', apply(this.#started(), { type: 'resume', by: 'test' }));
   }
 
-  /** The last `when` made the saga send exactly these commands. Without arguments: none. */
+  /** Asserts that the last `when` made the saga send exactly these commands. Without arguments: none. */
   thenSent(...expected: Named[]): this {
     const { run, before, story } = this.#moment;
     story.expectMessages('sent other commands', expected, run.sent.slice(before.sent.length));
     return this;
   }
 
-  /** The last `when` made the saga publish exactly these events, by `started`, `confirmed` or `cancelled`. */
+  /**
+   * Asserts that the last `when` made the saga publish exactly these events, by `started`, `confirmed` or `cancelled`.
+   */
   thenPublished(...expected: Named[]): this {
     const { run, before, story } = this.#moment;
     story.expectMessages('published other events', expected, run.published.slice(before.published.length));
     return this;
   }
 
-  /** The saga is confirmed. Steps after `confirm()` may still run. */
+  /** Asserts that the saga is confirmed. Steps after `confirm()` may still run. */
   thenConfirmed(): this {
     return this.#expect(outcomeOf(this.#moment.run.state) === 'confirmed', 'is not confirmed', 'confirmed');
   }
 
-  /** The saga is cancelled, for this reason if one is given. Compensations may still run. */
+  /** Asserts that the saga is cancelled, for this reason if one is given. Compensations may still run. */
   thenCancelled(reason?: string): this {
     const actual = cancellationOf(this.#moment.run.state)?.reason;
     const expected = reason === undefined ? 'cancelled' : `cancelled for ${reason}`;
@@ -119,7 +121,7 @@ export class SagaScenario<Input = unknown> {
     return this.#expect(this.#moment.run.state.status === status, 'has another status', status);
   }
 
-  /** The saga waits for exactly the steps with these names, in any order. */
+  /** Asserts that the saga waits for exactly the steps with these names, in any order. */
   thenWaitsFor(...steps: string[]): this {
     const isSame = stepsAt(this.#moment.run.state).sort().join() === [...steps].sort().join();
     return this.#expect(isSame, 'waits for other steps', `waiting for ${steps.join(' and ') || 'nothing'}`);
@@ -142,7 +144,10 @@ export class SagaScenario<Input = unknown> {
     return this.#next(`${command.type} ${says}`, deliver(run, CommandAnswered, answer, cause));
   }
 
-  /** The command that is answered: one that the saga waits for, or else the last that fits, whose answer is late. */
+  /**
+   * Finds the command that an answer belongs to: one that the saga waits for, or else the last match, whose answer is
+   * late.
+   */
   #findSent(name: string, { step }: WhichStep, fits: (sent: SentCommand) => boolean): SentCommand | undefined {
     const { run, story } = this.#moment;
     const candidates = run.sent.filter((each) => fits(each) && (step ?? each.step.name) === each.step.name);
@@ -166,7 +171,7 @@ export class SagaScenario<Input = unknown> {
   }
 }
 
-/** Events that can reach a saga without a command of its own. */
+/** Lists the events that can reach a saga without being the answer to one of its commands. */
 function uncausedEvents({ definition: { steps, triggers } }: SagaRun): EventType[] {
   const keyed = [...steps.values()].filter((step) => step.kind !== 'time' && step.key !== undefined);
   return [...keyed.flatMap(answersTo), ...triggers.map(({ event }) => event)];

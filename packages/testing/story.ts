@@ -4,39 +4,42 @@ import type { MessageDefinition } from '@tradewind/messages/define-message.ts';
 
 type Line = readonly [label: string, text: string];
 
-/** A scenario did not go as its test expects. The message tells the whole scenario. */
+/** The error of a failed scenario assertion. Its message lists all steps of the scenario. */
 class ScenarioFailure extends Error {
   override readonly name = 'ScenarioFailure';
 }
 
-/** What has happened in a scenario so far, for the message of a failure. */
+/** The steps of a scenario so far, recorded for the message of a failed assertion. */
 export class Story {
   readonly #subject: string;
   readonly #lines: readonly Line[];
 
-  /** @param subject such as `the aggregate room`. */
+  /** @param subject the thing under test, such as `the aggregate room`. */
   constructor(subject: string, lines: readonly Line[] = []) {
     this.#subject = subject;
     this.#lines = lines;
   }
 
-  /** The story with a line for each text. Only the first has the label. */
+  /** Returns the story with a line added for each text. Only the first line gets the label. */
   with(label: string, texts: readonly string[]): Story {
     return new Story(this.#subject, [...this.#lines, ...texts.map((text, at): Line => [at === 0 ? label : '', text])]);
   }
 
-  /** @param fault the rest of a sentence that begins with the subject. */
+  /**
+   * Throws a `ScenarioFailure` with the story so far.
+   * @param fault the rest of a sentence that begins with the subject.
+   */
   fail(fault: string): never {
     const lines = this.#lines.map(([label, text]) => `  ${label.padEnd(9)} ${text}`);
     throw withoutOwnFrames(new ScenarioFailure([`${this.#subject} ${fault}`, '', ...lines, ''].join('\n')));
   }
 
-  /** Fails with what was expected, and what came. */
+  /** Throws a `ScenarioFailure` that shows the expected and the actual values. */
   mismatch(fault: string, expected: readonly string[], actual: readonly string[]): never {
     return this.with('expected', orNothing(expected)).with('but got', orNothing(actual)).fail(fault);
   }
 
-  /** Expected messages count as their schemas leave them, as real ones do. */
+  /** Compares messages. The expected ones are parsed by their schemas first, as real ones are. */
   expectMessages(fault: string, expected: readonly Named[], actual: readonly DefinedMessage[]): void {
     const wanted = expected.map((message) => {
       const parsed = actual.find(({ type }) => type === message.type)?.definition.schema.safeParse(message.data);
@@ -48,7 +51,10 @@ export class Story {
     compared.with('differs', differences).fail(fault);
   }
 
-  /** @param name of the value, with which the place of each difference begins. */
+  /**
+   * Compares two values deeply.
+   * @param name of the value, with which the path of each difference begins.
+   */
   expectValue(fault: string, name: string, expected: unknown, actual: unknown): void {
     const differences = differencesAt(name, expected, actual);
     if (differences.length === 0) return;
@@ -56,7 +62,7 @@ export class Story {
     compared.with('differs', differences).fail(fault);
   }
 
-  /** The data of a message that a test gives, as its schema leaves it. */
+  /** Parses the data of a message from a test with the message's schema. */
   parse({ type, data }: Named, { schema }: MessageDefinition): Named {
     const parsed = schema.safeParse(data);
     if (parsed.success) return { type, data: parsed.data };
@@ -90,7 +96,10 @@ function listDifferences(expected: readonly Named[], actual: readonly Named[]): 
   });
 }
 
-/** A line for each place at which two values differ. Classes do not count: a test runner may have its own `Object`. */
+/**
+ * Returns a line for each path at which two values differ. Classes are ignored: a test runner may have its own
+ * `Object`.
+ */
 function differencesAt(place: string, expected: unknown, actual: unknown): string[] {
   if (isDeepStrictEqual(structuredClone(expected), structuredClone(actual))) return [];
   const [one, other] = [Object(expected), Object(actual)] as [Record<string, unknown>, Record<string, unknown>];
@@ -103,7 +112,7 @@ function asStored(data: unknown): unknown {
   return JSON.parse(JSON.stringify(data) ?? 'null');
 }
 
-/** A test runner then points at the line of the test. */
+/** Removes this package's frames from an error's stack, so that a test runner points at the line of the test. */
 function withoutOwnFrames(error: Error): Error {
   const isOwn = (line: string) => /^\s+at .*packages[\\/]testing[\\/][\w-]+\.ts\b/.test(line);
   const lines = (error.stack ?? '').split('\n');

@@ -6,11 +6,11 @@ import { BEGINNING } from './time.ts';
 
 const ATTRIBUTES = { id: 'test', source: 'test', partitionkey: 'test', correlationid: 'test', causationid: 'test' };
 
-/** The rows of one view, after some events. A scenario never changes, so several tests can go on from one. */
+/** A given-when-then test of one view. Scenarios are immutable, so several tests can continue from one. */
 export class ViewScenario<Row = unknown> {
   readonly #view: View;
   readonly #story: Story;
-  /** As JSON, by key. */
+  /** The view's rows as JSON, by key. */
   readonly #rows: ReadonlyMap<string, string | undefined>;
 
   private constructor(view: View, story: Story, rows: ReadonlyMap<string, string | undefined>) {
@@ -23,7 +23,10 @@ export class ViewScenario<Row = unknown> {
     return new ViewScenario(view, new Story(`the view ${view.name}`), new Map());
   }
 
-  /** Folds an event, or skips it as the view would. @param from its contract, if two have an event of that name. */
+  /**
+   * Applies an event to the view, or skips it as the view would.
+   * @param from the event's contract, if two have an event of that name.
+   */
   when(event: Named, { from }: { from?: Contract } = {}): ViewScenario<Row> {
     const { fold } = this.#view;
     const [known, other] = fold.events.filter(
@@ -40,7 +43,7 @@ export class ViewScenario<Row = unknown> {
     return new ViewScenario(this.#view, this.#story.with('when', [show(parsed)]), rows);
   }
 
-  /** The row with this key is exactly this. `undefined` says that there is none. */
+  /** Asserts that the row with this key equals `expected`. `undefined` asserts that there is no such row. */
   thenRow(key: string | number, expected: Row | undefined): this {
     const read = (json: string | undefined): unknown => (json === undefined ? undefined : JSON.parse(json));
     const actual = read(this.#rows.get(String(key)));

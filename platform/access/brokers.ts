@@ -10,14 +10,17 @@ import { kafkaSecurityOf } from '@tradewind/service-runner/kafka-security.ts';
 import { openPostgresTasks } from '@tradewind/tasks/postgres/tasks.ts';
 import type { BrokerCredentials, ConnectionInfo } from './connection-info.ts';
 
-/** Log and work queue of a platform that runs in another process. */
+/** Connections to the log and the work queue of a platform that runs in another process. */
 export interface BrokerConnections {
   log: Log;
   tasks: Tasks;
   close(): Promise<void>;
 }
 
-/** Opens them by the adapters of that platform. @param as the user to connect as, where the servers have users. */
+/**
+ * Connects to a platform's log and work queue, with the adapters that it uses.
+ * @param as the user to connect as, if the servers have users.
+ */
 export function openBrokers(reach: ConnectionInfo, as: 'operator' | 'ledger' = 'operator'): Promise<BrokerConnections> {
   return reach.topology === 'embedded'
     ? openPostgresBrokers(requireDatabaseUrl(reach.databases, 'brokers'))
@@ -31,7 +34,10 @@ async function openPostgresBrokers(url: string): Promise<BrokerConnections> {
   return combineBrokers(log, tasks);
 }
 
-/** Adapters of servers are loaded where there are servers. @param name of the connections, as the servers show it. */
+/**
+ * Connects to Kafka and RabbitMQ, loading their adapters only now.
+ * @param name the connection name that the servers show.
+ */
 async function openServerBrokers({ kafka, rabbitmq }: BrokerCredentials, name: string): Promise<BrokerConnections> {
   const [{ openKafkaLog }, { openRabbitTasks }] = await Promise.all([
     import('@tradewind/log/kafka/log.ts'),
@@ -72,7 +78,10 @@ function combineBrokers(log: Log, tasks: Tasks): BrokerConnections {
   };
 }
 
-/** @throws Error in one line for a user. */
+/**
+ * Returns a database's URL.
+ * @throws Error with a one-line message if the platform has no such database.
+ */
 export function requireDatabaseUrl(databases: ConnectionInfo['databases'], name: string): string {
   const found = databases[name];
   if (found === undefined) throw new Error(`the platform announced no database ${name}`);

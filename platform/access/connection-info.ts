@@ -1,8 +1,8 @@
-/** How to reach what a platform keeps: the connection string of each database by its name, log and work queue. */
+/** How to connect to a platform's storage: each database by its name, the log and the work queue. */
 export type ConnectionInfo =
-  /** The database `brokers` is both. */
+  /** On the embedded topology, the database `brokers` serves as both log and work queue. */
   | { topology: 'embedded'; databases: Record<string, string> }
-  /** Servers with users: one for operators, and one that only reads. The databases' users only read too. */
+  /** Real servers, with one broker user for operators and a read-only one. The database users are read-only too. */
   | {
       topology: 'compose' | 'environment';
       databases: Record<string, string>;
@@ -10,34 +10,42 @@ export type ConnectionInfo =
       ledger: BrokerCredentials;
     };
 
-/** A user of Kafka and RabbitMQ. */
+/** The addresses and credentials of one user on Kafka and RabbitMQ. */
 export interface BrokerCredentials {
-  /** `caFile`: certificate of the authority that signed the servers' (PEM); without it, those that Node.js knows. */
+  /**
+   * The Kafka connection. `caFile` is the CA certificate (PEM); without it, Node.js' default authorities are trusted.
+   */
   kafka: {
     brokers: string[];
-    /** SASL user; absent where a client certificate alone says who connects. */
+    /** The SASL user; absent if a client certificate alone authenticates. */
     username?: string;
     password?: string;
-    /** SASL; default `plain`. */ mechanism?: 'plain' | 'scram-sha-256' | 'scram-sha-512';
+    /** The SASL mechanism. Default: `plain`. */ mechanism?: 'plain' | 'scram-sha-256' | 'scram-sha-512';
     caFile?: string;
     /** Client certificate and its private key (PEM). */
     certFile?: string;
     keyFile?: string;
   };
-  /** `url` with user and password; `management` is the origin of the API. */
+  /** The RabbitMQ connection. `url` includes user and password; `management` is the origin of the management API. */
   rabbitmq: { url: string; management: string; caFile?: string };
 }
 
-/** A user who logs in to Kafka by name and password. */
+/** Broker credentials that log in to Kafka with a name and a password. */
 export type PasswordCredentials = BrokerCredentials & { kafka: { username: string; password: string } };
 
-/** What a running platform tells other programs. `gateway` is its origin, as `http://127.0.0.1:8080`. */
+/**
+ * The details that a running platform publishes for other programs. `gateway` is its origin, such as
+ * `http://127.0.0.1:8080`.
+ */
 export type Announcement = ConnectionInfo & {
   pid: number;
   gateway: string;
-  /** The absolute path of the file that declares its system. The releases, which run only the shop, do not tell it. */
+  /**
+   * The absolute path of the file that declares the platform's system. Releases up to 0.2.0 run only the shop, and omit
+   * it.
+   */
   system?: string;
-  /** The name of that system. */
+  /** The name of the platform's system. */
   systemName?: string;
   /** The system's route that counts things by state. */
   counts?: string | undefined;

@@ -45,7 +45,7 @@ test('a folder that cannot be written to is named on one line, with the reason i
 });
 
 test('a folder with the data of another system is refused, and left as it is', () => {
-  lockDataFolder(folder, 'inn').release(); // a start that stored nothing binds no folder
+  lockDataFolder(folder, 'inn').release(); // A start that stored nothing does not bind the folder to its system.
   lockDataFolder(folder, 'hotel').release();
   mkdirSync(path.join(folder, 'postgres'));
   expect(() => lockDataFolder(folder, 'inn')).toThrow(/^\S+ has the data of the system hotel, not of inn; [^\n]+$/);

@@ -6,16 +6,16 @@ import { isProcessAlive } from '@tradewind/host/process-alive.ts';
 import type { Announcement } from './connection-info.ts';
 
 const ANNOUNCEMENT = 'platform.json';
-/** Has the name of the system whose data the folder keeps. */
+/** The file in a data folder that names the system whose data it holds. */
 const MARK = 'system-name';
-/** The releases wrote no mark, and ran no other system. */
+/** The system assumed for a folder without that file: releases up to 0.2.0 wrote none, and ran only the shop. */
 const UNMARKED_SYSTEM = 'tradewind-shop';
-/** Each topology writes one of these before it stores anything. */
+/** Entries that show that a folder holds data. Each topology writes one of them before it stores anything. */
 const SIGNS_OF_DATA = ['postgres', 'compose', 'issuer-key.json'];
 
 /** A data folder held by this process until it ends. */
 export interface DataFolderLock {
-  /** Absolute. */
+  /** The absolute path of the data folder. */
   folder: string;
   /** Tells other programs (the command line) how to reach the platform. */
   announce(platform: Announcement): void;
@@ -65,7 +65,10 @@ export function lockDataFolder(wanted: string, system: string): DataFolderLock {
   };
 }
 
-/** @throws Error in one line if the folder has the data of another system. */
+/**
+ * Checks that a data folder belongs to this system.
+ * @throws Error in one line if it has the data of another.
+ */
 export function assertFolderOf(folder: string, system: string): void {
   if (!SIGNS_OF_DATA.some((name) => existsSync(path.join(folder, name)))) return;
   const mark = path.join(folder, MARK);
@@ -76,7 +79,11 @@ export function assertFolderOf(folder: string, system: string): void {
     );
 }
 
-/** The announcement in a data folder; undefined if there is none, or while it is being written. @throws Error in one line */
+/**
+ * Reads the connection details that a running platform wrote into its data folder; undefined if there are none, or
+ * while they are being written.
+ * @throws Error in one line
+ */
 export function readAnnouncement(folder: string): Announcement | undefined {
   const file = path.join(folder, ANNOUNCEMENT);
   if (!existsSync(file)) return undefined;
@@ -90,7 +97,9 @@ export function readAnnouncement(folder: string): Announcement | undefined {
   }
 }
 
-/** Creating a link is atomic: of two platforms that start at once, one gets the lock. */
+/**
+ * Takes the folder's lock by creating a link. That is atomic, so of two platforms that start at once, only one gets it.
+ */
 function acquireLock(lock: string, mine: string, folder: string): void {
   for (let attempt = 0; attempt < 3; attempt += 1) {
     try {
@@ -108,7 +117,7 @@ function acquireLock(lock: string, mine: string, folder: string): void {
   throw new FolderInUse(`another platform is starting on ${folder}`);
 }
 
-/** ` and serves URL`, once the platform there has announced itself. */
+/** Returns the message suffix ` and serves URL`, if the platform in the folder has announced its address. */
 function originIn(folder: string): string {
   const gateway = readAnnouncement(folder)?.gateway;
   return gateway === undefined ? '' : ` and serves ${gateway}/console`;
@@ -120,13 +129,13 @@ function removeStaleLock(lock: string, stale: string, aside: string): void {
     renameSync(lock, aside);
     if (readFileSync(aside, 'utf8') !== stale) linkSync(aside, lock);
   } catch {
-    return; // somebody else was faster; the next attempt sees what is there
+    return; // Another process removed the lock first. The next attempt sees the new state.
   } finally {
     rmSync(aside, { force: true });
   }
 }
 
-/** Pid and start time, since the system reuses pids. */
+/** Identifies a lock's holder by pid and start time, since the operating system reuses pids. */
 function encodeHolder(pid: number): string {
   return `${pid} ${processStartTime(pid)}`;
 }
@@ -144,7 +153,7 @@ function isHolderAlive({ pid, line }: { pid: number; line: string }): boolean {
   return pid > 0 && isProcessAlive(pid) && encodeHolder(pid) === line;
 }
 
-/** Clock ticks since boot, from /proc; empty on systems without it, where the pid alone must do. */
+/** Returns a process's start time in clock ticks since boot. It is empty without /proc, where the pid alone must do. */
 function processStartTime(pid: number): string {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');

@@ -7,19 +7,19 @@ import { stripVTControlCharacters } from 'node:util';
 import { isErrorLike } from '@tradewind/chassis/private-texts.ts';
 import { importedFiles, isUsersFile } from './user-modules.ts';
 
-/** A frame of a stack, or the line that Node.js puts before a syntax error. */
+/** Matches a file and line in a stack frame, or in the line that Node.js prints before a syntax error. */
 const PLACE = /^(?:\s+at (?:.*\()?(?:async )?)?((?:file:\/\/)?\/.+?):(\d+)(?::\d+)?\)?$/gm;
 
-/** An error may be its own cause. */
+/** Limit on following an error's causes, since an error may be its own cause. */
 const MAX_CAUSES = 8;
 
-/** What went wrong in one line, after the user's file and line where they are known. */
+/** Describes an error in one line, prefixed with the user's file and line if they are known. */
 export function describeFault(error: unknown): string {
   const place = findInStack(error) ?? (error instanceof SyntaxError ? findSyntaxError() : undefined);
   return describeAt(place, error);
 }
 
-/** The first line of an error after its place, with paths relative to the current folder. */
+/** Formats an error as its location and first line, with paths relative to the current folder. */
 export function describeAt(place: string | undefined, error: unknown): string {
   const [line = ''] = (isErrorLike(error) ? error.message : String(error)).trim().split('\n');
   const text = stripVTControlCharacters(`${place ? `${place}: ` : ''}${line}${cureOf(error)}`);
@@ -41,7 +41,7 @@ function stacksOf(error: unknown, causes = MAX_CAUSES): string {
   return `${causes > 0 ? stacksOf(error.cause, causes - 1) : ''}\n${error.stack ?? ''}`;
 }
 
-/** V8 tells an importer nothing of where a syntax error is, but a process of its own prints that. */
+/** Locates a syntax error in the user's files. V8 gives an importer no location, but a separate process prints it. */
 function findSyntaxError(): string | undefined {
   const files = [...importedFiles.keys()].filter((file) => /\.m?[jt]s$/.test(file) && existsSync(file));
   for (const file of files.reverse()) {
@@ -55,7 +55,7 @@ function findSyntaxError(): string | undefined {
   return undefined;
 }
 
-/** Stripping keeps each line in its place. */
+/** Strips the types from a TypeScript file. Line numbers stay the same. */
 function toJavaScript(file: string): string {
   const source = readFileSync(file, 'utf8');
   try {

@@ -3,8 +3,8 @@ import { assertPortAvailable } from '@tradewind/host/ports.ts';
 const ANSWER_WITHIN_MS = 1_000;
 
 /**
- * Looks before anything is started whether the gateway may listen on a port.
- * @throws Error in one line for a user, which says so where another platform has it.
+ * Checks, before anything starts, that the gateway's port is free.
+ * @throws Error with a one-line message, which says so if another platform has the port.
  */
 export async function assertGatewayPortAvailable(port: number): Promise<void> {
   try {

@@ -8,12 +8,20 @@ import { createSpillFile } from '@tradewind/ledger/system/spill-file.ts';
 import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import type { BrokerConnections } from './brokers.ts';
 
-/** While queue depths lag, a message in flight may be in none of them: a breach counts if it is still there after this time. */
+/**
+ * A breach counts only if it is still there after this time, since queue depths lag and can miss a message in flight.
+ */
 const DEPTHS_LAG_MS = 6_000;
-/** Some 50 MB of heap, which a pod of the charts has to spare. Further states go to a temporary file. */
+/**
+ * The most states that the ledger keeps in memory, about 50 MB, which fits the charts' pods. The rest go to a temporary
+ * file.
+ */
 const MAX_STATES = 200_000;
 
-/** Asks the ledger, which reads by connections of its own. @param url of a database, by the name that `accessOf` gives it. */
+/**
+ * Creates a ledger check that reads through its own connections.
+ * @param url gives a database's URL, by the name that `accessOf` gives it.
+ */
 export function createLedgerCheck(
   system: System,
   url: (database: string) => string,
@@ -33,7 +41,7 @@ export function createLedgerCheck(
   };
 }
 
-/** What the console shows of a verdict. */
+/** Reduces the result of a ledger check to what the console shows. */
 export function toLedgerReport({ holds, inFlight, invariants }: CheckResult): LedgerReport {
   return {
     holds,

@@ -3,11 +3,14 @@ import type { Platform } from './platform.ts';
 
 type LedgerCheck = Platform['checkLedger'];
 
-/** A check whose verdicts Prometheus can see. They are times, so that of several processes the newest counts. */
+/**
+ * Wraps a ledger check so that its verdicts are exported to Prometheus. They are timestamps, so that the newest of
+ * several processes counts.
+ */
 export function recordVerdicts(check: LedgerCheck, metrics: Registry): LedgerCheck {
   const found = new Gauge({
     name: 'tradewind_ledger_verdict_timestamp_seconds',
-    help: 'When a check of the ledger by this process last had this verdict; 0 if none had.',
+    help: 'Time of the last ledger check by this process that had this verdict; 0 if there was none.',
     labelNames: ['verdict'],
     registers: [metrics],
   });

@@ -10,7 +10,7 @@ export interface LedgerConnection {
   close(): Promise<void>;
 }
 
-/** Opens it by users that only read, where the platform has users. */
+/** Connects to a running platform's ledger, as read-only users if the platform has users. */
 export async function openLedger(system: System, reach: ConnectionInfo): Promise<LedgerConnection> {
   const brokers = await openBrokers(reach, 'ledger');
   return {

@@ -9,15 +9,15 @@ import { z } from 'zod';
 
 export type Environment = Record<string, string | undefined>;
 
-/** How many processes a service has; one where it is not named. Of several gateways one serves, and the others stand by. */
+/** The number of processes of each service; one by default. Of several gateways one serves, and the others stand by. */
 export type Replicas = Record<string, number>;
 
-/** What the environment says about a platform on this machine. */
+/** The configuration of a platform on this machine, read from the environment. */
 export interface LocalConfig {
   port: number;
   data: string;
   replicas?: Replicas;
-  /** Has the settings of the services and the gateway, and the variables of OpenTelemetry. */
+  /** The environment with the settings of the services and the gateway, and the variables of OpenTelemetry. */
   env: Environment;
 }
 
@@ -40,7 +40,7 @@ export function readLocalConfig(system: System, env: Environment): LocalConfig {
   };
 }
 
-/** The variables that are set, of those whose names are wanted. */
+/** Returns the environment variables that are set and whose names pass `wanted`. */
 export function pickVariables(env: Environment, wanted: (name: string) => boolean): Record<string, string> {
   return Object.fromEntries(
     Object.entries(env).flatMap(([name, value]) => (value && wanted(name) ? [[name, value]] : [])),

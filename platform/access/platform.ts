@@ -4,12 +4,14 @@ import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 
 /** A running platform, whatever its topology. */
 export interface Platform {
-  /** Of the gateway, without a slash at the end. */
+  /** The gateway's origin, without a trailing slash. */
   origin: string;
   folder: string;
   token(subject: TokenSubject): Promise<string>;
   status(): Promise<PlatformStatus>;
-  /** What callers know of the services, where these are processes of their own. */
+  /**
+   * Returns the state of each service's replicas as their callers see it, if the services run as separate processes.
+   */
   replicas?(): Promise<Pick<ReplicaView, 'services' | 'gateways'>>;
   /** Checks the ledger. @param acknowledged ids that the API has accepted: each must exist. */
   checkLedger(acknowledged?: () => Iterable<string>): Promise<CheckResult>;

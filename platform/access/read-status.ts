@@ -4,12 +4,12 @@ import type { System } from '@tradewind/declaration/system.ts';
 import { totalLag } from '@tradewind/log/total-lag.ts';
 import type { BrokerConnections } from './brokers.ts';
 
-/** Where the console's status comes from. */
+/** The sources from which the console's status is read. */
 export interface StatusSources extends Pick<BrokerConnections, 'log' | 'tasks'> {
-  /** Where the system's counts are asked for, and an operator's token. */
+  /** Returns the gateway's origin and an operator's token, for fetching the system's counts. */
   gateway(): Promise<{ origin: string; token: string }>;
   outboxes(): Promise<PlatformStatus['outboxes']>;
-  /** Undefined for a consumer group that parks nothing. */
+  /** Counts a consumer group's parked records; undefined for a group that does not park. */
   parkedRecords(group: string): Promise<number | undefined>;
 }
 
@@ -36,7 +36,10 @@ export function parks({ groups }: ServiceNeeds, group: string): boolean {
   return groups.some((each) => each.name === group && each.parks);
 }
 
-/** @throws Error when the gateway does not tell them. */
+/**
+ * Fetches the system's counts by state from the gateway.
+ * @throws Error when the gateway does not return them.
+ */
 async function fetchCounts({ counts }: System, gateway: StatusSources['gateway']): Promise<PlatformStatus['counts']> {
   if (counts === undefined) return {};
   const { origin, token } = await gateway();

@@ -3,9 +3,9 @@ import type { System } from '@tradewind/declaration/system.ts';
 import { writeFileAtomically } from '@tradewind/host/atomic-write.ts';
 import { objectivesOf, serviceLevelRules } from './service-levels.ts';
 
-/** Where `/metrics` is served, in the words of Prometheus' file-based discovery. */
+/** A scrape target in the format of Prometheus' file-based service discovery. */
 export interface ScrapeTarget {
-  /** `host:port` */
+  /** The target's address, as `host:port`. */
   targets: [string];
   labels: Record<string, string>;
 }
@@ -24,7 +24,7 @@ scrape_configs:
       - files: [${TARGETS}]
 `;
 
-/** Tells Prometheus what to scrape, since ports change with each start, and what to record of it. */
+/** Writes the scrape targets and recording rules for Prometheus. The ports change with each start. */
 export function writeScrapeTargets(system: System, folder: string, targets: ScrapeTarget[]): void {
   writeFileAtomically(path.join(folder, TARGETS), `${JSON.stringify(targets, null, 2)}\n`, 0o644);
   const groups = [{ name: 'tradewind-service-levels', rules: serviceLevelRules(objectivesOf(system)) }];

@@ -7,7 +7,7 @@ interface RecordingRule {
   labels: Record<string, string>;
 }
 
-/** The numbers of an objective as text: a chart's template can stand for each. */
+/** Gives an objective's numbers as text, so that a Helm template expression can stand for each. */
 type Levels = (objective: Objective) => { percent: string; withinSeconds: string };
 
 const WINDOWS = ['30m', '1h', '6h', '3d', '30d'];
@@ -25,7 +25,7 @@ const availability: Objective = {
   },
 };
 
-/** The availability of the gateway, and the objectives that a system declares. */
+/** Lists a system's service level objectives: the gateway's availability, and those that it declares. */
 export function objectivesOf({ objectives = [] }: Pick<System, 'objectives'>): Objective[] {
   return [availability, ...objectives];
 }
@@ -36,8 +36,8 @@ const declaredLevels: Levels = ({ percent, within }) => ({
 });
 
 /**
- * Prometheus' rules for the burn rate of each objective's error budget: 1 uses it up in just 30 days. Where nothing could fail, nothing
- * has. Alerts and the dashboard read what they record.
+ * Builds Prometheus recording rules for the burn rate of each objective's error budget; a rate of 1 uses it up in
+ * exactly 30 days. Without any events, the rate is 0. Alerts and the dashboard read these series.
  * @param namespace of the series; empty outside of Kubernetes, which matches those without one.
  */
 export function serviceLevelRules(objectives: Objective[], namespace = '', levelsOf = declaredLevels): RecordingRule[] {

@@ -9,7 +9,7 @@ const COUNT_PARKED = "select count(*)::int as records from parking.records where
 const COUNT_OUTBOX =
   'select (select count(*)::int from outbox_log) as log, (select count(*)::int from outbox_tasks) as tasks';
 
-/** What the console shows, read beside the services. */
+/** Reads the status that the console shows, through connections separate from the services'. */
 export interface StatusReader {
   status(): Promise<PlatformStatus>;
   close(): Promise<void>;
@@ -25,7 +25,7 @@ export function openStatusReader(
   system: System,
   { databases, brokers: { log, tasks }, gateway }: StatusReaderOptions,
 ): StatusReader {
-  // A pool connects when it is first asked, so a service without a database costs nothing.
+  // A pool connects on first use, so a service without a database costs nothing.
   const services = system.services.map(({ name, needs }) => ({
     name,
     needs,

@@ -6,7 +6,7 @@ const ROOT = new URL('../../', import.meta.url).href;
 const TOOLKIT = [`${ROOT}packages/`, `${ROOT}platform/`];
 const MODULE_SYNTAX = /^\s*(import|export)\s/m;
 
-/** The user's files that this process has imported, or has tried to, each with the stamp that it had then. */
+/** The user's files that this process has imported or tried to import, each with its stamp at that time. */
 export const importedFiles = new Map<string, string>();
 
 /** Whether a file URL is of the user's code, and neither of a dependency nor of the toolkit. */
@@ -14,7 +14,7 @@ export function isUsersFile(url: string): boolean {
   return url.startsWith('file:') && !url.includes('/node_modules/') && !TOOLKIT.some((each) => url.startsWith(each));
 }
 
-/** A text that changes whenever the file is written, replaced, made or removed. */
+/** Returns a stamp that changes whenever the file is written, replaced, created or removed. */
 export function stampOf(file: string): string {
   try {
     const { ino, size, mtimeMs } = statSync(file);
@@ -29,14 +29,14 @@ export function noteImport(file: string): void {
 }
 
 /**
- * From now on, a user's file that has `import` or `export` is a module, whatever `type` their package.json has: `npm init`
- * writes none, or `commonjs`. Each such file is noted in `importedFiles`.
+ * Installs hooks that load a user's file with `import` or `export` as an ES module, whatever `type` their package.json
+ * has: `npm init` writes none, or `commonjs`. Each such file is noted in `importedFiles`.
  */
 export function acceptUserModules(): void {
   module.registerHooks({
     resolve(specifier, context, nextResolve) {
       const { parentURL = '' } = context;
-      // A file that is missing is noted too, so that a watcher sees it come.
+      // A missing file is recorded too, so that a watcher notices when it is created.
       if (specifier.startsWith('.') && isUsersFile(parentURL)) noteImport(fileURLToPath(new URL(specifier, parentURL)));
       return nextResolve(specifier, context);
     },

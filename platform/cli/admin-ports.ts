@@ -2,7 +2,7 @@ import type { PlatformTarget } from './target.ts';
 import { UserError } from './terminal.ts';
 
 /**
- * Does `work` with the admin port of each process of a platform, all at once.
+ * Runs `work` against the admin port of each process of a platform, concurrently.
  * @returns the results, in the order of the processes.
  * @throws UserError where these ports cannot be reached.
  */

@@ -9,7 +9,9 @@ import { waitUntil } from '../../test/wait-until.ts';
 
 jest.setTimeout(120_000);
 
-/** Room 13 cannot be released, and its booking cannot be folded, until the file `mended` exists. */
+/**
+ * A test system in which room 13 cannot be released, and its booking breaks the view, until the file `mended` exists.
+ */
 const SYSTEM = `import { existsSync } from 'node:fs';
 import { contract, defineRoute, get, part, post, Refusal, saga, service, system, view, worker, z } from 'tradewind';
 const stay = z.object({ bookingId: z.string(), roomId: z.string(), card: z.string() });
@@ -67,7 +69,7 @@ const until = (line: string, wanted: RegExp) =>
   waitUntil(`${line} to print ${wanted}`, async () => wanted.test(await printed(line)), { withinMs: 30_000 });
 const refusal = (says: string) => ({ code: 2, out: '', err: expect.stringContaining(says) });
 
-/** In a process of its own, which can load the user's files. */
+/** Runs a command in a separate process, which can load the user's files. */
 function inProject(line: string): Promise<{ code: unknown; out: string; err: string }> {
   return new Promise((resolve) =>
     execFile(LAUNCHER, line.split(' '), { cwd: project, env }, (error, out, err) =>

@@ -21,34 +21,42 @@ export class Refused extends UserError {
   }
 }
 
-/** The public API, as an operator. */
+/** A client of the public API that authenticates as an operator. */
 export interface OperatorApi {
-  /** Of the gateway. */
+  /** The gateway's origin. */
   readonly origin: string;
-  /** Requests that had to be sent more than once. */
+  /** The number of requests that had to be sent more than once. */
   readonly resent: number;
-  /** Resolves with any answer. @throws UserError when there is none within the retry window. */
+  /**
+   * Sends a request, and resolves with the response, whatever its status.
+   * @throws UserError when there is none within the retry window.
+   */
   send(what: ClientRequest): Promise<ClientReply>;
   /** Gives up at the next failure instead of retrying. */
   stopRetrying(): void;
-  /** @returns the answer's body. @throws Refused where it is a problem. */
+  /**
+   * Sends a request, and returns the response's body.
+   * @throws Refused if the response is a problem.
+   */
   request<Body>(what: ClientRequest): Promise<Body>;
 }
 
 interface ApiOptions {
   /** How long to retry during an outage. */
   retryWindowMs?: number;
-  /** Idempotency key of the command, by which a user can ask again. */
+  /** The command's idempotency key, with which a user can safely run it again. */
   key?: string;
-  /** The command continues where it stopped when run again: no advice about uncertain changes is needed. */
+  /**
+   * Set if the command continues where it stopped when run again, so that no advice about uncertain changes is needed.
+   */
   resumable?: true;
-  /** Whose token is sent. Default: an operator's. */
+  /** The caller whose token is sent. Default: an operator. */
   caller?: TokenSubject;
 }
 
 /**
- * Does `work` with the API of the platform that the command names.
- * @throws Uncertain where what it changes may have been changed, or was in part.
+ * Runs `work` with a client for the platform that the command names.
+ * @throws UncertainOutcome if a change may have been made, or was made in part.
  */
 export async function withApi<T>(
   command: Command,
@@ -63,7 +71,7 @@ export async function withApi<T>(
   const client = new RetryingClient({ origin: () => gateway.origin, token, retryWindowMs });
   const outcome = new ChangeOutcome(key);
   const send = async (what: ClientRequest) => {
-    await token(); // without one nothing is sent, and so nothing uncertain
+    await token(); // The token is fetched first: if that fails, nothing was sent, so no outcome is uncertain.
     const sent = client.send({ ...what, onUncertain: () => outcome.markUncertain(what) }).catch((error: unknown) => {
       throw new UserError(
         `the platform does not answer at ${gateway.origin}: ${error instanceof Error ? error.message || error.name : String(error)}`,
@@ -99,7 +107,10 @@ export async function withApi<T>(
   }
 }
 
-/** The platform's reason for refusing a request, in one line. @param name gives the name of a field by its JSON pointer. */
+/**
+ * Turns a problem response into an error with a one-line reason.
+ * @param name gives the name of a field by its JSON pointer.
+ */
 export function refusalFrom({ status, body }: ClientReply, name = (pointer: string) => pointer): Refused {
   const {
     code = 'no-problem-details',
@@ -119,14 +130,14 @@ export function refusalFrom({ status, body }: ClientReply, name = (pointer: stri
   return new Refused(code, status, `${said.replaceAll('\n', ' ').replace(/\.$/, '')} (${code})`);
 }
 
-/** The option that a place in the request came from; the place itself where there is none. */
+/** Maps a JSON pointer in a request to the command's option that supplied it; falls back to the pointer itself. */
 function findOption(pointer: string, { options }: Command, { fieldOptions = {} }: Wording): string {
   const field = pointer.split('/')[2] ?? '';
   const names = [field, ...(Object.hasOwn(fieldOptions, field) ? (fieldOptions[field] ?? []) : [])];
   return options.find((option) => names.includes(option.attributeName()))?.long ?? pointer;
 }
 
-/** A path of the API; escapes the ids in it. */
+/** A template tag that builds an API path, and escapes the ids in it. */
 export function apiPath(parts: TemplateStringsArray, ...ids: string[]): string {
   return parts.reduce((path, part, index) => `${path}${encodeURIComponent(ids[index - 1] ?? '')}${part}`);
 }

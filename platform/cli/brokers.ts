@@ -5,7 +5,10 @@ import { resolveTarget } from './target.ts';
 import { connectionInfoOf } from './connection-info.ts';
 import type { CommandContext } from './terminal.ts';
 
-/** Does `work` with the log and the work queue of the platform that the command names; in a cluster, the whole command is done in there. */
+/**
+ * Runs `work` with the log and the work queue of the platform that the command names. For a cluster, the whole command
+ * runs there as a Job.
+ */
 export async function withBrokers(
   command: Command,
   context: CommandContext,
@@ -13,7 +16,8 @@ export async function withBrokers(
 ): Promise<void> {
   const place = resolveTarget(command, context);
   if (place.type === 'kubernetes') return runCommandInCluster(place.cluster, { cronJob: 'operator' }, context);
-  const { openBrokers } = await import('@tradewind/access/brokers.ts'); // it takes a while: not for a line of help
+  // This module is slow to load, so it is imported lazily to keep `--help` fast.
+  const { openBrokers } = await import('@tradewind/access/brokers.ts');
   const brokers = await openBrokers(await connectionInfoOf(place, context.env));
   try {
     await work(brokers);

@@ -18,7 +18,7 @@ beforeAll(async () => {
 });
 afterAll(() => running.stop());
 
-/** Between the command line and the platform: requests arrive, and answers to what changes something are lost. */
+/** A proxy between the command line and the platform that forwards requests, but drops the responses to changes. */
 let lossy: Server;
 let announced: string;
 const announcement = () => path.join(running.platform.folder, 'platform.json');

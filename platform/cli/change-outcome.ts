@@ -9,9 +9,9 @@ const INCONCLUSIVE_STATUSES = [401, 403, 429];
 /** Tracks whether the changes that a command asked for took effect. */
 export class ChangeOutcome {
   readonly #key: string | undefined;
-  /** An attempt may have taken effect, and no answer has said so yet. */
+  /** Whether an attempt may have taken effect without any response confirming it yet. */
   #doubtful = false;
-  /** Something was changed. */
+  /** Whether at least one change is known to have been made. */
   #changed = false;
 
   constructor(key: string | undefined) {
@@ -28,7 +28,7 @@ export class ChangeOutcome {
     this.#changed ||= status < 300;
   }
 
-  /** The answer, or at Ctrl-C what can be said without it. */
+  /** Waits for a response. At Ctrl-C, it throws an error that says that the outcome is unknown. */
   async unlessInterrupted<T>(answer: Promise<T>, stop: AbortSignal): Promise<T> {
     const { promise, reject } = Promise.withResolvers<never>();
     const interrupt = () =>
@@ -41,7 +41,10 @@ export class ChangeOutcome {
     }
   }
 
-  /** The error for the user. After a change, or a possible one, it says that something was or may have been done. */
+  /**
+   * Returns the error to show to the user. After a change, or a possible one, it says that something was or may have
+   * been done.
+   */
   explain(error: unknown): unknown {
     if (error instanceof UncertainOutcome || !(this.#doubtful || this.#changed)) return error;
     const why = errorMessage(error);

@@ -20,7 +20,7 @@ const COLOURS = {
   compensating: 'yellow',
 } as const;
 
-/** Colours the names of states in a text that is for people, where colours are shown. */
+/** Colours the names of states in a text, if the terminal shows colours. */
 export function colourStates({ colour }: Pick<Terminal, 'colour'>, text: string): string {
   if (!colour) return text;
   return text.replace(STATES, (state) =>
@@ -28,5 +28,5 @@ export function colourStates({ colour }: Pick<Terminal, 'colour'>, text: string)
   );
 }
 
-/** Whole words: `order-confirmed` is none. */
+/** Matches state names as whole words only, so `order-confirmed` does not match. */
 const STATES = new RegExp(`(?<![\\w-])(${Object.keys(COLOURS).join('|')})(?![\\w-])`, 'g');

@@ -2,26 +2,29 @@ import { DEFAULT_KEYS_KEPT } from '@tradewind/chassis/http/idempotency.ts';
 import { Option, type Command } from 'commander';
 import { UNCERTAIN } from './terminal.ts';
 
-/** What the help of a command says besides its options. */
+/** The text of a command's help, apart from its options. */
 export interface CommandHelp {
   summary: string;
-  /** Default: the summary, as a sentence. */
+  /** The full description. Default: the summary, as a sentence. */
   description?: string;
-  /** Without `tradewind` before each. */
+  /** Example command lines, without the leading `tradewind`. */
   examples: string[];
-  /** What each exit code means; 2 is said for all. */
+  /** The meaning of each exit code. That of 2 is added to every command. */
   exits: Record<number, string>;
-  /** Whether it asks the platform to change something. */
+  /** Whether the command asks the platform to change something. */
   changes?: true;
 }
 
 const FAILED_MEANING =
-  'not done, and nothing changed: no platform is running there, or it refused, or the input does not fit; one line says why';
+  'failed, and nothing changed: no platform is running, it refused the request, or the input is invalid; one line says why';
 
 const UNCERTAIN_MEANING =
-  'no certain answer came, so that it may have been done, or in part; one line says how to ask again without doing it twice';
+  'outcome unknown: the change may have been made, wholly or in part; one line says how to retry without making it twice';
 
-/** A command that does something. @param usage its name and arguments, as `get <order>`. */
+/**
+ * Adds a command with its help and the option `--json`.
+ * @param usage its name and arguments, as `get <order>`.
+ */
 export function addCommand(
   parent: Command,
   usage: string,
@@ -38,15 +41,18 @@ export function addCommand(
     .addHelpText('after', `\n${exampleLines(examples)}\n\nExit codes:\n${codes.join('\n')}`);
 }
 
-/** The idempotency key of a command that changes something. @param without what becomes of it where it is left out */
+/**
+ * Creates the option `--key` for a command that changes something.
+ * @param without says in the help what happens if it is left out
+ */
 export function idempotencyKeyOption(without: string): Option {
   return new Option(
     '--key <key>',
-    `idempotency key; left out, ${without}. A key is forgotten after ${DEFAULT_KEYS_KEPT}, or the service's IDEMPOTENCY_KEYS_KEPT, and then acts again`,
+    `idempotency key; without one, ${without}. A key expires after ${DEFAULT_KEYS_KEPT}, or the service's IDEMPOTENCY_KEYS_KEPT, and a repeated call then takes effect again`,
   );
 }
 
-/** A command that only holds others. */
+/** Adds a command that only groups subcommands. */
 export function addCommandGroup(
   parent: Command,
   name: string,

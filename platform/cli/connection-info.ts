@@ -2,8 +2,8 @@ import type { ConnectionInfo } from '@tradewind/access/connection-info.ts';
 import type { PlatformTarget } from './target.ts';
 
 /**
- * How stores, log and work queue are reached from here.
- * @param databases those that a pod must have variables for.
+ * Returns the connection details of a platform's stores, log and work queue.
+ * @param databases the databases that a pod must have variables for.
  * @throws CodedError `config-invalid`
  */
 export async function connectionInfoOf(

@@ -2,12 +2,12 @@ import type { Manifest } from '@tradewind/declaration/manifest.ts';
 import type { AddCommand, Extension } from './extension.ts';
 import type { DefaultSystem } from './terminal.ts';
 
-/** What an entry point adds to the command line. */
+/** The default system and extra commands that an entry point, such as the shop's, adds to the command line. */
 export interface Edition {
   system: DefaultSystem & {
-    /** What its `commands.ts` exports. Without this, that file is looked for as beside any other system. */
+    /** The export of the system's `commands.ts`. Without it, that file is searched for beside the system's file. */
     extension?: Extension;
-    /** Spares the loading of its services where only their names are needed. */
+    /** Returns the system's manifest, which avoids loading its services when only their names are needed. */
     manifest?(): Manifest;
   };
   /** Commands that work whichever system is meant. The help lists them only with the edition's own system. */

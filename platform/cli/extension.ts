@@ -6,16 +6,18 @@ import type { CommandContext, Wording } from './terminal.ts';
 /** Adds a command, or a group of commands, to the program. */
 export type AddCommand = (program: Command, context: CommandContext) => void;
 
-/** What a system adds to the command line. */
+/** The commands, filters and wording that a system adds to the command line. */
 export interface ExtensionDefinition extends Wording {
   commands?: readonly AddCommand[];
-  /** For `tradewind --help`: a command line without `tradewind`, and what it does. */
+  /**
+   * Examples for `tradewind --help`: each key is a command line without `tradewind`, and its value says what it does.
+   */
   examples?: Record<string, string>;
   /** Further options of `events tail`. */
   eventFilters?: readonly EventFilter[];
   /** Read models that are written by hand, for `projections`. */
   projections?: readonly OwnProjection[];
-  /** The system's own answers to `sagas list`, `show` and `resume`, unless `--saga` or `--state` is given. */
+  /** The system's own handlers for `sagas list`, `show` and `resume`, used unless `--saga` or `--state` is given. */
   sagas?: OwnSagas;
 }
 
@@ -34,16 +36,18 @@ export interface EventFilter {
 export interface OwnProjection {
   name: string;
   path: string;
-  /** Its consumer group. */
+  /** The read model's consumer group. */
   group: string;
-  /** What it calls a row, such as `order`. Each of its generations has their number under the plural, `orders`. */
+  /**
+   * The read model's word for a row, such as `order`. Each generation reports its row count under the plural, `orders`.
+   */
   row: string;
-  /** Says in a line what `live` or `candidate` of a comparison has. */
+  /** Summarises the `live` or `candidate` generation of a comparison in one line. */
   summarise(generation: never): string;
 }
 
 export interface OwnSagas {
-  /** The path of a `GET` that they need. On a platform that lacks it, the general commands answer. */
+  /** The path of a `GET` that these handlers need. On a platform that lacks it, the general commands are used. */
   route: string;
   list(api: OperatorApi, context: CommandContext, options: { json?: true }): Promise<void>;
   show(api: OperatorApi, context: CommandContext, options: { id: string; json?: true }): Promise<void>;

@@ -4,13 +4,16 @@ import { tokenIdentity } from '@tradewind/access/token-identity.ts';
 import { readGatewayUrl } from '@tradewind/kubernetes/gateway-url.ts';
 import type { PlatformTarget } from './target.ts';
 
-/** Where the public API is. */
+/** A connection to the public API, to be closed after use. */
 export interface GatewayConnection {
   origin: string;
   close(): Promise<void>;
 }
 
-/** Opens a way to the gateway. @throws Error in one line */
+/**
+ * Opens a connection to the platform's gateway.
+ * @throws Error in one line
+ */
 export async function openGateway(place: PlatformTarget, env: NodeJS.ProcessEnv): Promise<GatewayConnection> {
   if (place.type === 'folder') return { origin: place.platform.gateway, close: () => Promise.resolve() };
   if (place.type === 'environment') return { origin: readGatewayUrl(env), close: () => Promise.resolve() };
@@ -18,7 +21,10 @@ export async function openGateway(place: PlatformTarget, env: NodeJS.ProcessEnv)
   return openPortForward(place.cluster, 'gateway', 8080);
 }
 
-/** Who signs the platform's tokens. @throws Error in one line */
+/**
+ * Opens the issuer that signs the platform's tokens.
+ * @throws Error in one line
+ */
 export async function openIssuer(place: PlatformTarget, env: NodeJS.ProcessEnv): Promise<LocalIssuer> {
   switch (place.type) {
     case 'folder': {

@@ -7,8 +7,8 @@ import type { Terminal } from './terminal.ts';
 const COLOURED = /(\u001b\[3[1-6]m)([^\u001b\n]*)(\u001b\[39m)/;
 
 /**
- * A terminal that no text can steer, whichever command writes it: names, reasons and keys come from anybody. Only the
- * colours of a terminal that shows them, and the rewriting of a line of progress, pass.
+ * Wraps a terminal so that all output is escaped, since names, reasons and keys are untrusted input. Only colours, on a
+ * terminal that shows them, and the rewriting of a progress line pass through.
  */
 export function guardTerminal(terminal: Terminal): Terminal {
   const { screen, colour } = terminal;
@@ -30,7 +30,10 @@ export function guardTerminal(terminal: Terminal): Terminal {
   };
 }
 
-/** `split` gives plain text, the start of a colour, coloured text and the end of the colour in turn. */
+/**
+ * Escapes text but keeps its colour codes. `split` yields plain text, a colour's start, coloured text and its end in
+ * turn.
+ */
 function escapeBetweenColours(text: string): string {
   return text
     .split(COLOURED)

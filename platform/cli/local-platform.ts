@@ -9,7 +9,7 @@ import { UserError, type Terminal } from './terminal.ts';
 export type LocalPlatform = Announcement & { folder: string };
 
 /**
- * The platform whose data folder `--data` or DATA names.
+ * Finds the running platform in the data folder that `--data` or DATA names.
  * @throws UserError when none is running there.
  */
 export function findLocalPlatform(command: Command, { env }: Terminal): LocalPlatform {
@@ -21,7 +21,11 @@ export function findLocalPlatform(command: Command, { env }: Terminal): LocalPla
   );
 }
 
-/** @param data the value of `--data`. @returns undefined when no platform is running there. */
+/**
+ * Reads the connection details of the platform in a data folder.
+ * @param data the value of `--data`.
+ * @returns undefined when no platform is running there.
+ */
 export function readLocalPlatform(data: string | undefined, env: NodeJS.ProcessEnv): LocalPlatform | undefined {
   const folder = dataFolder(data, env);
   const announced = readAnnouncement(folder);

@@ -10,16 +10,18 @@ import { UserError } from './terminal.ts';
 
 const text = { type: 'string' } as const;
 
-/** The system that a command line is about. It is known before the line is parsed, since it decides which commands there are. */
+/**
+ * The system that a command line applies to. It is determined before parsing, since it decides which commands exist.
+ */
 export class MeantSystem {
-  /** The first word of the line that is no option; `help` if there is none. */
+  /** The first argument that is not an option; `help` if there is none. */
   readonly command: string;
-  /** Whether it is the system of the edition. */
+  /** Whether this is the entry point's default system. */
   readonly isDefault: boolean;
   readonly #edition: Edition;
   readonly #file: string;
 
-  /** It is the system that runs on the data folder, or else that of the current folder, or else the edition's. */
+  /** Chooses the system that runs on the data folder, or else that of the current folder, or else the default one. */
   constructor(edition: Edition, args: string[], env: NodeJS.ProcessEnv) {
     const options = { data: text, topology: text, context: text, namespace: text };
     const { values, positionals } = parseArgs({ args, options, strict: false });
@@ -32,7 +34,10 @@ export class MeantSystem {
     this.isDefault = this.#file === edition.system.file;
   }
 
-  /** @throws Error in one line */
+  /**
+   * Returns the system's manifest, loading its files if necessary.
+   * @throws Error in one line
+   */
   async manifest(): Promise<Manifest> {
     const known = this.isDefault ? this.#edition.system.manifest?.() : undefined;
     if (known) return known;
@@ -40,7 +45,10 @@ export class MeantSystem {
     return (await import('@tradewind/declaration/manifest.ts')).manifestOf(system);
   }
 
-  /** What the system adds to the command line, if anything. @throws UserError with file and line */
+  /**
+   * Loads the system's command line extension, if it has one.
+   * @throws UserError with file and line
+   */
   async extension(): Promise<Extension | undefined> {
     if (this.isDefault && this.#edition.system.extension) return this.#edition.system.extension;
     const file = findCommandsFile(this.#file);
@@ -54,12 +62,15 @@ export class MeantSystem {
   }
 }
 
-/** An error of the user's code in one line, after its file and line. */
+/** Turns an error of the user's code into a one-line message that starts with its file and line. */
 export async function toUsersFault(cause: unknown): Promise<UserError> {
   return new UserError((await import('@tradewind/access/describe-fault.ts')).describeFault(cause), { cause });
 }
 
-/** An announcement that is another user's must not keep the help from being shown. A command that needs it says why it cannot be read. */
+/**
+ * Reads the platform's announcement, and ignores one that belongs to another user, so that help still works. A command
+ * that needs it says why it cannot be read.
+ */
 function readIfAllowed(data: string | undefined, env: NodeJS.ProcessEnv) {
   try {
     return readLocalPlatform(data, env);

@@ -2,7 +2,10 @@ import type { OperatorApi } from './api.ts';
 
 const LARGEST_PAGE = 100;
 
-/** Up to `limit` items of a list that the API gives page by page. @param query its filters; undefined ones are left out. */
+/**
+ * Fetches up to `limit` items of a paginated list.
+ * @param query its filters; undefined ones are left out.
+ */
 export async function fetchItems<Item>(
   api: OperatorApi,
   path: string,

@@ -4,22 +4,22 @@ import { formatNumber } from './number-format.ts';
 import { formatProcessReports, type ServiceProcessReport } from './process-reports.ts';
 import { formatFields, formatTable } from './table.ts';
 
-/** A part that does not answer is missing. */
+/** The data that `tradewind status` prints. The fields of a component that does not answer are missing. */
 export interface PlatformSummary {
   gateway?: string;
-  /** Of the platform's process, where it has one. */
+  /** The process id, if the platform runs on this machine. */
   pid?: number;
   services?: Record<string, string>;
   /** The name of the system, and what it counts by state. */
   system?: string | undefined;
   counts?: Record<string, Record<string, number>> | undefined;
-  /** For a system that counts nothing itself. Null while the service of a saga does not answer. */
+  /** The open sagas by state, for a system without a `counts` route. Null while a saga's service does not answer. */
   openSagas?: Record<string, Record<string, number> | null> | undefined;
   queues?: QueueDepth[];
-  /** `parked` where the processes tell it. */
+  /** The lag of each consumer group, and its parked records if the processes report them. */
   groups?: { group: string; lag: number; parked?: number }[];
   brokers?: { log: string; tasks: string };
-  /** Where admin ports can be reached. */
+  /** The report of each process, if the admin ports can be reached. */
   processes?: ServiceProcessReport[];
 }
 
@@ -28,7 +28,10 @@ export function findUnready({ services = {} }: PlatformSummary): string[] {
   return Object.entries(services).flatMap(([service, state]) => (state === 'ready' ? [] : [service]));
 }
 
-/** For people: the verdict comes last, where a terminal stops. @param now epoch milliseconds */
+/**
+ * Formats the status as text. The verdict comes last, where a terminal leaves it in view.
+ * @param now epoch milliseconds
+ */
 export function formatPlatformSummary(summary: PlatformSummary, now: number): string {
   const { services, queues, groups, processes } = summary;
   return [

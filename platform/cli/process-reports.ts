@@ -7,11 +7,14 @@ import type { PlatformTarget } from './target.ts';
 
 const ANSWER_WITHIN_MS = 5_000;
 
-/** What a process tells of each of its services, or that it does not answer. */
+/** A process's report on one of its services, or the error if the process does not answer. */
 export type ServiceProcessReport =
   ({ process: string; service: string } & ServiceReport) | { process: string; error: string };
 
-/** Asks all processes at once. @throws UserError where their admin ports cannot be reached */
+/**
+ * Fetches the status reports of all processes concurrently.
+ * @throws UserError where their admin ports cannot be reached
+ */
 export async function readProcessReports(place: PlatformTarget): Promise<ServiceProcessReport[]> {
   return (await mapAdminPorts(place, readProcessReport)).flat();
 }
@@ -29,9 +32,13 @@ async function readProcessReport(process: string, origin: string): Promise<Servi
 
 const HEADS = ['PROCESS', 'SERVICE', 'STATE', 'CONNECTIONS', 'CALLS', 'OUTBOX', 'LEADS'];
 
-/** A line a service of a process, without columns that nobody fills. @param now epoch milliseconds */
+/**
+ * Formats a table with one row for each service in each process. Empty columns are left out.
+ * @param now epoch milliseconds
+ */
 export function formatProcessReports(reports: ServiceProcessReport[], now: number): string {
-  const named = reports.every((each) => 'error' in each || each.process.startsWith(each.service)); // a service a process
+  // If each process runs only the service that it is named after, one column names both.
+  const named = reports.every((each) => 'error' in each || each.process.startsWith(each.service));
   const rows = reports.map((each) =>
     'error' in each ? [each.process, '', each.error] : toRow(named ? { ...each, service: '' } : each, now),
   );

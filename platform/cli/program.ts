@@ -60,7 +60,11 @@ const { version: VERSION } = JSON.parse(readFileSync(new URL('./package.json', i
   version: string;
 };
 
-/** Runs one command. Whatever goes wrong is one line. @param ends told of the exit code before the command has ended. @returns the exit code. */
+/**
+ * Runs one command, and reports any error in one line.
+ * @param ends called with the exit code as soon as it is known, before the command has ended.
+ * @returns the exit code.
+ */
 export async function runProgram(
   edition: Edition,
   args: string[],
@@ -87,15 +91,15 @@ export async function runProgram(
 
 const isHelpOption = (word: string) => word === '--help' || word === '-h';
 
-/** `--help start` asks for the same as `start --help`. */
+/** Moves a leading `--help` to the end, so that `--help start` means `start --help`. */
 function withHelpLast(args: string[]): string[] {
   const words = args.filter((word) => !isHelpOption(word));
   return words.length === args.length ? args : [...words, '--help'];
 }
 
 /**
- * All commands, in the words of the system that is meant. A user's files are loaded only as far as the command needs them, and
- * a fault in them stops only the commands that they bring.
+ * Builds the program with all commands, worded for the current system. A user's files are loaded only as far as the
+ * command needs them, and an error in them breaks only the commands that they add.
  * @throws UserError
  */
 export async function createProgram(
@@ -179,14 +183,14 @@ function createRoot(ownExamples: Record<string, string> = {}): Command {
     .addOption(
       new Option(
         '--topology <name>',
-        "kind: the cluster of `make up`; kubernetes: kubectl's; environment: from within it (default: $TOPOLOGY, or on this machine)",
+        "where the platform runs. kind: the cluster of `make up`; kubernetes: kubectl's; environment: from within the cluster (default: $TOPOLOGY, or on this machine)",
       ).choices(topologies),
     )
     .option(
       '--context <name>',
-      'of the kubeconfig, where the platform is in a cluster (default: $CONTEXT, or the current one)',
+      'context of the kubeconfig, if the platform is in a cluster (default: $CONTEXT, or the current one)',
     )
-    .option('--namespace <name>', 'of the platform in its cluster (default: $NAMESPACE, or tradewind)')
+    .option('--namespace <name>', 'namespace of the platform in its cluster (default: $NAMESPACE, or tradewind)')
     .addHelpText(
       'after',
       `
@@ -208,7 +212,8 @@ function redirectOutput(command: Command, { out, err }: Pick<CommandContext, 'ou
     writeOut: (text) => out(text.trimEnd()),
     writeErr: (text) => {
       if (!command.parent) err(text.trimEnd());
-      else if (text.startsWith('Usage:')) err(missing); // the help of a command that lacks a further word, and then what we added to it
+      // commander prints the whole help when a subcommand is missing; a one-line error replaces it.
+      else if (text.startsWith('Usage:')) err(missing);
     },
     outputError: (text) =>
       err(

@@ -5,7 +5,10 @@ import { firstLine, UserError } from './terminal.ts';
 
 const METHODS = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE'];
 
-/** The request that the words of `tradewind call` stand for. @throws UserError */
+/**
+ * Parses the arguments of `tradewind call` into an HTTP request.
+ * @throws UserError
+ */
 export function toRequest(verb: string, target: string, data: string[]): ClientRequest {
   const method = verb.toUpperCase();
   if (!METHODS.includes(method))

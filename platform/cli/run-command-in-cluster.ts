@@ -2,17 +2,19 @@ import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import type { RunJobOptions } from '@tradewind/kubernetes/job/run.ts';
 import { INTERRUPTED, type CommandContext } from './terminal.ts';
 
-/** Marks what the other end writes to standard error: the log of a pod has one stream. */
+/** The prefix that marks the remote command's standard error lines, since a pod's log has only one stream. */
 const STDERR_MARK = 'stderr| ';
-/** Options that say where the platform is: the other end knows. */
+/** Options that locate the platform. They are not passed on to a command that runs inside the cluster. */
 const TARGET_OPTIONS = ['--data', '--topology', '--context', '--namespace'];
 
-/** What is done at the other end: the same command, unless `args` says another. `files` as in RunOptions. */
+/**
+ * The command to run in the cluster: the current one, unless `args` gives another. `files` is as in `RunJobOptions`.
+ */
 type ClusterCommand = Pick<RunJobOptions, 'files'> & { cronJob: 'ledger' | 'operator'; args?: string[] };
 
 /**
- * Has a command done in the cluster, as a Job in the surroundings of a suspended CronJob: what needs the servers themselves is done
- * where they are. Its output and exit code become this one's.
+ * Runs a command inside the cluster, as a Job made from a suspended CronJob, for commands that need direct access to
+ * the servers. The Job's output and exit code become those of this process.
  */
 export async function runCommandInCluster(
   cluster: Cluster,

@@ -7,11 +7,11 @@ import { INTERRUPTED } from './terminal.ts';
 
 const { env, stdout, stderr } = process;
 
-/** Put before each line for standard error where both streams end up in one. */
+/** The prefix for each line of standard error, used where both streams end up in one. */
 const mark = env.MARK_ERRORS ?? '';
 const toStderr = (text: string): void => void stderr.write(text.replace(/^(?=.)/gm, mark));
 
-/** A user's system may leave a timer or a socket behind, which must not keep the command from ending. */
+/** How long the process may linger after the command. A user's system may leave a timer or a socket behind. */
 const LINGER_MS = 1_000;
 
 /** Runs the command line as this process. */
@@ -22,14 +22,14 @@ export async function runCommandLine(edition: Edition): Promise<void> {
   let unwritten: Error | undefined;
   void waitForClosedOutput(stdout, stderr).then(() => {
     unread = true;
-    if (!interruption) process.exit(); // the reader (`head`, `less`) has gone
+    if (!interruption) process.exit(); // The reader of the output, such as `head` or `less`, has closed the pipe.
     interruption.abort();
   });
   stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code !== 'EPIPE') unwritten ??= error;
   });
 
-  // As soon as it is known: what was found holds, though nobody reads it to its end.
+  // The exit code is set as soon as it is known, so that it holds even if the output is not read to its end.
   const ends = (code: number): void => {
     process.exitCode = code;
   };
@@ -51,12 +51,14 @@ export async function runCommandLine(edition: Edition): Promise<void> {
       },
       written: () =>
         new Promise((resolve, reject) => {
-          stdout.write('', () => setImmediate(() => (unwritten ? reject(unwritten) : resolve()))); // errors are told a moment later
+          // Write errors are reported a moment later, so the check waits one turn of the event loop.
+          stdout.write('', () => setImmediate(() => (unwritten ? reject(unwritten) : resolve())));
         }),
     },
     ends,
   );
   process.exitCode = unread && code === INTERRUPTED ? 0 : code;
-  if (code === INTERRUPTED) process.exit(); // whom it asked may have gone, and it would go on asking
+  // After Ctrl-C the process exits at once, since it might keep retrying against a platform that has gone.
+  if (code === INTERRUPTED) process.exit();
   setTimeout(() => process.exit(), LINGER_MS).unref();
 }

@@ -6,15 +6,15 @@ import { UserError } from './terminal.ts';
 export interface ServedRoute {
   method: string;
   path: string;
-  /** Empty while its service has not answered the gateway. */
+  /** The route's summary; empty while its service has not answered the gateway. */
   summary: string;
-  /** Whether it takes an `Idempotency-Key`. */
+  /** Whether the route takes an `Idempotency-Key`. */
   idempotent: boolean;
-  /** The fields of its body and the parameters of its query. */
+  /** The fields of the route's body and the parameters of its query. */
   fields: { name: string; required: boolean }[];
 }
 
-/** All routes of the platform, those of a service that is down too. */
+/** Fetches all routes of the platform, including those of services that are down. */
 export async function fetchRoutes(api: OperatorApi): Promise<ServedRoute[]> {
   const document = await api.request<OpenApiDocument>({ method: 'GET', path: '/openapi.json' });
   const described = Object.entries(document.paths).flatMap(([path, operations]) =>
@@ -40,7 +40,10 @@ function fieldsOf({ requestBody, parameters }: Operation, schemas: Record<string
   ];
 }
 
-/** The refusal of a name that the platform does not have. @param what such as `saga` */
+/**
+ * Creates the error for a name that the platform does not have, listing the known ones.
+ * @param what such as `saga`
+ */
 export function unknownName(what: string, given: string, names: readonly string[]): UserError {
   const known = names.length === 0 ? 'it has none' : `it has ${names.join(', ')}`;
   return new UserError(`this platform has no ${what} ${JSON.stringify(given)}; ${known}`);

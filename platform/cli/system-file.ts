@@ -8,24 +8,28 @@ const ENDINGS = ['ts', 'mts', 'js', 'mjs'];
 const IMPORTS_SYSTEM = /['"](tradewind|@?tradewind\/declaration\/system\.ts)['"]/;
 const IMPORTS_COMMAND_LINE = /['"](tradewind\/cli|tradewind\/\w+\/commands|@tradewind\/cli\/index\.ts)['"]/;
 
-/** The file of a folder that declares a system. */
+/** Finds the file in a folder that declares a system. */
 export function findSystemFile(folder: string): string | undefined {
   return findFile(folder, 'system', IMPORTS_SYSTEM);
 }
 
-/** The file with the commands that a system brings. */
+/** Finds the file with a system's own commands, beside the system's file. */
 export function findCommandsFile(systemFile: string): string | undefined {
   return findFile(path.dirname(systemFile), 'commands', IMPORTS_COMMAND_LINE);
 }
 
-/** A file is recognised by its import: one that only happens to have such a name must not be run. */
+/** Finds a file by its name and by what it imports, so that an unrelated file of the same name is not run. */
 function findFile(folder: string, name: string, imports: RegExp): string | undefined {
   return ENDINGS.map((ending) => path.resolve(folder, `${name}.${ending}`)).find(
     (file) => existsSync(file) && imports.test(readFileSync(file, 'utf8')),
   );
 }
 
-/** @param given a file, or the folder that has it. @throws UserError */
+/**
+ * Resolves an argument to the path of a system's file.
+ * @param given a file, or the folder that has it.
+ * @throws UserError
+ */
 export function resolveSystemFile(given: string): string {
   if (!statSync(given, { throwIfNoEntry: false })?.isDirectory()) return path.resolve(given);
   const found = findSystemFile(given);
@@ -39,7 +43,10 @@ export function chooseSystemFile(given: string | undefined): string | undefined 
   return given === undefined ? findSystemFile('.') : resolveSystemFile(given);
 }
 
-/** The file of the system that a platform runs. Where the platform does not tell it, that of the current folder counts. */
+/**
+ * Returns the file of the system that a platform runs. If the platform does not report it, that of the current folder
+ * is used.
+ */
 export function systemFileOf(
   running: { system?: string; systemName?: string } | undefined,
   { system: own }: CommandContext['edition'],
@@ -53,9 +60,13 @@ export function loadSystemOf(place: PlatformTarget, { edition }: CommandContext)
   return loadSystemAt(systemFileOf(place.type === 'folder' ? place.platform : undefined, edition), edition);
 }
 
-/** @throws Error in one line */
+/**
+ * Loads the system that a file declares.
+ * @throws Error in one line
+ */
 export async function loadSystemAt(file: string, edition: CommandContext['edition']): Promise<LoadedSystem> {
-  // Both modules take a while: not for a line of help. Only a user's files need the module hooks of `loadSystemFile`.
+  // Both modules are imported lazily to keep `--help` fast. Only a user's files need the module hooks of
+  // `loadSystemFile`.
   return file === edition.system.file
     ? (await import('@tradewind/declaration/system/load.ts')).loadSystem(file)
     : (await import('@tradewind/access/load-system.ts')).loadSystemFile(file);

@@ -15,7 +15,7 @@ export interface SystemNames {
   /** The consumer groups that park records. */
   groups: string[];
   sagas: string[];
-  /** As `SERVICE.VIEW`. */
+  /** The views, as `SERVICE.VIEW`. */
   views: string[];
   /** The public routes, without those that sagas, views, consumer groups and topics come with. */
   routes: RouteName[];
@@ -32,7 +32,7 @@ export function namesOf({ services, routes }: Pick<Manifest, 'services' | 'route
   };
 }
 
-/** Sagas, views and consumer groups, each known by the routes that it has for operators. */
+/** Finds a system's sagas, views and consumer groups from the operator routes that each of them has. */
 export function partsIn(routes: readonly RouteName[]) {
   const find = (method: string, pattern: RegExp) =>
     routes.flatMap((route) => (route.method === method && pattern.exec(route.path)?.[1]) || []);

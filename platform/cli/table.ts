@@ -3,7 +3,10 @@ import stringWidth from 'string-width';
 
 const NUMERIC = /^([A-Z]{3} )?[\d,.]+\+?$/;
 
-/** Rows in columns as wide as they need to be, under their heads; a column of figures stands at its right edge. */
+/**
+ * Formats rows as a table with a header. Columns are as wide as their content, and numeric ones are aligned to the
+ * right.
+ */
 export function formatTable(heads: string[], rows: string[][]): string {
   const all = [heads, ...rows].map((row) => row.map(onOneLine));
   const widths = heads.map((_, column) => Math.max(...all.map((row) => stringWidth(row[column] ?? ''))));
@@ -15,14 +18,14 @@ export function formatTable(heads: string[], rows: string[][]): string {
   return all.map((row) => row.map(aligned).join('  ').trimEnd()).join('\n');
 }
 
-/** `name: value` on lines of their own, the values under each other. Undefined ones are left out. */
+/** Formats `name: value` lines with aligned values. Undefined values are left out. */
 export function formatFields(entries: Record<string, string | undefined>): string {
   const given = Object.entries(entries).filter((entry): entry is [string, string] => entry[1] !== undefined);
   const width = Math.max(...given.map(([name]) => name.length));
   return given.map(([name, value]) => `${name.padEnd(width)}  ${onOneLine(value)}`).join('\n');
 }
 
-/** Names come from customers: none may break its line, or reorder the cells after it. */
+/** Escapes a table cell. Names come from customers, and must not break the line or reorder the cells after it. */
 function onOneLine(text: string): string {
   return escapeControls(text.replaceAll(/\p{Cc}+/gu, ' '));
 }

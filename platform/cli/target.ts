@@ -4,13 +4,13 @@ import type { Command } from 'commander';
 import { findLocalPlatform, type LocalPlatform } from './local-platform.ts';
 import { UserError, type Terminal } from './terminal.ts';
 
-/** Where the platform is that a command is about, and so how it is reached. */
+/** The location of the platform that a command applies to, which decides how it is reached. */
 export type PlatformTarget =
-  /** It runs on this machine, and has announced itself in its data folder. */
+  /** The platform runs on this machine, and has announced itself in its data folder. */
   | { type: 'folder'; platform: LocalPlatform }
-  /** In a cluster, reached by kubectl. */
+  /** The platform runs in a cluster, and is reached through kubectl. */
   | { type: 'kubernetes'; cluster: Cluster }
-  /** In the cluster that this process is in too: variables say the rest. */
+  /** This process runs in the same cluster as the platform, and environment variables give the addresses. */
   | { type: 'environment' };
 
 export const topologies = ['embedded', 'compose', 'kubernetes', 'kind', 'environment'];
@@ -21,7 +21,10 @@ interface TargetOptions {
   namespace?: string;
 }
 
-/** @throws UserError when no platform is running on this machine, where it should */
+/**
+ * Works out from the options where the platform runs.
+ * @throws UserError if it should run on this machine, and does not
+ */
 export function resolveTarget(command: Command, terminal: Terminal): PlatformTarget {
   const options = command.optsWithGlobals<TargetOptions>();
   const topology = options.topology ?? (terminal.env.TOPOLOGY || 'embedded');

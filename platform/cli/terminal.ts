@@ -2,23 +2,26 @@ import type { Screen } from '@tradewind/client/progress.ts';
 import type { Manifest } from '@tradewind/declaration/manifest.ts';
 import type { SystemNames } from './system-names.ts';
 
-/** What a command needs of the terminal and the process. */
+/** The output streams, environment and signals that a command uses. */
 export interface Terminal {
   env: NodeJS.ProcessEnv;
   /** Writes a line, or several. */
   out(text: string): void;
   err(text: string): void;
-  /** Resolves when all of `out` is written. @throws Error why it cannot be */
+  /**
+   * Resolves when all output has been written.
+   * @throws Error if writing failed
+   */
   written?(): Promise<void>;
-  /** Where long work shows how far it is. */
+  /** The stream on which long-running work shows its progress. */
   screen: Screen;
   /** Whether `out` shows colours. */
   colour: boolean;
-  /** Aborts at Ctrl-C. A command that asks for it must then end by itself, with INTERRUPTED. */
+  /** Returns a signal that aborts at Ctrl-C. A command that uses it must then end by itself, with INTERRUPTED. */
   interrupted(): AbortSignal;
 }
 
-/** The system that is meant where no other is named: by `start`, by the releases' announcements, and in a cluster. */
+/** The system that applies when no other is named: for `start`, for platforms of earlier releases, and in a cluster. */
 export interface DefaultSystem {
   name: string;
   file: string;
@@ -26,38 +29,41 @@ export interface DefaultSystem {
 
 /** A system's own words, for help, tables and messages. */
 export interface Wording {
-  /** What its messages are correlated by, such as `order`. Default: `key`. */
+  /** The system's word for the key that correlates its messages, such as `order`. Default: `key`. */
   keyName?: string | undefined;
   /** For each field of a request, the options that it may come from, so that a refusal names the option. Default: the option of the same name. */
   fieldOptions?: Record<string, string[]> | undefined;
 }
 
-/** What a command registers itself with. `exit` sets the code that the program ends with; `args` is what it was called with. */
+/** The context that each command is registered with. `exit` sets the program's exit code; `args` are its arguments. */
 export interface CommandContext extends Terminal {
   edition: { system: DefaultSystem };
   /** The system that the command is about. */
   system: Wording & {
-    /** Empty unless help or completion is asked for: to find them may take a second. */
+    /** The system's names for help and completion. They are empty otherwise, since finding them may take a second. */
     names: SystemNames;
-    /** May load the system's files. @throws Error in one line */
+    /**
+     * Returns the system's manifest, which may load its files.
+     * @throws Error in one line
+     */
     manifest(): Promise<Manifest>;
   };
   args: string[];
   exit(code: number): void;
 }
 
-/** Exit code of what Ctrl-C ended. */
+/** The exit code of a command that Ctrl-C ended. */
 export const INTERRUPTED = 130;
 
-/** What the user asked for cannot be done: one line, exit 2. */
+/** An error that is shown to the user in one line, and ends the command with exit code 2. */
 export class UserError extends Error {
   override readonly name: string = 'UserError';
 }
 
-/** Exit code of what may have been done or not. */
+/** The exit code of a command whose change may or may not have been made. */
 export const UNCERTAIN = 4;
 
-/** No certain answer came to a request that changes something: one line that says how to ask again, and the exit code. */
+/** The error for a change whose outcome is unknown. Its message says how to retry safely. */
 export class UncertainOutcome extends UserError {
   override readonly name = 'Uncertain';
   readonly exitCode: number;
@@ -67,10 +73,11 @@ export class UncertainOutcome extends UserError {
   }
 }
 
-/** What an error says, in one line. */
+/** Returns the first line of an error's message. */
 export function firstLine(error: unknown): string {
   const { message, errors } = error as { message?: string; errors?: unknown[] };
-  const text = message || String(errors?.[0] ?? error); // several refused connections come together, without a message
+  // Several refused connections arrive as one AggregateError, which has no message.
+  const text = message || String(errors?.[0] ?? error);
   return text.split('\n')[0] ?? text;
 }
 
@@ -81,7 +88,7 @@ export async function flushOutput({ written }: Terminal): Promise<void> {
   });
 }
 
-/** Writes a result: as JSON, or as people read it. */
+/** Prints a result, as JSON or as text. */
 export function writeResult({ out }: Terminal, json: true | undefined, value: unknown, text: () => string): void {
   out(json ? JSON.stringify(value, null, 2) : text());
 }

@@ -1,6 +1,6 @@
 import { InvalidArgumentError } from 'commander';
 
-/** Reads a whole number from `low` to `high`. */
+/** Creates an option parser for a whole number from `low` to `high`. */
 export function wholeNumberParser(low: number, high: number): (text: string) => number {
   return (text) => {
     const value = Number(text);

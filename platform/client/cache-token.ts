@@ -1,6 +1,9 @@
 const RENEWED_AFTER_MS = 15 * 60_000;
 
-/** One token, renewed well before it expires. @param issue gives tokens that are valid for half an hour at least. */
+/**
+ * Caches a token, and renews it well before it expires.
+ * @param issue gives tokens that are valid for half an hour at least.
+ */
 export function cacheToken(issue: () => Promise<string>): () => Promise<string> {
   let token: Promise<string> | undefined;
   let until = 0;

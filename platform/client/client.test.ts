@@ -8,7 +8,7 @@ import { RetryingClient } from './client.ts';
 let server: Server;
 let client: RetryingClient;
 let clock: VirtualClock;
-/** Virtual time of each request. */
+/** The virtual time at which each request arrived. */
 let arrivals: number[];
 let keys: (string | undefined)[];
 let answers: ((response: ServerResponse) => void)[];

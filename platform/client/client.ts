@@ -3,7 +3,7 @@ import type { Clock } from '@tradewind/chassis/clock.ts';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { Agent, request } from 'undici';
 
-/** `tries`: how often the request was sent, this answer's time included. */
+/** An HTTP response. `tries` is how often the request was sent in all. */
 export interface ClientReply {
   status: number;
   headers: Record<string, string>;
@@ -17,11 +17,11 @@ export interface ClientOptions {
   token: () => Promise<string>;
   retryWindowMs: number;
   transport?: Partial<Transport>;
-  /** Times the pauses between attempts. By default the system's. */
+  /** The clock for the pauses between attempts. Default: the system clock. */
   clock?: Pick<Clock, 'elapsed' | 'sleep'>;
 }
 
-/** In ms; `keepAlive`: whether connections serve more than one request. */
+/** Connection settings. Timeouts are in milliseconds; `keepAlive` says whether connections are reused. */
 export interface Transport {
   connectTimeout: number;
   answerTimeout: number;
@@ -34,15 +34,15 @@ export interface ClientRequest {
   method: string;
   path: string;
   body?: unknown;
-  /** Idempotency key. */
+  /** The request's `Idempotency-Key`. */
   key?: string;
-  /** Default JSON. */
+  /** The `Accept` header. Default: JSON. */
   accept?: string;
   /** Called when an attempt ends and it is unknown whether it took effect. A later answer under the same key settles that. */
   onUncertain?: () => void;
 }
 
-/** Errors of connections that were never made: nothing was sent. */
+/** Error codes that mean that no connection was made, so nothing was sent. */
 const NEVER_SENT = new Set([
   'ECONNREFUSED',
   'ENOTFOUND',
@@ -53,14 +53,14 @@ const NEVER_SENT = new Set([
 ]);
 
 /**
- * Sends a request again, under the same key, while the platform is unreachable, answers 429, 503 or 504, or cuts the
- * connection. It honours Retry-After.
+ * An HTTP client that retries a request with the same idempotency key while the platform is unreachable, answers 429,
+ * 503 or 504, or cuts the connection. It honours Retry-After.
  */
 export class RetryingClient {
   readonly #agent: Agent;
   readonly #options: ClientOptions;
   readonly #clock: Pick<Clock, 'elapsed' | 'sleep'>;
-  /** Number of resends by their cause: the answer before, or the code of an error. */
+  /** The number of retries by their cause: the previous response, or the code of an error. */
   readonly resends = new Map<string, number>();
   #closed = false;
   #persist: number;
@@ -100,7 +100,7 @@ export class RetryingClient {
     }
   }
 
-  /** How often a request was sent again. */
+  /** The total number of retries. */
   get resent(): number {
     return [...this.resends.values()].reduce((sum, each) => sum + each, 0);
   }
@@ -152,7 +152,7 @@ export function describeCause(reply: ClientReply | Error): string {
   return [reply.status, code, detail].filter(Boolean).join(' ');
 }
 
-/** In ms. */
+/** Returns the delay that a response's Retry-After header asks for, in milliseconds. */
 function retryAfter(reply: ClientReply | Error): number {
   const seconds = isNativeError(reply) ? NaN : Number(reply.headers['retry-after']);
   return seconds >= 0 ? seconds * 1_000 : 0;

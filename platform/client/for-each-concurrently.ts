@@ -1,4 +1,4 @@
-/** Does `work` for each item, `width` at a time. */
+/** Runs `work` for each item, at most `width` at a time. */
 export async function forEachConcurrently<T>(
   items: Iterable<T>,
   width: number,

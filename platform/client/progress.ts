@@ -1,21 +1,24 @@
-/** What progress is shown on: a terminal, or anything that text is written to. */
+/** The output for progress: a terminal, or any stream that takes text. */
 export interface Screen {
   write(text: string): unknown;
   isTTY?: boolean | undefined;
   columns?: number | undefined;
 }
 
-/** One line that is rewritten on a terminal, ten times a second at most; elsewhere a line every few seconds, and the last. */
+/**
+ * A progress display. On a terminal it rewrites one line, at most ten times a second; elsewhere it prints a line every
+ * few seconds, and the last.
+ */
 export interface Progress {
   show(text: string): void;
-  /** A line that stays, above the one that is rewritten. */
+  /** Prints a permanent line above the progress line. */
   say(text: string): void;
   end(): void;
 }
 
 const REWRITTEN_EVERY_MS = 100;
 const EVERY_MS = 3_000;
-/** What a line that is rewritten begins with. */
+/** The escape sequence that clears the current line before it is rewritten. */
 export const CLEAR_LINE = '\r\u001b[K';
 
 export function createProgress(out: Screen): Progress {
@@ -41,12 +44,12 @@ export function createProgress(out: Screen): Progress {
   };
 }
 
-/** `[████····] 1,000/2,000` */
+/** Formats a progress bar with counts, such as `[████····] 1,000/2,000`. */
 export function progressBar(done: number, of: number): string {
   return `${progressBlocks(done, of)} ${done.toLocaleString('en')}/${of.toLocaleString('en')}`;
 }
 
-/** `[████····]`, full only at the end */
+/** Formats a progress bar such as `[████····]`. It is full only when all is done. */
 export function progressBlocks(done: number, of: number, width = 24): string {
   const filled = Math.min(width, Math.floor((done / Math.max(of, 1)) * width));
   return `[${'█'.repeat(filled)}${'·'.repeat(width - filled)}]`;

@@ -2,7 +2,10 @@ import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { projectOf } from './config.ts';
 import { composeDown } from './servers/docker.ts';
 
-/** `make down-compose`: exit 0 containers, network and volumes are gone, 2 they could not be removed. */
+/**
+ * The script of `make down-compose`. It exits with 0 once containers, network and volumes are gone, and with 2 if they
+ * could not be removed.
+ */
 try {
   const name = projectOf(process.env);
   await composeDown({ name }, { volumes: true });

@@ -29,7 +29,7 @@ import { setUpServers } from './servers/set-up.ts';
 
 export interface ComposeOptions {
   system: LoadedSystem;
-  /** Data folder; one live platform at a time. Certificates, passwords and logs are beneath it. */
+  /** The data folder, used by one running platform at a time. Certificates, passwords and logs are beneath it. */
   data: string;
   /** Port of the gateway; 0 picks a free one. */
   port: number;
@@ -37,7 +37,10 @@ export interface ComposeOptions {
   /** Name of the containers and volumes. Default `tradewind`; two projects can run side by side, with other ports. */
   project?: string;
   ports?: ServerPorts;
-  /** What becomes of the servers at the end. `as-found`: they are removed, but for their data, unless they ran before. */
+  /**
+   * What happens to the servers at the end. With `as-found`, their containers are removed unless they ran before, and
+   * their data stays.
+   */
   atEnd?: 'leave' | 'as-found' | 'remove-all';
   replicas?: FleetOptions['replicas'];
   kafkaClient?: KafkaClient;
@@ -46,15 +49,18 @@ export interface ComposeOptions {
   env?: FleetOptions['env'];
 }
 
-/** Every service a process of this one's, on servers in containers. */
+/** A platform in which each service is a child process, and the servers run in containers. */
 export interface ComposePlatform extends Platform {
-  /** In the order in which they start. */
+  /** The service processes, in start order. */
   services: ServiceProcess[];
   containers: ComposeContainer[];
   project: ComposeProject;
 }
 
-/** @throws FolderInUse, or an Error in one line for a user. */
+/**
+ * Starts the servers in containers, then the services.
+ * @throws FolderInUse, or an Error in one line for a user.
+ */
 export async function startCompose(options: ComposeOptions): Promise<ComposePlatform> {
   const held = lockDataFolder(options.data, options.system.name);
   const project: ComposeProject = {
@@ -152,7 +158,10 @@ async function cleanUpServers(
   if (how === 'as-found' && !ranBefore) await composeDown(project, { volumes: false });
 }
 
-/** Skips the ports of servers that run already. @throws Error in one line */
+/**
+ * Checks that the servers' ports are free, except those of servers that already run.
+ * @throws Error in one line
+ */
 async function assertServerPortsAvailable(ports: ServerPorts, found: Map<string, string>): Promise<void> {
   for (const [name, port] of Object.entries(ports) as [keyof ServerPorts, number][]) {
     if (found.has(name === 'management' ? 'rabbitmq' : name)) continue;

@@ -9,7 +9,10 @@ export const HEADERS = {
   'cache-control': 'no-store',
 };
 
-/** Answers with what `read` gives, or with a problem. The problem does not quote the error, which may name a password. */
+/**
+ * Responds with the result of `read`, or with a problem. The problem does not quote the error, which may contain a
+ * password.
+ */
 export async function answerWith(response: Response, read: () => Promise<object> | object): Promise<void> {
   try {
     response.set(HEADERS).json(await read());

@@ -9,9 +9,9 @@ const packages = path.join(import.meta.dirname, '../../packages');
 export type Bundle = Record<'index.html' | 'console.js' | 'console.css', string>;
 
 /**
- * Bundles the page in memory; nothing is written, and the bundler's process ends. Takes about 0.1 s.
+ * Bundles the console's page in memory; nothing is written, and the bundler's process ends. It takes about 0.1 s.
  * @param ownPages the absolute path of the file with a system's own pages.
- * @param noteFile is told each file that is read for them, also if the bundle fails.
+ * @param noteFile called with each file that is read for them, even if bundling fails.
  * @throws Error in one line, with file and line, for own pages that cannot be bundled.
  */
 export async function bundle(ownPages?: string, noteFile: (file: string) => void = () => undefined): Promise<Bundle> {
@@ -43,7 +43,7 @@ export async function bundle(ownPages?: string, noteFile: (file: string) => void
   };
 }
 
-/** Leads imports of Tradewind and Preact to this copy, wherever the own pages are: hooks need one Preact. */
+/** An esbuild plugin that resolves imports of Tradewind and Preact to this copy, since hooks need a single Preact. */
 function resolveOwnPages(ownPages: string | undefined, noteFile: (file: string) => void): Plugin {
   return {
     name: 'own-pages',
@@ -53,7 +53,7 @@ function resolveOwnPages(ownPages: string | undefined, noteFile: (file: string) 
         resolveDir === page ? { path: ownPages } : null,
       );
       onResolve({ filter: /^tradewind\/console$/ }, () => ({ path: path.join(page, 'kit.ts') }));
-      // Where npm installed Tradewind as a package, no link leads to a workspace.
+      // If npm installed Tradewind as a package, there are no links to the workspaces, so they are resolved here.
       onResolve({ filter: /^@?tradewind\/.+\.ts$/ }, (asked) => ({
         path: path.join(packages, asked.path.replace(/^@?tradewind\//, '')),
       }));

@@ -1,6 +1,6 @@
 import type { BreakerState, CalledService } from './status.ts';
 
-/** Metrics of a process that calls services, in Prometheus' text format. The first of several is the gateway's. */
+/** The metrics of a process that calls services, in Prometheus' text format. In a list, the gateway's come first. */
 export interface CallerMetrics {
   caller: string;
   metrics: string;
@@ -12,7 +12,10 @@ interface Sample {
   value: number;
 }
 
-/** What the balancers of all callers tell of the services. Replicas have their origins as names. */
+/**
+ * Derives the state of the called services from the balancer metrics of all callers. Replicas are named by their
+ * origins.
+ */
 export function readCalledServices(callers: CallerMetrics[]): CalledService[] {
   const samples = callers.map(({ caller, metrics }) => ({ caller, samples: parseBalancerMetrics(metrics) }));
   const gateway = samples[0]?.samples ?? [];

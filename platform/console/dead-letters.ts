@@ -1,14 +1,17 @@
 import type { DeadLetter, Tasks } from '@tradewind/tasks/port.ts';
 
 const PAGE_SIZE = 100;
-/** A broker hands out dead letters from the oldest on, so a later page and a search read all before. */
+/**
+ * The most dead letters that one request reads. A broker hands them out oldest first, so a later page or a search reads
+ * all before it.
+ */
 const MAX_READ = 10_000;
 
 interface DeadLetterPage {
   letters: DeadLetter[];
-  /** The number of letters before the next page. */
+  /** The cursor of the next page: the number of dead letters before it. */
   nextCursor?: string;
-  /** How many were read, if the queue may have more that no page reaches. */
+  /** The number of dead letters that were read, if the queue may have more that no page reaches. */
   cutAt?: number;
 }
 

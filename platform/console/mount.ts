@@ -17,20 +17,25 @@ import { mountTraceEndpoint } from './traces/mount.ts';
 import type { TraceStore, TraceSummary, TraceView } from './traces/store.ts';
 import { TrafficMeter } from './traffic.ts';
 
-/** What the page asks of the platform it is served by. */
+/** The data sources that the console needs from the platform that serves it. */
 export interface ConsoleSources {
   system: Outline;
-  /** For the rates of the map, and for dead letters. */
+  /** Connects to the brokers, for the message rates on the map and for dead letters. */
   brokers(): Promise<{ log: Pick<Log, 'ends' | 'read'>; tasks: Pick<Tasks, 'deadLetters' | 'redrive'> }>;
   status(): Promise<PlatformStatus>;
   ledger(): Promise<LedgerReport>;
-  /** A token the page calls the public API with. */
+  /** Issues the token with which the page calls the public API. */
   token(): Promise<string>;
-  /** What callers know of the services, where these are processes of their own. */
+  /**
+   * Returns the state of each service's replicas as their callers see it, if the services run as separate processes.
+   */
   replicas?(): Promise<Omit<ReplicaView, 'at' | 'controllable'>>;
-  /** Does something to a replica, where replicas are processes of this machine. @returns false for one that does not exist. */
+  /**
+   * Injects a fault into a replica or revives it, if replicas are processes of this machine.
+   * @returns false if there is no such replica.
+   */
   control?(name: string, action: ReplicaAction): boolean;
-  /** A store is filled here too: at `/v1/traces`, by OTLP. */
+  /** The source of traces. A `TraceStore` also receives spans by OTLP at `/v1/traces`. */
   traces?: TraceStore | { find(id: string): Promise<TraceView>; recent(): Promise<TraceSummary[]> };
 }
 
@@ -53,15 +58,16 @@ export function mountConsole(app: Express, files: Bundle, sources: ConsoleSource
     else response.status(421).type('text/plain').send('The console answers on localhost only.\n');
   });
   app.get(/^\/$/, (_request: unknown, response: Response) => response.redirect('/console'));
-  // The page names its files relative to itself, so that it needs to know of no proxy's path prefix.
+  // The page refers to its files by relative URLs, so that it works under any proxy's path prefix.
   app.get('/console', ({ path }, response) => {
     const page = files['index.html'].replaceAll('"./console/', path.endsWith('/') ? '"./' : '$&');
     response.set(HEADERS).type(TYPES['index.html']).send(page);
   });
   app.get('/console/console.js', file('console.js'));
   app.get('/console/console.css', file('console.css'));
-  // A page of another site can send a POST here, though it cannot read the answer; browsers say who sends it.
-  // Behind a proxy the page's origin differs from `Host`, and only `Sec-Fetch-Site` tells that the page is this one.
+  // This guards against cross-site requests: another site's page can send a POST here, though it cannot read the
+  // response. Behind a proxy the page's origin differs from `Host`, and only `Sec-Fetch-Site` shows that the request is
+  // same-origin.
   app.use('/console/api', ({ method, headers: { origin, host, 'sec-fetch-site': site } }, response, next) => {
     const isOwn = origin === undefined || origin === `http://${host}` || site === 'same-origin';
     if (method === 'POST' && !isOwn) response.status(403).end();
@@ -79,7 +85,7 @@ export function mountConsole(app: Express, files: Bundle, sources: ConsoleSource
   mountDeadLetters(app, sources);
 }
 
-/** Pages that ask at the same time share one look at the log. */
+/** Returns a function that measures the log's traffic. Concurrent requests share one read of the log. */
 function measureTraffic({ system, brokers }: ConsoleSources): () => Promise<Traffic> {
   const meter = new TrafficMeter(system.services);
   let measuring: Promise<Traffic> | undefined;

@@ -5,7 +5,7 @@ import { startPolling, type PollState } from './page/polling.ts';
 let polling: ReturnType<typeof startPolling>;
 afterEach(() => polling.stop());
 
-/** Polls each second. A round gets the next of `answers`, and `last` when they have run out. */
+/** Starts polling once a second. Each poll gets the next of `answers`, and `last` when they have run out. */
 function poll(...answers: (() => Promise<string>)[]) {
   const clock = new VirtualClock();
   const shown: PollState<string>[] = [];

@@ -1,4 +1,4 @@
-/** A replica's own queue carries an id; its last digits tell it from the others. */
+/** Shortens the id in the name of a replica's own queue to its last digits, which are enough to tell it apart. */
 export function shortenQueueName(queue: string): string {
   return queue.replace(/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{6}(?=[0-9a-f]{6}$)/, '…');
 }

@@ -57,7 +57,7 @@ let files: Bundle;
 let browser: Browser;
 const servers: ListeningServer[] = [];
 
-/** The console of a topology that knows this. */
+/** Opens the console with these data sources. */
 async function open(known: ConsoleSources): Promise<Page> {
   const answer = { status: 200, headers: { 'content-type': 'application/json' }, body: '{"items":[]}' };
   const server = await listen(() => Promise.resolve(answer), {

@@ -1,10 +1,13 @@
-/** What the console shows of a running platform; the page asks for it every second. */
+/** The status of a running platform, which the console's page polls every second. */
 export interface PlatformStatus {
-  /** Epoch milliseconds. */
+  /** When the status was read, in epoch milliseconds. */
   at: number;
-  /** Things by state, as the system's `counts` route tells them: `{ bookings: { open: 3 } }`. Empty without one. */
+  /**
+   * The counts by state from the system's `counts` route, such as `{ bookings: { open: 3 } }`. Empty without that
+   * route.
+   */
   counts: Record<string, Record<string, number>>;
-  /** `null`: the broker cannot tell at the moment. */
+  /** The depth of each queue. A count is `null` while the broker cannot report it. */
   queues: {
     queue: string;
     ready: number | null;
@@ -12,48 +15,51 @@ export interface PlatformStatus {
     retrying: number | null;
     dead: number | null;
   }[];
-  /** How many records each consumer group is behind, over all partitions, and how many it has parked; absent where it parks none ever. */
+  /**
+   * Each consumer group's lag over all partitions, and its parked records. `parked` is absent for a group that never
+   * parks.
+   */
   groups: { group: string; lag: number; parked?: number }[];
-  /** Outbox rows that wait, by database. */
+  /** The number of unpublished outbox rows in each database. */
   outboxes: { name: string; log: number; tasks: number }[];
   brokers: { log: string; tasks: string };
 }
 
-/** What the callers of the services know of them; the page asks for it several times a second. */
+/** The services' replicas as their callers see them. The console's page polls this several times a second. */
 export interface ReplicaView {
-  /** Epoch milliseconds. */
+  /** When the view was read, in epoch milliseconds. */
   at: number;
   /** Whether the page can make replicas fail. */
   controllable: boolean;
   services: CalledService[];
-  /** The gateway that counted the requests, where another one may answer next time. */
+  /** The gateway that counted the requests, if another one may answer next time. */
   countedBy?: string;
-  /** Those that share one address. Empty where there is one, or where all serve. */
+  /** The gateways that share one port. Empty if there is only one, or if all of them serve. */
   gateways: GatewayStatus[];
 }
 
 export interface CalledService {
   service: string;
   replicas: ReplicaStatus[];
-  /** Each caller has its own. */
+  /** The state of each caller's own circuit breaker for this service. */
   breakers: { caller: string; state: BreakerState }[];
-  /** Calls of the gateway that were not made: the breaker was open, or too many were under way. */
+  /** The gateway's calls that were rejected because the breaker was open or too many were in flight. */
   refused: number;
 }
 export type BreakerState = 'closed' | 'open' | 'half-open';
 
 /** One process of a service, and what the gateway sends it. */
 export interface ReplicaStatus {
-  /** `rooms-2`, or its address where nobody here runs it. */
+  /** The replica's name, such as `rooms-2`, or its address if it is not supervised here. */
   name: string;
-  /** Absent where nobody here runs it, as `restarts`. */
+  /** The state of the replica's process. Like `restarts`, it is absent if the process is not supervised here. */
   condition?: ReplicaCondition;
-  /** After deaths. */
+  /** How often the process was restarted after a crash. */
   restarts?: number;
-  /** Sent to it so far, and not answered yet. */
+  /** The requests that were sent to the replica so far, and those that it has not answered yet. */
   requests: number;
   inFlight: number;
-  /** Whether all callers send it requests; not while one has ejected it. */
+  /** Whether all callers send requests to the replica. It is false while any caller has ejected it. */
   active: boolean;
 }
 export type ReplicaCondition = 'running' | 'hung' | 'slow' | 'failing' | 'down';
@@ -62,11 +68,11 @@ export interface GatewayStatus {
   name: string;
   condition: ReplicaCondition;
   restarts: number;
-  /** The others stand by. */
+  /** Whether this gateway holds the port. The others stand by. */
   serves: boolean;
 }
 
-/** What the page can do to a replica, to see the others take over. */
+/** The faults that the console can inject into a replica, to show how the others take over. */
 export const replicaActions = ['kill', 'hang', 'slow', 'fail', 'revive'] as const;
 export type ReplicaAction = (typeof replicaActions)[number];
 
@@ -83,23 +89,23 @@ export interface LedgerReport {
   lines: LedgerLine[];
 }
 
-/** What goes through the log. */
+/** The rates of the events that go through the log. */
 export interface Traffic {
-  /** Epoch milliseconds. */
+  /** When the rates were measured, in epoch milliseconds. */
   at: number;
   /** Events a second, by wire type without its version. */
   rates: Record<string, number>;
-  /** `events`: all that the service has published. `latest`: newest first. */
+  /** The traffic of each service. `events` is the total that it has published, and `latest` is sorted newest first. */
   services: { name: string; events: number; perSecond: number; latest: SeenEvent[] }[];
 }
 
 export interface SeenEvent {
   id: string;
-  /** Epoch milliseconds. */
+  /** The event's time, in epoch milliseconds. */
   at: number;
   service: string;
   type: string;
-  /** As in the contract; absent for an event of the runtime. */
+  /** The event's name in its contract; absent for an event of the runtime. */
   name?: string;
   correlationId: string;
 }

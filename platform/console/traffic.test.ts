@@ -35,7 +35,7 @@ async function open() {
   return {
     measure: () => meter.measure(log, now),
     pass: (ms: number) => (now += ms),
-    /** Publishes so many events, one every `gapMs`. */
+    /** Publishes this many events, one every `gapMs`. */
     async publish(events: number, gapMs: number, type = `${HELD}.v2`) {
       for (let left = events; left > 0; left -= 1) {
         await log.publish(TOPIC, [{ key: 'room-1', envelope: envelopeOf(type, `e${(made += 1)}`) }]);

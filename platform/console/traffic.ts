@@ -2,9 +2,9 @@ import type { ServiceOutline } from '@tradewind/declaration/outline-types.ts';
 import { logErrors, type Log, type LogRecord, type PartitionEnds } from '@tradewind/log/port.ts';
 import type { SeenEvent, Traffic } from './status.ts';
 
-/** Rates are averages over this time, or over less where a partition has more records in it than are read. */
+/** Rates are averaged over this window, or over less if a partition has more records in it than are read. */
 const WINDOW_MS = 10_000;
-/** Of one partition at one look, so that a busy log costs no more than this. */
+/** The most records that are read from one partition per measurement, which bounds the cost on a busy log. */
 const MAX_READ = 500;
 const LATEST = 12;
 
@@ -14,7 +14,7 @@ type ReadableLog = Pick<Log, 'ends' | 'read'>;
 interface Tail {
   events: SeenEvent[];
   next: number;
-  /** When the unread records before them end, in epoch milliseconds. 0 if there are none. */
+  /** The time from which the records are complete, in epoch milliseconds; 0 if none were skipped before them. */
   knownSince: number;
 }
 
@@ -67,7 +67,9 @@ export class TrafficMeter {
   }
 }
 
-/** A record that cannot be decoded must not stop the measurement: it is skipped, with the others of its look. */
+/**
+ * Reads a batch of records. A batch with an undecodable record is skipped, so that it does not stop the measurement.
+ */
 function readOrSkip(log: ReadableLog, topic: string, { partition, next }: PartitionEnds, from: number) {
   return log.read(topic, partition, from, next - from).catch((error: unknown): LogRecord[] => {
     if (logErrors.is(error, 'record-unreadable')) return [];
@@ -86,14 +88,14 @@ function withoutOld(events: SeenEvent[], now: number): SeenEvent[] {
   return events.filter(({ at }, index) => at > now - WINDOW_MS || index >= events.length - 4 * LATEST);
 }
 
-/** What each event adds to the rate of its type. */
+/** Returns each event's contribution to the rate of its type. */
 function ratesOf({ events, knownSince }: Tail, now: number): [type: string, perSecond: number][] {
   const since = Math.max(now - WINDOW_MS, knownSince);
   const seconds = Math.max(now - since, 100) / 1_000;
   return events.filter(({ at }) => at >= since).map(({ type }) => [type, 1 / seconds]);
 }
 
-/** Events of the contract, newest first. Those of the runtime have no name there. */
+/** Returns a service's latest contract events, newest first. Events of the runtime are left out. */
 function latestOf(tails: Tail[]): SeenEvent[] {
   return tails
     .flatMap(({ events }) => events.filter(({ name }) => name !== undefined).slice(-LATEST))

@@ -6,7 +6,10 @@ import { readOwnValues } from './rollout/own-values.ts';
 
 const listeners = z.record(z.string(), z.looseObject({ topics: z.array(z.string()).min(1) })).nullish();
 
-/** What the compose topology takes of a project's values, as its variables. @throws Error in one line */
+/**
+ * Translates a project's Helm values into the environment variables of the compose topology.
+ * @throws Error in one line
+ */
 export function composeVariables({ root, values, release }: Project, more: string[]): Record<string, string> {
   const own = values === false ? [] : [path.join(root, values)].filter((file) => existsSync(file));
   const files = [...own, ...more];

@@ -27,9 +27,9 @@ const BUILD_LINES_SHOWN = 30;
 
 export interface DeploySettings {
   cluster: Cluster;
-  /** Files of values, above the project's own. */
+  /** Further files of Helm values, which override the project's own. */
   values: string[];
-  /** Builds every image, and replaces every pod that runs one. */
+  /** Whether to build every image, and replace every pod that runs one. */
   all: boolean;
   timeoutMs: number;
   say: Say;
@@ -41,11 +41,11 @@ export interface Deployed {
   release: string;
   /** The images that were built. */
   images: string[];
-  /** The workloads that got one of them. */
+  /** The workloads that were rolled to a new image. */
   rolled: string[];
 }
 
-/** Helm has begun to change the release, and it did not become ready. */
+/** The error for a release that Helm began to change, and that did not become ready. */
 export class RolloutFailed extends Error {
   override readonly name = 'RolloutFailed';
 }
@@ -78,7 +78,7 @@ export async function deploy(project: Project, settings: DeploySettings): Promis
     say,
   });
   say(`Deploying the release ${project.release}; new images for: ${plan.rolled.join(', ') || 'nothing'}`);
-  // The user's values come last, so that a tag of theirs counts.
+  // The user's values come last, so that an image tag of theirs wins.
   const upgrade = ['upgrade', '--install', project.release, chart, '--values', '-', ...values];
   await rollOut(cluster, upgrade, { ...settings, input: JSON.stringify({ ...defaults, ...plan.pins }) });
   return {
@@ -90,7 +90,7 @@ export async function deploy(project: Project, settings: DeploySettings): Promis
   };
 }
 
-/** The project's own file of values, then these. */
+/** Lists the values files to pass to Helm: the project's own, then the given ones. */
 export function valuesFilesOf({ root, values }: Project, more: string[]): string[] {
   return [...(values === false ? [] : [path.join(root, values)]), ...more.map((file) => path.resolve(file))];
 }
@@ -106,13 +106,16 @@ function registryOf({ kind, context }: TargetCluster, valueAt: ValueReader): str
   throw new Error(`${context} pulls its images from a registry: name it in your values, as global.image.registry`);
 }
 
-/** A mistake in the values shows before an image is built. */
+/** Validates the values, so that a mistake shows before any image is built. */
 async function checkValues({ release }: Project, chart: string, values: string[]): Promise<void> {
   await runProgram('helm', ['dependency', 'update', '--skip-refresh', chart]);
   await runProgram('helm', ['template', release, chart, '--kube-version', '1.34.0', ...values]);
 }
 
-/** @returns the values that follow from what the cluster has. */
+/**
+ * Prepares the cluster for the release.
+ * @returns the values that follow from the operators that the cluster has.
+ */
 async function prepareCluster(
   project: Project,
   { cluster, valueAt, say }: { cluster: TargetCluster; valueAt: ValueReader; say: Say },
@@ -141,7 +144,10 @@ async function readReleasedValues({ release }: Project, cluster: TargetCluster):
   }
 }
 
-/** Builds the images of a plan, and brings them to where the cluster finds them. @returns their names. */
+/**
+ * Builds the planned images, and pushes or loads them for the cluster.
+ * @returns their names.
+ */
 async function provideImages(
   { root }: Project,
   { builds, pins }: RolloutPlan,

@@ -22,21 +22,24 @@ import { readTemplate, toJsonFile, TOOLKIT } from './toolkit.ts';
 export const KIND_CONFIG = 'kind-config.yaml';
 
 export interface GenerateOptions {
-  /** Writes nothing. */
+  /** Whether only to report stale files, without writing them. */
   check?: boolean | undefined;
-  /** Drops the edits of generated files. The user's own values stay. */
+  /** Whether to overwrite edited generated files. The user's own values stay. */
   force?: boolean | undefined;
 }
 
-/** Paths from the project's root. */
+/** The result of generating, as paths relative to the project's root. */
 export interface Generated {
-  /** With `check`: what would be written. */
+  /** The files that were written or, with `check`, would be. */
   written: string[];
   /** Files that were left alone since the user has edited them, and that would now be generated differently. */
   outdated: string[];
 }
 
-/** Writes all that a cluster needs of a system. @throws Error in one line, before it has written anything */
+/**
+ * Writes the files that deploying a system to a cluster needs.
+ * @throws Error in one line, before it has written anything
+ */
 export function generate(project: Project, { check = false, force = false }: GenerateOptions = {}): Generated {
   const decided = filesOf(project).map((file) => {
     const target = path.join(project.root, file.path);
@@ -75,8 +78,8 @@ function filesOf(project: Project): GeneratedFile[] {
 }
 
 /**
- * Packs the Tradewind that runs for the project's image. The tarball or the repository that it was installed from is
- * out of a build's reach.
+ * Packs the running copy of Tradewind for the project's image, since a build cannot reach the tarball or repository
+ * that it was installed from.
  */
 export async function packToolkit({ root, imagePerService }: Project): Promise<void> {
   if (imagePerService) return;

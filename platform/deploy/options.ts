@@ -3,7 +3,10 @@ import { z } from 'zod';
 const relativePath = z.string().min(1);
 const pattern = relativePath.includes('{{name}}');
 
-/** The default export of `deploy.config.ts`, beside the file of a system. Paths but `root` start at `root`. */
+/**
+ * The schema of the default export of `deploy.config.ts`, beside a system's file. All paths except `root` are relative
+ * to `root`.
+ */
 export const deployOptions = z.strictObject({
   /** The folder that images are built from, relative to the system's folder. Default: the nearest with a package.json. */
   root: relativePath.optional(),
@@ -18,13 +21,13 @@ export const deployOptions = z.strictObject({
   values: z.union([relativePath, z.literal(false)]).default('deploy/values.yaml'),
   /** The files and folders that images are made of. */
   sources: z.array(relativePath).default(['.']),
-  /** Folders among them that only the console, the Jobs and the operator need. */
+  /** The folders among `sources` that only the console, the Jobs and the operator need. */
   toolSources: z.array(relativePath).default([]),
   /** A line about each service, for the chart's values and the labels of images. Generated files list services in this order. */
   descriptions: z.record(z.string(), z.string().regex(/^[^\n"]*$/)).default({}),
   /** Further defaults of the chart, by service. */
   defaults: z.record(z.string(), z.record(z.string(), z.unknown())).default({}),
-  /** An image of each service and of the gateway, from a template of your own, in the place of one image for all. */
+  /** Builds one image for each service and the gateway from your own template, instead of one shared image. */
   imagePerService: z
     .strictObject({
       /** A Dockerfile with `{{name}}` and `{{description}}`. */
@@ -52,7 +55,7 @@ export interface SkaffoldProfile {
   patches: object[];
 }
 
-/** What `tradewind generate` makes of skaffold's configuration. */
+/** The part of skaffold's configuration that `tradewind generate` writes. */
 export interface SkaffoldConfig {
   apiVersion: string;
   kind: 'Config';
@@ -65,6 +68,6 @@ export interface SkaffoldConfig {
   };
   portForward: object[];
   resourceSelector: object;
-  /** One for each service and the gateway, which deploys no other. */
+  /** One profile for each service and the gateway, which deploys only that workload. */
   profiles: SkaffoldProfile[];
 }

@@ -14,7 +14,7 @@ const OPTIONS_FILE = 'deploy.config.ts';
 export interface Project extends z.output<typeof deployOptions> {
   system: LoadedSystem;
   declared: Manifest;
-  /** Absolute. */
+  /** The absolute path of the project's root. */
   root: string;
   release: string;
 }

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 
-/** The folder of the copy of Tradewind that runs. */
+/** The root folder of the running copy of Tradewind. */
 export const TOOLKIT = path.resolve(import.meta.dirname, '../..');
 
 export function readToolkitJson<Content>(file: string): Content {
@@ -10,7 +10,7 @@ export function readToolkitJson<Content>(file: string): Content {
 
 export const { version: VERSION } = readToolkitJson<{ version: string }>('package.json');
 
-/** A file of `templates/`, with each `{{name}}` filled in. */
+/** Reads a file of `templates/`, and fills in each `{{name}}`. */
 export function readTemplate(name: string, texts: Record<string, string> = {}): string {
   return fillIn(readFileSync(path.join(import.meta.dirname, 'templates', name), 'utf8'), texts);
 }
@@ -19,7 +19,7 @@ export function fillIn(template: string, texts: Record<string, string>): string 
   return template.replaceAll(/\{\{(\w+)\}\}/g, (placeholder, name: string) => texts[name] ?? placeholder);
 }
 
-/** JSON as a file holds it. */
+/** Formats a value as the text of a JSON file. */
 export function toJsonFile(value: object): string {
   return `${JSON.stringify(value, null, 2)}\n`;
 }

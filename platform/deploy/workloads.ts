@@ -1,18 +1,18 @@
 import type { Project } from './project.ts';
 import { fillIn } from './toolkit.ts';
 
-/** The folder of the Dockerfile that all workloads share, and of what that needs. */
+/** The folder of the Dockerfile that all workloads share, and of its supporting files. */
 export const IMAGE_FOLDER = 'deploy';
 
 export interface Image {
   repository: string;
-  /** From the project's root. */
+  /** The Dockerfile's path, relative to the project's root. */
   dockerfile: string;
 }
 
-/** What runs in pods of a system's own images. */
+/** A Deployment or Job that runs one of a system's own images. */
 export interface Workload {
-  /** Its key in the chart's values. */
+  /** The workload's key in the chart's values. */
   name: string;
   /** A `tool` and a `job` hold the whole system. A `job` has pods only while a command runs. */
   kind: 'gateway' | 'service' | 'tool' | 'job';
@@ -21,7 +21,9 @@ export interface Workload {
 
 const TOOLS = { console: 'tool', ledger: 'job', operator: 'job', 'tradewind-operator': 'tool' } as const;
 
-/** The gateway, the services and the tools. A part of another system has only its services. */
+/**
+ * Lists a system's workloads: the gateway, the services and the tools. A part of another system has only its services.
+ */
 export function workloadsOf(project: Project): Workload[] {
   const { system, release, imagePerService: own, descriptions } = project;
   const shared = { repository: release, dockerfile: `${IMAGE_FOLDER}/Dockerfile` };
@@ -43,7 +45,7 @@ export function serves({ kind }: Workload): boolean {
   return kind === 'gateway' || kind === 'service';
 }
 
-/** The images of these workloads, each once. */
+/** Lists the distinct images of these workloads. */
 export function imagesOf(workloads: Workload[]): Image[] {
   return [...new Map(workloads.map(({ image }) => [image.repository, image])).values()];
 }

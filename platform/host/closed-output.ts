@@ -1,6 +1,6 @@
 /**
- * Keeps the process going when what it says cannot be written: on a full disk, on a terminal that was closed.
- * Resolves when the reader has gone, as `head` does.
+ * Keeps the process running when its output cannot be written, as on a full disk or a closed terminal. It resolves when
+ * the reader of a pipe, such as `head`, has gone.
  */
 export function waitForClosedOutput(...streams: NodeJS.WriteStream[]): Promise<void> {
   return new Promise((resolve) => {

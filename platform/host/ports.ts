@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 
 /**
- * Looks before anything is started whether a port may be listened on.
+ * Checks, before anything starts, that a port is free.
  * @throws Error in one line for a user.
  */
 export async function assertPortAvailable(port: number): Promise<void> {
@@ -18,7 +18,7 @@ export async function assertPortAvailable(port: number): Promise<void> {
   await once(probe, 'close');
 }
 
-/** Different ports that were free a moment ago. */
+/** Finds this many distinct ports that were free a moment ago. */
 export async function findFreePorts(count: number): Promise<number[]> {
   const probes = Array.from({ length: count }, () => createServer());
   await Promise.all(probes.map((probe) => once(probe.listen(0, '127.0.0.1'), 'listening')));

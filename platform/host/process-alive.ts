@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 
-/** Whether a process is there and not a zombie. */
+/** Whether a process exists and is not a zombie. */
 export function isProcessAlive(pid: number): boolean {
   try {
     process.kill(pid, 0);
@@ -10,6 +10,7 @@ export function isProcessAlive(pid: number): boolean {
   try {
     return !/^State:\s+Z/m.test(readFileSync(`/proc/${pid}/status`, 'utf8'));
   } catch {
-    return !existsSync('/proc/self'); // it has gone meanwhile, or this system has no /proc, and signal 0 is all there is
+    // Either the process has just ended, or this system has no /proc, and the check by signal 0 must do.
+    return !existsSync('/proc/self');
   }
 }

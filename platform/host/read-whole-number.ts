@@ -1,4 +1,4 @@
-/** A whole number from the environment. Empty counts as not set. */
+/** Reads a whole number from an environment variable. An empty value counts as unset. */
 export function readWholeNumber(
   env: NodeJS.ProcessEnv,
   name: string,

@@ -1,9 +1,9 @@
 const PARENT_INTERVAL_MS = 500;
 
 /**
- * Resolves at the first SIGINT, SIGTERM or SIGHUP; a second one ends the process at once. SIGHUP never does: a terminal that
- * is closed may send several. Started by npm or npx, it also resolves when they are told to end: they pass that on to a shell, which
- * keeps it to itself.
+ * Resolves at the first SIGINT, SIGTERM or SIGHUP. A second signal ends the process at once, except SIGHUP, which a
+ * closing terminal may send several times. Under npm or npx it also resolves when they are told to end, since their
+ * shell does not forward the signal.
  */
 export function waitForSignal(): Promise<NodeJS.Signals> {
   return new Promise((resolve) => {

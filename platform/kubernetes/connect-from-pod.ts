@@ -8,7 +8,10 @@ import { readGatewayUrl } from './gateway-url.ts';
 import { openIssuerFromFile } from './token-issuer.ts';
 import { readConnectionInfo } from './connection-info.ts';
 
-/** The platform in the cluster that this process is in too, as its variables say. @throws CodedError `config-invalid`, and what its servers throw */
+/**
+ * Connects to the platform in this process's own cluster, using its environment variables.
+ * @throws CodedError `config-invalid`, and what its servers throw
+ */
 export async function connectFromPod(system: System, env: NodeJS.ProcessEnv): Promise<Platform> {
   const origin = readGatewayUrl(env);
   const reach = readConnectionInfo(databasesOf(system), env);

@@ -10,7 +10,11 @@ import { openIssuerFromSecret } from './kubectl/token-issuer.ts';
 const PORT = 8080;
 const SETTLE_WITHIN = '60s';
 
-/** A platform that runs in a cluster, through port-forwards; the ledger is a Job there. Nothing here starts or stops it. @throws Error in one line */
+/**
+ * Connects to a platform in a cluster through port-forwards; the ledger check runs there as a Job. It never starts or
+ * stops the platform.
+ * @throws Error in one line
+ */
 export async function connectWithKubectl(cluster: Cluster): Promise<Platform> {
   const issuer = await openIssuerFromSecret(cluster);
   const gateway = await openPortForward(cluster, 'gateway', PORT);
@@ -36,7 +40,11 @@ async function fetchStatus(origin: string): Promise<PlatformStatus> {
   return (await answer.json()) as PlatformStatus;
 }
 
-/** The ledger's, by its Job, which waits until nothing is in flight. @param ids of orders that clients were told were accepted. @throws Error in one line */
+/**
+ * Runs the ledger check as a Job, which waits until nothing is in flight.
+ * @param ids of orders that clients were told were accepted.
+ * @throws Error in one line
+ */
 export async function checkLedgerInCluster(cluster: Cluster, ids: string[]): Promise<CheckResult> {
   const lines: string[] = [];
   const { args, ...errand } = ledgerJob(ids, SETTLE_WITHIN, '--json');

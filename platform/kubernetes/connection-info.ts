@@ -17,7 +17,7 @@ const brokers = z.object({
   RABBITMQ_MANAGEMENT_URL: z.url({ protocol: /^https?$/, error: 'must be an http:// or https:// URL' }),
 });
 
-/** All variables of a pod's reach. */
+/** Builds the schema of the environment variables with a pod's connection details. */
 export function connectionConfigOf(databases: { name: string }[]) {
   return databasesConfigOf(databases).extend(brokers.shape);
 }
@@ -27,8 +27,8 @@ function databasesConfigOf(databases: { name: string }[]) {
 }
 
 /**
- * How a pod reaches what the platform keeps, each server by one user: `ORDERS_DATABASE_URL` and so on, and the variables by which a
- * service is told of Kafka and RabbitMQ, with `RABBITMQ_MANAGEMENT_URL`.
+ * Reads a pod's connection details, with one user for each server: `ORDERS_DATABASE_URL` and so on, the services'
+ * variables for Kafka and RabbitMQ, and `RABBITMQ_MANAGEMENT_URL`.
  * @param databases those that the pod needs.
  * @throws CodedError `config-invalid`
  */
@@ -66,7 +66,7 @@ function toBrokerCredentials(settings: z.infer<typeof brokers>): BrokerCredentia
   };
 }
 
-/** `ORDER_HISTORY_DATABASE_URL` for `order_history`. */
+/** Returns the variable with a database's URL, such as `ORDER_HISTORY_DATABASE_URL` for `order_history`. */
 export function databaseVariable(name: string): string {
   return `${name.toUpperCase()}_DATABASE_URL`;
 }

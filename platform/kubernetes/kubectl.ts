@@ -22,17 +22,21 @@ export function kubectl(cluster: Cluster, args: string[], input?: string): Promi
         else resolve(stdout.trim());
       },
     );
-    child.stdin?.on('error', () => undefined); // it may have ended without reading it
+    // A write error is ignored, since kubectl may have ended without reading its input.
+    child.stdin?.on('error', () => undefined);
     child.stdin?.end(input);
   });
 }
 
-/** As `kubectl`, of a command that prints JSON. */
+/** Runs a kubectl command, and parses its output as JSON. */
 export async function kubectlJson<Result>(cluster: Cluster, args: string[]): Promise<Result> {
   return JSON.parse(await kubectl(cluster, [...args, '-o', 'json'])) as Result;
 }
 
-/** Lines that a long-running command prints, until it ends, `signal` ends it, or the caller stops reading. Its exit code is not reported. */
+/**
+ * Yields the lines of a long-running kubectl command until it ends, `signal` aborts, or the caller stops reading. Its
+ * exit code is not reported.
+ */
 export async function* kubectlLines(cluster: Cluster, args: string[], signal?: AbortSignal): AsyncGenerator<string> {
   if (signal?.aborted) return;
   const child = kubectlProcess(cluster, args);
@@ -49,7 +53,7 @@ export async function* kubectlLines(cluster: Cluster, args: string[], signal?: A
   }
 }
 
-/** Lines that were ended: where a connection breaks off, the rest of one is none. */
+/** Yields only complete lines, and drops the partial one that a broken connection leaves. */
 async function* completeLines(stream: Readable): AsyncGenerator<string> {
   let rest = '';
   for await (const text of stream.setEncoding('utf8') as AsyncIterable<string>) {
@@ -68,7 +72,7 @@ function flags({ context, namespace }: Cluster): string[] {
   return [...(context === undefined ? [] : ['--context', context]), '--namespace', namespace];
 }
 
-/** kubectl's error in one line. */
+/** Summarises kubectl's error in one line. */
 export function summarizeKubectlError(error: { code?: unknown; message: string }, stderr: string): string {
   if (error.code === 'ENOENT') return 'this needs kubectl, and it is not on the PATH';
   const lines = stderr

@@ -5,14 +5,17 @@ import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { tokenIdentity } from '@tradewind/access/token-identity.ts';
 import { z } from 'zod';
 
-/** Whose tokens a pod issues. */
+/** The environment variables that configure a pod's token issuer. */
 export const identityConfig = {
   IDENTITY_KEY_FILE: z.string(),
   TOKENS_ISSUER: z.string().default(tokenIdentity.issuer),
   TOKENS_AUDIENCE: z.string().default(tokenIdentity.audience),
 };
 
-/** The issuer whose key is in a file (Ed25519, PKCS #8 in PEM). @throws CodedError `config-invalid` · `issuer-key-unreadable` */
+/**
+ * Opens the token issuer whose key is in a file (Ed25519, PKCS #8 in PEM).
+ * @throws CodedError `config-invalid` · `issuer-key-unreadable`
+ */
 export async function openIssuerFromFile(env: NodeJS.ProcessEnv): Promise<LocalIssuer> {
   const {
     IDENTITY_KEY_FILE,

@@ -1,8 +1,8 @@
-// What `import … from 'tradewind'` gives. After a change, `make docs` writes generated/ anew.
+// The exports of `tradewind`. After a change, run `make docs` to regenerate generated/.
 
 export { z } from 'zod';
 
-// What services know of each other.
+// These exports declare contracts, which are all that services know of each other.
 export {
   contract,
   type CommandType,
@@ -15,7 +15,7 @@ export { id } from '@tradewind/messages/id.ts';
 export { money, type Money } from '@tradewind/messages/money.ts';
 export type { Duration } from '@tradewind/messages/duration.ts';
 
-// A system, its services, and their parts.
+// These exports declare a system, its services, and their parts.
 export { system } from '@tradewind/declaration/system.ts';
 export { service } from '@tradewind/declaration/service.ts';
 export { aggregate } from '@tradewind/declaration/parts/aggregate.ts';
@@ -30,7 +30,7 @@ export { Refusal } from '@tradewind/messages/decider.ts';
 export { invariant } from '@tradewind/ledger/invariant.ts';
 export { workload, type Visitor } from '@tradewind/declaration/workload.ts';
 
-// Parts that are written by hand.
+// These exports are for hand-written parts.
 export { part } from '@tradewind/declaration/parts/custom.ts';
 export { handler, type CommandContext } from '@tradewind/declaration/parts/handler.ts';
 export { callerOf, router } from '@tradewind/declaration/express/router.ts';
@@ -38,7 +38,7 @@ export type { Part, PartContext, Port } from '@tradewind/declaration/part.ts';
 export { defineRoute, type Caller } from '@tradewind/chassis/http/route.ts';
 export { Problem } from '@tradewind/chassis/http/problem.ts';
 
-// Invariants that are written by hand.
+// These exports are for hand-written invariants.
 export { audit, type Finding } from '@tradewind/ledger/audit.ts';
 export { Breaches } from '@tradewind/ledger/breaches.ts';
 export type { OwnSource } from '@tradewind/ledger/sources.ts';

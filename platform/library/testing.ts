@@ -1,4 +1,4 @@
-// What `import … from 'tradewind/testing'` gives. After a change, `make docs` writes generated/ anew.
+// The exports of `tradewind/testing`. After a change, run `make docs` to regenerate generated/.
 
 export { given } from '@tradewind/testing/given.ts';
 export { simulate } from '@tradewind/simulator/simulate-in-test.ts';

@@ -13,7 +13,7 @@ afterEach(() => rmSync(folder, { recursive: true }));
 const program = (name: string, script: string) =>
   writeFileSync(path.join(folder, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
 
-/** What is chosen where the user's Node.js is of `version`, and npm does what `npm` says. */
+/** Runs the script that chooses a Node.js, with the user's Node.js at `version` and a fake npm that runs `npm`. */
 function choose(version: string, npm = 'exit 1') {
   program('node', `echo ${version}`);
   program('npm', npm);

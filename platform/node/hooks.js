@@ -8,7 +8,7 @@ const ROOT = path.resolve(import.meta.dirname, '../..');
 /** @param {string[]} names */
 const folder = (...names) => pathToFileURL(path.join(ROOT, ...names, path.sep)).href;
 const root = folder();
-// Where two folders have one name, as the gateways do, the later group has it.
+// If two workspaces have the same folder name, as the gateways do, that of the later group wins.
 const workspaces = new Map(
   ['services', 'packages', 'platform'].flatMap((group) =>
     readdirSync(path.join(ROOT, group)).map((name) => [`@tradewind/${name}`, folder(group, name)]),
@@ -24,8 +24,8 @@ const entries = new Map([
 const installed = root.includes('/node_modules/');
 
 /**
- * Leads `tradewind` to this copy, whichever file imports it: a second copy would have classes of its own, and a `Refusal`
- * of one is none for the other. Beneath node_modules it also stands in for the links to the workspaces, but only in our
+ * Resolves `tradewind` to this copy, whichever file imports it: a second copy would have its own classes, and
+ * `instanceof Refusal` would fail. Beneath node_modules it also replaces the links to the workspaces, but only for our
  * own files, since a user may have installed the packages of `make packages` under the same names.
  * @param {string} specifier
  * @param {string | undefined} importer

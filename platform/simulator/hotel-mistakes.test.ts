@@ -29,7 +29,7 @@ async function simulateHotel(patches: Patch[], count: number) {
   return { ...report, lines };
 }
 
-/** The number of the line of a file of the hotel that has this text. */
+/** Returns the number of the line that has this text, in a file of the hotel example. */
 function lineOf(name: string, text: string): number {
   const lines = readFileSync(path.join(ROOT, 'examples/hotel', name), 'utf8').split('\n');
   return 1 + lines.findIndex((line) => line.includes(text));

@@ -26,19 +26,22 @@ export interface CommandOptions extends SimulateOptions {
   replayCommand(seed: number): string;
 }
 
-/** What `--json` prints. */
+/** The report that `tradewind simulate --json` prints. */
 export interface SimulationReport {
   holds: boolean;
-  /** How many were played. */
+  /** The number of seeds that were played. */
   seeds: number;
   /** How often each answer was given and each event was stored, as `POST /rooms 200` and `rooms.Added`. */
   seen: Record<string, number>;
-  /** Unless it holds: what is wrong, as the terminal shows it. */
+  /** The failure report as the terminal shows it, if a seed has a breach. */
   story?: string;
   breach?: { seed: number; invariant: string; subject: string; detail: string; replay: string; page?: string };
 }
 
-/** Plays what a command asks for, and writes its files. @throws Error in one line if it cannot be played */
+/**
+ * Runs the seeds that `tradewind simulate` asks for, and writes its output files.
+ * @throws Error in one line if it cannot be played
+ */
 export async function runCommand(options: CommandOptions): Promise<{ report: SimulationReport; lines: string[] }> {
   const { seeds } = options;
   const { verdict, seen, count, before, clean } = await ('seed' in seeds
@@ -56,7 +59,7 @@ interface Played extends Pick<SimulationReport, 'seen'> {
   count: number;
   /** The lines before the verdict. */
   before: string[];
-  /** The verdict if it holds. */
+  /** The verdict to print if no seed has a breach. */
   clean: string;
 }
 
@@ -95,7 +98,7 @@ function tell(verdict: Verdict, options: CommandOptions): { story: string[] } & 
   };
 }
 
-/** A story is worth more than its page: without a temporary folder, it goes without one. */
+/** Writes the diagram's page. If there is no temporary folder, the story is still reported, without a page. */
 function writePage(html: string, seed: number, given: string | undefined): string | undefined {
   try {
     const file = given ?? path.join(mkdtempSync(path.join(tmpdir(), 'tradewind-')), `seed-${seed}.html`);

@@ -5,14 +5,14 @@ import { fileURLToPath } from 'node:url';
 export interface SimulateInTestOptions {
   /** How many seeds to play. Default 100. */
   seeds?: number;
-  /** The first of them. Default 1. */
+  /** The first seed to play. Default 1. */
   from?: number;
   /** Plays this seed only, such as one that once had a breach. */
   seed?: number;
 }
 
 export interface SimulatedInTest {
-  /** How many were played. */
+  /** The number of seeds that were played. */
   seeds: number;
   /** How often each answer was given and each event was stored, as `POST /rooms 200` and `rooms.Added`. */
   seen: Record<string, number>;
@@ -32,7 +32,7 @@ export function simulate(file: string | URL, options: SimulateInTestOptions = {}
     options[name] === undefined ? [] : [`--${name}=${options[name]}`],
   );
   const args = ['simulate', '--json', ...flags, '--', path.relative('.', system) || '.'];
-  // A test runner's flags, such as those for coverage or its own loaders, are not for that process.
+  // A test runner's flags, such as those for coverage or its own loaders, are not passed to the child process.
   const env = { ...process.env, NODE_OPTIONS: undefined, NODE_TEST_CONTEXT: undefined };
   return new Promise((resolve, reject) => {
     execFile(COMMAND, args, { env, maxBuffer: Infinity }, (error, stdout, stderr) => {

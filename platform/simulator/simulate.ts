@@ -11,16 +11,16 @@ export interface SimulateOptions extends ThreadSetup {
   progress: Progress;
 }
 
-/** What came of some seeds. */
+/** The result of playing a range of seeds. */
 export type Verdict =
   | { type: 'holds' }
   /** The lowest seed with a breach. */
   | { type: 'breach'; seed: number; examined: Examined }
   | { type: 'escapes'; escapes: Escape[] }
-  /** A seed went two ways. `breach` is one that it had only once. */
+  /** A seed gave different results in two runs. `breach` is one that occurred in only one of them. */
   | { type: 'unrepeatable'; seed: number; differs?: [string, string]; breach?: Breach | undefined };
 
-/** Each thread loads the whole system, which pays only from so many seeds on. */
+/** The fewest seeds for which another thread pays off, since each thread loads the whole system. */
 const LEAST_SEEDS_A_THREAD = 10;
 
 /** Plays seeds until one has a breach, and shrinks that. @throws Error in one line if they cannot be played */
@@ -52,7 +52,7 @@ export async function simulateSeeds(
   summary.end();
   const [first] = broken.sort((a, b) => a.seed - b.seed);
   if (stopped || !first) return { verdict: stopped ?? { type: 'holds' }, summary };
-  // A new thread plays it, as the command that replays it will.
+  // The failing seed is replayed in a new thread, just as the replay command will do.
   const { verdict } = await simulateSeed(first.seed, options);
   return { verdict: verdict.type === 'holds' ? { type: 'unrepeatable', ...first } : verdict, summary };
 }
@@ -83,7 +83,8 @@ async function withThreads<T>(
   { file, scenarios, patches = [], progress }: SimulateOptions,
   work: (threads: SeedThread[]) => Promise<T>,
 ): Promise<T> {
-  // The command line runs with little room for young objects, and nearly all that a run makes dies young.
+  // The young generation is enlarged: the command line starts with a small one, and nearly all objects of a run die
+  // young.
   setFlagsFromString('--max-semi-space-size=64');
   setFlagsFromString('--min-semi-space-size=32');
   const threads = Array.from({ length: count }, () => new SeedThread({ file, scenarios, patches }));

@@ -7,15 +7,18 @@ import { permissionFor, type Dependency } from './dependency.ts';
 const TEMPLATE = path.join(import.meta.dirname, 'template');
 /** The name that the template has for the project and its system. */
 const PLACEHOLDER = 'my-system';
-/** What an empty folder may have all the same. */
+/** Entries that a folder may contain and still count as empty. */
 const HARMLESS = ['.git', '.DS_Store'];
-/** The package cannot depend on its own name, and the command line takes a system of the second name for the shop. */
+/**
+ * Names that a project may not have: a package cannot depend on its own name, and the command line takes the second for
+ * the shop.
+ */
 const TAKEN = ['tradewind', 'tradewind-shop'];
 
 export interface Project {
   folder: string;
   name: string;
-  /** The dependency, as package.json has it. */
+  /** The dependency on Tradewind, as written in package.json. */
   tradewind: string;
   files: string[];
 }
@@ -84,7 +87,10 @@ function toProjectName(file: string): string {
   return file.replace(/\.template$/, '').replace(/^gitignore$/, '.gitignore');
 }
 
-/** @returns the dependency, as package.json needs it */
+/**
+ * Makes Tradewind available to the new project.
+ * @returns the dependency, as package.json needs it
+ */
 function provide(folder: string, dependency: Dependency): string {
   if (dependency.type === 'spec') return dependency.spec;
   const vendor = path.join(folder, 'vendor');

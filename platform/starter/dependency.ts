@@ -3,17 +3,23 @@ import path from 'node:path';
 
 /** How a new project gets Tradewind. */
 export type Dependency =
-  /** What npm can fetch or link by itself: a git URL, the URL of a tarball, a version, or the folder of a clone. */
+  /**
+   * A specifier that npm can fetch or link itself: a git URL, the URL of a tarball, a version, or the folder of a
+   * clone.
+   */
   | { type: 'spec'; spec: string }
   /** A tarball on this machine. The project gets a copy, so that it also installs elsewhere. */
   | { type: 'tarball'; file: string }
-  /** The installed files, where their source is unknown or gone. The project gets them as a tarball. */
+  /** The installed files, if their source is unknown or gone. The project gets them as a tarball. */
   | { type: 'installed'; folder: string };
 
 const GIT = /^(git[+:@]|github:|gitlab:|bitbucket:)|\.git(#.*)?$/;
 const VERSION_RANGE = /^[\^~]?\d/;
 
-/** @param root the real path of the Tradewind that runs. */
+/**
+ * Works out how the running copy of Tradewind was installed.
+ * @param root its real path.
+ */
 export function findDependency(root: string): Dependency {
   const at = root.lastIndexOf('/node_modules/');
   if (at < 0) return { type: 'spec', spec: `file:${root}` };
@@ -26,7 +32,10 @@ export function findDependency(root: string): Dependency {
   return isTarball(resolved) && existsSync(file) ? { type: 'tarball', file } : { type: 'installed', folder: root };
 }
 
-/** What `--from` names: a tarball or a clone on this machine, or a URL. @throws Error in one line */
+/**
+ * Parses the value of `--from`: a tarball or a clone on this machine, or a URL.
+ * @throws Error in one line
+ */
 export function parseDependency(given: string): Dependency {
   if (GIT.test(given) && !existsSync(given)) return { type: 'spec', spec: given };
   if (/^https?:\/\//.test(given)) return { type: 'spec', spec: given };
@@ -43,7 +52,7 @@ export function permissionFor(spec: string): string | undefined {
   return /^https?:/.test(spec) ? 'allow-remote=root' : undefined;
 }
 
-/** What npm noted in the project that it installed into, which for `npx` is a folder of its cache. */
+/** Reads what npm recorded about Tradewind in the project that it installed into, which for `npx` is a cache folder. */
 function readInstallation(owner: string, place: string): { declared: string; resolved: string; version?: string } {
   const { dependencies, devDependencies } = readJson(path.join(owner, 'package.json'));
   const { packages } = readJson(path.join(owner, 'node_modules/.package-lock.json'));
@@ -51,7 +60,10 @@ function readInstallation(owner: string, place: string): { declared: string; res
   return { resolved: '', ...Object(packages)[place], declared };
 }
 
-/** For some hosts npm notes an ssh URL whatever it was given, so the URL as it was given comes first. */
+/**
+ * Pins a git dependency to its installed commit. The declared URL is preferred, since for some hosts npm records an ssh
+ * URL whatever it was given.
+ */
 function pinToCommit(declared: string, resolved: string): string {
   const [noted, commit] = resolved.split('#');
   const [url] = GIT.test(declared) ? declared.split('#') : [noted];

@@ -167,7 +167,7 @@ export const plantedAdditions: Edit[] = [
   after(CODE, 'z.strictObject({ creditLimit: money', ', reason: z.string().optional()'),
   after(CODE, 'reason: cancelReason, detail: z.string().max(500).optional()', ', note: z.string().optional()'),
   after(CODE, "help: 'Register the customer first.' },", "late: { status: 409, title: 'Late', help: 'Hurry.' },"),
-  after(CODE, ".option('--key <key>', 'of this order only')", ".option('--newest', 'newest first')"),
+  after(CODE, ".option('--dropped', 'list the dropped records instead')", ".option('--newest', 'newest first')"),
   after(CODE, '{ gateway: origin, folder', ', ready: true'),
   after(CODE, "describe('Timeout of each call to the payment provider'),", 'PROVIDER_NAME: z.string().optional(),'),
   after(CODE, "labelNames: ['deployment', 'signal'", ", 'zone'"),

@@ -82,7 +82,7 @@ export class AggregateExecutor implements Executor {
   }
 }
 
-/** How an aggregate's events become its frozen state. */
+/** Builds the fold that turns an aggregate's events into its frozen state. */
 export function foldOf(rules: AggregateRules) {
   const evolve = (state: unknown, { type, data }: Named): unknown => {
     const step = rules.evolve[type];
@@ -91,7 +91,7 @@ export function foldOf(rules: AggregateRules) {
   return { initial: deepFreeze(rules.initial), evolve };
 }
 
-/** An event on which `evolve` throws must not be stored: its stream could never be loaded again. */
+/** Runs `evolve` before events are stored. An event on which it throws would make its stream impossible to load. */
 export function checkFoldable<State>(fold: () => State): State {
   try {
     return fold();

@@ -1,10 +1,10 @@
 import { contract } from '@tradewind/messages/contract.ts';
 import { z } from 'zod';
 
-/** A message inside another, in the version that it was written in. */
+/** A message embedded in another message, in the version in which it was written. */
 export const wireMessage = z.object({ type: z.string(), data: z.unknown() });
 
-/** The runtime's own answer to a command. Its `causationid` is the id of that command. */
+/** The event by which the runtime answers a command that produced no event. Its `causationid` is the command's id. */
 export const { CommandAnswered } = contract('engine', {
   events: {
     CommandAnswered: {
@@ -21,17 +21,17 @@ export const { CommandAnswered } = contract('engine', {
 
 const MAX_DETAIL_LENGTH = 500;
 
-/** Any text as the detail of a rejection: short, and without what a store refuses. */
+/** Turns any text into the detail of a rejection: shortened, and without characters that a store refuses. */
 export function toDetail(text: string): string {
   return text.slice(0, MAX_DETAIL_LENGTH).toWellFormed().replaceAll('\0', '\uFFFD');
 }
 
 /** Extension attributes by which a compensation names the command that it undoes. */
 export interface UndoAttributes {
-  /** The id of that command. */
+  /** The id of the command to undo. */
   undoes?: string;
-  /** Its wire type, without the version. */
+  /** The wire type of the command to undo, without its version. */
   undoestype?: string;
-  /** Wire types of the events that say it had no effect, without versions, separated by spaces. */
+  /** Wire types of the events that mean the original command had no effect, without versions, separated by spaces. */
   undoesunless?: string;
 }

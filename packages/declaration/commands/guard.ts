@@ -18,21 +18,23 @@ import {
   type Receipt,
 } from './receipt.ts';
 
-/** Runs the user's code for some commands. */
+/** Runs the user's code for the commands of one aggregate or worker. */
 export interface Executor {
-  /** Whether `execute` has effects that no transaction takes back. */
+  /** Whether `execute` has side effects that a rolled-back transaction does not undo. */
   readonly actsOutside: boolean;
-  /** Runs `work` when no other command for the same thing does, so that they do not conflict in the store. */
+  /**
+   * Runs `work` after earlier commands for the same stream have finished, so that they do not conflict in the store.
+   */
   inTurn<T>(command: Named, lineage: Lineage, work: () => Promise<T>): Promise<T>;
   execute(command: Named, context: ExecutionContext): Promise<Execution>;
 }
 
 export interface ExecutionContext {
-  /** Its `causationid` is the id of the command. */
+  /** The lineage for the resulting events. Its `causationid` is the id of the command. */
   lineage: Lineage;
   /** The id of the command that this one undoes. */
   undoes?: string | undefined;
-  /** Decide on what the store holds now, not on memory. */
+  /** Whether to load the state from the store instead of using the cached one. */
   fresh: boolean;
 }
 
@@ -43,13 +45,13 @@ export interface Execution {
   committed?(): void;
 }
 
-/** A command on its way through the guard. */
+/** A command that the guard is processing. */
 interface Guarded {
   command: Named;
   wire: WireMessage;
   executor: Executor;
   lineage: Lineage;
-  /** The id of the command whose receipt counts: its own, or that of the command that it undoes. */
+  /** The id under which the receipt is stored: the command's own id, or that of the command that it undoes. */
   receiptId: string;
   compensation?: Compensation;
 }
@@ -62,8 +64,9 @@ interface StoredReceipt {
 const NO_RECEIPT: StoredReceipt = { revision: 0, receipt: {} };
 
 /**
- * Stands before aggregates and workers. It answers a repeated command without a second effect, refuses one that its
- * compensation overtook, and passes a compensation on only if there is something to undo. Receipts commit with the events.
+ * Deduplicates commands before they reach aggregates and workers. It answers a repeated command without a second
+ * effect, refuses a command whose compensation arrived first, and passes a compensation on only if there is something
+ * to undo. Receipts are committed together with the events.
  */
 export class Guard {
   readonly #context: PartContext;
@@ -73,7 +76,10 @@ export class Guard {
     this.#context = context;
   }
 
-  /** @returns what starts the consumers of these commands */
+  /**
+   * Registers the executor of these commands.
+   * @returns a function that starts their consumers
+   */
   register(commands: readonly CommandType[], executor: Executor): () => Promise<Consumer[]> {
     for (const command of commands) this.#executors.set(command.definition.type, { command, executor });
     return () =>
@@ -84,7 +90,10 @@ export class Guard {
       );
   }
 
-  /** A command with a hand-written handler leaves no receipt, so its compensation counts as an ordinary command. */
+  /**
+   * Finds the receipt that applies to a message. A command with a hand-written handler leaves no receipt, so its
+   * compensation counts as an ordinary command.
+   */
   #receiptOf({ id, undoes, undoestype = '', undoesunless = '' }: Envelope & UndoAttributes) {
     if (undoes === undefined || !this.#executors.has(undoestype)) return { receiptId: id };
     return { receiptId: undoes, compensation: { id, unless: undoesunless.split(' ') } };

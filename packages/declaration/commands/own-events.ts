@@ -5,10 +5,10 @@ import type { Lineage, NewEvent } from '@tradewind/messages/envelope.ts';
 import { messageErrors } from '@tradewind/messages/errors.ts';
 import { sourceOf } from '@tradewind/messages/names.ts';
 
-/** What the user's code may return: an event, several, or none. */
+/** The result of a user's decision function: one event, several, or none. */
 export type Decided<Event> = Event | readonly Event[] | undefined;
 
-/** The names of the events in what a function returns. */
+/** The names of the events in a function's return type. */
 export type NamesIn<Result> = Result extends readonly (infer Event)[]
   ? NamesIn<Event>
   : Result extends Named
@@ -16,7 +16,7 @@ export type NamesIn<Result> = Result extends readonly (infer Event)[]
     : never;
 
 /**
- * Checks what the user's code returned against the contract, since readers trust stored events.
+ * Validates the events that the user's code returned against the contract, since readers trust stored events.
  * @returns the events as they are stored, without fields that their schemas do not know
  * @throws CodedError `message-type-unknown` · `message-invalid`
  */
@@ -33,7 +33,7 @@ export function eventTypeOf({ service, events }: Contract, event: Named): EventT
   return known;
 }
 
-/** Makes the envelopes of one decision, which all have the same key and cause. */
+/** Builds the envelopes for the events of one decision, which all have the same partition key and cause. */
 export class EventWriter {
   readonly #stamp: Omit<EnvelopeAttributes, 'id'>;
   readonly #contract: Contract;
@@ -49,7 +49,7 @@ export class EventWriter {
     this.#stamp = { ...lineage, source: sourceOf(contract.service), partitionkey, now: runtime.clock.now() };
   }
 
-  /** Events of the service's own contract. */
+  /** Wraps events of the service's own contract in envelopes. */
   events(events: readonly Named[]): NewEvent[] {
     return events.map((event) => this.message(eventTypeOf(this.#contract, event), event.data));
   }

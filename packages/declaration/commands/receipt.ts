@@ -2,22 +2,22 @@ import { parseWireType, type WireMessage } from '@tradewind/messages/codec.ts';
 import type { DataOf } from '@tradewind/messages/contract.ts';
 import type { CommandAnswered } from './engine-events.ts';
 
-/** What came of a command. */
+/** The recorded outcome of a command. */
 export type Answer = DataOf<typeof CommandAnswered>;
 
-/** What a service remembers of one command, and of the compensations of that command. */
+/** A service's stored record of one command and its compensations, by which repeats are recognised. */
 export interface Receipt {
-  /** A worker may have had an effect outside for this command. It has no answer yet. */
+  /** The command, if a worker has begun it and may have had an external effect, but has not answered yet. */
   begun?: WireMessage;
   answer?: Answer;
-  /** By the id of each compensation: an operator's resumption has a new one. */
+  /** The answer to each compensation, by its id. A compensation that an operator resumes gets a new id. */
   undone?: Record<string, Answer>;
 }
 
 /** A command that undoes another. */
 export interface Compensation {
   id: string;
-  /** Wire types of the events that say that the other command had no effect. */
+  /** Wire types of the events that mean the original command had no effect, so that nothing needs undoing. */
   unless: string[];
 }
 
@@ -25,7 +25,9 @@ export type ReceiptDecision =
   | { type: 'execute' }
   /** The runtime answers, and the service's code is not asked. */
   | { type: 'answer'; answer: Answer }
-  /** The outcome of the command to undo is unknown: it runs again under its key, and is then undone. */
+  /**
+   * The outcome of the command to undo is unknown, so it runs again with the same idempotency key, and is then undone.
+   */
   | { type: 'finish'; command: WireMessage };
 
 const OVERTAKEN: Answer = { outcome: 'rejected', detail: 'its compensation came first' };
@@ -47,7 +49,7 @@ function hadEffect(answer: Answer, unless: string[]): boolean {
   return !answer.events.some(({ type }) => unless.includes(parseWireType(type).type));
 }
 
-/** The receipt after an answer to its command, or to a compensation of it. */
+/** Returns the receipt with the answer to its command, or to a compensation of that command, added. */
 export function recordAnswer({ answer: first, undone }: Receipt, answer: Answer, compensation?: Compensation): Receipt {
   if (!compensation) return { answer, ...(undone && { undone }) };
   return { ...(first && { answer: first }), undone: { ...undone, [compensation.id]: answer } };

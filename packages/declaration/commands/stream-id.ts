@@ -1,25 +1,31 @@
 import { Refusal } from '@tradewind/messages/decider.ts';
 
-/** An id is part of the names of streams, commands and receipts, which brokers and stores limit. */
+/**
+ * Maximum size of an id. Ids become part of the names of streams, commands and receipts, which brokers and stores
+ * limit.
+ */
 export const MAX_ID_BYTES = 128;
 
 export const ID_RULE = `An id is a text of 1 to ${MAX_ID_BYTES} bytes without slashes and control characters.`;
 
-/** What a path could not carry could be written, and never read. */
+/** An id must be usable as a URL path segment, or its aggregate could be written but never read. */
 const FITS_A_PATH = /^(?!\.\.?$)[^\p{Cc}/\\]+$/u;
 
 export function isStreamId(id: unknown): id is string {
   return typeof id === 'string' && FITS_A_PATH.test(id) && id.isWellFormed() && Buffer.byteLength(id) <= MAX_ID_BYTES;
 }
 
-/** The id in a field of a message. @throws Refusal `id-invalid` */
+/**
+ * Reads and validates the stream id in a field of a message.
+ * @throws Refusal `id-invalid`
+ */
 export function readStreamId(data: unknown, field: string): string {
   const id = (data as Record<string, unknown>)[field];
   if (!isStreamId(id)) throw new Refusal('id-invalid', `${field} is no id. ${ID_RULE}`);
   return id;
 }
 
-/** The names of the fields of `Data` that always hold a text. */
+/** The names of the fields of `Data` whose type is always a string. */
 export type TextField<Data> = {
   [Field in keyof Data & string]: Data[Field] extends string ? Field : never;
 }[keyof Data & string];

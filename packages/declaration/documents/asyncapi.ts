@@ -5,10 +5,10 @@ import { componentSchemasOf, ENVELOPE, schemaReference } from './component-schem
 import { messagesOf, versionsOf, type Message } from './message-schemas.ts';
 import { securitySchemes, servers, serversOf } from './servers.ts';
 
-/** The `info` of the document. */
+/** The `info` section of the AsyncAPI document. */
 export interface AsyncApiInfo {
   version: string;
-  /** Default: the name of the system, and "messages". */
+  /** The document's title. Default: the name of the system, followed by "messages". */
   title?: string;
   license?: { name: string; url?: string };
 }
@@ -25,7 +25,7 @@ A listener can rely on this:
 
 Without a Kafka client, read the topic \`tradewind.SERVICE\` at the gateway: \`GET /log/SERVICE\`, which \`/openapi.json\` describes.`;
 
-/** What the record of an event has besides its value. */
+/** The AsyncAPI binding for the key and headers of an event's Kafka record. */
 const KAFKA_RECORD = {
   headers: { type: 'object', properties: { 'content-type': { type: 'string', const: CONTENT_TYPE } } },
   bindings: {

@@ -4,7 +4,7 @@ import { hasOwnQueue, type DeclaredService } from '../service.ts';
 import type { System } from '../system.ts';
 import type { Message } from './message-schemas.ts';
 
-/** A topic, a queue or an exchange, with who sends to it and who receives from it. */
+/** An AsyncAPI channel (a topic, queue or exchange), with its senders and receivers. */
 export interface Channel {
   id: string;
   /** Fields of an AsyncAPI channel, without its messages. */
@@ -26,7 +26,7 @@ export function channelsOf({ services }: System): Channel[] {
   ];
 }
 
-/** A reader gets every event of the topic, also those that it skips. */
+/** Describes a service's topic. A reader receives every event of the topic, including those that it skips. */
 function topicChannel({ name, contract, needs }: DeclaredService, services: readonly DeclaredService[]): Channel[] {
   const events = Object.values(contract.events);
   const messages = [...events, ...needs.publishes];
@@ -87,10 +87,13 @@ function queueChannel(command: CommandType, services: readonly DeclaredService[]
   };
 }
 
-/** What a service does when it sends to an exchange of this kind. */
+/** The verb that names a send operation, for each kind of exchange. */
 const VERBS: Record<Exchange['kind'], string> = { fanout: 'broadcasts', topic: 'notifies', direct: 'routes' };
 
-/** @param commands all that travel on one exchange, which is not that of commands */
+/**
+ * Describes a custom exchange.
+ * @param commands all commands that are sent through it
+ */
 function exchangeChannel(commands: CommandType[], services: readonly DeclaredService[]): Channel[] {
   const [first] = commands;
   if (!first) return [];
@@ -141,7 +144,10 @@ function handlersOf(command: CommandType, services: readonly DeclaredService[]):
     }));
 }
 
-/** `Hold`, or `rooms.Hold` if another service among these has a message of that name. The engine's always have its name. */
+/**
+ * Returns a message's name, such as `Hold`, or `rooms.Hold` if another service has a message of that name. The engine's
+ * messages are always qualified.
+ */
 export function shortName(message: Message, among: readonly Message[]): string {
   const others = among.filter(({ service }) => service !== message.service && service !== 'engine');
   return message.service === 'engine' || others.some(({ type }) => type === message.type)

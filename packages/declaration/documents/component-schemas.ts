@@ -4,7 +4,10 @@ import { versionsOf, type Message } from './message-schemas.ts';
 
 export const ENVELOPE = 'Envelope';
 
-/** `envelopeSchema` allows only the shop's names and ids in these attributes. They are as wide here as a declaration allows. */
+/**
+ * Envelope attributes widened to what any declared system allows. `envelopeSchema` allows only the shop's names and
+ * ids.
+ */
 const ANY_SYSTEM = {
   source: { type: 'string', description: 'The service that wrote it: /tradewind/SERVICE.' },
   type: { type: 'string', pattern: '\\.v[1-9][0-9]*$', description: 'The type of the message, and its version.' },

@@ -7,7 +7,7 @@ const ENVELOPE_FILE = 'envelope.json';
 
 export type Message = EventType | CommandType;
 
-/** The events of all services, their commands, and the events of the runtime. */
+/** Lists all messages of a system: the events and commands of its services, and the runtime's own events. */
 export function messagesOf({ services }: System): Message[] {
   const contracts = services.map(({ contract }) => contract);
   return [
@@ -17,7 +17,7 @@ export function messagesOf({ services }: System): Message[] {
   ];
 }
 
-/** Every version of a message, since an old event stays in the log as it was written. */
+/** Lists every version of a message, since an old event stays in the log as it was written. */
 export function versionsOf({ definition }: Message): { version: number; wireType: string; schema: z.ZodType }[] {
   return definition.versions.map((schema, index) => ({
     version: index + 1,
@@ -26,7 +26,7 @@ export function versionsOf({ definition }: Message): { version: number; wireType
   }));
 }
 
-/** By file name: the JSON Schema of the data of each version of each message, and that of the envelope around it. */
+/** Returns the JSON Schemas of the envelope and of each version of each message, keyed by file name. */
 export function messageSchemasOf(system: System): Map<string, object> {
   const files = new Map<string, object>([[ENVELOPE_FILE, { title: 'Envelope', ...z.toJSONSchema(envelopeSchema) }]]);
   for (const message of messagesOf(system))

@@ -2,10 +2,10 @@ import { createCursorCodec, type CursorCodec } from '@tradewind/chassis/http/cur
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { PartitionEnds } from '@tradewind/log/port.ts';
 
-/** The next offset to read, by partition. */
+/** The next offset to read in each partition, indexed by partition number. */
 export type Offsets = number[];
 
-/** A cursor names its service, so that one topic is never read from the offsets of another. */
+/** Creates the codec of a feed's cursors. A cursor names its service, so that it cannot be used on another topic. */
 export function createFeedCursor(service: string): CursorCodec<Offsets> {
   return createCursorCodec({
     write: (offsets) => `${service}:${offsets.join(',')}`,
@@ -14,7 +14,8 @@ export function createFeedCursor(service: string): CursorCodec<Offsets> {
 }
 
 /**
- * Where to go on in each partition that the topic has now. A partition that is newer than the cursor is read from 0.
+ * Returns the offset at which to resume in each current partition. A partition that is newer than the cursor is read
+ * from 0.
  * @throws Problem `cursor-gone` if going on would skip records
  */
 export function resume(offsets: Offsets, ends: PartitionEnds[]): Offsets {

@@ -1,6 +1,6 @@
 import type { Role } from '@tradewind/chassis/http/route.ts';
 
-/** The path at which a service serves its topic. */
+/** The HTTP path at which a service serves the events of its topic. */
 export function feedPath(service: string): string {
   return `/log/${service}`;
 }
@@ -12,5 +12,8 @@ export const EMPTY_PAGE_CURSOR = 'x-log-cursor';
 
 export const MAX_WAIT_SECONDS = 30;
 export const MAX_PAGE_EVENTS = 500;
-/** The gateway takes an answer of this size whole, so a client that reads slowly keeps no connection to a service. */
+/**
+ * Maximum size of a page. The gateway buffers a response of this size, so a slow client holds no connection to a
+ * service.
+ */
 export const MAX_PAGE_BYTES = 250_000;

@@ -4,7 +4,7 @@ import { resume, type Offsets } from './cursor.ts';
 import { MAX_PAGE_BYTES } from './protocol.ts';
 import type { Select } from './selection.ts';
 
-/** A page ends after this many records, even if none was wanted. */
+/** A page ends after this many records were scanned, even if none matched the filter. */
 const MAX_SCANNED = 10_000;
 
 export interface PageRequest {
@@ -18,7 +18,7 @@ export interface PageRequest {
 }
 
 export interface Page {
-  /** Each as JSON. */
+  /** The page's events, each serialised as JSON. */
   events: string[];
   next: Offsets;
   /** Whether the log had further records when the page was read. */
@@ -68,7 +68,7 @@ class PageBuilder {
     return this.events.length >= this.#request.limit || this.#bytes > MAX_PAGE_BYTES || this.#scanned >= MAX_SCANNED;
   }
 
-  /** A record that does not fit is left for the next page, and so are all after it. */
+  /** Adds a record to the page. A record that does not fit is left for the next page, and so are all after it. */
   add(record: LogRecord): void {
     if (this.isFull) return;
     const event = isUnreadable(record) ? undefined : this.#request.select(record.envelope);
@@ -83,7 +83,7 @@ class PageBuilder {
   }
 }
 
-/** Merges the batches by the time of appending. Each keeps its own order, even where a clock was set back. */
+/** Merges the partitions' batches by append time. Each batch keeps its own order, even if a clock was set back. */
 function* oldestFirst(batches: LogRecord[][]): Generator<LogRecord> {
   const queues = batches.map((batch) => batch.toReversed());
   const timeOf = (queue: LogRecord[]) => queue.at(-1)?.at ?? Infinity;

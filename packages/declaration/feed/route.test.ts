@@ -202,7 +202,7 @@ describe('on PostgreSQL', () => {
         `limit=${1 + Math.floor(seeded.next() * 20)}${cursor}`,
       );
       expect([200, 503]).toContain(page.status);
-      // One answer in ten is lost on its way.
+      // One response in ten is dropped, as if the network had lost it.
       if (page.status !== 200 || seeded.next() < 0.1) continue;
       read.push(...page.events);
       [cursor, done] = [`&cursor=${page.nextCursor}`, wasWritten && !page.more];

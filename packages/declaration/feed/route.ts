@@ -20,11 +20,11 @@ export const feedProblems: ProblemKinds = {
   },
 };
 
-/** A reader that filters by type has more records read at a time than its page can hold. */
+/** The batch size for a reader that filters by type. It exceeds the page size, since many records are skipped. */
 const filteredScan = (limit: number) => Math.min(1_000, 200 + 8 * limit);
 
 const query = z.strictObject({
-  cursor: z.string().max(8_000).optional().describe('The `nextCursor` of the page before.'),
+  cursor: z.string().max(8_000).optional().describe('The `nextCursor` of the previous page.'),
   from: z.enum(['beginning', 'end']).default('beginning').describe('Where to start without a cursor.'),
   type: z
     .union([z.string(), z.array(z.string())])
@@ -33,7 +33,13 @@ const query = z.strictObject({
       'Only events of these CloudEvents types: repeat it, or use commas. With a version, older events are upcast to that one, and newer ones come as they are.',
     ),
   upcast: z.enum(['true', 'false']).default('true').describe('With `false`, each event comes as it was written.'),
-  limit: z.coerce.number().int().min(1).max(MAX_PAGE_EVENTS).default(100).describe('The most events of a page.'),
+  limit: z.coerce
+    .number()
+    .int()
+    .min(1)
+    .max(MAX_PAGE_EVENTS)
+    .default(100)
+    .describe('The maximum number of events in a page.'),
   wait: z.coerce
     .number()
     .min(0)
@@ -49,12 +55,12 @@ const page = z
       .describe(
         'CloudEvents, as AsyncAPI describes them. Those of one `partitionkey` are in order. One may come twice.',
       ),
-    nextCursor: z.string().describe('Where to go on. It is there on an empty page too.'),
-    more: z.boolean().describe('Whether the log has more at once. A page may be short or empty although it has.'),
+    nextCursor: z.string().describe('The cursor for the next page. An empty page has one too.'),
+    more: z.boolean().describe('Whether more events can be read at once. A page may be short or empty even then.'),
   })
   .meta({ id: 'LogPage' });
 
-/** The route by which a service serves its topic; none for a service without events. */
+/** Creates the route that serves a service's events over HTTP. A service without events gets no route. */
 export function createFeed({ name, contract, needs }: DeclaredService, log: Log | undefined): CreatedPart {
   const offered = [...Object.values(contract.events), ...needs.publishes];
   if (!log || offered.length === 0) return {};

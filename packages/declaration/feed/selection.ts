@@ -4,17 +4,18 @@ import type { EventType } from '@tradewind/messages/contract.ts';
 import type { MessageDefinition } from '@tradewind/messages/define-message.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 
-/** The event as a reader gets it; undefined if the reader does not want it. */
+/** Returns an event as the reader should get it, or undefined if the reader's filter excludes it. */
 export type Select = (event: Envelope) => Envelope | undefined;
 
 export interface Wanted {
-  /** Wire types, with or without a version. None means all. */
+  /** The requested wire types, with or without a version. An empty list selects all. */
   types: string[];
   upcast: boolean;
 }
 
 /**
- * A version in a type says how far to upcast. It never filters: an event of a newer version comes as it was written.
+ * Builds the type filter of a feed request. A version in a type says how far to upcast, and never filters: an event of
+ * a newer version is returned as it was written.
  * @throws Problem `request-invalid` for a type that the topic does not have
  */
 export function createSelection(offered: readonly EventType[], { types, upcast }: Wanted): Select {
@@ -48,7 +49,7 @@ function findTarget(wanted: string, definitions: MessageDefinition[]): Target {
   throw requestInvalid([{ pointer: '/query/type', detail }]);
 }
 
-/** An event whose upcaster throws comes as it was written, since a reader could never get past it otherwise. */
+/** Upcasts an event. If the upcaster throws, the event is returned as written, or a reader could never get past it. */
 function upcastTo({ definition, version }: Target, event: Envelope): Envelope {
   const written = parseWireType(event.type).version;
   if (!(written >= 1 && written < version)) return event;

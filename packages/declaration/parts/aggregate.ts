@@ -16,7 +16,10 @@ type Decisions<C extends Contract, State> = {
   ) => Decided<EventIn<C>>;
 };
 
-/** TypeScript resolves a conditional type before it checks a function's body, so a literal such as 'open' stays one. */
+/**
+ * The type of an `evolve` function. The conditional type is resolved before the function's body is checked, which keeps
+ * a literal such as 'open' from widening to string.
+ */
 type Evolution<State, Data> = [State] extends [unknown] ? (state: State, event: Data) => State : never;
 
 type Evolutions<C extends Contract, State> = {
@@ -26,14 +29,20 @@ type Evolutions<C extends Contract, State> = {
 type Emitted<D> = { [Name in keyof D]: D[Name] extends (...args: never[]) => infer R ? NamesIn<R> : never }[keyof D];
 
 export interface AggregateDefinition<C extends Contract, State, D> {
-  /** The field of each of its commands that names the aggregate. */
+  /** The field in each command that holds the aggregate's id. */
   id: TextField<DataOf<C['commands'][keyof NoInfer<D> & keyof C['commands']]>>;
   initial: State;
-  /** For each command, the events that follow. It throws a `Refusal` if the state does not allow the command. */
+  /**
+   * A function for each command that returns the resulting events, or throws a `Refusal` if the state does not allow
+   * it.
+   */
   decide: D;
-  /** For each event that changes the state, the new state. */
+  /** A function for each event that changes the state. It returns the new state. */
   evolve: Evolutions<C, NoInfer<State>>;
-  /** Stores the state as JSON after every 200 events. Change this name whenever `evolve` or the shape of the state changes. */
+  /**
+   * Turns on snapshots, which store the state as JSON every 200 events. Change this name whenever `evolve` or the shape
+   * of the state changes.
+   */
   snapshots?: string;
 }
 
@@ -49,12 +58,12 @@ export interface Aggregate<
   readonly contract: C;
   readonly rules: AggregateRules;
   readonly commands: readonly CommandType[];
-  /** Never set: it only carries the type of the state, and the names of the commands. */
+  /** A phantom field that is never set. It only carries the type of the state and the names of the commands. */
   readonly types?: { state: State; decides: Decides };
 }
 
 /**
- * Declares an event-sourced aggregate, as pure functions. Each has the stream `NAME-ID`.
+ * Declares an event-sourced aggregate, as pure functions. Each instance has the stream `NAME-ID`.
  * @throws CodedError `declaration-invalid`
  */
 export function aggregate<C extends Contract, State, D extends Decisions<C, NoInfer<State>>>(

@@ -11,11 +11,14 @@ export const commandSettings = settings({
   PREFETCH: count.default(20).describe('Commands handled at the same time, for each queue'),
 });
 
-/** What a handler knows of a command besides its data. */
+/** The metadata of a command that its handler gets besides the data. */
 export interface CommandContext {
-  /** What the events that follow belong to. */
+  /** The correlation and causation ids for the events that the command produces. */
   lineage: Lineage;
-  /** Committed with those events, or without any, it makes the command take effect once. */
+  /**
+   * The inbox entry for the command. Commit it, with the events if there are any, so that the command takes effect
+   * once.
+   */
   inbox: { consumer: string; messageId: string };
   /** The command may have been handled before, at least in part. */
   redelivered: boolean;
@@ -28,8 +31,8 @@ type Handle<Command extends CommandType> = (
 ) => Promise<unknown>;
 
 /**
- * Declares a handler of commands that is written by hand. Unlike an aggregate or a worker, it must itself cope with a
- * repeated command, and with one that its compensation overtook.
+ * Declares a hand-written command handler. Unlike an aggregate or a worker, it must itself handle duplicate commands,
+ * and commands that arrive after their compensation.
  */
 export function handler<Command extends CommandType>(
   commands: readonly Command[],
@@ -46,7 +49,7 @@ export function handler<Command extends CommandType>(
   };
 }
 
-/** Consumes the queue of each command. The caller's part uses `commandSettings`. */
+/** Starts a consumer on the queue of each command. The calling part must list `commandSettings` in `uses`. */
 export function consumeCommands<Command extends CommandType>(
   context: PartContext,
   commands: readonly Command[],

@@ -1,7 +1,10 @@
 import { checkName, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import type { Port, PortDefinition } from '../part.ts';
 
-/** Declares a way to the outside, such as a payment provider or tables of your own. `context.use(it)` gives its adapter. */
+/**
+ * Declares a port to an external system, such as a payment provider or tables of your own. `context.use(it)` gives its
+ * adapter.
+ */
 export function port<Adapter>(name: string, definition: PortDefinition<Adapter>): Port<Adapter> {
   checkName('a port', name);
   if (typeof definition.open !== 'function' || typeof definition.simulate !== 'function')

@@ -7,7 +7,7 @@ import { checkEvents, EventWriter, type Decided, type NamesIn } from '../command
 import type { Part, PartContext } from '../part.ts';
 
 export interface WorkContext extends Pick<PartContext, 'use' | 'runtime' | 'http'> {
-  /** The same for every attempt at this command. Give it to the outside as its idempotency key. */
+  /** An idempotency key that is the same for every attempt at this command. Pass it to the external system. */
   key: string;
   /** For a compensation, the `key` of the command that it undoes. */
   undoes: string | undefined;
@@ -16,11 +16,17 @@ export interface WorkContext extends Pick<PartContext, 'use' | 'runtime' | 'http
 interface WorkerDefinition<Command extends CommandType, Result> {
   /** Ports and settings that `run` gets from `use`. */
   uses?: readonly Part[];
-  /** May run more than once for a key. It throws a `Refusal` to reject the command; any other error is retried. */
+  /**
+   * Performs the command, possibly more than once for a key. Throw a `Refusal` to reject it; any other error is
+   * retried.
+   */
   run(command: DataOf<Command>, context: WorkContext): Result | Promise<Result>;
 }
 
-/** Declares the handler of a command that acts outside, through a port. Its events go to the stream `COMMAND:SAGA-ID`. */
+/**
+ * Declares a worker: the handler of a command that has external effects through a port. Its events go to the stream
+ * `COMMAND:SAGA-ID`.
+ */
 export function worker<Command extends CommandType, Result extends Decided<Named> | void>(
   command: Command,
   { uses = [], run }: WorkerDefinition<Command, Result>,

@@ -32,7 +32,7 @@ const handledSchema = writtenSchema.extend({
   events: z.array(z.strictObject({ type: z.string(), data: z.unknown() })),
 });
 
-/** Shows the state of an aggregate, as its store holds it now. */
+/** Creates the `GET` route that returns an aggregate's current state from its store. */
 export function readAggregateRoute(aggregate: AggregatePart, route: RouteSpec): Part<undefined, never> {
   const { name, id: idField } = aggregate.rules;
   const param = idParam(route);
@@ -58,7 +58,7 @@ export function readAggregateRoute(aggregate: AggregatePart, route: RouteSpec): 
   };
 }
 
-/** Hands a command to the aggregate that decides it, and answers with the events. */
+/** Creates the `POST` route that hands a command to its aggregate, and responds with the resulting events. */
 export function commandRoute(command: CommandType, route: RouteSpec): Part<undefined, never> {
   return {
     kind: 'route',
@@ -142,7 +142,7 @@ function findAggregate({ parts }: PartContext, command: CommandType, { path }: R
   );
 }
 
-/** What a declared route has in common with all others. */
+/** Builds the fields of a route definition that all declared routes share. */
 export function describeRoute({ contract }: PartContext, route: RouteSpec, summary: string) {
   const { path, operationId, roles } = route;
   const tag = pascalCase(contract.service);

@@ -9,13 +9,13 @@ interface Keeping {
   keep(response: RouteResponse): StoredResponse;
   problems: ProblemKinds;
   requestId: string;
-  /** The refusals that a later state could lift. */
+  /** The codes of refusals that depend on the state, so that a later attempt could succeed. */
   codes: readonly string[];
 }
 
 /**
- * Makes a refusal the answer to its idempotency key. Otherwise another attempt under that key, which a stalled replica still
- * holds, could succeed after the client was told that nothing was done.
+ * Stores a refusal as the response for its idempotency key. Otherwise another attempt with that key, which a stalled
+ * replica still holds, could succeed after the client was told that nothing was done.
  * @throws any other error as it is.
  */
 export async function keepRefusal(

@@ -4,15 +4,20 @@ import { pascalCase } from '@tradewind/messages/names.ts';
 import type { Part } from '../part.ts';
 
 export interface RouteOptions {
-  /** Who may call it; if empty, everyone may, without a token. Default: operators, and with `owner` customers too. */
+  /**
+   * The roles that may call the route; if empty, everyone may, without a token. Default: operators, and with `owner`
+   * customers too.
+   */
   roles?: Extract<Role, 'customer' | 'operator'>[];
-  /** The field that holds a customer's id. A customer reads and writes only what has their own id there. */
+  /**
+   * The field that holds the owning customer's id. Customers can read and write only data that has their own id there.
+   */
   owner?: string;
-  /** For the API's document. */
+  /** The route's summary in the OpenAPI document. */
   summary?: string;
 }
 
-/** A route as its target gets it. */
+/** A route's options together with its parsed path, as passed to the aggregate, saga or view that serves it. */
 export interface RouteSpec extends RouteOptions {
   path: string;
   /** Names of the path's parameters. */
@@ -21,12 +26,12 @@ export interface RouteSpec extends RouteOptions {
   roles: NonNullable<RouteOptions['roles']>;
 }
 
-/** Something that a `GET` can show. */
+/** A part that can serve a `GET` route: a view, an aggregate or a saga. */
 export interface Readable {
   get(route: RouteSpec): Part<unknown, never>;
 }
 
-/** Something that a `POST` can start or change. */
+/** A part that can serve a `POST` route, such as a saga. */
 export interface Writable {
   post(route: RouteSpec): Part<unknown, never>;
 }

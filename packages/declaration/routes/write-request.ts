@@ -12,7 +12,7 @@ import type { RouteSpec } from './route.ts';
 
 export const streamId = z.string().refine(isStreamId, ID_RULE);
 
-/** What every write answers. */
+/** The schema of the response to every write request. */
 export const writtenSchema = z.strictObject({
   id: z.string(),
   after: z.string().meta({ description: 'Pass it to a view as `?after=` to read this write.' }),
@@ -20,7 +20,7 @@ export const writtenSchema = z.strictObject({
 
 /** Reads a command, or the input of a saga, from a request: from its path, its body and its caller. */
 export class WriteRequest {
-  /** Schemas for the route. */
+  /** The schemas that validate the route's path parameters and body. */
   readonly schemas: { params?: z.ZodType; body: z.ZodType };
   readonly #schema: z.ZodType;
   readonly #route: RouteSpec;
@@ -48,13 +48,16 @@ export class WriteRequest {
     this.#idField = idField;
   }
 
-  /** An id that the request leaves out is made. @throws Problem `request-invalid` · `forbidden` */
+  /**
+   * Reads the id and data from a request. If the request has no id, one is generated.
+   * @throws Problem `request-invalid` · `forbidden`
+   */
   read({ params, body, caller }: RouteRequest, random: Random): { id: string; data: unknown } {
     const { owner } = this.#route;
     const given: Record<string, unknown> = { ...(body as object), ...(params as object) };
     if (owner !== undefined && caller.role === 'customer') given[owner] ??= caller.customerId;
     given[this.#idField] ??= random.id();
-    // Id and owner count as the schema leaves them: it may trim them, or change their case.
+    // The id and owner are taken after parsing, since the schema may trim them or change their case.
     const data = validate(this.#schema, given, 'body') as Record<string, unknown>;
     if (!isOwnedBy(caller, this.#route, data)) throw new Problem('forbidden', 'A customer acts for themselves only.');
     const id = data[this.#idField];
@@ -64,7 +67,7 @@ export class WriteRequest {
   }
 }
 
-/** Whether the caller may see or change something whose `owner` field has this value. */
+/** Whether the caller may read or change a record with these fields, by the route's `owner` option. */
 export function isOwnedBy(caller: Caller, { owner }: Pick<RouteSpec, 'owner'>, fields: unknown): boolean {
   if (owner === undefined || caller.role !== 'customer') return true;
   return (fields as Record<string, unknown> | null | undefined)?.[owner] === caller.customerId;
@@ -83,7 +86,7 @@ export function toLineage(correlationid: string, { requestId, traceparent }: Rou
 
 const REFUSED = { status: 409, title: 'The state does not allow this', help: '`code` and `detail` say why.' };
 
-/** Answers a `Refusal` of the user's code with 409, under its own code. */
+/** Turns a `Refusal` from the user's code into a 409 response with the refusal's code. */
 export async function answerRefusals(request: RouteRequest, work: Promise<RouteResponse>): Promise<RouteResponse> {
   try {
     return await work;

@@ -1,16 +1,19 @@
-/** Names a write: the version that it gave a stream of a service. A view waits for it, so that a client reads its own write. */
+/** Identifies a write by the stream version that it produced. A view can wait for it, which gives read-your-writes. */
 export interface Write {
   service: string;
   stream: string;
   version: number;
 }
 
-/** The text that a client gets as `after`, and passes on to a view. It is safe in a URL. */
+/** Encodes a write as the URL-safe token that a client gets as `after`, and passes on to a view. */
 export function encodeWrite({ service, stream, version }: Write): string {
   return `${service}.${version}.${Buffer.from(stream).toString('base64url')}`;
 }
 
-/** @returns undefined if the text names no write */
+/**
+ * Decodes a write token.
+ * @returns undefined if the text is not a valid token
+ */
 export function decodeWrite(text: string): Write | undefined {
   const [, service, version, stream] = /^([a-z0-9-]{1,30})\.(\d{1,9})\.([\w-]{1,1400})$/.exec(text) ?? [];
   if (!service || !stream) return undefined;

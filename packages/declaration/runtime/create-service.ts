@@ -23,14 +23,14 @@ import { isPort } from '../parts/port.ts';
 import { isSettings } from '../parts/settings.ts';
 import type { DeclaredService } from '../service.ts';
 
-/** What a topology gives a service. `accessOf` and `needs` say which of them it must have. */
+/** The adapters that a topology gives a service. `accessOf` and `needs` say which of them are required. */
 export interface ServicePorts {
   store?: (EventStore & Outbox) | undefined;
   log?: Log | undefined;
   /** Partitions of the topics that the service has to create. Default 4. */
   partitions?: number | undefined;
   tasks?: Tasks | undefined;
-  /** In the service's own database. */
+  /** The parking lot for records that cannot be handled. It is stored in the service's own database. */
   lot?: ParkingLot | undefined;
   http?: HttpClient | undefined;
   wakeup: Wakeup;
@@ -41,7 +41,10 @@ export interface ServicePorts {
 /** Values of a service's settings, by the names of their variables. */
 export type SettingValues = Record<string, unknown>;
 
-/** @throws CodedError `config-invalid` */
+/**
+ * Parses a service's settings from environment variables.
+ * @throws CodedError `config-invalid`
+ */
 export function readSettings(declared: DeclaredService, env: Record<string, string | undefined>): SettingValues {
   return readConfig(z.object(declared.settings), env);
 }
@@ -96,7 +99,9 @@ async function declareBrokers(declared: DeclaredService, { log, tasks, partition
   if (topology.exchanges.length > 0) await tasks?.declare(topology);
 }
 
-/** The partitions of the service's topics are watched. An event store has a relay for its outbox, and is pruned. */
+/**
+ * Starts a service's background workers: the partition watcher and, with an event store, the outbox relay and pruning.
+ */
 function startWorkers(
   declared: DeclaredService,
   ports: ServicePorts,

@@ -15,14 +15,14 @@ import type { DeclaredService } from '../service.ts';
 import { defaultsOf, type ServicePorts, type SettingValues } from './create-service.ts';
 import { simulateOwnPorts } from './own-ports.ts';
 
-/** What one service keeps. */
+/** The in-memory storage of one service. */
 interface ServiceMemory {
   store: DurableState;
   lot: DurableParkingLot;
   ports: Map<Port, unknown>;
 }
 
-/** Brokers and databases of a system in memory. They outlive the processes that get ports to them. */
+/** In-memory brokers and databases for a whole system. They outlive the simulated processes that connect to them. */
 export class SystemMemory {
   readonly log = new DurableLog();
   readonly tasks = new DurableTasks();
@@ -39,14 +39,14 @@ export class SystemMemory {
     return kept;
   }
 
-  /** The state that the simulated adapter of a port gets from `durable`. `create` must make it as the port does. */
+  /** Returns the state that a port's simulated adapter gets from `durable`. `create` must build it as the port does. */
   keptBy<State>(service: string, port: Port, create: () => State): State {
     const { ports } = this.of(service);
     if (!ports.has(port)) ports.set(port, create());
     return ports.get(port) as State;
   }
 
-  /** The ports of one process of a service, with the simulated adapters of its own ports. */
+  /** Creates the in-memory ports for one process of a service, with the simulated adapters of its own ports. */
   portsOf(
     declared: DeclaredService,
     runtime: ServiceRuntime,

@@ -37,7 +37,7 @@ export function simulateOwnPorts(
   return adapters;
 }
 
-/** Closes an adapter that can be closed. */
+/** Calls an adapter's `close` method, if it has one. */
 export async function closeAdapter(adapter: unknown): Promise<void> {
   await (adapter as { close?(): unknown } | undefined)?.close?.();
 }

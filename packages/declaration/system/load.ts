@@ -6,9 +6,9 @@ import type { DeclaredService } from '../service.ts';
 import { assembleSystem, type System, type SystemDeclaration } from '../system.ts';
 
 export interface LoadedSystem extends System {
-  /** The absolute path of the file that declares it. */
+  /** The absolute path of the file that declares the system. */
   file: string;
-  /** The same for each service that has a file of its own, by its name. */
+  /** The absolute path of each service that has a file of its own, by service name. */
   serviceFiles: ReadonlyMap<string, string>;
 }
 
@@ -21,7 +21,7 @@ export async function loadSystem(given: string): Promise<LoadedSystem> {
 }
 
 /**
- * Loads the services of a system, or the one that a file declares. They need not fit together, and their partners may be absent.
+ * Loads the services of a system, or the one service that a file declares, without checking them against each other.
  * @throws as `loadSystem`
  */
 export async function loadServices(file: string): Promise<{ kind: 'system' | 'service'; services: DeclaredService[] }> {
@@ -47,7 +47,7 @@ async function loadListed(file: string, declaration: SystemDeclaration) {
   return { services, serviceFiles };
 }
 
-/** Makes the path of the system's own pages absolute. */
+/** Resolves the path of the system's console pages to an absolute one. */
 function locateConsolePages(file: string, { console: pages }: SystemDeclaration): Pick<System, 'console'> {
   if (pages === undefined) return {};
   if (typeof pages !== 'string') refuseDeclaration(`the option console of ${file} must be the path of a file`);
@@ -65,7 +65,10 @@ export async function loadNamedService(file: string, name: string): Promise<Decl
   return services.find((each) => each.name === name) ?? refuseDeclaration(`${file} has no service ${name} any more`);
 }
 
-/** The default export of a file, which must be of one of these kinds. @throws as `loadSystem` */
+/**
+ * Imports a file's default export, which must be of one of these kinds.
+ * @throws as `loadSystem`
+ */
 export async function loadDefault<T extends { kind: string }>(file: string, ...kinds: T['kind'][]): Promise<T> {
   const [kind] = kinds;
   if (!existsSync(file)) refuseDeclaration(`there is no file ${file}, which should declare a ${kind}`);

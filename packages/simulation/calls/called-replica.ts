@@ -4,11 +4,11 @@ import type { Host } from '../network/exchange.ts';
 import { SimulatedProcess, type Machine, type ProcessEnvironment } from '../runtime/process.ts';
 import type { CallFault } from './plan.ts';
 
-/** How long one that was told to stop serves on, and says that it is not ready. */
+/** How long a replica keeps serving after it was told to stop, while it reports that it is not ready. */
 const DRAIN_MS = 1_000;
 const WORK_MS = 15;
 
-/** A replica of the service that is called. It answers after some milliseconds, and has its faults. */
+/** A simulated replica of the called service. It answers after a few milliseconds, unless a fault is injected. */
 export class CalledReplica implements Host, Machine {
   readonly name: string;
   readonly index: number;
@@ -16,7 +16,7 @@ export class CalledReplica implements Host, Machine {
   slowness = 1;
   networkCuts = 0;
   running: Host['running'];
-  /** How many faults of these kinds are in force. */
+  /** The number of active faults of each kind. */
   #faults = { fails: 0, errs: 0, breaks: 0, drains: 0 };
   #runs = 0;
   readonly #environment: ProcessEnvironment;
@@ -33,7 +33,10 @@ export class CalledReplica implements Host, Machine {
     this.#environment.scheduler.after(fault.ms * 1_000, heal);
   }
 
-  /** @returns what ends the fault */
+  /**
+   * Injects a fault.
+   * @returns a function that ends it
+   */
   #begin(fault: CallFault): () => void {
     switch (fault.kind) {
       case 'dies':
@@ -70,7 +73,10 @@ export class CalledReplica implements Host, Machine {
     this.running = undefined;
   }
 
-  /** It finishes what it has, then stops listening, and is replaced once the fault is over. */
+  /**
+   * Shuts the replica down gracefully: it finishes its requests, stops listening, and is replaced once the fault is
+   * over.
+   */
   #drain(): () => void {
     const { scheduler } = this.#environment;
     const { running } = this;

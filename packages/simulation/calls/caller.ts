@@ -19,10 +19,12 @@ interface CallerOptions {
   report(breach: Breach): void;
 }
 
-/** Probes find out by then that a replica hangs. */
+/** Within this time, the balancer's probes must have detected that a replica hangs. */
 const SILENT_MS = 2_000;
 
-/** What a process calls the service by: the policies and the balancer of production, each call watched. */
+/**
+ * Creates a caller's HTTP client, with the production policies and balancer. Each call is checked against the rules.
+ */
 export function openCaller(process: SimulatedProcess, { replicas, plan, report }: CallerOptions): HttpClient {
   const { clock, random, environment } = process;
   const origins = replicas.map(({ name }) => name);

@@ -3,37 +3,37 @@ import type { Random } from '@tradewind/chassis/random.ts';
 import { strategyNames, type StrategyName } from '@tradewind/balancer/strategies/strategy.ts';
 import { between, chance, oneOf, shuffle, weighted } from '../plan/draw.ts';
 
-/** Calls that one process makes, one after another, without waiting for answers. */
+/** A burst of calls that one process makes without waiting for the responses. */
 export interface CallBurst {
-  /** In ms, as all instants. */
+  /** When the burst starts, in milliseconds, like all times in a plan. */
   at: number;
   caller: number;
   calls: number;
   everyMs: number;
   timeoutMs: number;
-  /** Reads may be hedged, and PUT repeated. */
+  /** The HTTP method. A GET may be hedged, and a PUT may be retried. */
   method: 'GET' | 'PUT' | 'POST';
 }
 
-/** A fault of some replicas; it heals by itself. */
+/** A fault that hits some replicas, and heals by itself after `ms`. */
 export type CallFault = { at: number; replicas: number[]; ms: number } & (
   | { kind: 'dies' | 'hangs' | 'drains' | 'cut-off' }
   | { kind: 'slows'; factor: number }
-  /** It answers that it cannot (503), answers with an error (500), or its connections break. It passes its probes. */
+  /** The replica answers 503 (`fails`) or 500 (`errs`), or its connections break. It still passes its probes. */
   | { kind: 'fails' | 'errs' | 'breaks' }
 );
 
-/** What a seed decides in advance for callers and replicas of one service. */
+/** The plan that a seed generates for a simulation of calls: the callers, the replicas, the bursts and the faults. */
 export interface CallsPlan {
   seed: number;
   replicas: number;
   callers: number;
   strategy: StrategyName;
-  /** Calls that a caller may have under way at a time. */
+  /** The maximum number of concurrent calls of one caller. */
   limit: number;
-  /** By instant. */
+  /** The bursts of calls, sorted by time. */
   steps: CallBurst[];
-  /** By instant. */
+  /** The faults, sorted by time. */
   faults: CallFault[];
 }
 
@@ -58,7 +58,7 @@ function byInstant(one: { at: number }, other: { at: number }): number {
   return one.at - other.at;
 }
 
-/** Half of all bursts and faults come together. */
+/** Draws a random start time. Half of all bursts and faults are clustered, so that they overlap. */
 function drawInstant(random: Random, lastMs: number): number {
   return chance(random, 0.5)
     ? between(random, 0, lastMs)
@@ -87,7 +87,7 @@ const FAULT_WEIGHTS: Record<CallFault['kind'], number> = {
   breaks: 3,
 };
 
-/** Mostly of one replica, sometimes of all but one, or of all. */
+/** Draws a random fault. It usually hits one replica, and sometimes all but one, or all. */
 function drawFault(random: Random, replicas: number): CallFault {
   const kind = weighted(random, FAULT_WEIGHTS);
   const hit = { one: 1, most: Math.max(1, replicas - 1), all: replicas }[weighted(random, { one: 6, most: 2, all: 2 })];

@@ -10,10 +10,10 @@ import { CalledReplica } from './called-replica.ts';
 import { openCaller } from './caller.ts';
 import { createCallsPlan, type CallBurst, type CallsPlan } from './plan.ts';
 
-/** After the last burst every call is over by then. */
+/** Every call has ended this long after the last burst. */
 const END_MS = 20_000;
 
-/** Callers and replicas of one service, without anything else of the platform. */
+/** A simulation of only the callers and replicas of one service, without the rest of the platform. */
 export const callsScenario: Scenario<CallsPlan> = {
   createPlan: createCallsPlan,
   run: runCalls,

@@ -1,12 +1,15 @@
 /** A broken invariant. */
 export interface Breach {
-  /** Name of the invariant: one of the ledger's, or one of the simulation's own. */
+  /** The name of the invariant: one of the ledger's, or one of the simulation's own. */
   invariant: string;
-  /** What must be true, in a sentence, unless `INVARIANTS` has that. */
+  /** The invariant as a sentence, unless `INVARIANTS` already has one. */
   says?: string;
   /** The key, stream or request that is wrong. */
   subject: string;
   detail: string;
-  /** It was found by a check that may count on the set-up and the visits, so that a smaller plan may break it for lack of them. */
+  /**
+   * Set if the check may depend on the set-up and the visits, so that a shrunk plan could fail it just by omitting
+   * them.
+   */
   needsWorkload?: true;
 }

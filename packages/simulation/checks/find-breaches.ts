@@ -7,10 +7,10 @@ import type { Breach } from './breach.ts';
 import { checkViewOrder } from './view-order.ts';
 
 /**
- * Checks a simulation after its work. Causes come before what may follow from them: errors, then the ledger's invariants,
- * then the driver's checks.
- * @param restless why it did not come to rest. What is in flight then is no further breach, and the driver is not
- *   asked, unless it ignores that.
+ * Checks a finished simulation. Causes are reported before their possible effects: errors, then the ledger's
+ * invariants, then the driver's checks.
+ * @param restless the breach if the run did not settle. Work in flight is then no further breach, and the driver's
+ * checks are skipped, unless the driver ignores this breach.
  */
 export async function findBreaches(
   simulation: Simulation,
@@ -52,7 +52,7 @@ function unjudged({ invariants }: CheckResult): Breach[] {
     }));
 }
 
-/** Every poison message is a dead letter, and nothing else is. */
+/** Checks that every poison message became a dead letter, and that no other message did. */
 function* checkDeadLetters({ durable, activeFaults: { poisonTaskIds } }: Simulation): Iterable<Breach> {
   const aside = new Set<string>();
   for (const { name, dead } of durable.tasks.queues.values())

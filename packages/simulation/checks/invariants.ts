@@ -1,6 +1,6 @@
 import type { Breach } from './breach.ts';
 
-/** What the simulation's own invariants say, by name. */
+/** The simulation's own invariants, each as a sentence, by name. */
 const INVARIANTS: Record<string, string> = {
   'the-set-up-works': 'the services start, and the set-up succeeds',
   'visits-succeed': 'no visit throws',
@@ -13,7 +13,7 @@ const INVARIANTS: Record<string, string> = {
   'comes-to-rest': 'once the faults are over, all work ends',
 };
 
-/** What the broken invariant says must be true. */
+/** Returns the sentence that states the broken invariant. */
 export function sentenceOf({ invariant, says }: Breach): string {
   return (
     says ?? (Object.hasOwn(INVARIANTS, invariant) ? String(INVARIANTS[invariant]) : invariant.replaceAll('-', ' '))

@@ -4,7 +4,9 @@ import { viewStore } from '@tradewind/views/store/declared-port.ts';
 import type { DurableViews } from '@tradewind/views/store/memory/store.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 
-/** What is in flight in outboxes, queues, the log and views. Timers and parked records are not counted. */
+/**
+ * Lists the work that is in flight in outboxes, queues, the log and views. Timers and parked records are not counted.
+ */
 export function* pendingWork(simulation: Simulation): Generator<string> {
   for (const replica of simulation.replicas) if (!replica.running?.handler) yield `${replica.name} is not up`;
   yield* pendingInOutboxes(simulation);
@@ -46,7 +48,7 @@ function* pendingRebuilds({ system, durable }: Simulation): Generator<string> {
     }
 }
 
-/** Consumer groups that have parked records, with the keys of these: they wait for an operator. */
+/** Lists the consumer groups that have parked records, with the keys that wait for an operator. */
 export function parkedKeysByGroup({ system, durable }: Simulation): { group: string; keys: string[] }[] {
   return system.targets.groups
     .filter(({ parks }) => parks)

@@ -5,14 +5,14 @@ import { toFailedSaga, type TimerData } from '@tradewind/sagas/runtime/timer.ts'
 import { isSaga } from '@tradewind/sagas/saga.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 
-/** What a stored timer waits for. */
+/** A stored timer, classified by what it waits for. */
 export type AwaitedTimer = { what: string } &
-  /** The answer to a command, which must come soon. */
+  /** The timer waits for the answer to a command, which must come soon. */
   (
     | { for: 'answer' }
-    /** A time of the system's own choice, to which the simulation may jump. */
+    /** The timer waits for a time that the system chose, to which the simulation may jump. */
     | { for: 'time'; dueAt: number }
-    /** An event from outside, without a timeout. */
+    /** The timer waits for an external event, without a timeout. */
     | { for: 'ever' }
     | { for: 'operator'; saga: string; id: string }
   );

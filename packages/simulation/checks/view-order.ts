@@ -7,8 +7,9 @@ import { shorten } from '../story/format.ts';
 import type { Breach } from './breach.ts';
 
 /**
- * The log keeps the order only of events that have one topic and key. A view whose row depends on more is right in most
- * runs, so this does not wait for the race: it folds each row with each of its keys first, and with each last.
+ * Checks that no view depends on the order of events with different topics or keys, which the log does not guarantee.
+ * Such a view is right in most runs, so this does not wait for the race: it folds each row with each of its keys first,
+ * and with each last.
  */
 export function* checkViewOrder({ system, durable }: Simulation): Iterable<Breach> {
   const views = system.services.flatMap(({ name, parts }) => parts.filter(isView).map((view) => ({ name, view })));
@@ -22,7 +23,7 @@ export function* checkViewOrder({ system, durable }: Simulation): Iterable<Breac
   }
 }
 
-/** An event whose key cannot be read is parked, which is a breach of its own. */
+/** Returns the row key of an event, if it can be read. Otherwise the event is parked, which is a breach of its own. */
 function keyOf({ fold }: View, event: Envelope): string | undefined {
   try {
     return fold.stepOf(event)?.key;

@@ -6,7 +6,7 @@ import { GatewayClient, type GatewayReply } from './gateway-client.ts';
 
 export const OPERATOR = 'operator:admin';
 
-/** The users and operators of one run. The run is not at rest while one of them has work. */
+/** The simulated users and operators of one run. The run has not settled while one of them has work. */
 export class Clients {
   readonly gateway: GatewayClient;
   /** The names of all requests that shrinking may leave out. */
@@ -20,17 +20,20 @@ export class Clients {
     this.gateway = new GatewayClient(simulation);
   }
 
-  /** Whether somebody waits for an answer. */
+  /** Whether any client is waiting for a response. */
   get busy(): boolean {
     return this.#inFlight > this.#sleepers.size || this.gateway.waiting > 0;
   }
 
-  /** Those who sleep, and until when, in epoch milliseconds. */
+  /** The clients that are sleeping, and until when, in epoch milliseconds. */
   get sleepers(): { who: string; until: number }[] {
     return [...this.#sleepers];
   }
 
-  /** @param onError by default, an error is a fault of the client's own code */
+  /**
+   * Starts a client's work in the background.
+   * @param onError by default, an error counts as a bug in the client's own code
+   */
   start(work: () => Promise<unknown>, onError?: (error: unknown) => void): void {
     this.#inFlight += 1;
     const report = (error: unknown): void =>
@@ -46,7 +49,7 @@ export class Clients {
     });
   }
 
-  /** Once nothing else is in flight, time jumps to the end of a long sleep. */
+  /** Sleeps in virtual time. Once nothing else is in flight, time jumps to the end of a long sleep. */
   async sleep(ms: number, who = 'a user'): Promise<void> {
     const { clock } = this.#simulation;
     const sleeper = { who, until: clock.now() + ms };

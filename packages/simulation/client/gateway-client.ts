@@ -13,7 +13,7 @@ export interface GatewayRequest {
   path: string;
   /** The caller, as `customer:ID` or `operator:NAME`. */
   as: string;
-  /** Who sends it, for the story. Without a name the story leaves the request out. */
+  /** The sender's name in the failure report. A request without a name is left out of the report. */
   who?: string;
   key?: string;
   body?: object;
@@ -27,16 +27,16 @@ export interface GatewayReply {
 }
 
 const REQUEST_TIMEOUT_MS = 10_000;
-/** Answers after which the same request may succeed later. */
+/** HTTP statuses after which the same request may succeed later. */
 const RETRYABLE_STATUSES = new Set([429, 503, 504]);
 
-/** A client outside of the platform, who sends requests to the gateway until they are answered. */
+/** A simulated external client, which sends requests to the gateway and retries them until they are answered. */
 export class GatewayClient {
   readonly #simulation: Simulation;
   readonly #random;
   /** How many requests have no final answer yet. */
   waiting = 0;
-  /** How often those who have a name got each final answer, as `POST /rooms/{roomId} 200`. */
+  /** Counts the final responses to named clients, by keys such as `POST /rooms/{roomId} 200`. */
   readonly answers = new Map<string, number>();
 
   constructor(simulation: Simulation) {
@@ -78,7 +78,10 @@ export class GatewayClient {
     }
   }
 
-  /** @returns undefined when there was no answer. */
+  /**
+   * Sends a request without retries.
+   * @returns undefined when there was no answer.
+   */
   async sendOnce({ method, path, as, key, body, accept }: GatewayRequest): Promise<GatewayReply | undefined> {
     const headers = {
       authorization: `Bearer ${as}`,

@@ -10,7 +10,7 @@ const REBUILD_REQUESTS: Record<RebuildAction | 'start', Pick<GatewayRequest, 'me
   'drop-old': { method: 'DELETE', path: '/retired' },
 };
 
-/** What operators do in any system. */
+/** The actions of a simulated human operator that apply to any system, such as redriving, resuming and rebuilding. */
 export class Operators {
   readonly #clients: Clients;
 
@@ -18,7 +18,7 @@ export class Operators {
     this.#clients = clients;
   }
 
-  /** Asks for a rebuild of a view, or changes it, and does not retry. */
+  /** Requests the rebuild of a view, or changes a running one, without retries. */
   rebuild(view: string, how: RebuildAction | 'start' = 'start'): void {
     const { method, path: tail } = REBUILD_REQUESTS[how];
     const path = view + tail;
@@ -33,7 +33,7 @@ export class Operators {
     this.#post(`/parked/${group}/redrive`, [202]);
   }
 
-  /** Has the failed compensation of a saga tried again. */
+  /** Resumes a saga whose compensation has failed. */
   resume(saga: string, id: string): void {
     this.#post(`/sagas/${saga}/${encodeURIComponent(id)}/resume`, [202, 409]);
   }

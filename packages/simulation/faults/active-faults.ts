@@ -5,7 +5,7 @@ import type { Dependency } from '../plan/targets.ts';
 import type { PortOperation } from '../runtime/port-operation.ts';
 import { PoisonRecords } from './poison-records.ts';
 
-/** A fault that waits for its port call. */
+/** A fault that is armed to hit a later port call. */
 export interface ArmedFault {
   calls: number;
   /** The only operation or dependency whose calls count, such as `log.commit` or `port:bank`. By default, all calls count. */
@@ -14,7 +14,7 @@ export interface ArmedFault {
   inject(operation: PortOperation): void;
 }
 
-/** What happens to a call: `lost` has its effect, but its caller gets an error. */
+/** The fate of a port call. With `lost`, the call takes effect, but its caller gets an error. */
 export type CallOutcome = 'usual' | 'refused' | 'lost' | ArmedFault;
 
 /** One in `every` calls loses its answer. With `operation`, only its calls count, and only one answer is lost. */
@@ -26,7 +26,10 @@ interface AnswerLoss {
 
 type PublishFault = 'duplicates' | 'reordering' | 'partial-publish';
 
-/** The faults in force. Injecting a fault adds it here, healing removes it, and each port call asks for its outcome. */
+/**
+ * The currently active faults. Injecting a fault adds it here, healing removes it, and each port call asks for its
+ * outcome.
+ */
 export class ActiveFaults {
   /** How often each kind of fault took effect. */
   readonly injected = new Map<FaultKind, number>();
@@ -46,7 +49,10 @@ export class ActiveFaults {
     this.injected.set(kind, (this.injected.get(kind) ?? 0) + 1);
   }
 
-  /** @param machine name of the machine whose calls count */
+  /**
+   * Arms a fault for a later port call.
+   * @param machine name of the machine whose calls count
+   */
   arm(machine: string, armed: ArmedFault): void {
     this.#armed.set(machine, [...(this.#armed.get(machine) ?? []), armed]);
   }
@@ -65,7 +71,10 @@ export class ActiveFaults {
     return this.#down.has(target);
   }
 
-  /** @returns a function that ends it, unless another fault of this kind has replaced it. */
+  /**
+   * Starts losing responses from a dependency.
+   * @returns a function that ends the fault, unless another fault of this kind has replaced it.
+   */
   loseAnswers(target: Dependency, loss: AnswerLoss): () => void {
     const losing = { ...loss, calls: 0 };
     this.#losing.set(target, losing);
@@ -78,7 +87,10 @@ export class ActiveFaults {
     this.#publishFaults.set(`${kind} ${lane}`, times);
   }
 
-  /** @returns whether this publish gets the fault. */
+  /**
+   * Uses up one pending publish fault.
+   * @returns whether this publish gets the fault.
+   */
   takePublishFault(kind: PublishFault, lane: OutboxLane): boolean {
     const left = this.#publishFaults.get(`${kind} ${lane}`) ?? 0;
     if (left === 0) return false;
@@ -93,7 +105,10 @@ export class ActiveFaults {
     this.poisonRecords.clear();
   }
 
-  /** @param machine name of the machine that the caller runs on */
+  /**
+   * Decides which fault, if any, hits a port call.
+   * @param machine name of the machine that the caller runs on
+   */
   outcomeOf(machine: string, operation: PortOperation): CallOutcome {
     if (this.#armed.size > 0) {
       const due = this.#takeDueFault(machine, operation);
@@ -103,7 +118,7 @@ export class ActiveFaults {
     return this.#losing.size > 0 && operation.changes && this.#losesAnswer(operation) ? 'lost' : 'usual';
   }
 
-  /** A call counts for every armed fault of the machine that waits for such calls; one that is due hits this call. */
+  /** Counts a call towards every matching armed fault of the machine, and returns a fault that is now due. */
   #takeDueFault(machine: string, operation: PortOperation): ArmedFault | undefined {
     const ahead = this.#armed.get(machine) ?? [];
     for (const each of ahead) if (counts(each.operation, operation)) each.calls -= 1;

@@ -1,7 +1,7 @@
 import type { Fault, RebuildAction, ReplicaId } from '../plan/faults.ts';
 import { formatSpan } from '../story/format.ts';
 
-/** A lost answer is told by the call that loses it. */
+/** The faults that the failure report describes. A lost answer is reported by the call that loses it. */
 export type ToldFault = Exclude<Fault, { kind: 'lost-answers' }>;
 
 const DEPENDENCIES: Record<string, string> = {
@@ -41,7 +41,7 @@ export function describeOperation(name: string): string {
 }
 
 /**
- * A fault as a sentence of a story, with the service that it hits if there is one.
+ * Describes a fault in a sentence for the failure report, with the service that it hits if there is one.
  * @param operation the call that it hit, in words.
  */
 export function describeFault(fault: ToldFault, operation = 'a call'): { service?: string; text: string } {

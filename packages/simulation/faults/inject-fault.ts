@@ -10,14 +10,14 @@ import type { Replica } from '../runtime/replica.ts';
 import type { Supervisor } from '../runtime/supervisor.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 
-/** What faults act on. */
+/** The parts of a simulation that injected faults act on. */
 export interface FaultContext {
   simulation: Simulation;
   supervisor: Supervisor;
   operators: Operators;
 }
 
-/** Injects a fault now; one that lasts heals by itself. */
+/** Injects a fault now. A fault with a duration heals by itself. */
 export function injectFault(fault: Fault, means: FaultContext): void {
   const { simulation } = means;
   simulation.trace.note(
@@ -30,7 +30,10 @@ export function injectFault(fault: Fault, means: FaultContext): void {
   else injectDependencyFault(fault, means);
 }
 
-/** @param operation the port call that the fault hit, if it waited for one. */
+/**
+ * Adds a fault to the failure report.
+ * @param operation the port call that the fault hit, if it waited for one.
+ */
 function tell(simulation: Simulation, fault: ToldFault, operation?: string): void {
   if (operation !== undefined) noteHit(simulation, fault, operation);
   simulation.trace.tell(() => ({ kind: 'fault', ...describeFault(fault, operation && describeOperation(operation)) }));
@@ -108,7 +111,10 @@ function injectProcessFault(fault: ProcessFault, replica: Replica, { simulation,
 const POLL_INTERVAL_US = 1_000;
 const MAX_POLLS = 2_000;
 
-/** Waits until the replica handles a task: at the planned instant it rarely does, and nothing would be redelivered. */
+/**
+ * Forces a redelivery once the replica is handling a task. At the planned time it rarely is, and nothing would be
+ * redelivered.
+ */
 function redeliverInFlight(replica: Replica, simulation: Simulation, polls: number): void {
   const tasks = replica.running?.tasks;
   if (tasks?.busy()) {
@@ -150,7 +156,7 @@ function injectDependencyFault(fault: DependencyFault, means: FaultContext): voi
 /** About the time from reading the first poison record to parking it. */
 const PARKING_DELAY_US = 15_000;
 
-/** An operator redrives too early, and again after the upgrade. */
+/** Injects a poison record. An operator redrives it too early, and again after the upgrade that fixes it. */
 function injectPoisonRecord(
   fault: Extract<Fault, PoisonRecordFault>,
   { simulation, supervisor, operators }: FaultContext,
@@ -181,7 +187,7 @@ function injectPoisonRecord(
   });
 }
 
-/** Faults that have no duration. */
+/** Injects a fault that has no duration. */
 function injectInstantFault(
   fault: Extract<DependencyFault, { kind: 'relay-moved' | 'leases-lost' | 'rebuild' | 'poison' }>,
   { simulation, operators }: FaultContext,

@@ -8,29 +8,32 @@ type Aim = Pick<PoisonRecordFault, 'group' | 'of' | 'as'>;
 
 interface ActivePoison extends Aim {
   service: string;
-  /** Called with the machine that reads the first such record. */
+  /** Called with the machine that reads the first poisoned record. */
   onRead: ((machine: string, hit: Aim) => void) | undefined;
 }
 
 /** The message of the error that a poison of the kind `bug` throws. */
 export const PLANTED_BUG = 'the simulation plays a bug that hits this saga';
-/** Added to a type's version, it makes one that no schema knows. */
+/** Appending this to the version in a message type gives a version that no schema knows. */
 const FUTURE_VERSION = '99';
 
-/** The sagas and aggregates whose records a service cannot handle at the moment. */
+/** Tracks the sagas and aggregates whose records a service cannot handle at the moment. */
 export class PoisonRecords {
   readonly #services: readonly DeclaredService[];
   readonly #now = new Set<ActivePoison>();
-  /** Each a service and a correlation id. */
+  /** Everything that was ever poisoned, as pairs of service and correlation id. */
   readonly #ever = new Set<string>();
-  /** Each a group and a key that it parked with good reason. */
+  /** The keys that were parked legitimately, as pairs of consumer group and key. */
   readonly #parked = new Set<string>();
 
   constructor(services: readonly DeclaredService[]) {
     this.#services = services;
   }
 
-  /** @returns a function that ends it, as an upgrade of the service does. */
+  /**
+   * Starts poisoning records.
+   * @returns a function that ends it, as an upgrade of the service does.
+   */
   begin(service: string, { group, of, as }: Aim, onRead: ActivePoison['onRead']): () => void {
     const poison = { service, group, of, as, onRead };
     this.#now.add(poison);
@@ -42,13 +45,13 @@ export class PoisonRecords {
     this.#now.clear();
   }
 
-  /** A group may park only what was poison at some time, and what has the same key as that. */
+  /** Whether a group may park a record: only if it was poisoned at some time, or has the same key as one that was. */
   mayPark(service: string, group: string, { key, record: { envelope } }: ParkRequest): boolean {
     if (this.#ever.has(`${service} ${envelope.correlationid}`)) this.#parked.add(`${group} ${key}`);
     return this.#parked.has(`${group} ${key}`);
   }
 
-  /** A record of the log or of a parking lot, as the service reads it on a machine. */
+  /** Returns a record of the log or of a parking lot as the service sees it, which may be poisoned. */
   read<Holder extends { envelope: Envelope }>(service: string, machine: string, holder: Holder): Holder {
     if (this.#ever.size + this.#now.size === 0) return holder;
     const { envelope } = holder;
@@ -64,13 +67,19 @@ export class PoisonRecords {
     return { ...holder, envelope: { ...envelope, type: isNewer ? `${type}${FUTURE_VERSION}` : type } };
   }
 
-  /** @param group of a saga: its service, a dot and its name. */
+  /**
+   * Whether a simulated bug currently hits a saga's stream.
+   * @param group of a saga: its service, a dot and its name.
+   */
   hasBug(group: string, stream: string): boolean {
     const isOf = ({ of }: Aim) => typeof of === 'string' && stream === `${group.slice(group.indexOf('.') + 1)}-${of}`;
     return [...this.#now].some((each) => each.as === 'bug' && each.group === group && isOf(each));
   }
 
-  /** A poison that waits for its nth record takes its aim here. Only records that the service cares for count. */
+  /**
+   * Whether a poison hits a record. A poison that waits for the nth record picks its target here; only records that the
+   * service handles count.
+   */
   #hits(poison: ActivePoison, envelope: Envelope): boolean {
     const { type } = parseWireType(envelope.type);
     if (typeof poison.of === 'number') {

@@ -2,7 +2,7 @@ import { groupChannel } from '@tradewind/log/group/member.ts';
 import type { Replica } from '../runtime/replica.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 
-/** Ends all leases of the replica's service, and its broker connection: any replica may take over. */
+/** Ends all leases of the replica's service and its broker connection, so that any replica may take over. */
 export function presumeDead({ id: { service }, running }: Replica, simulation: Simulation): void {
   const { durable } = simulation;
   running?.tasks.expireSession();

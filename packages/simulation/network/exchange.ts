@@ -5,10 +5,10 @@ import type { SimulatedProcess } from '../runtime/process.ts';
 import type { Trace } from '../runtime/trace.ts';
 import type { Scheduler } from '../time/scheduler.ts';
 
-/** A machine that requests are sent to, and the process that listens there at the moment. */
+/** A machine that receives requests, and the process that currently listens on it. */
 export interface Host {
   readonly name: string;
-  /** While there are any, no request and no answer comes through. */
+  /** The number of active network partitions. While it is above 0, no request or response gets through. */
   networkCuts: number;
   running: { process: SimulatedProcess; handler?: Handler } | undefined;
 }
@@ -20,14 +20,15 @@ export interface Network {
 
 interface ExchangeOptions {
   timeoutMs: number;
-  /** Draws how long each way takes. */
+  /** The source of the random latency in each direction. */
   random: Random;
 }
 
 /**
- * Sends a request to one replica, as a connection does.
- * @throws CodedError as `HttpClient.send`: `http-unreachable` when nobody listens, `http-interrupted` when the process
- *   ends before its answer, `http-timeout` when nothing comes in time, as from one that hangs or is cut off.
+ * Sends a request to one replica over the simulated network.
+ * @throws CodedError as `HttpClient.send`: `http-unreachable` when no process listens, `http-interrupted` when the
+ * process ends before its answer, `http-timeout` when no answer comes in time, as from a replica that hangs or is cut
+ * off.
  */
 export function exchange(
   network: Network,
@@ -82,8 +83,8 @@ export function sendFrom(
 }
 
 /**
- * Calls the handler as the listening process's own work: later while it stands still, never once it is dead.
- * @param done gets nothing from a handler that fails
+ * Runs the handler inside the listening process: delayed while that is paused, and never once it is dead.
+ * @param done is called without a response if the handler fails
  */
 function handle(
   { trace }: Network,

@@ -7,7 +7,7 @@ import { GATEWAY, type Dependency, type FaultTargets } from './targets.ts';
 type Replicas = Record<string, number>;
 type WeightedKind = Exclude<FaultKind, 'poison-record'>;
 
-/** Poison records have a function of their own. */
+/** The relative frequency of each kind of fault. Poison records are drawn separately. */
 const FAULT_WEIGHTS: Record<WeightedKind, number> = {
   crash: 36,
   restart: 5,
@@ -66,7 +66,10 @@ function drawReplica(random: Random, service: string, replicas: Replicas): Repli
   return { service, index: between(random, 0, (replicas[service] ?? 1) - 1) };
 }
 
-/** A rebuild of a view, crashes of the processes that do it, and an operator who changes their mind. */
+/**
+ * Draws faults around a view's rebuild: the rebuild, crashes of the processes that do it, and an operator who changes
+ * it.
+ */
 export function drawRebuilds(random: Random, replicas: Replicas, { rebuildable }: FaultTargets): Fault[] {
   if (rebuildable.length === 0 || chance(random, 0.5)) return [];
   const { service, path } = oneOf(random, rebuildable);
@@ -95,7 +98,7 @@ export function drawRebuilds(random: Random, replicas: Replicas, { rebuildable }
   ];
 }
 
-/** A fault of one process. */
+/** Draws a fault that hits one process. */
 function drawProcessFault(random: Random, kind: WeightedKind, replica: ReplicaId): UntimedFault | undefined {
   const downMs = chance(random, 0.6) ? between(random, 20, 500) : between(random, 500, 4_000);
   switch (kind) {
@@ -134,13 +137,13 @@ function drawPresumedDead(random: Random, replica: ReplicaId, replicas: Replicas
   };
 }
 
-/** A replica of a service that has another one to take over; `replica` if no service has two. */
+/** Picks a replica of a service that has a second one to take over; `replica` if no service has two. */
 function pickReplicated(random: Random, replica: ReplicaId, replicas: Replicas): ReplicaId {
   const services = Object.keys(replicas).filter((name) => name !== GATEWAY && replicas[name] !== 1);
   return services.length === 0 ? replica : { service: oneOf(random, services), index: between(random, 0, 1) };
 }
 
-/** A fault of a dependency of the processes. */
+/** Draws a fault that hits a dependency, such as a database or a broker. */
 function drawDependencyFault(random: Random, kind: WeightedKind, targets: FaultTargets): UntimedFault {
   const lane = oneOf(random, LANES);
   switch (kind) {
@@ -185,8 +188,9 @@ function drawTarget(random: Random, { databases, ports: used }: FaultTargets): D
 }
 
 /**
- * Most mistakes of a system's own code are where it acts outside, and a fault at a random call rarely meets those few calls.
- * So every other seed aims one at each such port: an answer is lost, or the caller crashes right after the effect.
+ * Draws faults aimed at the system's own ports. Most bugs in users' code are at external effects, and a fault at a
+ * random call rarely hits those few calls. So every other seed aims one at each such port: an answer is lost, or the
+ * caller crashes right after the effect.
  */
 export function drawPortFaults(random: Random, replicas: Replicas, { ports }: FaultTargets): Fault[] {
   return ports
@@ -200,7 +204,7 @@ export function drawPortFaults(random: Random, replicas: Replicas, { ports }: Fa
     });
 }
 
-/** Every other seed has none. */
+/** Draws the poison records of a plan. Every other seed has none. */
 export function drawPoisonRecords(random: Random, { groups }: FaultTargets): Fault[] {
   const parking = groups.filter(({ parks }) => parks);
   const count = parking.length === 0 || chance(random, 0.5) ? 0 : between(random, 1, 3);
@@ -220,7 +224,10 @@ export function drawPoisonRecord(
   return { kind: 'poison-record', ...aim, ms: between(random, 500, 4_000), ...crash };
 }
 
-/** Half of these crashes follow a commit: a record that was not parked by then would be lost. */
+/**
+ * Draws a crash that follows a poison record. Half of them follow a commit, where a record that is not parked yet would
+ * be lost.
+ */
 function drawCrashAfterPoison(random: Random): NonNullable<PoisonRecordFault['crash']> {
   return chance(random, 0.5)
     ? { calls: between(random, 1, 6) }

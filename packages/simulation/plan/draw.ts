@@ -22,7 +22,7 @@ export function chance(random: Random, probability: number): boolean {
   return random.next() < probability;
 }
 
-/** One of the names, as often as its weight says. */
+/** Picks a name at random, with a probability proportional to its weight. */
 export function weighted<Name extends string>(random: Random, weights: Record<Name, number>): Name {
   const all = Object.entries(weights) as [Name, number][];
   let at = random.next() * all.reduce((sum, [, weight]) => sum + weight, 0);
@@ -35,10 +35,10 @@ export function weighted<Name extends string>(random: Random, weights: Record<Na
 
 /** All steps begin within this time after the set-up. */
 const WORKLOAD_MS = 6_000;
-/** Half of all steps and faults come just after one of these instants, so that they meet. */
+/** Half of all steps and faults come just after one of these times, so that they overlap. */
 export const BURSTS_AT_MS = [500, 2_000, 4_000];
 
-/** The instant of a step. */
+/** Draws the random start time of a step. */
 export function drawInstant(random: Random): number {
   return chance(random, 0.5) ? between(random, 0, WORKLOAD_MS) : oneOf(random, BURSTS_AT_MS) + between(random, 0, 60);
 }

@@ -8,8 +8,9 @@ export interface ReplicaId {
 }
 
 /**
- * A fault that lasts heals by itself. `calls` counts port calls from the fault's instant on, so that it can hit between
- * any two of them. With `operation`, only the calls of that operation or dependency count.
+ * A fault without its start time. A fault with a duration heals by itself. `calls` counts port calls from the fault's
+ * start, so that it can hit between any two of them. With `operation`, only the calls of that operation or dependency
+ * count.
  */
 export type UntimedFault =
   /** The process ends at its nth port call, before or after the effect. Its connections break, or fall silent. */
@@ -22,23 +23,23 @@ export type UntimedFault =
       silent: boolean;
       downMs: number;
     }
-  /** The process is told to stop, finishes its work, and another one starts. */
+  /** The process shuts down gracefully, and a new one starts. */
   | { kind: 'restart'; replica: ReplicaId; downMs: number }
-  /** The process stands still for a while, then goes on. */
+  /** The process is paused for a while, then continues. */
   | { kind: 'pause'; replica: ReplicaId; ms: number }
-  /** A pause that begins with the nth port call. Other replicas take over all its leases meanwhile. */
+  /** The process is paused at its nth port call. Other replicas take over all its leases meanwhile. */
   | { kind: 'presumed-dead'; replica: ReplicaId; calls: number; operation?: string; ms: number }
   | { kind: 'slow'; replica: ReplicaId; ms: number; factor: number }
   | { kind: 'clock-jump'; replica: ReplicaId; ms: number; byMs: number }
-  /** No HTTP request reaches it, and no answer comes back. */
+  /** The replica is cut off from the network: no HTTP request or response gets through. */
   | { kind: 'network-cut'; replica: ReplicaId; ms: number }
   /** The dependency refuses all calls; those in flight may have had their effect. */
   | { kind: 'outage'; target: Dependency; ms: number }
-  /** PostgreSQL is down: every store and read model. */
+  /** PostgreSQL is down, and with it every store and read model. */
   | { kind: 'postgres-down'; ms: number }
   /** One in `every` calls that change something has its effect, but its caller gets an error. With `operation`, only once. */
   | { kind: 'lost-answers'; target: Dependency; ms: number; every: number; operation?: string }
-  /** Publishes arrive twice. */
+  /** Published messages arrive twice. */
   | { kind: 'duplicates'; lane: OutboxLane; times: number }
   /** Messages of different keys overtake each other within a publish. */
   | { kind: 'reordering'; lane: OutboxLane; times: number }
@@ -56,21 +57,25 @@ export type UntimedFault =
   | { kind: 'poison'; queue: string }
   | PoisonRecordFault;
 
-/** `at` is in ms after the set-up. */
+/** A fault with its start time. `at` is in milliseconds after the set-up. */
 export type Fault = { at: number } & UntimedFault;
 
 /**
- * For `ms`, the service of a group cannot handle the events of one saga or aggregate: those of one type have a version that
- * it does not know yet, or a bug hits all of them. With `crash`, the process that reads the first such record crashes that
- * many port calls later, or that many commits of its position. Without, the group's leases end soon after, and a view is
- * rebuilt meanwhile.
+ * A fault in which, for `ms`, a group's service cannot handle the events of one saga or aggregate: those of one type
+ * have a version that it does not know yet, or a bug hits all of them. With `crash`, the process that reads the first
+ * such record crashes that many port calls or position commits later. Without, the group's leases end soon after, and a
+ * view is rebuilt meanwhile.
  */
 export interface PoisonRecordFault {
   kind: 'poison-record';
   group: string;
-  /** Their correlation id; or a count, to take that of the nth record that the service reads from now on. */
+  /**
+   * The correlation id of the poisoned events; or a number n, to take that of the nth record that the service reads.
+   */
   of: string | number;
-  /** A wire type without its version, `its-type` for the type of that nth record, or `bug`. */
+  /**
+   * The events to poison: a wire type without its version, `its-type` for the type of the nth record, or `bug` for all.
+   */
   as: string;
   ms: number;
   crash?: { calls: number; operation?: 'log.commit' };
@@ -79,7 +84,10 @@ export interface PoisonRecordFault {
 export type FaultKind = Fault['kind'];
 export type RebuildAction = 'from-scratch' | 'back' | 'discard' | 'drop-old';
 
-/** In ms after the set-up. A fault that still waits for its port call by then is dropped. */
+/**
+ * Returns when the last fault ends, in ms after the set-up. A fault that still waits for its port call by then is
+ * dropped.
+ */
 export function lastFaultEndsAt(faults: readonly Fault[]): number {
   return faults.reduce((last, fault) => Math.max(last, fault.at + ('ms' in fault ? fault.ms : 0)), 0);
 }

@@ -4,37 +4,42 @@ import { oneOf } from './draw.ts';
 import type { Fault } from './faults.ts';
 import type { FaultTargets } from './targets.ts';
 
-/** Something that a user does, at an instant in ms after the set-up. It is data, so that a plan can shrink. */
+/** A user's action, at a time in ms after the set-up. It is plain data, so that a plan can be shrunk. */
 export interface Step {
   at: number;
 }
 
 export interface Planner<S extends Step = Step> {
-  /** What the seed decides. `poisonRecords` that are aimed at its steps replace those that would be drawn. */
+  /** Generates the steps for a seed. Any `poisonRecords` that it returns replace the randomly drawn ones. */
   plan(seed: number): { steps: S[]; poisonRecords?: Fault[] };
 }
 
-/** What a seed decides in advance. Latencies and ids are drawn during the run, from other streams of the same seed. */
+/**
+ * The replicas, steps and faults that a seed determines before a run. Latencies and ids are drawn during the run, from
+ * other streams of the same seed.
+ */
 export interface Plan {
   seed: number;
-  /** By service, in start order. */
+  /** The number of replicas of each service, in start order. */
   replicas: Record<string, number>;
   /** How long a saga waits for an answer before it sends the command again. */
   stepTimeoutMs: number;
-  /** By instant. */
+  /** The users' steps, sorted by time. */
   steps: Step[];
-  /** By instant. */
+  /** The faults, sorted by time. */
   faults: Fault[];
-  /** Only in a plan that was shrunk: the names of requests that are left out. */
+  /** The names of requests that shrinking has left out. */
   omitted?: string[];
-  /** Only in a plan that was shrunk: it gives the same steps other latencies. */
+  /** Set by shrinking, to run the same steps with other latencies. */
   timing?: number;
 }
 
-/** A service has two replicas in one seed of three; one with sagas in one of two, since most races are there. */
+/**
+ * The probability that a service has two replicas. For a service with sagas it is one half, since most races are there.
+ */
 const REPLICATED_PROBABILITY = 0.3;
 const SAGAS_REPLICATED_PROBABILITY = 0.5;
-/** The service's default, or so short that answers come late and outages outlast all attempts. */
+/** The step timeouts to draw from: the default, or so short that answers come late and outages outlast all attempts. */
 const STEP_TIMEOUTS_MS = [10_000, 10_000, 1_500, 300];
 
 export function createPlan(seed: number, { targets, driver }: { targets: FaultTargets; driver: Planner }): Plan {

@@ -10,12 +10,12 @@ export const GATEWAY = 'gateway';
 /** The database of a service: `store` has an event store, `model` has none. */
 type Database = `store:${string}` | `model:${string}`;
 
-/** What a port connects to, and what may be down. */
+/** A dependency that a port connects to, and that a fault can take down. */
 export type Dependency = Database | `port:${string}` | OutboxLane | 'http' | 'tokens';
 
-/** What the faults of a system can hit, by name. */
+/** The services, stores, groups and queues of a system that faults can hit, by name. */
 export interface FaultTargets {
-  /** In start order, with the gateway. Faults hit each as often as its weight says. */
+  /** The services in start order, with the gateway. Faults hit each in proportion to its weight. */
   services: { name: string; weight: number; hasSagas: boolean }[];
   /** Services that have an event store. */
   stores: string[];
@@ -54,14 +54,14 @@ export function faultTargetsOf({ services }: System, manifest: Manifest): FaultT
   };
 }
 
-/** Sagas have the most to break, and a service that keeps no events and reads none has the least. */
+/** Returns how often faults should hit a service: most with sagas, least if it neither stores nor reads events. */
 function weightOf({ parts, ports, needs }: DeclaredService): number {
   if (parts.some(isSaga)) return 30;
   if (ports.some(leadsOutside)) return 16;
   return needs.store || needs.groups.length > 0 ? 14 : 6;
 }
 
-/** Whatever has the routes of a view's generations can be rebuilt as a view can. */
+/** Finds the views and read models that can be rebuilt, by their routes for managing generations. */
 function findRebuildable({ routes }: Manifest): FaultTargets['rebuildable'] {
   const has = (method: string, path: string) => routes.some((each) => each.method === method && each.path === path);
   return routes

@@ -1,7 +1,7 @@
 import type { AppendEffects, StreamWrite } from '@tradewind/event-store/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 
-/** The message's type and subject, with the saga or aggregate that it belongs to. */
+/** Describes a message for the trace: its type and subject, with the saga or aggregate that it belongs to. */
 export function describeMessage({
   type,
   subject,

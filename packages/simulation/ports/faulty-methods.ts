@@ -5,8 +5,8 @@ type AsyncMethod = (...args: never[]) => Promise<unknown>;
 type AsyncMethodName<Port> = { [Name in keyof Port]: Port[Name] extends AsyncMethod ? Name : never }[keyof Port];
 
 /**
- * Makes the methods of an adapter that `operations` names port calls of a process.
- * @param describe what the trace shows of a call's arguments
+ * Wraps the adapter methods that `operations` names, so that faults can delay or fail their calls.
+ * @param describe formats a call's arguments for the trace
  */
 export function faultyMethods<Port extends object, Name extends AsyncMethodName<Port> & string>(
   callPort: PortCaller,

@@ -13,7 +13,10 @@ import type { Simulation } from '../runtime/simulation.ts';
 
 const operations = portOperations('http', { reading: [], changing: ['send'] });
 
-/** A process's HTTP client for the other services: balanced as in production, each attempt a port call. */
+/**
+ * Creates a process's HTTP client for the other services. It balances as in production, and faults can hit each
+ * attempt.
+ */
 export function servicesHttp(simulation: Simulation, process: SimulatedProcess): HttpClient {
   const originsOf = (service: string) => simulation.replicasOf(service).map(({ name }) => name);
   const endpoints = Object.fromEntries(
@@ -44,7 +47,7 @@ export function servicesHttp(simulation: Simulation, process: SimulatedProcess):
   return simulation.driven?.observeHttp?.(watched) ?? watched;
 }
 
-/** Sends each request to the replica that it names. */
+/** Creates the HTTP client that sends each request to the replica that it names, subject to faults. */
 function faultyHttp(simulation: Simulation, process: SimulatedProcess): HttpClient {
   const callPort = createPortCaller(process);
   return {
@@ -57,7 +60,7 @@ function faultyHttp(simulation: Simulation, process: SimulatedProcess): HttpClie
   };
 }
 
-/** The balancer hides a replica's 500 behind the answer of another replica, so the breach is noted here. */
+/** Records a replica's 500 as a breach here, since the balancer hides it behind the answer of another replica. */
 function noteError({ breaches }: Simulation, { path }: HttpRequest, answer: HttpResponse): HttpResponse {
   if (answer.status === 500)
     breaches.push({
@@ -68,7 +71,10 @@ function noteError({ breaches }: Simulation, { path }: HttpRequest, answer: Http
   return answer;
 }
 
-/** Probes are no port calls: there are so many that few crashes would hit anything else. */
+/**
+ * Creates the HTTP client for health probes. They do not count as port calls: there are so many that few crashes would
+ * hit anything else.
+ */
 function faultyProbes(simulation: Simulation, process: SimulatedProcess): HttpClient {
   return {
     send: (request) =>

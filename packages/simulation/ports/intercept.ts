@@ -1,20 +1,24 @@
 export interface MethodCall {
-  /** With the names of the objects that lead to it, as `payments.create`. An adapter that is a function has the method `call`. */
+  /**
+   * The method's path within the adapter, such as `payments.create`. An adapter that is a function has the method
+   * `call`.
+   */
   method: string;
   args: unknown[];
-  /** The method was declared `async`. */
+  /** Whether the method was declared `async`. */
   isAsync: boolean;
   invoke(): unknown;
 }
 
 type Method = (...args: unknown[]) => unknown;
 
-/** How deep within an object a method is looked for. */
+/** The maximum nesting depth at which an adapter's methods are intercepted. */
 const MAX_DEPTH = 3;
 
 /**
- * Stands before an adapter, and hands each call of its methods to `handle`: also those of the objects within it, and of those
- * that a method returns at once. Plain data, collections, dates and other built-in objects are passed as they are.
+ * Wraps an adapter in a proxy that hands each method call to `handle`, including methods of nested objects and of
+ * objects that a method returns synchronously. Plain data, collections, dates and other built-in objects are not
+ * wrapped.
  */
 export function intercept(adapter: unknown, handle: (call: MethodCall) => unknown): unknown {
   const wrap = (value: unknown, owner: unknown, path: string[]): unknown => {

@@ -17,10 +17,10 @@ const groupOperations = portOperations('log', {
   reading: ['fetch'],
   changing: ['join', 'heartbeat', 'acquire', 'commit', 'release', 'leave'],
 });
-/** It counts as changing: a batch that was handled may be delivered again, as after a lost answer. */
+/** Handling a batch counts as a changing operation, so that a lost answer makes the log deliver the batch again. */
 const { handle: handleOperation } = portOperations('log', { reading: [], changing: ['handle'] });
 
-/** A process's log, and the log's deliveries to its consumers. */
+/** Creates a process's log adapter. Faults can hit its calls and its deliveries to consumers. */
 export function faultyLog(simulation: Simulation, process: SimulatedProcess, service: string): Log {
   const callPort = createPortCaller(process);
   const log = memoryLog({
@@ -62,8 +62,8 @@ export function faultyLog(simulation: Simulation, process: SimulatedProcess, ser
 }
 
 /**
- * Only the member that holds a partition may commit its position. A commit by a former holder moves the position back,
- * but the next commit hides that, so each one is checked here.
+ * Checks that only the member that holds a partition commits its position. A former holder's commit moves the position
+ * back, but the next commit hides that, so each commit is checked here.
  */
 function withCommitCheck({ durable, breaches }: Simulation, store: GroupStore): GroupStore {
   return {

@@ -11,7 +11,10 @@ import type { Simulation } from '../runtime/simulation.ts';
 import { firstLineOf, formatValue, shorten } from '../story/format.ts';
 import { intercept, type MethodCall } from './intercept.ts';
 
-/** The simulated adapters of a service's own ports, without faults. Services that have one port outside share its state. */
+/**
+ * Creates the simulated adapters of a service's own ports, without faults. Services that use the same external port
+ * share its state.
+ */
 export function plainAdapters(
   simulation: Simulation,
   declared: DeclaredService,
@@ -26,7 +29,7 @@ export function plainAdapters(
   return simulateOwnPorts(declared, { runtime, settings: simulation.settingsOf(declared.name), durable });
 }
 
-/** A process's adapters of its service's own ports. Their calls are delayed and fail. */
+/** Creates a process's adapters for its service's own ports. Faults can delay or fail their calls. */
 export function ownAdapters(
   simulation: Simulation,
   process: SimulatedProcess,
@@ -43,7 +46,10 @@ export function ownAdapters(
   return adapters;
 }
 
-/** Makes a port call of each call of a method that returns a promise. Other methods are left alone. */
+/**
+ * Turns each call of a method that returns a promise into a port call that faults can hit. Other methods are left
+ * alone.
+ */
 function createInterceptor(
   { trace, promising }: Simulation,
   process: SimulatedProcess,
@@ -71,7 +77,7 @@ function createInterceptor(
     if (isAsync || promising.has(name)) return callPort(operation, () => tell(given, toPromise(invoke)));
     const result = invoke();
     if (!(result instanceof Promise)) return result;
-    // Only this first call shows that the method is one to delay. It has had its effect, so it cannot be refused.
+    // Only this first call reveals that the method returns a promise. It has taken effect, so it cannot be refused.
     promising.add(name);
     tell(given, result).catch(() => undefined);
     return callPort({ ...operation, refusedError: operation.unknownOutcomeError }, () => result);

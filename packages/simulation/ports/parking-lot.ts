@@ -13,7 +13,7 @@ const operationsOn = (target: Dependency) =>
     changing: ['park', 'redrive', 'claim', 'markHandled', 'fail', 'drop'],
   });
 
-/** A process's parking lot. */
+/** Creates a process's parking lot adapter, whose calls faults can delay or fail. */
 export function faultyParkingLot(
   simulation: Simulation,
   process: SimulatedProcess,

@@ -1,6 +1,6 @@
 import type { Random } from '@tradewind/chassis/random.ts';
 
-/** A random order of the indexes of `keys`. Those with the same key stay in their order. */
+/** Returns the indexes of `keys` in a random order in which equal keys keep their relative order. */
 export function reorderAcrossKeys(keys: string[], random: Random): number[] {
   const lanes = [...Map.groupBy(keys.keys(), (at) => keys[at] ?? '').values()];
   const order: number[] = [];

@@ -36,7 +36,7 @@ const operationsOn = (name: string) =>
     ],
   });
 
-/** A process's event store. */
+/** Creates a process's event store adapter, whose calls faults can delay or fail. */
 export function faultyStore(
   simulation: Simulation,
   process: SimulatedProcess,
@@ -90,14 +90,14 @@ export function faultyStore(
   };
 }
 
-/** Gives the story each commit that has events or commands, at the instant of its effect. */
+/** Adds each commit that has events or commands to the failure report, at the time when it takes effect. */
 function withCommitsTold({ trace }: Simulation, store: EventStore & Outbox, service: string): EventStore & Outbox {
   if (!trace.moments) return store;
   const append: EventStore['append'] = (writes, effects) => {
     const appended = store.append(writes, effects);
     const events = writes.flatMap((write) => write.events);
     const commands = (effects?.tasks ?? []).map(({ envelope }) => envelope);
-    // The caller gets the adapter's own promise: a further one would change the order of things in a traced run.
+    // The caller gets the adapter's own promise, since an extra one would change the order of events in a traced run.
     if (events.length + commands.length > 0)
       appended.then(
         () => trace.tell(() => ({ kind: 'commit', service, events, commands })),
@@ -108,13 +108,15 @@ function withCommitsTold({ trace }: Simulation, store: EventStore & Outbox, serv
   return { ...store, append };
 }
 
-/** Only the consumer of a saga is hit: its retries and timers must go on. */
+/**
+ * Whether a simulated bug fails this append. It hits only a saga's consumer, since its retries and timers must go on.
+ */
 function isHitByBug({ activeFaults }: Simulation, writes: StreamWrite[], { inbox }: AppendEffects = {}): boolean {
   return inbox !== undefined && writes.some(({ stream }) => activeFaults.poisonRecords.hasBug(inbox.consumer, stream));
 }
 
 /**
- * Only the relay that leads may delete rows. A former leader publishes again what was published, which no event shows,
+ * Checks that only the leading relay deletes outbox rows. A former leader republishes messages, which no event shows,
  * so each removal is checked here.
  */
 async function removeWithCheck(

@@ -14,7 +14,7 @@ const operations = portOperations('tasks', {
 });
 const { handle: handleOperation } = portOperations('tasks', { reading: [], changing: ['handle'] });
 
-/** A process's work queues. `connection` breaks when the process dies. */
+/** Creates a process's work queue adapter, subject to faults. `connection` breaks when the process dies. */
 export function faultyTasks(
   simulation: Simulation,
   process: SimulatedProcess,

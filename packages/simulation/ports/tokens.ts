@@ -7,8 +7,8 @@ import type { SimulatedProcess } from '../runtime/process.ts';
 const operations = portOperations('tokens', { reading: ['verify'], changing: [] });
 
 /**
- * Tokens that are the caller's name in plain text: `customer:c1`, `operator:olga`. Real signatures are checked on another
- * thread, which would break replay.
+ * A verifier for tokens that are the caller's name in plain text, such as `customer:c1`. Real signatures are checked on
+ * another thread, which would break replay.
  */
 export function plainTextTokens(process: SimulatedProcess): TokenVerifier {
   const callPort = createPortCaller(process);

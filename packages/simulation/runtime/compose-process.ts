@@ -25,11 +25,11 @@ import { createTraceLogger } from './trace-logger.ts';
 
 const SECRET = 'known to the services';
 
-/** What a process runs, not yet started. */
+/** The service and connections of a simulated process, before it starts. */
 interface ComposedProcess {
   service: Service;
   handler: Handler;
-  /** Its connection to the work queue, which breaks when the process dies. */
+  /** The process's connection to the work queue, which breaks when the process dies. */
   connection: MemoryTasks;
 }
 

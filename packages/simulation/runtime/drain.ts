@@ -4,17 +4,22 @@ import type { Clients } from '../client/clients.ts';
 import type { Operators } from '../client/operators.ts';
 import type { Simulation } from './simulation.ts';
 
-/** All work must end within this virtual time after the last fault, or after everything last only waited for a time. */
+/**
+ * All work must end within this much virtual time after the last fault, or after the system last only waited for
+ * timers.
+ */
 export const LIVENESS_TIMEOUT_MS = 60_000;
 const POLL_INTERVAL_US = 250_000;
-/** A shorter wait is waited out. */
+/** The clocks jump only over waits of at least this length. */
 const LEAST_JUMP_MS = 5_000;
-/** Short waits that go on for so long, such as those of a visit that polls, no longer hold up a jump. */
+/** Short waits that keep repeating for this long, as when a visit polls, no longer prevent a clock jump. */
 const MOST_POLLING_MS = 10_000;
-/** A timer that sets itself again, or a visit that never ends, would keep a run going for ever. */
+/**
+ * Limit on clock jumps. A timer that sets itself again, or a visit that never ends, would keep a run going for ever.
+ */
 const MOST_JUMPS = 500;
 const MOST_WAITED_MS = 600_000;
-/** A compensation that fails so often will not succeed. */
+/** Limit on resuming a saga. A compensation that has failed this often will not succeed. */
 const MOST_RESUMPTIONS = 2;
 
 /** Lets virtual time pass until `condition` holds. @returns whether it did before `isOver` */
@@ -42,11 +47,11 @@ export function timeLimit({ clock }: Simulation, ms: number): () => boolean {
 }
 
 /**
- * Brings a run to rest after its faults. Operators redrive what is parked and resume what has failed. When everything only
- * waits for a time, the clocks jump there.
+ * Lets a run settle after its faults. Simulated operators redrive parked records and resume failed compensations. When
+ * everything only waits for timers, the clocks jump forward.
  */
 export class Drain {
-  /** Virtual time that was jumped over. */
+  /** The total virtual time that clock jumps have skipped. */
   jumpedMs = 0;
   readonly #simulation: Simulation;
   readonly #clients: Clients;
@@ -65,7 +70,10 @@ export class Drain {
     this.#isOver = timeLimit(simulation, LIVENESS_TIMEOUT_MS);
   }
 
-  /** @returns what is still in flight at the timeout. */
+  /**
+   * Runs until the system has settled.
+   * @returns the work that is still in flight at the timeout.
+   */
   async run(): Promise<string[]> {
     const simulation = this.#simulation;
     const isAtRest = await runUntil(
@@ -86,11 +94,14 @@ export class Drain {
     ];
   }
 
-  /** @returns whether the run is at rest. */
+  /**
+   * Does one round of operators' actions and clock jumps.
+   * @returns whether the run has settled.
+   */
   #look(): boolean {
     const simulation = this.#simulation;
     const parked = parkedKeysByGroup(simulation);
-    // An answer may depend on a parked record.
+    // Parked records are redriven first, since a pending response may depend on one.
     for (const { group } of parked) this.#operators.redrive(group);
     if (this.#clients.busy || !pendingWork(simulation).next().done) return false;
     const timers = listTimers(simulation).filter((timer) => timer.for !== 'ever');
@@ -117,7 +128,10 @@ export class Drain {
     return this.#jumps >= MOST_JUMPS || this.#simulation.clock.now() - this.#begunAt - this.jumpedMs > MOST_WAITED_MS;
   }
 
-  /** Waits for the first of some instants, or jumps there. A timer that is overdue is work, and the timeout goes on. */
+  /**
+   * Waits for the earliest of these times, or jumps there. An overdue timer counts as work, so the timeout keeps
+   * running.
+   */
   #wait(dues: number[]): void {
     const { clock, scheduler, trace } = this.#simulation;
     const waits = dues.map((due) => due - clock.now());

@@ -4,7 +4,7 @@ import type { Breach } from '../checks/breach.ts';
 import type { Step } from '../plan/plan.ts';
 import type { SimulatedProcess } from './process.ts';
 
-/** What a driver says of all its runs. */
+/** The options of a driver that apply to all its runs. */
 export interface DriverOptions {
   /** Values of settings, as the environment would give them. */
   readonly settings?: Record<string, string> | undefined;
@@ -12,24 +12,24 @@ export interface DriverOptions {
   readonly ignore?: readonly string[] | undefined;
 }
 
-/** One run of a driver. Its requests are work of the `Clients`, so that the run waits for them. */
+/** One run of a driver. It sends its requests through `Clients`, so that the run waits for them. */
 export interface DriverRun<S extends Step = Step> {
   setUp(): void;
   perform(step: S): void;
-  /** Called at rest, while virtual time passes. */
+  /** Runs the driver's own checks once the system has settled. Virtual time passes meanwhile. */
   findBreaches(): Promise<Breach[]>;
   /** Ids that clients were told are accepted, for the ledger. */
   readonly acknowledged?: ReadonlySet<string>;
-  /** Figures of the run, by what they count. */
+  /** Returns the run's statistics, keyed by what they count. */
   counts?(): Record<string, number>;
-  /** A process's adapter of a port, with faults of the driver's own; undefined for the usual ones. */
+  /** Wraps a process's port adapter with the driver's own faults. Returning undefined selects the standard faults. */
   adapt?(port: Port, adapter: unknown, process: SimulatedProcess): unknown;
   /** Wraps a process's client of the other services. */
   observeHttp?(http: HttpClient): HttpClient;
-  /** What is in flight in the system's own ports. */
+  /** Lists the work that is in flight in the system's own ports. */
   pendingWork?(): Iterable<string>;
   /** Ends the claims that a service holds in its own ports, as its server does for a process that it presumes dead. */
   presumeDead?(service: string): void;
-  /** Mends the cause of a failed compensation, and resumes the saga, in the place of the usual request. */
+  /** Fixes the cause of a failed compensation and resumes the saga, instead of the standard resume request. */
   resume?(id: string): void;
 }

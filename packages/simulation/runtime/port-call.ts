@@ -105,7 +105,7 @@ function tellLoss({ environment }: SimulatedProcess, { name }: PortOperation): v
   }));
 }
 
-/** A new promise each time: a shared one would keep all who ever awaited it in memory. */
+/** Returns a promise that never settles. Each is new, since a shared one would keep all its waiters in memory. */
 function never(): Promise<never> {
   return new Promise(() => undefined);
 }
@@ -139,7 +139,7 @@ function returnAnswer(process: SimulatedProcess, give: () => void): void {
   else if (!process.dead) give();
 }
 
-/** Often none, mostly a few milliseconds, rarely up to 40. */
+/** Draws the latency of a port call: often none, mostly a few milliseconds, rarely up to 40. */
 function drawDelayUs({ delayRandom, machine: { slowness } }: SimulatedProcess): number {
   const drawn = delayRandom.next();
   if (drawn < 0.4 && slowness === 1) return 0;

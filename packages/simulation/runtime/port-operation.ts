@@ -8,14 +8,14 @@ import type { Dependency } from '../plan/targets.ts';
 
 /** A method of a port, and the errors that its caller gets when it fails. */
 export interface PortOperation {
-  /** Such as `store:rooms.append`. */
+  /** The dependency and method, such as `store:rooms.append`. */
   name: string;
   target: Dependency;
-  /** Whether it has an effect, which stays when its answer gets lost. */
+  /** Whether the operation has an effect, which stays even if its answer is lost. */
   changes: boolean;
-  /** Nothing was done. */
+  /** Creates the error for a call that was refused and had no effect. */
   refusedError(): Error;
-  /** Something may have been done. */
+  /** Creates the error for a call that may have taken effect. */
   unknownOutcomeError(): Error;
 }
 
@@ -27,7 +27,7 @@ export const simulationErrors = errorCatalogue('simulation', {
   },
 });
 
-/** What the caller of a dependency gets when a call is refused, and when its answer is lost. */
+/** The errors that a dependency's caller gets when a call is refused, and when its answer is lost. */
 export interface CallErrors {
   refused(): Error;
   lost(): Error;
@@ -39,7 +39,7 @@ const databaseErrors: CallErrors = {
   lost: () => storeErrors.error('store-unavailable', LOST),
 };
 
-/** By the part of a dependency's name before the colon. */
+/** The standard errors of each kind of dependency, keyed by the part of its name before the colon. */
 const USUAL_ERRORS = {
   store: databaseErrors,
   model: databaseErrors,
@@ -71,7 +71,7 @@ export function portOperations<Method extends string>(
   ]) as Record<Method, PortOperation>;
 }
 
-/** An operation that has an effect. */
+/** Describes a single port operation that has an effect. */
 export function portOperation(target: Dependency, method: string, given?: CallErrors): PortOperation {
   const errors = given ?? USUAL_ERRORS[target.replace(/:.*/, '') as keyof typeof USUAL_ERRORS];
   return {

@@ -9,28 +9,30 @@ import type { Trace } from './trace.ts';
 /** Every simulation begins at 2026-01-01T00:00:00Z. */
 export const SIMULATION_EPOCH_MS = Date.UTC(2026, 0, 1);
 
-/** Where a process runs. */
+/** The simulated machine on which a process runs. */
 export interface Machine {
   readonly name: string;
   readonly index: number;
-  /** How far its clock is off. */
+  /** The offset of the machine's clock from the true time. */
   skewMs: number;
-  /** Factor by which calls from here take longer. */
+  /** The factor by which calls from this machine take longer. */
   slowness: number;
 }
 
-/** What all processes share. */
+/** The parts of a simulation that all processes share. */
 export interface ProcessEnvironment {
-  /** Names the random streams of the processes. */
+  /** The seed from which each process's random streams are derived. */
   readonly seed: number | string;
   readonly scheduler: Scheduler;
   readonly trace: Trace;
   readonly activeFaults: ActiveFaults;
-  /** Called with what a task threw: it would have ended a real process. */
+  /** Called with an uncaught error of a task, which would have ended a real process. */
   reportUncaught(process: SimulatedProcess, error: unknown): void;
 }
 
-/** One run of a service, from its start to its end. Its pending timers and calls never happen after that. */
+/**
+ * One simulated process of a service, from its start to its end. Its pending timers and calls never fire after that.
+ */
 export class SimulatedProcess {
   readonly name: string;
   /** Identifies the process in the trace's hash. */
@@ -39,12 +41,12 @@ export class SimulatedProcess {
   readonly environment: ProcessEnvironment;
   /** The machine's clock, which faults can set wrong. */
   readonly clock: Clock;
-  /** The true time, as the servers see it; its timers fire only while this process runs. */
+  /** The true time, as the servers see it. Its timers fire only while this process runs. */
   readonly trueClock: Clock;
   readonly random: Random;
   /** Delays have their own random stream, so that the process's own draws do not depend on them. */
   readonly delayRandom: Random;
-  /** It ended as it was told to, and did not crash. */
+  /** Whether the process shut down gracefully, as opposed to crashing. */
   hasStopped = false;
   readonly #atEnd = new Set<() => void>();
   #state: 'up' | 'paused' | 'dead' = 'up';
@@ -84,13 +86,13 @@ export class SimulatedProcess {
     return () => void this.#atEnd.delete(task);
   }
 
-  /** Lasts until `resume` has been called as often as `pause`. */
+  /** Pauses the process until `resume` has been called as often as `pause`. */
   pause(): void {
     this.#pauses += 1;
     if (this.#state === 'up') this.#state = 'paused';
   }
 
-  /** Runs the missed tasks now, each with all its consequences before the next. */
+  /** Ends a pause, and runs the missed tasks, each with all its consequences before the next. */
   resume(): void {
     this.#pauses -= 1;
     if (this.#state !== 'paused' || this.#pauses > 0) return;

@@ -9,7 +9,7 @@ export interface RunningService {
   process: SimulatedProcess;
   service: Service;
   tasks: MemoryTasks;
-  /** Absent until the service has started. */ handler?: Handler;
+  /** The service's HTTP handler; absent until the service has started. */ handler?: Handler;
 }
 
 /** One replica of a service, with its machine. It runs one process after another. */
@@ -19,7 +19,7 @@ export class Replica implements Machine {
   readonly index: number;
   skewMs = 0;
   slowness = 1;
-  /** Network cuts in force: while there are any, no HTTP request or answer comes through. */
+  /** The number of active network partitions. While it is above 0, no HTTP request or response gets through. */
   networkCuts = 0;
   runs = 0;
   running: RunningService | undefined;

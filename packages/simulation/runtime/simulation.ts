@@ -20,40 +20,40 @@ import { createTraceLogger } from './trace-logger.ts';
 import { Trace } from './trace.ts';
 import { SimulatedWakeups } from './wakeups.ts';
 
-/** A system with all that the simulation derives from it once. */
+/** A system together with the data that the simulation derives from it once, for all seeds. */
 export interface PreparedSystem extends System {
   manifest: Manifest;
   /** Finds a public route as the gateway does. */
   findRoute(method: string, path: string): RouteMatch<PublicRoute>;
   targets: FaultTargets;
   driver: DriverOptions;
-  /** By service: the defaults, and what the driver sets. */
+  /** The settings of each service: the defaults, overridden by the driver's values. */
   settings: ReadonlyMap<string, SettingValues>;
 }
 
 /** One run's whole state, except for the memory of its processes. */
 export class Simulation {
   readonly plan: Plan;
-  /** Names the random streams of latencies and ids. */
+  /** The seed from which the random streams of latencies and ids are derived. */
   readonly seed: number | string;
   readonly scheduler = new Scheduler();
   readonly system: PreparedSystem;
-  /** What outlives the processes. */
+  /** The in-memory databases and brokers, which survive crashes of processes. */
   readonly durable = new SystemMemory();
   readonly activeFaults: ActiveFaults;
   /** The operations that each fault hit, of the faults that wait for port calls. */
   readonly hits = new Map<Fault, Set<string>>();
   readonly wakeups = new SimulatedWakeups(this.scheduler);
   readonly trace: Trace;
-  /** Breaches that were seen while it ran, also those without consequences. */
+  /** The breaches that were seen during the run, including those without consequences. */
   readonly breaches: Breach[] = [];
   readonly logger: Logger;
   readonly replicas: Replica[];
   /** The methods of the system's own ports that are not `async`, and were seen to return a promise. */
   readonly promising = new Set<string>();
-  /** Set before the first process starts. */
+  /** The driver's run. It is set before the first process starts. */
   driven: DriverRun | undefined;
-  /** The true time. */
+  /** The simulation's true clock, without any machine's skew. */
   readonly clock = createClock({
     now: () => SIMULATION_EPOCH_MS + Math.floor(this.scheduler.now / 1_000),
     later: (us, task) => this.scheduler.after(us, task),
@@ -80,14 +80,14 @@ export class Simulation {
     });
   }
 
-  /** The plan's timeout of steps counts unless the driver sets one. */
+  /** Returns a service's settings. The plan's step timeout applies unless the driver sets one. */
   settingsOf(service: string): SettingValues {
     const { settings, driver } = this.system;
     const drawn = driver.settings?.['STEP_TIMEOUT_MS'] === undefined && { STEP_TIMEOUT_MS: this.plan.stepTimeoutMs };
     return { ...settings.get(service), ...drawn };
   }
 
-  /** @returns undefined for the gateway */
+  /** Returns a service's declaration, or undefined for the gateway. */
   declarationOf(service: string): DeclaredService | undefined {
     return this.system.services.find(({ name }) => name === service);
   }

@@ -50,7 +50,7 @@ export class Supervisor {
     this.#end(replica, running, downMs);
   }
 
-  /** Lets the process finish its work, then starts another. */
+  /** Stops a replica's process gracefully, then starts a new one. */
   restart(replica: Replica, downMs: number): void {
     const { running } = replica;
     if (!running) return;

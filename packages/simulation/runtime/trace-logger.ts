@@ -6,8 +6,9 @@ import type { Trace } from './trace.ts';
 const silentLogger = pino({ level: 'silent' });
 
 /**
- * Writes the log lines of production to the trace, if it keeps lines. Errors are without their stacks, which differ between runs.
- * @param service whose errors the story gets, unless they are of a kind that goes away by itself.
+ * Creates a logger that writes the services' log lines to the trace, if that keeps lines. Stack traces are left out,
+ * since they differ between runs.
+ * @param service the service whose errors also go into the failure report, unless they are transient.
  */
 export function createTraceLogger(trace: Trace, service?: string): Logger {
   const { lines } = trace;

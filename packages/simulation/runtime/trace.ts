@@ -1,12 +1,15 @@
 import type { Moment } from '../story/moment.ts';
 
-/** Sources of lines that no process writes. */
+/** Pseudo-processes that stand as the source of trace lines which no real process writes. */
 export const faultSource = { name: 'fault', index: 99_999 };
 export const clientSource = { name: 'client', index: 88_888 };
 
-/** What happened, in order: always as a hash; when they are asked for, as lines, and as the moments of a story. */
+/**
+ * Records what happens in a run, in order: always as a hash and, on request, as text lines and as moments for the
+ * failure report.
+ */
 export class Trace {
-  /** Port calls so far. */
+  /** The number of port calls so far. */
   calls = 0;
   readonly lines: string[] | undefined;
   readonly moments: ({ atMs: number } & Moment)[] | undefined;
@@ -20,12 +23,15 @@ export class Trace {
     this.moments = traced ? [] : undefined;
   }
 
-  /** Equal for two runs that went the same way. */
+  /** A hash of everything recorded. It is equal for two runs that went the same way. */
   get hash(): string {
     return [this.#a, this.#b].map((half) => (half >>> 0).toString(16).padStart(8, '0')).join('');
   }
 
-  /** @param about called only when lines are kept */
+  /**
+   * Records a step of the run.
+   * @param about gives its details, and is called only when lines are kept
+   */
   note(who: { name: string; index: number }, what: string, about?: () => string): void {
     this.#mix(who.index, what);
     if (!this.lines) return;
@@ -33,7 +39,10 @@ export class Trace {
     this.lines.push(`${formatTime(this.#now())}  ${who.name.padEnd(17)} ${what}${more === '' ? '' : `  ${more}`}`);
   }
 
-  /** @param moment called only when moments are kept */
+  /**
+   * Records a moment for the failure report.
+   * @param moment called only when moments are kept
+   */
   tell(moment: () => Moment): void {
     this.moments?.push({ atMs: this.#now() / 1_000, ...moment() });
   }
@@ -46,7 +55,7 @@ export class Trace {
   }
 }
 
-/** Seconds with six digits after the point. */
+/** Formats microseconds as seconds with six decimals. */
 function formatTime(us: number): string {
   return (us / 1_000_000).toFixed(6).padStart(11);
 }

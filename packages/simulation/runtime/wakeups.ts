@@ -10,7 +10,9 @@ interface WakeupListener {
 
 const LOSS_PROBABILITY = 0.03;
 
-/** Wakeups between processes: late, merged, and sometimes lost, as their port allows. */
+/**
+ * Simulates wakeup notifications between processes. As their port allows, they are delayed, merged and sometimes lost.
+ */
 export class SimulatedWakeups {
   readonly #channels = new Map<string, Set<WakeupListener>>();
   readonly #scheduler: Scheduler;
@@ -19,7 +21,7 @@ export class SimulatedWakeups {
     this.#scheduler = scheduler;
   }
 
-  /** The wakeups of one process: its listeners end with it. */
+  /** Creates the wakeup adapter of one process. Its listeners are removed when the process ends. */
   forProcess(process: SimulatedProcess): Wakeup {
     const mine = new Set<() => void>();
     process.atEnd(() => {

@@ -1,6 +1,6 @@
 /**
- * A small subset of `items`, in their order, that still `fails`. Leaves out halves, then quarters, down to single items,
- * until every item left is needed (Zeller's ddmin, complements only).
+ * Finds a small subset of `items`, in their order, that still `fails`. It leaves out halves, then quarters, down to
+ * single items, until every item left is needed (Zeller's ddmin, complements only).
  * @param fails must be true for all `items` together
  */
 export async function minimise<T>(items: readonly T[], fails: (part: T[]) => Promise<boolean>): Promise<T[]> {

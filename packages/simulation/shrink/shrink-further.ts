@@ -5,11 +5,11 @@ import type { FaultTargets } from '../plan/targets.ts';
 import type { Trial } from '../scenario.ts';
 import { minimise } from './minimise.ts';
 
-/** A fault is tried at each of the first calls of an operation that it hit. */
+/** Shrinking tries a fault at this many of the first calls of an operation that it hit. */
 const FIRST_CALLS = 4;
 const OPERATIONS_TRIED = 3;
 const TIMINGS_TRIED = 4;
-/** Longer than all steps and faults take. */
+/** A duration that is longer than all steps and faults of a run take. */
 const WHOLE_RUN_MS = 8_000;
 
 /**
@@ -38,13 +38,13 @@ export async function shrinkFurther(
   for (let index = plan.faults.length - 1; index >= 0; index -= 1)
     await adopt(variantsOf({ ...plan, faults: plan.faults.toSpliced(index, 1) }, aims().toSpliced(index, 1)));
   await minimise(plan.steps, (steps) => adopt(variantsOf({ ...plan, steps }, aims())));
-  // A visit or a check that lacks its set-up would fail for that reason.
+  // The set-up is not shrunk if a visit or a check failed, since either could then fail just for lack of it.
   if (invariant === 'visits-succeed' || invariant === 'checks-succeed' || (needsWorkload && plan.steps.length === 0))
     return plan;
   const optional = outcome?.optional ?? [];
   await minimise(optional, async (kept) => {
     const smaller = { ...plan, omitted: optional.filter((name) => !kept.includes(name)) };
-    // A check may fail only because the set-up lacks something: then it does so without any step too.
+    // If the check also fails without any step, it fails only because the smaller set-up lacks something.
     if (needsWorkload && plan.steps.length > 0 && (await trial({ ...smaller, steps: [], faults: [] }))) return false;
     return adopt(withOtherTimings(smaller));
   });
@@ -52,7 +52,10 @@ export async function shrinkFurther(
   return plan;
 }
 
-/** A crash often hits one call while another one is under way, so it is also aimed at those that have effects. */
+/**
+ * Lists the operations at which to try a fault. A crash often hits one call while another is in flight, so it is also
+ * aimed at the calls that have effects.
+ */
 function aimsOf(fault: Fault, hits: string[], ports: FaultTargets['ports']): string[] {
   if (!('calls' in fault)) return hits.slice(0, OPERATIONS_TRIED);
   const { service } = fault.replica;
@@ -60,7 +63,10 @@ function aimsOf(fault: Fault, hits: string[], ports: FaultTargets['ports']): str
   return [...new Set([...own, ...hits, `store:${service}.append`])];
 }
 
-/** @param aims for each fault, the operations that it is tried at. */
+/**
+ * Yields variants of a plan with its faults aimed elsewhere.
+ * @param aims for each fault, the operations that it is tried at.
+ */
 function* variantsOf(plan: Plan, aims: string[][]): Iterable<Plan> {
   yield plan;
   const [first] = plan.steps;
@@ -77,7 +83,7 @@ function* withOtherTimings(plan: Plan): Iterable<Plan> {
   for (let n = 1; n <= TIMINGS_TRIED; n += 1) yield { ...plan, timing: (plan.timing ?? 0) + n };
 }
 
-/** The same fault, at the nth call of one operation from the instant `at` on. */
+/** Returns the same fault, aimed at the nth call of one operation after the time `at`. */
 function aim(fault: Fault, operation: string, calls: number, at: number): Fault {
   if (fault.kind === 'lost-answers') return { ...fault, at, operation, every: calls, ms: WHOLE_RUN_MS - at };
   if (fault.kind === 'crash' && operation.startsWith('port:')) return { ...fault, at, operation, calls, after: true };

@@ -14,7 +14,7 @@ const whole: Plan = {
   faults: [{ at: 0, kind: 'postgres-down', ms: 10 }, pause, { at: 200, kind: 'poison', queue: 'rooms.hold' }],
 };
 
-/** A scenario whose plans break if `breaks` says so. Each fault of theirs hits a commit. */
+/** Builds a fake scenario whose plans fail if `breaks` says so. Each of their faults hits a commit. */
 function scenarioWhere(breaks: (plan: Plan) => boolean) {
   const run = async (plan: Plan): Promise<SeedOutcome> => ({
     seed: 1,

@@ -8,26 +8,26 @@ import { formatValue } from './format.ts';
 import type { CommitMoment, RequestMoment } from './moment.ts';
 
 export interface ToldCommit {
-  /** The saga or aggregate that it belongs to. */
+  /** The saga or aggregate that the commit belongs to. */
   about: string;
-  /** The command that it answers, and the service that sent that. */
+  /** The command that the commit answers, and the service that sent it. */
   answers?: { name: string; from: string };
-  /** Its events, each with the fields that the story has not shown yet. */
+  /** The commit's events, each with the fields that the report has not shown yet. */
   happened: string[];
-  /** Whether some are of the service's contract, and not of the runtime. */
+  /** Whether any of the events belong to the service's contract, rather than to the runtime. */
   hasOwnEvents: boolean;
   sends: { name: string; to: string }[];
 }
 
 const engineEvents = new Decoder<EventType>([...Object.values(engine.events), CommandAnswered]);
 
-/** Puts commits into the system's own words. It remembers what it has told. */
+/** Describes commits for the failure report, using the system's own names. It remembers which values it has shown. */
 export class CommitTeller {
   readonly #messages: Decoder<CommandType | EventType>;
-  /** By the id of each command. */
+  /** The name and sender of each command, by its id. */
   readonly #sent = new Map<string, { name: string; from: string }>();
   readonly #requests: { ids: unknown[]; body: object }[] = [];
-  /** The last value that was told of each field, as JSON, by its saga or aggregate and its name. */
+  /** The last shown value of each field, as JSON, keyed by saga or aggregate and field name. */
   readonly #shown = new Map<string, string>();
 
   constructor({ services }: System) {
@@ -58,7 +58,10 @@ export class CommitTeller {
     };
   }
 
-  /** The fields of an event that are neither in the last request that names its saga or aggregate, nor were last told so. */
+  /**
+   * Returns the fields of an event that are new to the reader: not in the last request for its saga or aggregate, and
+   * not already shown with that value.
+   */
   #takeNews({ data, correlationid: id }: NewEvent): Record<string, unknown> {
     const asked: Record<string, unknown> = Object(this.#requests.findLast(({ ids }) => ids.includes(id))?.body);
     const news = Object.entries(Object(data)).filter(([name, value]) => {
@@ -92,7 +95,10 @@ function describeAnswer(answer: DataOf<typeof CommandAnswered>): string {
   return { done: 'nothing to do', accepted: 'no event', events: 'the same answer again' }[answer.outcome];
 }
 
-/** The detail of a rejection is its event, which the story has told. That of a timeout names the step. */
+/**
+ * Describes why a saga was cancelled. A rejection's detail is its event, which is already shown; a timeout's names the
+ * step.
+ */
 function describeReason({ reason, detail }: { reason: string; detail?: string | undefined }): string {
   return reason === 'step-timed-out' && detail ? `${reason}: ${detail}` : reason;
 }

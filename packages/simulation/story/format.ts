@@ -14,7 +14,7 @@ export function formatSpan(ms: number): string {
   return `${Number((ms / size).toFixed(size === 1 ? 0 : 1))} ${unit}`;
 }
 
-/** Any value in one short line, as it would be written in code. */
+/** Formats any value on one short line, as it would be written in code. */
 export function formatValue(value: unknown, most = 100): string {
   return shorten(inspect(value, { breakLength: Infinity, compact: true, depth: 3, maxArrayLength: 8 }), most);
 }

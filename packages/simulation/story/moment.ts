@@ -1,6 +1,6 @@
 import type { NewEvent } from '@tradewind/messages/envelope.ts';
 
-/** Something that happened in a run, of which its story may tell. */
+/** An occurrence in a run that its failure report (the story) may show. */
 export type Moment = RequestMoment | CommitMoment | CallMoment | FaultMoment | ErrorMoment | SkipMoment;
 
 export interface RequestMoment {
@@ -10,7 +10,7 @@ export interface RequestMoment {
   method: string;
   path: string;
   body: object;
-  /** Filled in when the final answer comes. `code` is that of a problem. */
+  /** The final response, filled in when it arrives. `code` is the problem's code, if any. */
   answer: { status?: number; code?: unknown };
 }
 
@@ -28,9 +28,9 @@ export interface CallMoment {
   service: string;
   port: string;
   method: string;
-  /** As text, since the code may change the objects later. */
+  /** The call's arguments as text, since the code may mutate the objects later. */
   args: string;
-  /** Such as `→ true`; empty for `undefined`. */
+  /** The call's result, such as `→ true`; empty for `undefined`. */
   result: string;
 }
 
@@ -47,7 +47,7 @@ interface ErrorMoment {
   error: unknown;
 }
 
-/** Time jumped, since everything only waited. */
+/** A jump of virtual time, made because everything was only waiting for timers. */
 interface SkipMoment {
   kind: 'skip';
   ms: number;

@@ -4,27 +4,27 @@ import { CommitTeller } from './commits.ts';
 import { firstLineOf, formatSpan, formatValue, shorten } from './format.ts';
 import type { CallMoment, CommitMoment, Moment, RequestMoment } from './moment.ts';
 
-/** The column of all visitors in a diagram. */
+/** The name of the column that all visitors share in a sequence diagram. */
 export const USERS = 'users';
 
-/** One line of a story, with what a sequence diagram draws for it. */
+/** One line of a failure report, with what the sequence diagram draws for it. */
 export interface StoryLine {
   /** Virtual time since the run began, without its jumps. */
   atMs: number;
   kind: Moment['kind'];
   who: string;
   text: string;
-  /** It only sends commands, which a later line names with their answers. */
+  /** Whether the line only shows commands being sent, which a later line names together with their answers. */
   isMinor?: boolean;
-  /** It tells of a change that is not the same as any other, whatever its text. */
+  /** Whether the line shows a distinct change, and must not be merged with lines of the same text. */
   isUnique?: boolean;
-  /** How often it happened, if more than once. */
+  /** How often the line was repeated, if more than once. */
   times?: number;
   drawn: ({ from: string; to: string; label: string } | { over: string | undefined; note: string })[];
 }
 
 export interface StoryOptions {
-  /** Reads change nothing, so they are told only where a visit judged their answers. */
+  /** Whether to show reads. They change nothing, so they are shown only if a visit checked their responses. */
   withReads: boolean;
   /** The place in the user's code that an error came from, as `file:line`. */
   locate(error: unknown): string | undefined;
@@ -32,7 +32,10 @@ export interface StoryOptions {
 
 type Told = Omit<StoryLine, 'atMs' | 'kind'>;
 
-/** Tells the moments of a run in the system's own names. What happens again and again is told once, with a count. */
+/**
+ * Turns the moments of a run into a failure report that uses the system's own names. Repeated lines are merged, with a
+ * count.
+ */
 export function tellStory(
   system: System,
   moments: readonly ({ atMs: number } & Moment)[],
@@ -53,12 +56,15 @@ export function tellStory(
   return lines;
 }
 
-/** The recent line that says the same. Requests and stored events are each told, and nothing moves before a request. */
+/**
+ * Finds a recent identical line to merge with. Requests and stored events are never merged, nor is a line moved before
+ * a request.
+ */
 function findRepeated(lines: StoryLine[], told: Told, kind: Moment['kind']): StoryLine | undefined {
   if (told.isUnique) return undefined;
   const recent = lines.slice(Math.max(lines.findLastIndex((line) => line.isUnique) + 1, lines.length - 4));
   const same = recent.filter(({ who, text }) => who === told.who && text === told.text);
-  // A second call of a port is often the very point of a story.
+  // A port call is merged only from its third time on, since a second call is often the bug being reported.
   return kind === 'call' && same.length < 2 ? undefined : same.at(-1);
 }
 

@@ -1,20 +1,20 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 
-/** Where a clock gets its time and its timers from. */
+/** The source of a simulated clock's time and timers. */
 export interface TimeSource {
-  /** Epoch milliseconds. */
+  /** Returns the time in epoch milliseconds. */
   now(): number;
   /** Like `now`, but not affected by faults of the clock. Default: `now`. */
   elapsed?(): number;
   later(us: number, task: () => void): () => void;
 }
 
-/** Whole milliseconds, at least one, like Node's timers. */
+/** Converts a delay to microseconds, rounded as Node's timers do: to whole milliseconds, and at least one. */
 function timerDelayUs(ms: number): number {
   return Math.max(1, Math.trunc(ms)) * 1_000;
 }
 
-/** The `Clock` of one process. */
+/** Creates the `Clock` of one simulated process. */
 export function createClock({ now, elapsed = now, later }: TimeSource): Clock {
   return {
     now,

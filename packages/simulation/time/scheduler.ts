@@ -1,7 +1,7 @@
 import TinyQueue from 'tinyqueue';
 import { drainMicrotasks } from '../system/drain-microtasks.ts';
 
-/** `task` is undefined after it was cancelled. */
+/** A task in the scheduler's queue. `task` is undefined once it has been cancelled. */
 interface ScheduledTask {
   at: number;
   order: number;
@@ -28,7 +28,7 @@ export class Scheduler {
     };
   }
 
-  /** Lets time jump, as for machines that were suspended: the tasks that are overdue then run at once, in their order. */
+  /** Jumps forward in time, as for suspended machines. The tasks that become overdue run at once, in their order. */
   skip(us: number): void {
     this.#now += Math.round(us);
   }

@@ -5,7 +5,10 @@ type Schema = z.core.JSONSchema.JSONSchema;
 
 export interface ExampleOptions {
   random: Choices;
-  /** Which of the few values of a field a text takes, from 1 on. Requests meet because there are few. */
+  /**
+   * Picks which of a field's few values a string takes, counted from 1. With few values, requests hit the same
+   * entities.
+   */
   numberOf(field: string): number;
 }
 
@@ -23,8 +26,9 @@ const FORMATS: Record<string, (number: number) => string> = {
 };
 
 /**
- * Prepares to make small, ordinary values that fit a schema. Generators of test data aim at variety; these values aim at
- * meeting each other. If no attempt fits, such as for a pattern without `examples`, the last one is returned.
+ * Creates a generator of small, ordinary values that fit a schema. Unlike usual test data, the values should collide,
+ * so that requests hit the same entities. If no attempt fits, as for a pattern without `examples`, the last one is
+ * returned.
  */
 export function examplesOf(schema: z.ZodType): (options: ExampleOptions) => unknown {
   const root = z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' });
@@ -79,7 +83,9 @@ class Example {
     return ref === '#' ? this.#root : this.#root.$defs?.[ref.replace('#/$defs/', '')];
   }
 
-  /** An optional field that looks like an id is always there: requests meet by their ids. */
+  /**
+   * Generates an object. An optional field that looks like an id is always included, so that requests share entities.
+   */
   #object({ properties = {}, required = [] }: Schema, depth: number): object {
     const isWanted = (name: string) =>
       required.includes(name) || (depth === 0 && isId(name)) || (depth < MAX_DEPTH && this.#options.random.chance(0.5));

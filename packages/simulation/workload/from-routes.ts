@@ -7,14 +7,14 @@ import { z } from 'zod';
 import { examplesOf, isId } from './example.ts';
 import type { PlayedWorkload } from './visits.ts';
 
-/** The routes that the runtime adds. Operators use them among the faults. */
+/** Matches the routes that the runtime adds. Simulated operators call them as part of the faults. */
 const OF_THE_RUNTIME = /^\/(sagas|views|parked|log)(\/|$)|\/(rebuild|retired)$/;
-/** So many different values each text field has. */
+/** The number of different values that each string field takes. */
 const FEW = 3;
 
 /**
- * A workload for a system that has none. The set-up sends each write that is answered at once with each of the few values.
- * A visit sends one write, and then some of the requests that lie beneath its path.
+ * Generates a workload for a system that declares none. The set-up sends each write that is answered at once, with each
+ * of the few values. A visit sends one write, and then some of the requests beneath its path.
  * @throws CodedError `declaration-invalid` if the system has no write
  */
 export function workloadFromRoutes({ name, services }: System): PlayedWorkload {
@@ -55,7 +55,7 @@ export function workloadFromRoutes({ name, services }: System): PlayedWorkload {
 /** Makes the requests of one route from its schemas. */
 class GuessedRequest {
   readonly route: Route;
-  /** The first segment of the path. */
+  /** The first segment of the route's path. */
   readonly root: string | undefined;
   readonly startsSaga: boolean;
   readonly #params: ReturnType<typeof examplesOf> | undefined;
@@ -70,14 +70,17 @@ class GuessedRequest {
     this.#body = body && examplesOf(body);
   }
 
-  /** The id of a saga must be new. It is an id that the request may leave out. */
+  /** Whether a field needs a fresh value, as a saga's id does. Such an id is one that the request may leave out. */
   isNewId(field: string): boolean {
     const body = this.route.body instanceof z.ZodOptional ? this.route.body.unwrap() : this.route.body;
     const schema: unknown = body instanceof z.ZodObject ? body.shape[field] : undefined;
     return this.startsSaga && isId(field) && schema instanceof z.ZodOptional;
   }
 
-  /** @param id of what an earlier request made, for the first parameter of the path. */
+  /**
+   * Sends a generated request.
+   * @param id the id that an earlier request created, for the path's first parameter.
+   */
   send(visitor: Visitor, numberOf: (field: string) => number, id?: unknown): Promise<Answer> {
     const { method, path: template, roles } = this.route;
     const options = { random: visitor.random, numberOf };

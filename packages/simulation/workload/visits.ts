@@ -21,17 +21,23 @@ interface Visit extends Step {
   id: string;
 }
 
-/** The set-up of a workload that `isGuessed` from schemas may be refused. */
+/** A workload to run. If it `isGuessed` from schemas, requests of its set-up may be refused. */
 export type PlayedWorkload = Workload & { isGuessed?: true };
 
-/** A long sleep ends a little late, so that a visit that sleeps as long as a timeout comes before it in some seeds and after it in others. */
+/**
+ * A sleep of at least this length ends a little late, so that a visit that sleeps as long as a timeout comes before it
+ * in some seeds and after it in others.
+ */
 const LONG_SLEEP_MS = 5_000;
 const MOST_LATENESS_MS = 1_000;
 const SET_UP = 'set-up';
-/** Ends a visit at a request that shrinking has left out. */
+/** Thrown to end a visit at a request that shrinking has left out. */
 const OMITTED = Symbol('omitted');
 
-/** Compiles a workload. Each visit has a random stream of its own, so that leaving one out does not change the others. */
+/**
+ * Compiles a workload into a driver. Each visit has its own random stream, so that leaving one out does not change the
+ * others.
+ */
 export function driverOf(workload: PlayedWorkload): Driver<Visit> {
   const { visits, count, settings, ignore } = workload;
   return {
@@ -142,7 +148,7 @@ class WorkloadRun implements DriverRun<Visit> {
   }
 }
 
-/** What the set-up gets for a request that shrinking has left out. */
+/** The placeholder response that the set-up gets for a request that shrinking has left out. */
 const NOT_SENT: Answer = { status: 200, headers: {}, body: {}, text: '' };
 
 function callerOf({ customer }: RequestOptions = {}): string {
@@ -153,7 +159,7 @@ function toKey(name: string): string {
   return encodeURIComponent(name.toWellFormed());
 }
 
-/** Encodes what a client would: spaces and all that is not ASCII. */
+/** Percent-encodes a path as a client would: spaces and all non-ASCII characters. */
 function encodePath(path: string): string {
   if (!String(path).startsWith('/')) throw new TypeError(`a path starts with a slash, and this is ${String(path)}`);
   return path.toWellFormed().replaceAll(/[^!-~]+/g, encodeURIComponent);

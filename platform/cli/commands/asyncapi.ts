@@ -14,7 +14,7 @@ export function asyncApi(program: Command, context: CommandContext): void {
     exits: { 0: 'printed' },
   }).action(async (given: string | undefined) => {
     const own = chooseSystemFile(given);
-    // They take a while: not for a line of help.
+    // These modules are slow to load, so they are imported lazily to keep `--help` fast.
     const { asyncApiOf } = await import('@tradewind/declaration/documents/asyncapi.ts');
     const { loadSystemFile } = await import('@tradewind/access/load-system.ts');
     const system = await loadSystemFile(own ?? context.edition.system.file);

@@ -28,10 +28,10 @@ export function call(program: Command, context: CommandContext): void {
     exits: { 0: 'the status was below 400' },
   })
     .argument('<method>', 'GET, POST, PUT, PATCH or DELETE')
-    .argument('<path>', 'with its parameters filled in')
+    .argument('<path>', 'path of the route, with its parameters filled in')
     .argument('[data...]', 'NAME=TEXT or NAME:=JSON for each field; or the whole body as JSON, or as @FILE')
-    .option('--customer <id>', 'as this customer, and not as an operator')
-    .addOption(idempotencyKeyOption('each call has a new one').argParser(parseKey))
+    .option('--customer <id>', 'call as this customer instead of as an operator')
+    .addOption(idempotencyKeyOption('each call gets a new key').argParser(parseKey))
     .action(async (method: string, path: string, data: string[], options: Options) => {
       const { customer, key = randomUUID() } = options;
       const request = toRequest(method, path, data);
@@ -41,7 +41,7 @@ export function call(program: Command, context: CommandContext): void {
       await withApi(program, context, async (api) => print(context, options, await api.send(sent)), {
         ...(isKeyed && { key }),
         ...(customer !== undefined && { caller: { customer } }),
-        // A change that the platform cannot recognise as a repetition is sent once.
+        // A write to a route without idempotency keys is not retried, since it could take effect twice.
         ...(!isRead && !isKeyed && { retryWindowMs: 0 }),
       });
     });
@@ -65,7 +65,10 @@ async function takesKey(api: OperatorApi, { method, path }: ClientRequest): Prom
   return match.type === 'found' && match.entry.idempotent;
 }
 
-/** @throws Refused for a problem, after `--json` has printed it. */
+/**
+ * Prints a response.
+ * @throws Refused for a problem, after `--json` has printed it.
+ */
 function print({ out }: CommandContext, { json }: Options, reply: ClientReply): void {
   const { status, headers, body } = reply;
   if (json) out(toText({ status, headers, body }));
@@ -77,7 +80,7 @@ function print({ out }: CommandContext, { json }: Options, reply: ClientReply): 
   if (!json && body !== '') out(toText(body));
 }
 
-/** JSON stays JSON, and no character of an answer steers the terminal. */
+/** Formats a response body with control characters escaped. JSON stays valid JSON. */
 function toText(body: unknown): string {
   const text = typeof body === 'string' ? body.replace(/\r?\n$/, '') : JSON.stringify(body, null, 2);
   return escapeControlsInLines(text);

@@ -10,10 +10,10 @@ import { wholeNumberParser } from '../whole-number.ts';
 
 type QueuedDeadLetter = DeadLetter & { queue: string };
 
-/** Letters of a queue that are looked through for one of them. */
+/** The most dead letters of a queue that are searched for one id. */
 const MAX_DEAD_LETTERS = 100_000;
 
-/** `tradewind dead-letters …` */
+/** `tradewind dead-letters`: lists, shows and redrives tasks that failed permanently. */
 export function deadLetters(program: Command, context: CommandContext): void {
   const parent = addCommandGroup(program, 'dead-letters', {
     summary: 'tasks that failed permanently: read them, and put them back',
@@ -27,17 +27,20 @@ export function deadLetters(program: Command, context: CommandContext): void {
 }
 
 const someQueue = ({ system }: CommandContext) => system.names.queues[0] ?? 'QUEUE';
-const queueName = ({ system }: CommandContext) => suggest(new Argument('<queue>', 'its name'), system.names.queues);
+const queueName = ({ system }: CommandContext) =>
+  suggest(new Argument('<queue>', 'name of the queue'), system.names.queues);
 
 function list(parent: Command, context: CommandContext): void {
   addCommand(parent, 'list', {
     summary: 'list dead letters, oldest first, of all queues or of one',
     examples: ['dead-letters list', `dead-letters list --queue ${someQueue(context)} --json`],
-    exits: { 0: 'listed, even where there is none' },
+    exits: { 0: 'the list was printed, even if it is empty' },
   })
-    .addOption(suggest(new Option('--queue <name>', 'of this queue only'), context.system.names.queues))
     .addOption(
-      new Option('--limit <n>', 'how many of a queue at most')
+      suggest(new Option('--queue <name>', 'list only the dead letters of this queue'), context.system.names.queues),
+    )
+    .addOption(
+      new Option('--limit <n>', 'maximum number of dead letters for each queue')
         .argParser(wholeNumberParser(1, MAX_DEAD_LETTERS))
         .default(100),
     )
@@ -74,7 +77,7 @@ function show(parent: Command, context: CommandContext): void {
     exits: { 0: 'shown' },
   })
     .addArgument(queueName(context))
-    .argument('<id>', 'its id in the list')
+    .argument('<id>', 'id of the dead letter, as `list` shows it')
     .action((queue: string, id: string, { json }: { json?: true }, command: Command) =>
       withBrokers(command, context, async ({ tasks }) => {
         const letter = (await readDeadLetters(tasks, queue, MAX_DEAD_LETTERS)).find((each) => each.id === id);
@@ -103,8 +106,8 @@ function redrive(parent: Command, context: CommandContext): void {
     exits: { 0: 'put back', 1: 'some of those ids are no dead letters of this queue; the others were put back' },
   })
     .addArgument(queueName(context))
-    .argument('[ids...]', 'their ids in the list')
-    .option('--all', 'every dead letter of the queue')
+    .argument('[ids...]', 'ids of the dead letters, as `list` shows them')
+    .option('--all', 'put back every dead letter of the queue')
     .action((queue: string, ids: string[], { all, json }: { all?: true; json?: true }, command: Command) => {
       if (all ? ids.length > 0 : ids.length === 0) throw new UserError('say which dead letters: ids, or --all');
       return withBrokers(command, context, async ({ tasks }) => {
@@ -121,7 +124,10 @@ function redrive(parent: Command, context: CommandContext): void {
     });
 }
 
-/** Asks each queue, since its depth may be some seconds old. A queue that belongs to one client answers nobody else. */
+/**
+ * Reads the dead letters of every queue, even one that seems empty, since depths may be seconds old. Queues that are
+ * exclusive to one client cannot be read.
+ */
 async function readAllDeadLetters(tasks: Tasks, limit: number): Promise<QueuedDeadLetter[]> {
   const letters = (await tasks.depths()).map(({ queue }) =>
     readDeadLetters(tasks, queue, limit).catch((error: unknown) => {

@@ -22,7 +22,7 @@ interface Options {
 
 const TEN_MINUTES_MS = 600_000;
 
-/** `tradewind deploy` */
+/** `tradewind deploy`: brings a system to Kubernetes, or runs it on real brokers in containers. */
 export function deploy(program: Command, context: CommandContext): void {
   addCommand(program, 'deploy [file]', {
     summary: 'bring a system to a Kubernetes cluster, or run it on Kafka, RabbitMQ and PostgreSQL in containers',
@@ -40,7 +40,11 @@ export function deploy(program: Command, context: CommandContext): void {
       1: 'the release did not become ready; `helm rollback` returns to the one before',
     },
   })
-    .option('--values <file>', 'further values, above deploy/values.yaml; can be repeated', append)
+    .option(
+      '--values <file>',
+      'a further file of Helm values, which overrides deploy/values.yaml; can be repeated',
+      append,
+    )
     .option('--all', 'build all images and replace all their pods, as for a new base image')
     .addOption(
       new Option('--timeout <duration>', 'how long the pods may take to become ready')

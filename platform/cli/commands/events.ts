@@ -33,17 +33,17 @@ interface Condition {
   value: string;
 }
 
-/** Where reading goes on in each partition. */
+/** The offset at which reading continues in one partition. */
 interface PartitionPosition {
   topic: string;
   partition: number;
   next: number;
 }
 
-/** `tradewind events …` */
+/** `tradewind events`: prints and follows the events in the log. */
 export function events(program: Command, context: CommandContext, { eventFilters = [] }: ExtensionDefinition): void {
   const parent = addCommandGroup(program, 'events', {
-    summary: 'what stands in the log',
+    summary: 'read the events in the log',
     examples: ['events tail', 'events tail --follow --correlation 7f3a'],
   });
   tail(parent, context, eventFilters);
@@ -52,7 +52,7 @@ export function events(program: Command, context: CommandContext, { eventFilters
 function tail(parent: Command, context: CommandContext, filters: readonly EventFilter[]): void {
   const { publishers } = context.system.names;
   const added = addCommand(parent, 'tail', {
-    summary: 'print the last events of the log, and with --follow those that come',
+    summary: 'print the last events of the log, and with --follow new ones as they arrive',
     description:
       'Prints the last events of the log, a line each (with --json, a CloudEvents object a line), in the order in which the log took them.',
     examples: [
@@ -63,16 +63,20 @@ function tail(parent: Command, context: CommandContext, filters: readonly EventF
     ],
     exits: { 0: 'printed', [INTERRUPTED]: 'interrupted while following' },
   })
-    .addOption(suggest(new Option('--topic <name>', 'of this service only'), publishers))
-    .option('--correlation <id>', 'of this saga only, or of this aggregate for what belongs to no saga')
+    .addOption(suggest(new Option('--topic <name>', 'show only the events of this service'), publishers))
+    .option('--correlation <id>', 'show only the events of this saga, or of this aggregate if they belong to no saga')
     .option(
       '--where <field=value>',
-      'with this value in a field of that name, at any depth of the data; repeat it for more',
+      'show only events with this value in a field of that name, at any depth of the data; can be repeated',
       parseCondition,
     )
-    .option('--type <text>', 'of types that contain this')
-    .addOption(new Option('-n, --lines <n>', 'how many at first').argParser(wholeNumberParser(0, 10_000)).default(10))
-    .option('-f, --follow', 'go on with what comes, until Ctrl-C')
+    .option('--type <text>', 'show only events whose type contains this text')
+    .addOption(
+      new Option('-n, --lines <n>', 'number of past events to print')
+        .argParser(wholeNumberParser(0, 10_000))
+        .default(10),
+    )
+    .option('-f, --follow', 'keep printing new events, until Ctrl-C')
     .action((options: Options, command: Command) =>
       withBrokers(command, context, async ({ log }) => {
         const wanted = await chooseTopics(command, context, options.topic);
@@ -89,7 +93,10 @@ function tail(parent: Command, context: CommandContext, filters: readonly EventF
   for (const { flags, description } of filters) added.option(flags, description);
 }
 
-/** The topic of one service, or those of all. @throws UserError */
+/**
+ * Returns the topic of one service, or the topics of all.
+ * @throws UserError
+ */
 async function chooseTopics(command: Command, context: CommandContext, service: string | undefined): Promise<string[]> {
   const place = resolveTarget(command, context);
   const announced = place.type === 'folder' ? place.platform.publishers : undefined;
@@ -98,7 +105,7 @@ async function chooseTopics(command: Command, context: CommandContext, service: 
   return (service === undefined ? all : [service]).map(topicOf);
 }
 
-/** Up to `count` records that fit, from the end of a partition backwards. */
+/** Reads the last `count` records of a partition that match the filter. */
 async function readLast(
   log: Log,
   { topic, partition, first, next }: PartitionPosition & { first: number },
@@ -115,7 +122,9 @@ async function readLast(
   return found.slice(-count || found.length);
 }
 
-/** Records from `place` up to before `until`; the log may give less at a time than it is asked for. */
+/**
+ * Reads the records from `place` up to, but not including, `until`. The log may return fewer at a time than asked for.
+ */
 async function readRange(log: Log, place: PartitionPosition, until: number): Promise<LogRecord[]> {
   const all: LogRecord[] = [];
   for (let from = place.next; from < until;) {
@@ -170,7 +179,7 @@ function createFilter(options: Options, own: readonly EventFilter[]): (record: L
     given.every(({ filter, value }) => filter.matches(envelope, value));
 }
 
-/** A field that is a list has each of its items as a value. */
+/** Whether an event's data meets a `--where` condition. A list matches if any of its items does. */
 function holdsIn(data: unknown, condition: Condition): boolean {
   if (typeof data !== 'object' || data === null) return false;
   const isWanted = (value: unknown) => (typeof value === 'string' ? value : JSON.stringify(value)) === condition.value;

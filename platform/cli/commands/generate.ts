@@ -11,7 +11,7 @@ interface Options {
   json?: true;
 }
 
-/** `tradewind generate` */
+/** `tradewind generate`: writes a system's Dockerfile, Helm chart, skaffold.yaml and kind configuration. */
 export function generate(program: Command, context: CommandContext): void {
   addCommand(program, 'generate [file]', {
     summary: "write a system's Dockerfile, Helm chart, skaffold.yaml and kind configuration",
@@ -35,11 +35,14 @@ export function generate(program: Command, context: CommandContext): void {
     });
 }
 
-/** @throws UserError */
+/**
+ * Loads the project of the given system file, or of the current folder.
+ * @throws UserError
+ */
 export async function loadOwnProject(given: string | undefined): Promise<Project> {
   const file = chooseSystemFile(given);
   if (!file) throw new UserError('this folder has no system.ts that imports tradewind: name the file of the system');
-  // It takes a while: not for a line of help.
+  // This module is slow to load, so it is imported lazily to keep `--help` fast.
   return (await import('@tradewind/deploy/project.ts')).loadProject(file);
 }
 

@@ -31,7 +31,7 @@ export function ledger(program: Command, context: CommandContext): void {
     summary: 'print one line for each invariant of the whole platform',
     description:
       'Reads stores, log and views, and prints one line for each invariant: the general ones, and those of the system. ' +
-      'What belongs to a saga that has not ended is in flight and not judged.',
+      'Sagas that have not ended count as in flight, and are not checked.',
     examples: [
       'ledger check',
       'ledger check --wait 60s',
@@ -44,20 +44,21 @@ export function ledger(program: Command, context: CommandContext): void {
     },
   })
     .addOption(
-      new Option('--wait <duration>', 'wait this long at most until nothing is in flight')
+      new Option('--wait <duration>', 'maximum time to wait until nothing is in flight')
         .argParser(parseDuration)
         .default(0, 'not at all'),
     )
     .option(
       '--acknowledged <file...>',
-      'ids that a client was told were accepted, of sagas or aggregates, one a line: each must be there',
+      'files with the ids of sagas or aggregates that clients were told were accepted, one on each line; each must exist',
     )
     .action(async ({ wait, acknowledged, json }: Options, command: Command) => {
       const place = resolveTarget(command, context);
       const ids = acknowledged?.flatMap(readIds);
       if (place.type === 'kubernetes')
         return runCommandInCluster(place.cluster, ledgerJob(ids, `${wait}ms`, ...(json ? ['--json'] : [])), context);
-      const { openLedger } = await import('@tradewind/access/ledger.ts'); // it takes a while: not for a line of help
+      // This module is slow to load, so it is imported lazily to keep `--help` fast.
+      const { openLedger } = await import('@tradewind/access/ledger.ts');
       const { databasesOf } = await import('@tradewind/access/databases.ts');
       const system = await loadSystemOf(place, context);
       const opened = await openLedger(system, await connectionInfoOf(place, context.env, databasesOf(system)));

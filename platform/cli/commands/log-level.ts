@@ -22,30 +22,33 @@ interface ServiceLevel extends LogLevelStatus {
   service: string;
 }
 
-/** `tradewind log-level` */
+/** `tradewind log-level`: shows the services' log levels, or changes them for a while. */
 export function logLevel(program: Command, context: CommandContext): void {
   const { services } = context.system.names;
   addCommand(program, 'log-level', {
-    summary: 'what the services log, and a change of it for a while',
+    summary: 'show the log level of each service, or change it for a while',
     description:
-      'Tells what each service logs. With a level, it changes that at once in every process of the platform, or for one service; after a while, or when a process starts again, the usual level applies. A process that does not answer is named, and the others are changed.',
+      'Shows the log level of each service. With a level, it changes that at once in every process of the platform, or for one service. The usual level returns after a while, or when a process restarts. A process that does not answer is named, and the others are changed.',
     examples: ['log-level', `log-level debug --service ${services[0] ?? 'NAME'} --for 5m`, 'log-level usual'],
-    exits: { 0: 'told, or changed everywhere' },
+    exits: { 0: 'the levels were shown, or changed in every process' },
   })
     .addArgument(
-      new Argument('[level]', 'usual: what the platform was started with').choices([...logLevelNames, 'usual']),
+      new Argument('[level]', 'the new log level; usual is the level that the platform was started with').choices([
+        ...logLevelNames,
+        'usual',
+      ]),
     )
     .addOption(
       suggest(
         new Option(
           '--service <name>',
-          'of this service only (platform is what the services share, where one process has them all)',
+          'only this service; `platform` names the shared code, where all services run in one process',
         ),
         services,
       ),
     )
     .addOption(
-      new Option('--for <time>', 'how long, as 90s, 10m or 2h; at most a day')
+      new Option('--for <time>', 'how long the level applies, such as 90s, 10m or 2h; at most a day')
         .argParser(parseDuration)
         .default(600_000, '10m'),
     )
@@ -69,7 +72,11 @@ export function logLevel(program: Command, context: CommandContext): void {
     });
 }
 
-/** Levels by service. @param change to make first. @throws UserError */
+/**
+ * Fetches a process's log levels, by service.
+ * @param change a change of level to apply first.
+ * @throws UserError
+ */
 async function askLevels(process: string, origin: string, change?: object): Promise<Record<string, LogLevelStatus>> {
   const answer = await fetch(origin + LOG_LEVELS_PATH, {
     signal: AbortSignal.timeout(ANSWER_WITHIN_MS),

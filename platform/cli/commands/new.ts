@@ -24,7 +24,7 @@ export function newProject(program: Command, context: CommandContext): void {
     examples: ['new hotel', 'new . --name hotel', 'new hotel --from ./tradewind.tgz'],
     exits: { 0: 'written' },
   })
-    .option('--name <name>', "of the package and the system (default: the folder's)")
+    .option('--name <name>', "name of the package and the system (default: the folder's)")
     .option(
       '--from <source>',
       'the tarball, git URL or clone of Tradewind to depend on (default: that of this command)',

@@ -34,12 +34,12 @@ interface ParkedRecords {
   complete: boolean;
 }
 
-/** `tradewind parked …` */
+/** `tradewind parked`: lists, redrives and drops the log records that a consumer could not handle. */
 export function parked(program: Command, context: CommandContext): void {
   const { group, noun } = wordsOf(context);
   const parent = addCommandGroup(program, 'parked', {
     summary: 'records of the log that a service cannot handle: read them, have them handled again, or drop them',
-    description: `Records of the log that a consumer group cannot handle, each with the later ones of its ${noun}. They wait in their order until redriven; all others go on.`,
+    description: `Records of the log that a consumer group cannot handle are parked, together with the later records of the same ${noun}. They wait in order until redriven, while all other records go on.`,
     examples: [
       'parked list',
       `parked show ${group} 17`,
@@ -50,7 +50,7 @@ export function parked(program: Command, context: CommandContext): void {
   for (const add of [list, show, redrive, drop]) add(parent, context);
 }
 
-/** For the help: a group of the system, and what the system calls a key. */
+/** Returns words for the help texts: one of the system's consumer groups, and its name for a record's key. */
 function wordsOf({ system }: CommandContext): { group: string; noun: string } {
   return { group: system.names.groups.at(-1) ?? 'GROUP', noun: system.keyName ?? 'key' };
 }
@@ -71,13 +71,18 @@ function list(parent: Command, context: CommandContext): void {
   addCommand(parent, 'list', {
     summary: 'list parked records, oldest first, of all groups or of one',
     examples: ['parked list', `parked list --group ${group} --key 7f3a --json`, 'parked list --dropped'],
-    exits: { 0: 'listed, even where there is none' },
+    exits: { 0: 'the list was printed, even if it is empty' },
   })
-    .addOption(suggest(new Option('--group <name>', 'of this group only'), context.system.names.groups))
-    .option('--key <key>', `of this ${noun} only`)
-    .option('--dropped', 'those that were dropped instead')
     .addOption(
-      new Option('--limit <n>', 'how many of a group at most')
+      suggest(
+        new Option('--group <name>', 'list only the records of this consumer group'),
+        context.system.names.groups,
+      ),
+    )
+    .option('--key <key>', `list only the records of this ${noun}`)
+    .option('--dropped', 'list the dropped records instead')
+    .addOption(
+      new Option('--limit <n>', 'maximum number of records for each group')
         .argParser(wholeNumberParser(1, MAX_RECORDS))
         .default(100),
     )
@@ -132,7 +137,7 @@ function show(parent: Command, context: CommandContext): void {
     exits: { 0: 'shown' },
   })
     .addArgument(groupName(context))
-    .argument('<id>', 'its id in the list')
+    .argument('<id>', 'id of the record, as `list` shows it')
     .action((name: string, id: string, { json }: { json?: true }, command: Command) =>
       withApi(command, context, async (api) => {
         await fetchGroups(api, name);
@@ -177,14 +182,14 @@ function redrive(parent: Command, context: CommandContext): void {
   addCommand(parent, 'redrive', {
     summary: `have the parked records of one ${noun}, or of all, handled again in their order`,
     description:
-      'Asks for parked records to be handled again, in their order, by the service as it is now. One that fails again stays, with its new reason, and what is behind it.',
+      'Asks the running service to handle parked records again, in their order. A record that fails again stays parked with its new reason, and so do the records behind it.',
     examples: [`parked redrive ${group} 7f3a`, `parked redrive ${group} --all`],
     changes: true,
-    exits: { 0: 'asked for: what could not be handled is in the list again' },
+    exits: { 0: 'the redrive was requested; records that fail again return to the list' },
   })
     .addArgument(groupName(context))
-    .argument(`[${noun}]`, 'whose records')
-    .option('--all', `the records of every ${noun}`)
+    .argument(`[${noun}]`, 'key of the records, as `list` shows it')
+    .option('--all', `redrive the records of every ${noun}`)
     .action((name: string, key: string | undefined, { all, json }: { all?: true; json?: true }, command: Command) => {
       if ((key === undefined) !== (all === true))
         throw new UserError(`say which records: ${/^[aeiou]/.test(noun) ? 'an' : 'a'} ${noun}, or --all`);
@@ -217,8 +222,8 @@ function drop(parent: Command, context: CommandContext): void {
     changes: true,
   })
     .addArgument(groupName(context))
-    .argument('<id>', 'its id in the list')
-    .requiredOption('--reason <text>', 'why, for anyone who asks later')
+    .argument('<id>', 'id of the record, as `list` shows it')
+    .requiredOption('--reason <text>', 'why the record is dropped; it is stored with the record')
     .action((name: string, id: string, { reason, json }: { reason: string; json?: true }, command: Command) =>
       withApi(command, context, async (api) => {
         await fetchGroups(api, name);

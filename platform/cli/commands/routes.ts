@@ -7,7 +7,7 @@ import { partsIn } from '../system-names.ts';
 import { formatTable } from '../table.ts';
 import { writeResult, type CommandContext } from '../terminal.ts';
 
-/** `tradewind routes` */
+/** `tradewind routes`: lists the public routes of the running system. */
 export function routes(program: Command, context: CommandContext): void {
   addCommand(program, 'routes', {
     summary: 'list the routes of the running system, for `call`',
@@ -16,7 +16,7 @@ export function routes(program: Command, context: CommandContext): void {
     examples: ['routes', 'routes --all', "routes --json | jq -r '.[].path'"],
     exits: { 0: 'listed' },
   })
-    .option('--all', 'also those for operators and listeners, under /sagas, /views, /parked and /log')
+    .option('--all', 'also list the routes for operators and listeners, under /sagas, /views, /parked and /log')
     .action(({ all, json }: { all?: true; json?: true }, command: Command) =>
       withApi(command, context, async (api) => {
         const served = await fetchRoutes(api);

@@ -22,10 +22,10 @@ interface Options {
 }
 
 const MAX_SEED = 2 ** 31;
-/** Each thread holds the whole system in memory. */
+/** The default cap on threads, since each thread holds the whole system in memory. */
 const USUAL_MAX_THREADS = 8;
 
-/** `tradewind simulate` */
+/** `tradewind simulate`: runs a system under seeded faults, and reports the first breach. */
 export function simulate(program: Command, context: CommandContext): void {
   const number = (flags: string, description: string, low: number, high = MAX_SEED) =>
     new Option(flags, description).argParser(wholeNumberParser(low, high));
@@ -36,22 +36,30 @@ export function simulate(program: Command, context: CommandContext): void {
       'The first breach of an invariant is shrunk, and told as a story. It needs no database and no broker. ' +
       'The system is the one that the file declares, or else ./system.ts (.mts, .js, .mjs), or else the shop.',
     examples: ['simulate', 'simulate --seeds 2000', 'simulate --seed 17 --page story.html'],
-    exits: { 0: 'no seed has a breach', 1: 'a seed has one, or some code cannot be replayed' },
+    exits: { 0: 'no seed has a breach', 1: 'a seed has a breach, or some code cannot be replayed' },
   })
     .addOption(number('--seeds <n>', 'how many seeds to play', 1).default(100))
-    .addOption(number('--from <n>', 'the first of them', 0).default(1))
+    .addOption(number('--from <n>', 'the first seed to play', 0).default(1))
     .addOption(number('--seed <n>', 'replay this seed', 0).conflicts(['seeds', 'from']))
     .option('--about <id>', 'with --seed: show each port call that concerns this saga or aggregate')
-    .option('--trace <file>', 'with --seed: write all port calls there')
-    .option('--page <file>', 'draw a breach there (default: in a temporary file)')
-    .addOption(number('--threads <n>', `(default: one for each core, ${USUAL_MAX_THREADS} at most)`, 1, 256))
+    .option('--trace <file>', 'with --seed: write all port calls to this file')
+    .option('--page <file>', 'write the diagram of a breach to this file (default: in a temporary file)')
+    .addOption(
+      number(
+        '--threads <n>',
+        `number of worker threads (default: one for each core, ${USUAL_MAX_THREADS} at most)`,
+        1,
+        256,
+      ),
+    )
     .option('--statistics', 'count faults by kind, and port calls')
     .action(async (given: string | undefined, options: Options) => {
       const { seeds: count, from, seed, about, trace, page, statistics, json } = options;
       if (seed === undefined && (about ?? trace) !== undefined)
         throw new UserError('--about and --trace go with --seed');
       for (const file of [trace, page]) if (file !== undefined) checkWritable(file);
-      const { runCommand } = await import('@tradewind/simulator/run-command.ts'); // it takes a while: not for a line of help
+      // This module is slow to load, so it is imported lazily to keep `--help` fast.
+      const { runCommand } = await import('@tradewind/simulator/run-command.ts');
       const { report, lines } = await runCommand({
         file: chooseSystemFile(given) ?? context.edition.system.file,
         scenarios: ['platform'],
@@ -67,7 +75,10 @@ export function simulate(program: Command, context: CommandContext): void {
     });
 }
 
-/** Before the seeds are played, which may take long. @throws UserError */
+/**
+ * Checks that an output file is writable before the seeds are played, which may take long.
+ * @throws UserError
+ */
 function checkWritable(file: string): void {
   const found = statSync(file, { throwIfNoEntry: false });
   if (found?.isDirectory()) throw new UserError(`${file} is a folder: name a file`);

@@ -34,7 +34,7 @@ let project: string;
 const children: ChildProcess[] = [];
 const inProject = (...names: string[]) => path.join(project, ...names);
 
-/** Saves as editors do, by renaming. */
+/** Saves a file as editors do, by renaming a temporary file. */
 function save(name: string, text: string): void {
   writeFileSync(inProject(`${name}~`), text);
   renameSync(inProject(`${name}~`), inProject(name));
@@ -54,7 +54,7 @@ afterEach(async () => {
   rmSync(project, { recursive: true });
 });
 
-/** `tradewind start` in the project, as its user types it. */
+/** Runs `tradewind start` in the project, as a user would. */
 function start(args: string[] = [], env: Record<string, string> = {}) {
   const child = spawn(path.join(import.meta.dirname, '../tradewind'), ['start', '--port', '0', ...args], {
     cwd: project,
@@ -65,7 +65,7 @@ function start(args: string[] = [], env: Record<string, string> = {}) {
   let said = '';
   child.stderr.on('data', (chunk: Buffer) => (said += chunk.toString()));
   const ended = once(child, 'close').then(([code]) => ({ code: code as number, said }));
-  /** What it has said since the last call, once that matches. */
+  /** Waits until the output since the last call matches, and returns it. */
   const says = async (wanted: RegExp): Promise<string> => {
     await waitUntil(String(wanted), () => wanted.test(said) || child.exitCode !== null, { withinMs: 60_000 });
     const text = said;
@@ -152,6 +152,6 @@ test('--watch goes on serving through a broken save, and restarts on the same po
   await watching.says(/^desk: a request failed with 500: desk\.ts:11: no bell\n$/);
 
   watching.child.kill('SIGKILL');
-  await watching.ended; // the services' process has its standard error too
+  await watching.ended; // The services' child process shares the standard error, so the test waits for it to close.
   await expect(greeting(address)).rejects.toThrow();
 });

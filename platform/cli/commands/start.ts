@@ -13,15 +13,15 @@ interface Options {
   watch?: true;
 }
 
-/** `tradewind start` */
+/** `tradewind start`: runs a system in one process on this machine. */
 export function start(program: Command, context: CommandContext): void {
   addCommand(program, 'start [file]', {
     summary: 'start a system on this machine',
     description:
-      'Starts every service of a system in one process, on a PostgreSQL of its own, and serves until Ctrl-C. What it keeps is in the data folder. ' +
+      'Starts every service of a system in one process, on a PostgreSQL of its own, and serves until Ctrl-C. Its data is stored in the data folder. ' +
       'The system is the one that the file declares, or else ./system.ts (.mts, .js, .mjs), or else the shop.',
     examples: ['start', 'start hotel/system.ts --watch', 'start --port 9090 --data ./mine'],
-    exits: { 0: 'it was told to stop' },
+    exits: { 0: 'the platform was stopped by a signal' },
   })
     .addOption(portOption())
     .option('--watch', 'restart the services when one of their files is saved; the data stays')
@@ -31,7 +31,7 @@ export function start(program: Command, context: CommandContext): void {
         throw new UserError(`start knows no topology but embedded; \`demo --topology ${topology}\` plays orders there`);
       const told = once(context.interrupted(), 'abort');
       const own = chooseSystemFile(given);
-      // They take a while: not for a line of help.
+      // These modules are slow to load, so they are imported lazily to keep `--help` fast.
       const { formatWelcome } = await import('@tradewind/embedded/welcome.ts');
       const serve = watch
         ? (await import('@tradewind/embedded/watch/watch.ts')).watchPlatform
@@ -52,11 +52,11 @@ export function start(program: Command, context: CommandContext): void {
 export function portOption(): Option {
   return new Option(
     '--port <n>',
-    'of the gateway and the console; 0 picks a free one (default: $PORT, or 8080)',
+    'port of the gateway and the console; 0 picks a free one (default: $PORT, or 8080)',
   ).argParser(wholeNumberParser(0, 65_535));
 }
 
-/** The environment, with what was given on the command line in its place. */
+/** Returns the environment, overridden by the values given on the command line. */
 export function withOverrides(
   env: NodeJS.ProcessEnv,
   given: Record<string, string | number | undefined>,

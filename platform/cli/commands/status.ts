@@ -15,14 +15,14 @@ import { partsIn } from '../system-names.ts';
 import { resolveTarget, type PlatformTarget } from '../target.ts';
 import { firstLine, UserError, writeResult, type CommandContext } from '../terminal.ts';
 
-/** `tradewind status` */
+/** `tradewind status`: shows readiness, counts, queue depths and consumer lag. */
 export function status(program: Command, context: CommandContext): void {
   addCommand(program, 'status', {
-    summary: 'whether the services are ready, and how much is where',
+    summary: 'show whether the services are ready, with queue depths and consumer lag',
     description:
-      'Says whether each service is ready, counts what the system counts, or else its open sagas, and shows what queues hold, how far consumers are behind, and how each process is. If the gateway or a broker does not answer, it shows the rest.',
+      'Shows whether each service is ready, the counts that the system declares (or else its open sagas), queue depths, consumer lag, and the state of each process. If the gateway or a broker does not answer, it shows the rest.',
     examples: ['status', 'status --json | jq .services', 'status && echo all ready'],
-    exits: { 0: 'every service is ready', 1: 'a service is not' },
+    exits: { 0: 'every service is ready', 1: 'a service is not ready' },
   }).action(async ({ json }: { json?: true }, command: Command) => {
     const place = resolveTarget(command, context);
     const [processes, ...parts] = await Promise.allSettled([
@@ -36,8 +36,10 @@ export function status(program: Command, context: CommandContext): void {
       (all, part) => (part.status === 'fulfilled' ? { ...all, ...part.value } : all),
       {},
     );
-    const all = processes.status === 'fulfilled' ? addProcesses(summary, processes.value) : summary; // not everybody may reach admin ports
-    if (place.type !== 'kubernetes' && findUnready(all).length > 0) context.exit(1); // in a cluster, the Job has told
+    // The process reports are optional, since not every user can reach the admin ports.
+    const all = processes.status === 'fulfilled' ? addProcesses(summary, processes.value) : summary;
+    // For a cluster, the Job has already set the exit code.
+    if (place.type !== 'kubernetes' && findUnready(all).length > 0) context.exit(1);
     // Each thing that the system counts is also a field of its own, as in `jq .bookings`.
     if (Object.keys(all).length > 0)
       writeResult(context, json, { ...all.counts, ...all }, () =>
@@ -74,7 +76,7 @@ async function askBrokers(command: Command, context: CommandContext): Promise<Pl
   return summary;
 }
 
-/** The same command there tells it, and why a part is missing. */
+/** Runs the same command as a Job in the cluster, which reports the summary, and why a part is missing. */
 async function readSummaryInCluster(cluster: Cluster, context: CommandContext): Promise<PlatformSummary> {
   const lines: string[] = [];
   await runCommandInCluster(
@@ -85,7 +87,7 @@ async function readSummaryInCluster(cluster: Cluster, context: CommandContext): 
   return lines.length === 0 ? {} : (JSON.parse(lines.join('\n')) as PlatformSummary);
 }
 
-/** Adds what processes tell, and to each consumer group what it has parked. */
+/** Adds the process reports to the summary, and the number of parked records to each consumer group. */
 function addProcesses(summary: PlatformSummary, processes: ServiceProcessReport[]): PlatformSummary {
   const consumers = processes.flatMap((each) => ('error' in each ? [] : each.consumers));
   const groups = summary.groups?.map((each) => {
@@ -95,13 +97,13 @@ function addProcesses(summary: PlatformSummary, processes: ServiceProcessReport[
   return { ...summary, ...(groups && { groups }), processes };
 }
 
-/** A gateway that starts or stands by tells of no service. */
+/** Fetches each service's readiness from the gateway. A gateway that is starting or on standby reports no services. */
 async function fetchReadiness(api: OperatorApi): Promise<Record<string, string>> {
   const { body } = await api.send({ method: 'GET', path: '/health/ready' });
   return (body as { services?: Record<string, string> }).services ?? { gateway: 'unready' };
 }
 
-/** What the system's `counts` route tells. Without one, its open sagas are counted. */
+/** Fetches the counts from the system's `counts` route. Without such a route, it counts the open sagas. */
 async function describeCounts(
   api: OperatorApi,
   place: PlatformTarget,
@@ -123,7 +125,7 @@ async function countOpenSagas(api: OperatorApi): Promise<PlatformSummary['openSa
   return Object.fromEntries(await Promise.all(counted));
 }
 
-/** Undefined while the service that counts does not answer. */
+/** Fetches the system's counts; undefined while the service that provides them does not answer. */
 async function fetchCounts(api: OperatorApi, path: string): Promise<PlatformSummary['counts']> {
   const { status, body } = await api.send({ method: 'GET', path });
   return status === 200 ? (body as PlatformSummary['counts']) : undefined;

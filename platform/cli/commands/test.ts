@@ -45,7 +45,10 @@ export function runTests(program: Command, context: CommandContext): void {
     });
 }
 
-/** @throws UserError if there is none, where Node.js would report success */
+/**
+ * Finds the project's test files.
+ * @throws UserError if there are none, where Node.js would report success
+ */
 function findTests(given: string): string[] {
   const found = statSync(given, { throwIfNoEntry: false });
   if (!found) throw new UserError(`there is no file or folder ${JSON.stringify(given)}`);

@@ -27,18 +27,23 @@ export function token(program: Command, context: CommandContext): void {
     ],
     exits: { 0: 'printed' },
   })
-    .option('--customer <id>', 'for this customer, who reaches only what is their own')
+    .option('--customer <id>', 'issue the token for this customer, who can reach only their own data')
     .addOption(
-      new Option('--role <role>', 'for an operator, who sees everything, or a listener, which only reads the log')
+      new Option(
+        '--role <role>',
+        'issue the token for an operator, who sees everything, or a listener, which only reads the log',
+      )
         .choices(['operator', 'listener'])
         .conflicts('customer'),
     )
     .addOption(
-      new Option('--name <name>', 'of the operator or listener; each has limits of its own')
+      new Option('--name <name>', 'name of the operator or listener; each name has its own rate limits')
         .default('cli')
         .conflicts('customer'),
     )
-    .addOption(new Option('--ttl <duration>', 'how long it is valid').argParser(parseDuration).default(3_600_000, '1h'))
+    .addOption(
+      new Option('--ttl <duration>', 'how long the token is valid').argParser(parseDuration).default(3_600_000, '1h'),
+    )
     .action(async ({ ttl, json, ...bearer }: Options, command: Command) => {
       const issuer = await openIssuer(resolveTarget(command, context), context.env);
       const issued = await issuer.issue(subjectOf(bearer), ttl);

@@ -1,7 +1,10 @@
 import { shellQuote } from './shell-quote.ts';
 import type { CompletionPoint } from './completion-points.ts';
 
-/** A completion script for bash, 3.2 as on a Mac included. Where nothing of ours fits, bash completes files. */
+/**
+ * Generates a completion script for bash, including version 3.2 on macOS. Where no candidate fits, bash completes file
+ * names.
+ */
 export function bashCompletion(name: string, places: CompletionPoint[]): string {
   return `# bash completion for ${name}; load it with: source <(${name} completion bash)
 _${name}() {

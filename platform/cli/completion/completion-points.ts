@@ -1,9 +1,9 @@
 import type { Command, Option } from 'commander';
 import type { Suggesting } from './suggest.ts';
 
-/** What can follow on the command line after some words of it. */
+/** The completions that are possible after a given sequence of commands. */
 export interface CompletionPoint {
-  /** Commands that lead here, each after a space: ` orders list`; empty at the beginning. */
+  /** The commands that lead here, each after a space, such as ` orders list`; empty at the top level. */
   path: string;
   commands: CompletionWord[];
   options: CompletionWord[];
@@ -20,7 +20,9 @@ export interface CompletionWord {
 
 type CompletionOptions = Pick<CompletionPoint, 'options' | 'choices' | 'valued'>;
 
-/** Every place in a tree of commands; options of a command can be given after its sub-commands as well. */
+/**
+ * Lists a completion point for every command in the tree. A command's options are also offered after its subcommands.
+ */
 export function listCompletionPoints(
   command: Command,
   path = '',

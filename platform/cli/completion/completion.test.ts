@@ -10,7 +10,7 @@ beforeAll(async () => {
   zsh = (await runTradewind('', ['completion', 'zsh'])).out;
 });
 
-/** What each shell offers where the last of these words is being typed. */
+/** Returns, for each shell, the completions that it offers for the last of these words. */
 const offered = {
   bash(words: string[]): string[] {
     const typed = `COMP_WORDS=(tradewind ${words.map((word) => `'${word}'`).join(' ')}); COMP_CWORD=${words.length}`;
@@ -21,7 +21,8 @@ const offered = {
     const stubs = `_describe() { print -l -- "\${(@P)2}" }; _files() { print FILES }`;
     const last = words.at(-1) ?? '';
     const all = lines('zsh', `${stubs}\n${zsh}\n${typed}; _tradewind`).map((line) => line.split(':')[0] ?? '');
-    return all.filter((word) => word.startsWith(last)); // zsh itself leaves out what does not fit
+    // zsh itself filters the candidates by prefix, so the test does the same.
+    return all.filter((word) => word.startsWith(last));
   },
 };
 

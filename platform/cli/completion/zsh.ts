@@ -1,7 +1,7 @@
 import { shellQuote } from './shell-quote.ts';
 import type { CompletionPoint, CompletionWord } from './completion-points.ts';
 
-/** A completion script for zsh, with what each word means. */
+/** Generates a completion script for zsh, with a description of each candidate. */
 export function zshCompletion(name: string, places: CompletionPoint[]): string {
   return `#compdef ${name}
 # zsh completion for ${name}; load it with: source <(${name} completion zsh)

@@ -8,13 +8,13 @@ import { tracingVariables } from './traces.ts';
 
 /** The servers that the services use, and how each service reaches them. */
 export type ServerConnections =
-  /** One PostgreSQL for everything; the database `brokers` is log and work queue. */
+  /** One PostgreSQL server holds everything; its database `brokers` serves as log and work queue. */
   | { type: 'postgres'; url(database: string): string }
   | {
       type: 'servers';
-      /** Certificate of the authority (PEM file). */
+      /** The path of the CA certificate (PEM). */
       caFile: string;
-      /** With the user of that service. */
+      /** Returns a database's URL, with the credentials of that service. */
       database(name: string, service: string): string;
       kafka: { brokers: string[]; client: string; password(service: string): string };
       rabbitmq(service: string): string;
@@ -23,20 +23,20 @@ export type ServerConnections =
 export interface FleetSettings {
   system: System;
   servers: ServerConnections;
-  /** Origins of each service. */
+  /** The origins of each service's processes. */
   origins: Record<string, string[]>;
   jwksFile: string;
   console: string;
   /** Shared secret with which services prove who calls them. */
   secret: string;
   logLevel: string;
-  /** A process gets its own settings from here, and the variables of OpenTelemetry. */
+  /** The environment from which each process gets its own settings and the variables of OpenTelemetry. */
   env?: Environment;
-  /** File by which several gateways share their port. */
+  /** The file through which several gateways agree on which of them holds the port. */
   gatewayHolder?: string | undefined;
 }
 
-/** Environment variables of a service's process: only what this service may reach. */
+/** Builds the environment of a service's process, with credentials only for what this service may reach. */
 export function serviceEnvironment(
   service: string,
   { port, adminPort }: { port: number; adminPort: number },
@@ -68,7 +68,7 @@ export function serviceEnvironment(
   };
 }
 
-/** What the process of a service or of the gateway may reach, and the settings that it knows. */
+/** Returns the resources that a service or the gateway may reach, and the settings that it reads. */
 export function describeProcess({ services }: System, name: string): ServiceAccess & { settings: object } {
   const declared = services.find((each) => each.name === name);
   return declared

@@ -31,7 +31,7 @@ import { findFreePorts } from '@tradewind/host/ports.ts';
 
 const READY_WITHIN_MS = 90_000;
 const ANSWER_MS = 50;
-/** The gateway reads it from the data folder. */
+/** The name of the manifest file, which the gateway reads from the data folder. */
 const MANIFEST = 'manifest.json';
 
 export interface FleetOptions {
@@ -39,7 +39,7 @@ export interface FleetOptions {
   servers: ServerConnections;
   /** How this process, the console and the ledger connect to the servers. */
   reach: ConnectionInfo;
-  /** Keys, logs and the issuer's key pair go here. */
+  /** The folder for keys, logs and the token issuer's key pair. */
   folder: string;
   /** Port of the gateway; 0 picks a free one. */
   port: number;
@@ -52,11 +52,14 @@ export interface FleetOptions {
 
 /** All services, each in a process of its own. */
 export interface Fleet extends Required<RunningServices> {
-  /** In the order in which they start. */
+  /** The service processes, in start order. */
   services: ServiceProcess[];
 }
 
-/** @throws Error in one line for a user when a service does not start. */
+/**
+ * Starts each service and the gateway as a child process.
+ * @throws Error in one line for a user when a service does not start.
+ */
 export async function startFleet(options: FleetOptions): Promise<Fleet> {
   const { system, folder, reach } = options;
   const manifest = manifestOf(system);
@@ -98,7 +101,7 @@ export async function startFleet(options: FleetOptions): Promise<Fleet> {
           replicas,
           control(name, action) {
             const found = services.find((each) => each.name === name);
-            // A gateway still has to pass on the answer to this.
+            // A gateway's fault is delayed, since the gateway must first pass on the response to this very request.
             if (found) setTimeout(() => found.control(action), found.service === 'gateway' ? ANSWER_MS : 0);
             return found !== undefined;
           },
@@ -195,7 +198,9 @@ async function createProcesses(
   );
 }
 
-/** What a process loads: the gateway the manifest, and a service its own file, or else that of the system. */
+/**
+ * Returns the file that a process loads: the manifest for the gateway, and for a service its own file or the system's.
+ */
 function sourceOf(service: string, { file, serviceFiles }: LoadedSystem, folder: string): [kind: string, file: string] {
   if (service === 'gateway') return ['manifest', path.join(folder, MANIFEST)];
   const own = serviceFiles.get(service);
@@ -206,7 +211,9 @@ function localOrigin(port: number): string {
   return `http://127.0.0.1:${port}`;
 }
 
-/** All at once, since each waits for what it needs; the gateway is ready when one of the others was. */
+/**
+ * Starts all processes at once, since each waits for its dependencies. The gateway is ready once one service has been.
+ */
 async function startAll(services: ServiceProcess[]): Promise<void> {
   for (const each of services) each.start();
   await Promise.all(services.map((each) => each.waitUntilReady(READY_WITHIN_MS)));

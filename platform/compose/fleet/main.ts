@@ -6,9 +6,10 @@ import { loadNamedService } from '@tradewind/declaration/system/load.ts';
 import { readTracingSettings } from '@tradewind/tracing/settings.ts';
 import { sendSpansToParent } from './span-channel.ts';
 
-// A process of the fleet: `main.ts NAME manifest|service|system FILE`. It loads no more than it runs.
+// The entry point of a service's child process: `main.ts NAME manifest|service|system FILE`. It loads only what it
+// runs.
 const [, , name = '', kind, file = ''] = process.argv;
-// Unless traces are asked for, no process loads the SDK.
+// The OpenTelemetry SDK is loaded only if tracing is turned on.
 const tracing = readTracingSettings(process.env);
 const options = tracing.exports || tracing.samples ? { collect: sendSpansToParent() } : {};
 

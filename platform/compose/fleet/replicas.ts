@@ -3,10 +3,12 @@ import type { ReplicaView } from '@tradewind/console/status.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import type { ServiceProcess } from './service-process.ts';
 
-/** Short, so that a caller that is slow does not hold up the view of the others. */
+/**
+ * The timeout for a process's report. It is short, so that one slow process does not hold up the view of the others.
+ */
 const ANSWER_WITHIN_MS = 250;
 
-/** What the gateway and other callers know of the services, with the condition of each process. */
+/** Reads how the gateway and other callers see each service's replicas, together with the state of each process. */
 export async function readReplicas(
   system: System,
   services: ServiceProcess[],
@@ -23,7 +25,8 @@ export async function readReplicas(
       const known = called.find((each) => each.service === service);
       const processes = services.filter((each) => each.service === service);
       return {
-        ...(known ?? { service, breakers: [], refused: 0 }), // a gateway that just took over has called nobody yet
+        // A gateway that has just taken over has made no calls yet, and so has no state to report.
+        ...(known ?? { service, breakers: [], refused: 0 }),
         replicas: processes.map(({ name, url, condition, restarts }) => ({
           ...(known?.replicas.find((replica) => replica.name === url) ?? { requests: 0, inFlight: 0, active: true }),
           name,

@@ -11,30 +11,30 @@ const STOP_WITHIN_MS = 30_000;
 const READY_EVERY_MS = 50;
 const LOG_LIMIT = 10_000_000;
 const SLOW_CYCLE_MS = 50;
-/** Exit code of what no restart would help. */
+/** The exit code of a failure that a restart would not fix. */
 const UNRECOVERABLE_EXIT_CODE = 2;
 
 export interface ServiceProcessOptions {
   service: string;
-  /** `orders`, or `orders-2` for a second one. */
+  /** The process's name: `orders`, or `orders-2` for a second replica. */
   name: string;
-  /** Origin of its HTTP API. */
+  /** The origin of the process's HTTP API. */
   url: string;
-  /** Origin of its metrics. */
+  /** The origin of the process's admin port, which serves its metrics. */
   admin: string;
   env: Record<string, string>;
-  /** What it says is appended here. */
+  /** The file to which the process's output is appended. */
   log: string;
   /** The file that Node.js runs, and its arguments. */
   program: string[];
   /** File that says which of several processes has the port of `url`. */
   portHolder?: string;
   say(line: string): void;
-  /** Gets what the process sends on its channel. */
+  /** Called with each message that the process sends over its IPC channel. */
   onMessage?(message: unknown): void;
 }
 
-/** A service as a process that is started again whenever it dies, until it is told to stop. */
+/** Supervises a service's child process, and restarts it whenever it dies, until it is told to stop. */
 export class ServiceProcess {
   readonly service: string;
   readonly name: string;
@@ -47,7 +47,7 @@ export class ServiceProcess {
   #deaths = 0;
   #restarts = 0;
   #wake = new AbortController();
-  /** Its last start failed in a way that no other would. */
+  /** Whether the last start failed in a way that a restart would not fix. */
   #gaveUp = false;
   #fault: 'hung' | 'slow' | 'failing' | undefined;
   #slowing: NodeJS.Timeout[] = [];
@@ -57,12 +57,12 @@ export class ServiceProcess {
     ({ service: this.service, name: this.name, url: this.url, admin: this.admin, log: this.log } = options);
   }
 
-  /** Undefined between a death and the next start. */
+  /** The process id; undefined between a crash and the next start. */
   get pid(): number | undefined {
     return this.#process?.pid;
   }
 
-  /** Times that it was started again after a death. */
+  /** How often the process was restarted after a crash. */
   get restarts(): number {
     return this.#restarts;
   }
@@ -71,7 +71,7 @@ export class ServiceProcess {
     return this.#process === undefined ? 'down' : (this.#fault ?? 'running');
   }
 
-  /** Whether it is the one that serves at `url`; undefined where no other could. */
+  /** Whether this process is the one that serves at `url`; undefined if it shares the port with no other. */
   get holdsPort(): boolean | undefined {
     const { portHolder } = this.#options;
     return portHolder === undefined ? undefined : this.pid !== undefined && readHolder(portHolder)?.pid === this.pid;
@@ -86,7 +86,7 @@ export class ServiceProcess {
     this.#spawn();
   }
 
-  /** Whether it takes requests now, or would at once if the process that holds its port died. */
+  /** Whether the process takes requests now, or would at once if the process that holds its port died. */
   async isReady(): Promise<boolean> {
     const { portHolder } = this.#options;
     const [serves, standsBy] = await Promise.all([
@@ -96,7 +96,10 @@ export class ServiceProcess {
     return serves && standsBy;
   }
 
-  /** @throws Error in one line when it cannot start, or not in time. */
+  /**
+   * Waits until the process is ready.
+   * @throws Error in one line when it cannot start, or not in time.
+   */
   async waitUntilReady(withinMs: number): Promise<void> {
     for (const end = Date.now() + withinMs; !(await this.isReady()); await sleep(READY_EVERY_MS)) {
       if (this.#wanted && !this.#gaveUp && Date.now() < end) continue;
@@ -104,12 +107,15 @@ export class ServiceProcess {
     }
   }
 
-  /** Any signal: KILL (the default) or STOP and CONT, for tests. @returns whether there was a process. */
+  /**
+   * Sends a signal to the process: KILL by default, or STOP and CONT in tests.
+   * @returns whether there was a process.
+   */
   kill(signal: NodeJS.Signals = 'SIGKILL'): boolean {
     return this.#process?.kill(signal) ?? false;
   }
 
-  /** Puts it in trouble, or out of it. */
+  /** Injects a fault into the process, or ends the current one. */
   control(action: ReplicaAction): void {
     this.#endFault();
     if (action === 'kill') this.kill();
@@ -118,12 +124,15 @@ export class ServiceProcess {
     if (action === 'fail' && this.#tell('answer-with-errors')) this.#fault = 'failing';
   }
 
-  /** @returns whether there was a process. */
+  /**
+   * Sends an error injection over the IPC channel.
+   * @returns whether there was a process.
+   */
   #tell(message: ErrorInjection): boolean {
     return this.#process?.connected === true && this.#process.send(message, () => undefined);
   }
 
-  /** It runs for a tenth of the time. */
+  /** Slows the process down by pausing it for nine tenths of the time. */
   #slowDown(): void {
     this.#fault = 'slow';
     const still = setInterval(() => {
@@ -135,13 +144,13 @@ export class ServiceProcess {
   }
 
   #endFault(): void {
-    for (const timer of this.#slowing.splice(0)) clearTimeout(timer); // ends an interval too
+    for (const timer of this.#slowing.splice(0)) clearTimeout(timer); // `clearTimeout` also clears an interval.
     if (this.#fault === 'failing') this.#tell('answer-as-usual');
     else if (this.#fault) this.kill('SIGCONT');
     this.#fault = undefined;
   }
 
-  /** Told to stop, and killed when it takes too long; it is not started again. */
+  /** Stops the process gracefully, and kills it if that takes too long. It is not restarted. */
   async stop(): Promise<void> {
     this.#wanted = false;
     this.#endFault();
@@ -150,7 +159,7 @@ export class ServiceProcess {
     if (!stopping || hasExited(stopping)) return;
     const gone = once(stopping, 'exit');
     stopping.kill('SIGTERM');
-    stopping.kill('SIGCONT'); // one that stands still would not hear
+    stopping.kill('SIGCONT'); // A paused process is continued, or it would not handle the signal to stop.
     const late = setTimeout(() => stopping.kill('SIGKILL'), STOP_WITHIN_MS);
     await gone;
     clearTimeout(late);
@@ -165,9 +174,9 @@ export class ServiceProcess {
     const file = openLogFile(this.log);
     const begun = Date.now();
     const { env, program } = this.#options;
-    // The channel closes when this process dies, and then the child stops.
+    // The IPC channel closes when this process dies, and then the child stops.
     const child = spawn(process.execPath, [...process.execArgv, '--max-semi-space-size=6', ...program], {
-      // In a group of its own: Ctrl-C in a terminal goes to this process, which stops them in order.
+      // The child has its own process group, so Ctrl-C reaches only this process, which stops the children in order.
       env: { NODE_COMPILE_CACHE: process.env['NODE_COMPILE_CACHE'], ...env },
       stdio: ['ignore', file, file, 'ipc'],
       detached: true,
@@ -209,14 +218,14 @@ function hasExited({ exitCode, signalCode }: ChildProcess): boolean {
   return exitCode !== null || signalCode !== null;
 }
 
-/** One that has grown too long is put aside. */
+/** Opens a log file for appending, after rotating it if it has grown too large. */
 function openLogFile(log: string): number {
   const { size } = statSync(log, { throwIfNoEntry: false }) ?? { size: 0 };
   if (size > LOG_LIMIT) renameSync(log, `${log}.1`);
   return openSync(log, 'a', 0o600);
 }
 
-/** The last line that is for people; the others are JSON. */
+/** Returns the log's last plain-text line, skipping the JSON lines. */
 function readLastMessage(log: string): string {
   const file = openSync(log, 'r');
   const { size } = fstatSync(file);

@@ -1,10 +1,10 @@
 import type { FinishedSpan } from '@tradewind/tracing/finished-span.ts';
 
-// The processes of a fleet send their spans to the console over the channel to their parent. OpenTelemetry's variables
-// are thus free to name a collector.
+// Service processes send their spans to the console over the IPC channel to their parent. That leaves OpenTelemetry's
+// variables free to name a collector.
 
 const SEND_AFTER_MS = 250;
-/** The console does not get the spans beyond these while it is slow. A collector still does. */
+/** The most spans that are buffered for a slow console. Further ones are dropped here, but still reach a collector. */
 const MAX_WAITING = 4_096;
 
 interface SpansMessage {
@@ -29,7 +29,7 @@ export function sendSpansToParent(): (span: FinishedSpan) => void {
   };
 }
 
-/** The spans in a message of a child. A service's own code may send other messages. */
+/** Extracts the spans from a child's IPC message. A service's own code may send other messages. */
 export function readSpans(message: unknown): FinishedSpan[] {
   const { spans } = Object(message) as Partial<SpansMessage>;
   return Array.isArray(spans) ? spans : [];

@@ -5,9 +5,9 @@ import { readTelemetryVariables } from '@tradewind/tracing/settings.ts';
 const TRUST = ['NODE_EXTRA_CA_CERTS', 'NODE_USE_SYSTEM_CA'];
 
 /**
- * The variables by which a process of the fleet traces: those that one process of all services would have. The exception
- * is `OTEL_TRACES_EXPORTER=otlp` with no word about a collector. That asks for the console alone, which gets a twentieth
- * of the traces, so that it keeps up under load.
+ * Returns the tracing variables for a service's process: the same that a single process of all services would have. The
+ * exception is `OTEL_TRACES_EXPORTER=otlp` without a collector. That traces to the console alone, which gets a
+ * twentieth of the traces, so that it keeps up under load.
  */
 export function tracingVariables(env: Environment): Record<string, string> {
   const given = { ...pickVariables(env, (name) => TRUST.includes(name)), ...readTelemetryVariables(env) };

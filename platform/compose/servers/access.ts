@@ -9,12 +9,12 @@ import { VHOST } from './rabbitmq.ts';
 
 const HOST = '127.0.0.1';
 
-/** How users get at the servers. */
+/** The addresses and credentials for connecting to the servers. */
 export interface ServerAccess {
   /** Certificate of the authority that signed the servers' (PEM). */
   caFile: string;
   database(name: string, user: string): string;
-  /** As PostgreSQL's own superuser. */
+  /** The connection URL of PostgreSQL's superuser. */
   administration: string;
   brokers(user: string): PasswordCredentials;
 }
@@ -40,7 +40,7 @@ export function createServerAccess(
   };
 }
 
-/** For the console, the ledger and the command line: databases by the user that only reads. */
+/** Builds the connection details for the console, the ledger and the command line, with read-only database access. */
 export function toConnectionInfo(system: System, { database, brokers }: ServerAccess): ConnectionInfo {
   return {
     topology: 'compose',
@@ -50,7 +50,7 @@ export function toConnectionInfo(system: System, { database, brokers }: ServerAc
   };
 }
 
-/** For the services, each by its own users. */
+/** Builds the connection details for the services, each with its own credentials. */
 export function toServerConnections(
   { database, brokers }: ServerAccess,
   { caFile }: Pick<GeneratedFiles, 'caFile'>,

@@ -7,7 +7,7 @@ import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 
 export type ServerName = 'kafka' | 'rabbitmq' | 'postgres';
 
-/** A program in any language that may read these topics, in the consumer groups of its name. */
+/** An external consumer, in any language, that may read these topics in consumer groups named after it. */
 export interface Listener {
   name: string;
   topics: string[];
@@ -15,7 +15,10 @@ export interface Listener {
 
 export type ServedSystem = System & { listeners?: readonly Listener[] };
 
-/** A service of such a name would get the rights of an administrator, or a name that a server has for itself. */
+/**
+ * Names that a service may not have: it would get an administrator's rights, or clash with a name that a server
+ * reserves.
+ */
 export const NAMES_OF_SERVERS = ['admin', 'broker', 'postgres', 'public', 'none'];
 
 /**
@@ -41,7 +44,7 @@ export function openPasswords(folder: string, users: string[]): Passwords {
   const file = path.join(folder, 'passwords.json');
   const kept = existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Record<string, string>) : {};
   const names = SERVERS.flatMap((server) => users.map((user) => `${server}/${user}`));
-  // The password of a service that has left stays, since PostgreSQL keeps its role for the day that it returns.
+  // The password of a removed service is kept, since PostgreSQL keeps its role in case the service returns.
   const all = {
     ...kept,
     ...Object.fromEntries(names.map((name) => [name, kept[name] ?? randomBytes(BYTES).toString('hex')])),
@@ -51,17 +54,17 @@ export function openPasswords(folder: string, users: string[]): Passwords {
   return (server, user) => all[`${server}/${user}`] ?? '';
 }
 
-/** A user's name on PostgreSQL is that of an identifier. */
+/** Converts a user's name into a PostgreSQL role name, which must be an identifier. */
 export function postgresRole(user: string): string {
   return user.replaceAll('-', '_');
 }
 
-/** Salt of a stored password hash. It derives from the password, so that generated files change only with passwords. */
+/** Derives a hash's salt from the password, so that generated files change only when passwords do. */
 function deriveSalt(password: string, purpose: string, bytes: number): Buffer {
   return createHash('sha256').update(`${purpose}:${password}`).digest().subarray(0, bytes);
 }
 
-/** What RabbitMQ keeps of a password: four bytes of salt, and the SHA-256 of both, in base64. */
+/** Hashes a password as RabbitMQ stores it: four bytes of salt, and the SHA-256 of both, in base64. */
 export function hashRabbitPassword(password: string): string {
   const salt = deriveSalt(password, 'rabbitmq', 4);
   return Buffer.concat([salt, createHash('sha256').update(salt).update(password).digest()]).toString('base64');
@@ -69,7 +72,7 @@ export function hashRabbitPassword(password: string): string {
 
 const ITERATIONS = 4_096;
 
-/** What PostgreSQL keeps of a password: a SCRAM-SHA-256 verifier (RFC 5803), which its statements take in the password's place. */
+/** Builds a SCRAM-SHA-256 verifier (RFC 5803), which PostgreSQL's statements accept in place of a password. */
 export function createScramVerifier(password: string): string {
   const salt = deriveSalt(password, 'postgres', 16);
   const salted = pbkdf2Sync(password, salt, ITERATIONS, 32, 'sha256');

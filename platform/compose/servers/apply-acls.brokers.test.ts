@@ -33,7 +33,7 @@ afterAll(async () => {
   await server.remove();
 });
 
-/** Each entry that the broker has: who, what, and by whose word. */
+/** Lists the broker's ACL entries as text, one line each. */
 async function lists(): Promise<string[]> {
   const resources = await operator.describeAcls({ filter: ANY });
   return resources
@@ -55,7 +55,7 @@ function operationOf(code: number): string {
   return Object.entries(AclOperations).find(([, each]) => each === code)?.[0] ?? String(code);
 }
 
-/** What was written is not seen everywhere at once. */
+/** Waits for the expected ACL entries, since a change takes time to reach all brokers. */
 async function expectLists(expected: string[]): Promise<void> {
   let found: string[] = [];
   await waitUntil('the lists are so', async () => isDeepStrictEqual((found = await lists()), expected.sort()), {

@@ -13,12 +13,12 @@ const EVERYONE = '*';
 
 export interface KafkaAdmin {
   brokers: string[];
-  /** Default: no TLS. */ ca?: string;
+  /** The CA certificate. Without it, TLS is not used. */ ca?: string;
   username: string;
   password: string;
 }
 
-/** One line of an access list, in Kafka's own words. */
+/** One ACL entry, in the Kafka client's format. */
 type KafkaAclEntry = Parameters<Admin['createAcls']>[0]['creations'][number];
 
 /** Writes access lists and removes all other permissions of these users. Rules that deny stay. */
@@ -58,7 +58,7 @@ function toKafkaEntries({ user, resource, name, prefix, operations }: KafkaAcl):
   }));
 }
 
-/** What these users may do now. */
+/** Lists the current ACL entries of these users. */
 async function listAcls(admin: Admin, users: string[]): Promise<KafkaAclEntry[]> {
   const any = {
     resourceType: ResourceTypes.ANY,

@@ -20,7 +20,10 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const clients = ['kafkajs', 'platformatic'] as const;
 const made = (name: string) => openAuthority({ folder: path.join(folder, name), now: Date.now() });
 
-/** Takes connections by a certificate of an authority, and is no broker: whoever opens it fails, but has met it where the certificate is believed. */
+/**
+ * Starts a TLS server that is not a broker, with a certificate from this authority. A client fails against it, but
+ * completes the handshake if it trusts the certificate.
+ */
 async function listen(name: string, authority: CertificateAndKey) {
   const { certificate: cert, key } = await openServerCertificate(
     { folder: path.join(folder, name), now: Date.now() },
@@ -48,7 +51,7 @@ async function listen(name: string, authority: CertificateAndKey) {
   return { open, close: () => server.close() };
 }
 
-/** What a process believes that runs on while the authority of its brokers is replaced. */
+/** These tests check which authority a running process trusts after the brokers' CA is replaced. */
 test.each(clients)('the next connection of %s is made by the authority of today', async (client) => {
   const [before, today] = [await made(`${client}/before`), await made(`${client}/today`)];
   const broker = await listen(client, today);

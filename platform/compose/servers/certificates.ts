@@ -19,7 +19,7 @@ const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 const DAY_MS = 86_400_000;
 const AUTHORITY_DAYS = 3_650;
 const SERVER_DAYS = 825;
-/** A certificate that expires sooner is replaced. */
+/** A certificate that expires within this many days is replaced. */
 const RENEW_DAYS = 30;
 
 /** A key pair and its certificate, as PEM. */
@@ -33,12 +33,12 @@ interface CertificateFolder {
   now: number;
 }
 
-/** The authority whose certificate is `ca.pem` in the folder; made when it is missing or about to end. */
+/** Opens the certificate authority in the folder's `ca.pem`, and creates it if it is missing or about to expire. */
 export async function openAuthority(place: CertificateFolder): Promise<CertificateAndKey> {
   return (await readValid(place, 'ca', () => true)) ?? writeCertificate(place, 'ca', await createAuthority(place.now));
 }
 
-/** A server's certificate in the folder, for the names it is reached by; replaced when anything about it does not fit. */
+/** Opens a server's certificate for its host names, and replaces it if it is missing, expiring or no longer matches. */
 export async function openServerCertificate(
   place: CertificateFolder,
   name: string,
@@ -87,7 +87,7 @@ async function createServerCertificate(
     extensions: [
       new BasicConstraintsExtension(false, undefined, true),
       new KeyUsagesExtension(KeyUsageFlags.digitalSignature, true),
-      // Servers that speak to themselves are their own clients.
+      // The certificate also allows client authentication, since servers connect to themselves.
       new ExtendedKeyUsageExtension([ExtendedKeyUsage.serverAuth, ExtendedKeyUsage.clientAuth]),
       new SubjectAlternativeNameExtension(hosts.map((value) => ({ type: isAddress(value) ? 'ip' : 'dns', value }))),
     ],
@@ -114,7 +114,7 @@ function validityPeriod(now: number, days: number): { notBefore: Date; notAfter:
   return { notBefore: new Date(now - DAY_MS), notAfter: new Date(now + days * DAY_MS) };
 }
 
-/** Positive, and of its own for each certificate. */
+/** Generates a random, positive serial number for a certificate. */
 function serial(): string {
   return `01${Buffer.from(crypto.getRandomValues(new Uint8Array(15))).toString('hex')}`;
 }
@@ -141,11 +141,15 @@ async function readValid(
   return lasts && (await fits(certificate)) ? identity : undefined;
 }
 
-/** Containers read these files as other users: the mode of the folder protects them, not that of the file. */
+/**
+ * Writes a certificate and its key. Containers read them as other users, so the folder's mode protects them, not the
+ * files'.
+ */
 function writeCertificate({ folder }: CertificateFolder, name: string, identity: CertificateAndKey): CertificateAndKey {
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   const [certificateFile, keyFile] = certificateFiles(folder, name);
-  rmSync(certificateFile, { force: true }); // no certificate stands beside another's key, wherever this is cut short
+  // The old certificate is removed first, so that an interruption never leaves it beside a different key.
+  rmSync(certificateFile, { force: true });
   writeFileAtomically(keyFile, identity.key, name === 'ca' ? 0o600 : 0o644);
   writeFileAtomically(certificateFile, identity.certificate, 0o644);
   return identity;

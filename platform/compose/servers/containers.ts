@@ -4,18 +4,24 @@ import { docker, findRunningContainers, serverNames, type ComposeProject } from 
 export interface ComposeContainer {
   name: (typeof serverNames)[number];
   id: string;
-  /** Default KILL. */
+  /** Sends a signal to the container. Default: KILL. */
   kill(signal?: string): Promise<void>;
-  /** Resolves when it runs, which is before it answers. */
+  /** Starts the container. It resolves once the container runs, which is before the server answers. */
   start(): Promise<void>;
-  /** All its processes stand still, its connections open. */
+  /** Freezes all processes of the container. Their connections stay open. */
   pause(): Promise<void>;
   unpause(): Promise<void>;
-  /** Runs a command in it. @returns what it printed. */
+  /**
+   * Runs a command in the container.
+   * @returns its output.
+   */
   exec(...command: string[]): Promise<string>;
 }
 
-/** @throws Error in one line when one is missing */
+/**
+ * Finds the containers of a project's servers.
+ * @throws Error in one line when one is missing
+ */
 export async function findContainers(project: ComposeProject): Promise<ComposeContainer[]> {
   const ids = await findRunningContainers(project);
   return serverNames.map((name) => {

@@ -4,16 +4,16 @@ import path from 'node:path';
 const ROOT = path.resolve(import.meta.dirname, '../../..');
 const UP_WITHIN_S = 180;
 
-/** Which containers, and where they are reached. */
+/** A Docker Compose project: its name, its folder and its ports. */
 export interface ComposeProject {
-  /** Containers, volumes and network begin with it. */
+  /** The prefix of the project's containers, volumes and network. */
   name: string;
-  /** What `compose.yaml` mounts. */
+  /** The folder with the files that `compose.yaml` mounts. */
   folder: string;
   ports: ServerPorts;
 }
 
-/** On 127.0.0.1. */
+/** The ports on 127.0.0.1 at which the servers listen. */
 export interface ServerPorts {
   kafka: number;
   rabbitmq: number;
@@ -23,7 +23,7 @@ export interface ServerPorts {
 
 export const defaultPorts: ServerPorts = { kafka: 29_092, rabbitmq: 25_671, management: 25_673, postgres: 25_432 };
 
-/** By the environment variable that chooses each. */
+/** The environment variable that sets each server port. */
 export const portVariables: Record<keyof ServerPorts, string> = {
   kafka: 'KAFKA_PORT',
   rabbitmq: 'RABBITMQ_PORT',
@@ -34,8 +34,8 @@ export const portVariables: Record<keyof ServerPorts, string> = {
 export const serverNames = ['kafka', 'rabbitmq', 'postgres'] as const;
 
 /**
- * Starts what is not running; resolves when all are healthy.
- * @param definitionsDigest RabbitMQ's container is made anew when it changes.
+ * Starts the containers that are not running, and resolves when all are healthy.
+ * @param definitionsDigest RabbitMQ's container is recreated when this changes.
  * @throws Error in one line
  */
 export async function composeUp(project: ComposeProject, definitionsDigest: string): Promise<void> {
@@ -64,7 +64,10 @@ export async function composeDown(
   );
 }
 
-/** Ids of the project's containers, by server, of those that run. @throws Error in one line */
+/**
+ * Returns the ids of the project's running containers, by server.
+ * @throws Error in one line
+ */
 export async function findRunningContainers(project: ComposeProject): Promise<Map<string, string>> {
   const format = '{{.Label "com.docker.compose.service"}} {{.ID}}';
   const lines = await docker(
@@ -102,7 +105,11 @@ function compose(
   );
 }
 
-/** @returns what it printed. @throws Error in one line */
+/**
+ * Runs the docker command.
+ * @returns its output.
+ * @throws Error in one line
+ */
 export function docker(...args: string[]): Promise<string> {
   return runDocker(args, process.env);
 }
@@ -136,7 +143,9 @@ const KNOWN_ERRORS: [RegExp, string][] = [
   [/permission denied.*docker(\.sock| daemon| API)/i, "this user may not use Docker's engine"],
 ];
 
-/** One line for a known error, or else the line of the output that reports an error. */
+/**
+ * Summarises Docker's output in one line: our own advice for a known error, or else the line that reports the error.
+ */
 export function summarizeDockerError(said: string): string {
   const known = KNOWN_ERRORS.find(([pattern]) => pattern.test(said));
   if (known) return known[1];

@@ -8,12 +8,12 @@ import { kafkaEnvironment } from './kafka.ts';
 import { postgresStatements } from './postgres.ts';
 import { rabbitDefinitions } from './rabbitmq.ts';
 
-/** What `compose.yaml` and the services need of a folder. */
+/** The generated passwords and files that `compose.yaml` and the services need. */
 export interface GeneratedFiles {
   passwords: Passwords;
-  /** Certificate of the authority. */
+  /** The path of the CA certificate. */
   caFile: string;
-  /** Changes with RabbitMQ's users and rights, which it reads only when it starts. */
+  /** A digest of RabbitMQ's users and permissions, which the server reads only when it starts. */
   definitionsDigest: string;
 }
 
@@ -44,12 +44,12 @@ export async function generateServerFiles(system: ServedSystem, folder: string, 
   return { passwords, caFile: path.join(folder, 'ca.pem'), definitionsDigest };
 }
 
-/** Leaves an unchanged file alone: otherwise compose recreates the containers. */
+/** Writes a file only if its content differs, since compose would otherwise recreate the containers. */
 function writeIfChanged(file: string, text: string): void {
   try {
     if (readFileSync(file, 'utf8') === text) return;
   } catch {
-    // It is not there yet.
+    // The file does not exist yet.
   }
   writeFileAtomically(file, text, 0o644);
 }

@@ -2,12 +2,12 @@ import { accessOf } from '@tradewind/declaration/access.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { userNamesOf, type Listener, type Passwords, type ServedSystem } from './accounts.ts';
 
-/** What one user may do with topics or groups whose names are, or begin with, this. */
+/** A Kafka permission of one user on the topics or groups with this name, or with this name prefix. */
 export interface KafkaAcl {
   user: string;
   resource: 'topic' | 'group';
   name: string;
-  /** Default: the name is the whole name. */
+  /** Whether the name is matched as a prefix. By default it must match exactly. */
   prefix?: true;
   operations: ('read' | 'write' | 'describe' | 'describe-configs' | 'delete')[];
 }
@@ -16,7 +16,7 @@ export interface KafkaAcl {
 const BROKER = 'broker';
 export const superUsers = [BROKER, 'admin'];
 
-/** Settings of the broker that hold passwords, as an environment file for its container. */
+/** Builds the environment file of Kafka's container, with the broker settings that hold passwords. */
 export function kafkaEnvironment(system: ServedSystem, passwords: Passwords): string {
   const users = userNamesOf(system)
     .map((user) => `user_${user}="${passwords('kafka', user)}"`)
@@ -35,7 +35,7 @@ function jaasLogin(options: string): string {
   return `org.apache.kafka.common.security.plain.PlainLoginModule required ${options};`;
 }
 
-/** Who may do what; everything else is refused. */
+/** Derives the Kafka ACLs of a system's services and listeners. Everything else is refused. */
 export function kafkaAclsOf({ services, listeners = [] }: ServedSystem): KafkaAcl[] {
   return [...services.flatMap(serviceAcls), ...listeners.flatMap(listenerAcls), ...TOOL_ACLS];
 }

@@ -48,7 +48,7 @@ export function writeListenerFiles(folder: string, listeners: readonly Listener[
   }
 }
 
-/** For a shell. Only a path may need it. */
+/** Quotes a value for a shell if necessary, which only a path may be. */
 function quote(value: string): string {
   return /^[\w.,:/-]*$/.test(value) ? value : `'${value.replaceAll("'", "'\\''")}'`;
 }

@@ -2,15 +2,15 @@ import { databasesOf } from '@tradewind/access/databases.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { createScramVerifier, postgresRole, type Passwords } from './accounts.ts';
 
-/** Names of what a server has already. */
+/** The roles and databases that already exist on a PostgreSQL server. */
 export interface PostgresContents {
   roles: string[];
   databases: string[];
 }
 
 /**
- * Statements that add what a server lacks: a role for each service, with databases that only this role and the ledger, which
- * only reads, may enter.
+ * Builds the SQL that adds what a server lacks: a role for each service, and databases to which only that role and the
+ * read-only ledger may connect.
  */
 export function postgresStatements(
   system: System,

@@ -7,7 +7,7 @@ import { hashRabbitPassword, type Passwords } from './accounts.ts';
 
 export const VHOST = 'tradewind';
 
-/** Regular expressions over the names of queues and exchanges. */
+/** A RabbitMQ user's permissions, as regular expressions over the names of queues and exchanges. */
 interface RabbitPermissions {
   configure: string;
   write: string;
@@ -16,7 +16,10 @@ interface RabbitPermissions {
 
 const NOTHING = '^$';
 
-/** Users with hashes of their passwords, what each may do, and the exchanges that rights are given on: to be loaded at each start of the server. */
+/**
+ * Builds the definitions that RabbitMQ loads at each start: users with password hashes, their permissions, and the
+ * exchanges that these refer to.
+ */
 export function rabbitDefinitions(system: System, passwords: Passwords): object {
   const user = (name: string, tags: string[] = []) => ({
     name,
@@ -26,7 +29,7 @@ export function rabbitDefinitions(system: System, passwords: Passwords): object 
     hashing_algorithm: 'rabbit_password_hashing_sha256',
   });
   const services = system.services.filter((each) => accessOf(each).tasks);
-  // The queues of every service, and what stands beside each.
+  // This matches the queues of every service, including their retry and dead-letter queues.
   const anyQueue = `(${services.map(({ name }) => name).join('|')})\\..*`;
   const allowed = (name: string, permissions: RabbitPermissions) => ({ user: name, vhost: VHOST, ...permissions });
   return {
@@ -41,8 +44,8 @@ export function rabbitDefinitions(system: System, passwords: Passwords): object 
       ...services.map((each) => allowed(each.name, rabbitPermissions(each))),
       // Queue depths come from the management API, which the tag allows: some servers let only a user who may delete a queue ask it for its depth.
       allowed('operator', { configure: NOTHING, write: only(`${anyQueue}\\.moves`), read: only(anyQueue) }),
-      // AMQP has no way to browse: to read dead letters is to take them and return them. And whoever asks how many messages are ready needs
-      // some right on the queue: to write, without an exchange to read, allows nothing else.
+      // AMQP cannot browse, so reading dead letters means taking them and returning them. Counting ready messages needs
+      // some permission on the queue, and `write` without an exchange to read allows nothing else.
       allowed('ledger', {
         configure: NOTHING,
         write: only(...services.flatMap(({ needs }) => queuesOf(needs)).map(({ name }) => literal(name))),
@@ -55,19 +58,25 @@ export function rabbitDefinitions(system: System, passwords: Passwords): object 
   };
 }
 
-/** RabbitMQ does not start if a permission names an exchange that does not exist. Services declare the same exchange later. */
+/**
+ * Predefines an exchange, since RabbitMQ does not start if a permission names one that does not exist. Services declare
+ * it again later.
+ */
 function defineExchange({ name, kind: type }: Exchange): object {
   const { durable, autoDelete: auto_delete, internal } = exchangeOptions;
   return { name, vhost: VHOST, type, durable, auto_delete, internal, arguments: {} };
 }
 
-/** A service may configure what it declares. It cannot send the commands of other services or read their queues. */
+/**
+ * Derives a service's RabbitMQ permissions. It may configure what it declares, but cannot send the commands of other
+ * services or read their queues.
+ */
 export function rabbitPermissions(declared: DeclaredService): RabbitPermissions {
   const { tasks } = accessOf(declared);
   if (!tasks) return { configure: NOTHING, write: NOTHING, read: NOTHING };
   const own = `${literal(tasks.queues)}.*`;
   const [binds, publishes] = [tasks.binds.map(literal), tasks.publishes.map(literal)];
-  // What failed of a temporary queue goes back to it by the default exchange.
+  // A failed message of a temporary queue is returned to it through the default exchange.
   const byName = hasTemporaryQueues(declared) ? [literal('amq.default')] : [];
   return {
     configure: only(own, ...binds, ...publishes),
@@ -76,12 +85,14 @@ export function rabbitPermissions(declared: DeclaredService): RabbitPermissions 
   };
 }
 
-/** A service that handles a command without a durable queue for it binds a queue in each of its processes. */
+/** Whether a service binds a temporary queue in each process, as it does for a command that has no durable queue. */
 function hasTemporaryQueues({ needs: { handles, queues } }: DeclaredService): boolean {
   return handles.some((each) => !hasOwnQueue(each) && !queues.some(({ command }) => command === each));
 }
 
-/** On a topic exchange, a service may use the routing keys that the system's queues are bound to. */
+/**
+ * Builds a service's permissions on topic exchanges: it may use the routing keys that the system's queues are bound to.
+ */
 function topicPermissions({ name: user, needs }: DeclaredService, { services }: System): object[] {
   const bindings = services.flatMap((each) => taskTopologyOf(each).bindings);
   const exchanges = uniqueByName(needs.sends.map(({ exchange }) => exchange)).filter(({ kind }) => kind === 'topic');
@@ -91,7 +102,10 @@ function topicPermissions({ name: user, needs }: DeclaredService, { services }: 
   });
 }
 
-/** `^order\.(confirmed|cancelled)\.` for `order.confirmed.*` and `order.cancelled.*`; undefined for patterns of other forms. */
+/**
+ * Turns binding patterns into a regular expression, such as `^order\.(confirmed|cancelled)\.` for `order.confirmed.*`
+ * and `order.cancelled.*`; undefined for patterns of other forms.
+ */
 function keysOf(patterns: string[]): string | undefined {
   const parts = patterns.map((pattern) => /^((?:[\w-]+\.)*)([\w-]+)\.\*$/.exec(pattern) ?? []);
   const head = parts[0]?.[1];

@@ -19,7 +19,8 @@ const WITHIN_MS = 60_000;
 const AGAIN_MS = 250;
 
 /**
- * Does what only an administrator may: creates the topics and says who may use them, and adds the databases of new services.
+ * Does the set-up that needs an administrator: creates the topics and their ACLs, and adds the databases of new
+ * services.
  * @param partitions of the topics that do not exist yet.
  * @throws Error in one line
  */
@@ -41,7 +42,10 @@ export async function setUpServers(
   });
 }
 
-/** PostgreSQL keeps users in its volume, which may be older than a service; the others take them from files at each start. */
+/**
+ * Adds missing roles and databases. PostgreSQL keeps users in its volume, which may predate a service; the brokers load
+ * theirs at each start.
+ */
 async function setUpPostgres(
   system: ServedSystem,
   { administration, database }: ServerAccess,
@@ -88,7 +92,7 @@ async function setUpKafka(
   }
 }
 
-/** A server that was just started may not answer at once. */
+/** Retries an action after transient errors, since a server that has just started may not answer at once. */
 async function retryTransientErrors<T>(act: () => Promise<T>): Promise<T> {
   for (const end = clock.now() + WITHIN_MS; ; await clock.sleep(AGAIN_MS)) {
     try {
@@ -99,7 +103,7 @@ async function retryTransientErrors<T>(act: () => Promise<T>): Promise<T> {
   }
 }
 
-/** A topic that was just created may not be known everywhere. */
+/** Whether an error may pass by itself, as when a new topic is not yet known to every broker. */
 function isTransient(error: unknown): boolean {
   return error instanceof CodedError && (error.canRetry || error.code === 'topic-unknown');
 }

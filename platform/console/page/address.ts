@@ -1,4 +1,4 @@
-/** Where the user is: the part of the URL after `#`, so that every proxy in between serves one page. */
+/** The current page, parsed from the URL's fragment, so that a proxy has only one page to serve. */
 export interface Address {
   segments: string[];
   query: URLSearchParams;
@@ -8,13 +8,15 @@ export function href(segments: string[], query: Record<string, string | undefine
   return `#/${segments.map(encodeURIComponent).join('/')}${toQuery(query)}`;
 }
 
-/** With its question mark. Empty values are left out. */
+/** Builds a query string, including its question mark. Empty values are left out. */
 export function toQuery(values: Record<string, string | undefined>): string {
   const given = Object.entries(values).flatMap(([name, value]): [string, string][] => (value ? [[name, value]] : []));
   return given.length > 0 ? `?${new URLSearchParams(given).toString()}` : '';
 }
 
-/** Also reads `#trace=ID`, which dashboards link to, and an address without its first slash. */
+/**
+ * Parses the URL's fragment. It also accepts `#trace=ID`, which dashboards link to, and a path without its first slash.
+ */
 export function parseAddress(hash: string): Address {
   const [path = '', ...query] = hash
     .replace(/^#trace=/, '#/traces/')
@@ -23,7 +25,7 @@ export function parseAddress(hash: string): Address {
   return { segments: path.split('/').filter(Boolean).map(decode), query: new URLSearchParams(query.join('?')) };
 }
 
-/** An address that was typed by hand may have a bare percent sign. */
+/** Decodes a path segment, and tolerates the bare percent sign that a typed address may have. */
 function decode(segment: string): string {
   try {
     return decodeURIComponent(segment);

@@ -1,15 +1,17 @@
 import type { ProblemDetails } from '@tradewind/chassis/http/problem.ts';
 import type { CallOptions } from './extension.d.ts';
 
-/** A little more than the gateway's default deadline, whose answer says more than none. */
+/**
+ * The timeout of a request. It exceeds the gateway's default deadline, whose error response is more useful than none.
+ */
 const DEADLINE_MS = 12_000;
 
-/** The address of a path of the API. The script is at `/console/console.js`, under whatever prefix a proxy adds. */
+/** Resolves an API path relative to the script at `/console/console.js`, under whatever prefix a proxy adds. */
 export function urlOf(path: string): string {
   return path.startsWith('/') ? new URL('..', import.meta.url).pathname.slice(0, -1) + path : path;
 }
 
-/** A request got no whole answer. */
+/** The error for a request that got no complete response. */
 export class NoAnswer extends Error {
   readonly method: string;
   constructor(method: string, message: string, cause?: unknown) {
@@ -25,7 +27,7 @@ interface Reply {
   text: string;
 }
 
-/** An answer that is not 2xx, as RFC 9457 tells it. */
+/** The error for a response that is not 2xx, built from its RFC 9457 problem. */
 export class ApiProblem extends Error {
   readonly status: number;
   constructor(status: number, detail: string) {
@@ -34,7 +36,10 @@ export class ApiProblem extends Error {
   }
 }
 
-/** Whether it may have been done though it failed. @param before whether that was so of an earlier attempt: not every refusal says what became of it. */
+/**
+ * Whether a failed request may still have taken effect.
+ * @param before whether an earlier attempt was uncertain: not every refusal settles that.
+ */
 export function isUncertain(error: unknown, before: boolean): boolean {
   return !(error instanceof ApiProblem) || error.status >= 500 || (before && [401, 403, 429].includes(error.status));
 }
@@ -43,7 +48,7 @@ export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** Asks the console's own API. */
+/** Calls the console's own API. */
 export function ask<Body>(path: string, method = 'GET', deadlineMs?: number): Promise<Body> {
   return reach(`/console/api/${path}`, { method }, deadlineMs).then(readBody<Body>);
 }
@@ -54,7 +59,7 @@ export function call<Body>(method: string, path: string, options: CallOptions = 
 }
 
 export interface SendOptions extends CallOptions {
-  /** In the place of the operator's. */
+  /** A token to send instead of the operator's. */
   token?: string;
   /** Asks for a trace with this id. Default: a write is traced, and a read is not, since most are the page's own polls. */
   traceId?: string;
@@ -88,7 +93,7 @@ export async function send(method: string, path: string, options: SendOptions): 
     );
   const response = await attempt();
   if (response.status !== 401 || token !== undefined) return response;
-  session = undefined; // It expired, or the platform restarted.
+  session = undefined; // The token has expired or the platform has restarted, so a new token is fetched.
   return attempt();
 }
 
@@ -96,7 +101,7 @@ export function newTraceId(): string {
   return crypto.randomUUID().replaceAll('-', '');
 }
 
-/** The deadline covers the body too. */
+/** Sends a request and reads the whole response, both within the deadline. */
 async function reach(path: string, init: RequestInit & { method: string }, deadlineMs = DEADLINE_MS): Promise<Reply> {
   const signal = AbortSignal.timeout(deadlineMs);
   try {

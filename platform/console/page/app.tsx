@@ -12,7 +12,7 @@ import { StaleCount, usePolled } from './poll.ts';
 
 export function App({ ownPages, fault }: { ownPages: ConsolePage[]; fault?: string }) {
   const { value: status, error } = usePolled(() => ask<PlatformStatus>('status'), 1_000);
-  // It is asked again, since `tradewind start --watch` may change it.
+  // The system's outline is polled, since `tradewind start --watch` may change it.
   const { value: system, error: systemError } = usePolled(() => ask<Outline>('system'), 5_000);
   const [stale, countStale] = useReducer((sum: number, change: number) => sum + change, 0);
   const address = useAddress();
@@ -120,7 +120,9 @@ function useAddress(): Address {
   return parseAddress(hash);
 }
 
-/** Another page begins at its top, with the focus there. A filter, which changes only the query, keeps both. */
+/**
+ * Scrolls to the top and moves the focus there when the page changes. A filter changes only the query, and keeps both.
+ */
 function useArrival({ segments }: Address, focus: () => void): void {
   const place = href(segments);
   const last = useRef(place);

@@ -2,7 +2,7 @@ export function formatCount(n: number | null | undefined): string {
   return n === undefined || n === null ? '–' : n.toLocaleString();
 }
 
-/** `3 events`, for a noun whose plural ends in s. */
+/** Formats a count such as `3 events`, for a noun whose plural ends in s. */
 export function countOf(n: number, noun: string): string {
   return `${formatCount(n)} ${noun}${n === 1 ? '' : 's'}`;
 }
@@ -16,7 +16,7 @@ export function formatTime(time: string | number): string {
   return dayOf(date) + date.toLocaleTimeString();
 }
 
-/** To the millisecond, for what happens within one second. */
+/** Formats a time with milliseconds, to tell apart events within one second. */
 export function formatExactTime(time: string | number): string {
   const date = new Date(time);
   const digits = { hour: '2-digit', minute: '2-digit', second: '2-digit', fractionalSecondDigits: 3 } as const;

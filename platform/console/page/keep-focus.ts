@@ -8,7 +8,7 @@ export function keepFocus(root: HTMLElement): void {
   root.addEventListener('focusin', (event) => {
     if (event.target instanceof Element) last = { element: event.target, path: event.composedPath() };
   });
-  // Some browsers tell of a removal by this event too, just before it happens.
+  // Some browsers also fire `focusout` for a removal, just before it happens.
   root.addEventListener('focusout', ({ target }) =>
     queueMicrotask(() => {
       if (last?.element === target && document.activeElement !== target && !isGone(last.element)) last = undefined;

@@ -7,7 +7,7 @@ import { Badge, Empty, Panel } from './parts/layout.tsx';
 
 const DEADLINE_MS = 300_000;
 
-/** The ledger's verdict, on demand: it reads every store. */
+/** The page that runs the ledger check. It does so only on demand, since the check reads every store. */
 export function LedgerPage() {
   const [report, setReport] = useState<LedgerReport & { at: number }>();
   const [reading, setReading] = useState(false);
@@ -64,7 +64,10 @@ export function LedgerPage() {
   );
 }
 
-/** @param line the invariant's name, a colon, and what it says. */
+/**
+ * Shows one invariant.
+ * @param line the invariant's name, a colon, and its sentence.
+ */
 function Invariant({ line }: { line: string }) {
   const [name, ...says] = line.split(': ');
   return (

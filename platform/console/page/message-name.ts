@@ -1,6 +1,9 @@
 import type { Outline } from '@tradewind/declaration/outline-types.ts';
 
-/** `Held` for `tradewind.rooms.held.v1`. A type that no contract has loses only its prefix and its version. */
+/**
+ * Returns a message's short name, such as `Held` for `tradewind.rooms.held.v1`. An unknown type only loses its prefix
+ * and version.
+ */
 export function nameOfMessage(wireType: string, { services }: Outline): string {
   const type = wireType.replace(/\.v\d+$/, '');
   const known = services.flatMap(({ events, commands }) => [...events, ...commands]).find((each) => each.type === type);

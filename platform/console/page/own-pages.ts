@@ -1,4 +1,4 @@
 import type { ConsolePage } from './extension.d.ts';
 
-// For a system that has pages of its own, the bundler puts their file in the place of this one.
+// For a system that has its own pages, the bundler substitutes their file for this one.
 export default [] as ConsolePage[];

@@ -12,7 +12,7 @@ import { TracesPage } from './traces/page.tsx';
 import { ViewsPage } from './views/page.tsx';
 
 export interface ListedPage extends ConsolePage {
-  /** How many things there wait for an operator. */
+  /** Returns the number of items on this page that need an operator's attention. */
   attention?(status: PlatformStatus): number;
 }
 
@@ -42,7 +42,10 @@ export const operationPages: ListedPage[] = [
   { path: 'ledger', title: 'Ledger', Page: LedgerPage },
 ];
 
-/** The bundler does not check types. @throws Error that says what is wrong */
+/**
+ * Validates a system's own pages at run time, since the bundler does not check types.
+ * @throws Error that says what is wrong
+ */
 export function checkOwnPages(own: ConsolePage[]): ConsolePage[] {
   if (!Array.isArray(own)) throw new Error('their file must end with: export default pages([…])');
   const taken = [...systemPages, ...operationPages].map(({ path }) => path);

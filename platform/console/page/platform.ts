@@ -4,7 +4,7 @@ import { useContext } from 'preact/hooks';
 import type { ConsolePage } from './extension.d.ts';
 import type { PlatformStatus } from '../status.ts';
 
-/** What every page knows. */
+/** The system's outline and current status, which every page can read. */
 export interface Platform {
   system: Outline;
   status: PlatformStatus | undefined;
@@ -19,7 +19,7 @@ export function usePlatform(): Platform {
   return platform;
 }
 
-/** A style that gives a service the same colour on every page. Whatever is no service, such as the gateway, is teal. */
+/** Returns a style that gives a service the same colour on every page. Anything else, such as the gateway, is teal. */
 export function hueOf({ services }: Outline, service: string): string {
   const place = services.findIndex(({ name }) => name === service);
   return `--hue: ${place < 0 ? 175 : ([215, 28, 275, 105, 335, 50, 245, 0][place] ?? (place * 137) % 360)}`;

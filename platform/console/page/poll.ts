@@ -3,7 +3,7 @@ import { useContext, useEffect, useRef, useState } from 'preact/hooks';
 import type { Polled } from './extension.d.ts';
 import { startPolling, type PollState } from './polling.ts';
 
-/** Counts the values on the screen that are out of date. Each adds 1, and takes it away when it is fresh or gone. */
+/** A context that counts the stale values on the screen. Each adds 1, and subtracts it when it is fresh or gone. */
 export const StaleCount = createContext<(change: number) => void>(() => undefined);
 
 const browser = {
@@ -18,7 +18,10 @@ const browser = {
   },
 };
 
-/** Loads again `everyMs` after each answer, while the page is visible; keeps the last value through errors. */
+/**
+ * A hook that calls `load` again `everyMs` after each result, while the page is visible. It keeps the last value
+ * through errors.
+ */
 export function usePolled<T>(
   load: () => Promise<T>,
   everyMs: number | ((last: T) => number),

@@ -1,12 +1,14 @@
 import { formatTime } from './format.ts';
 
-/** The longest wait after a failure. */
+/** The longest wait before polling again after a failure. */
 const RETRY_MS = 2_000;
-/** An answer that takes longer is said to be late. */
+/** A response that takes longer than this is shown as late. */
 const LATE_MS = 5_000;
-/** The same for a page that was hidden, whose value is old already. */
+/** After the page was hidden, a response is shown as late after this shorter time, since the value is already old. */
 const LATE_AFTER_PAUSE_MS = 1_000;
-/** Requests have deadlines of their own. This one is for a `load` of a system's own page that never ends. */
+/**
+ * The timeout of one poll. Requests have their own deadlines; this one covers a custom page's `load` that never ends.
+ */
 const GIVE_UP_MS = 60_000;
 
 export interface PollState<T> {
@@ -22,12 +24,15 @@ interface Poll<T> {
 
 interface Surroundings {
   now(): number;
-  /** @returns a function that cancels the timer. */
+  /**
+   * Starts a timer.
+   * @returns a function that cancels it.
+   */
   after(ms: number, task: () => void): () => void;
   whenVisible(task: () => void): void;
 }
 
-/** Loads in rounds until it is stopped, whatever becomes of a round, and tells `show` of each change. */
+/** Polls until it is stopped, also after failures, and calls `show` with each change. */
 export function startPolling<T>(
   current: () => Poll<T>,
   show: (state: PollState<T>) => void,
@@ -35,7 +40,7 @@ export function startPolling<T>(
 ): { refresh(): void; stop(): void } {
   let last: { value: T; at: number } | undefined;
   let failing = false;
-  /** Only the newest round may show something or start another. */
+  /** The number of the current poll. Only the newest one may show a result or start another. */
   let round = 0;
   let timers: (() => void)[] = [];
 

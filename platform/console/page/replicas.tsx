@@ -20,11 +20,14 @@ const ACTIONS: [ReplicaAction, string][] = [
   ['fail', 'Answer 500'],
   ['revive', 'Revive'],
 ];
-/** What is done to a replica shows at once; where there is none to see, one may come with a restart. */
+/**
+ * The polling interval while there are replicas, short so that a fault shows at once. Polling goes on without any,
+ * since a restart may bring some.
+ */
 const EVERY_MS = 300;
 const SELDOM_MS = 5_000;
 
-/** Each process that callers choose among: its share of the requests, what keeps callers away, and buttons to make it fail. */
+/** The page of replicas: each one's share of the requests, why callers avoid it, and buttons to make it fail. */
 export function ReplicasPage() {
   const { value: view, error } = usePolled(
     () => ask<ReplicaView>('replicas'),
@@ -122,7 +125,7 @@ function Service({ called: { service, replicas, breakers, refused }, rates, cont
 interface ReplicaProps {
   replica: ReplicaStatus;
   rate: number;
-  /** In percent of the requests for the service; undefined where it has no other. */
+  /** The replica's percentage of the service's requests; undefined if it is the only replica. */
   share: number | undefined;
   controllable: boolean;
 }
@@ -168,10 +171,10 @@ function Actions({ name, without }: { name: string; without?: ReplicaAction }) {
 }
 
 const RATE_OVER_MS = 1_000;
-/** Gateways take turns to answer. */
+/** How long request counts are kept, since several gateways take turns to answer and each has its own. */
 const KEPT_MS = 10_000;
 
-/** Requests a second of each replica, over the last second. */
+/** Computes each replica's requests per second, over the last second. */
 function useRates(view: ReplicaView | undefined): Map<string, number> {
   const seen = useRef<{ at: number; countedBy: string | undefined; requests: Map<string, number> }[]>([]);
   const [rates, setRates] = useState(new Map<string, number>());
@@ -188,7 +191,7 @@ function useRates(view: ReplicaView | undefined): Map<string, number> {
     const seconds = (now - last.at) / 1_000;
     const rate = (name: string, count: number) => {
       const before = last.requests.get(name) ?? count;
-      return (count < before ? count : count - before) / seconds; // a gateway that restarted counts from 0
+      return (count < before ? count : count - before) / seconds; // A gateway that has restarted counts from 0 again.
     };
     setRates(new Map([...requests].map(([name, count]) => [name, rate(name, count)])));
   }, [view]);

@@ -4,10 +4,10 @@ import type { TraceStore } from './store.ts';
 
 /** The endpoint of OTLP/HTTP, where collectors and services send their spans. */
 const ENDPOINT = '/v1/traces';
-/** After decompression. Exporters send some hundred spans at a time. */
+/** The largest request body after decompression. Exporters send some hundred spans at a time. */
 const BODY_LIMIT = '4mb';
 
-/** Takes spans by OTLP/HTTP as JSON into the store. */
+/** Adds the OTLP/HTTP endpoint that receives spans as JSON, and puts them into the store. */
 export function mountTraceEndpoint(app: Express, traces: Pick<TraceStore, 'add'>): void {
   app.post(ENDPOINT, express.json({ limit: BODY_LIMIT }), (request: Request, response: Response) => {
     if (!request.is('json')) return void response.status(415).json({ message: 'Send application/json.' });

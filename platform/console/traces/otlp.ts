@@ -1,7 +1,10 @@
 import type { FinishedSpan } from '@tradewind/tracing/finished-span.ts';
 import { z } from 'zod';
 
-/** What is read of OTLP's `ExportTraceServiceRequest` as JSON. Enums are numbers there, ids hexadecimal. */
+/**
+ * The parts of OTLP's `ExportTraceServiceRequest` that are read. In its JSON form, enums are numbers and ids are
+ * hexadecimal.
+ */
 const attributes = z
   .array(
     z.object({
@@ -82,12 +85,14 @@ function toFinishedSpan(span: OtlpSpan, service: string): FinishedSpan {
   };
 }
 
-/** To the microsecond: as one number, nanoseconds since 1970 would lose their end. */
+/**
+ * Converts epoch nanoseconds to milliseconds with microsecond precision, since a double cannot hold all their digits.
+ */
 function milliseconds(nanoseconds: bigint): number {
   return Number(nanoseconds / 1_000n) / 1_000;
 }
 
-/** Lists and maps are left out. */
+/** Converts OTLP attributes to a plain record. Lists and maps are left out. */
 function toRecord(given: z.infer<typeof attributes>): FinishedSpan['attributes'] {
   return Object.fromEntries(
     given.flatMap(({ key, value: { stringValue, boolValue, intValue, doubleValue } }) => {

@@ -3,22 +3,22 @@ import { CORRELATION_ID } from './attributes.ts';
 
 export interface TraceLimits {
   traces: number;
-  /** Of all spans together, roughly. */
+  /** The approximate memory limit for all spans together. */
   bytes: number;
 }
 
-/** Traces of this platform that the console can show. */
+/** The spans of the traces that the console shows for one id. */
 export interface TraceView {
   spans: FinishedSpan[];
-  /** Spans of all traces that were dropped to make room. */
+  /** The number of spans, over all traces, that were dropped to make room. */
   dropped: number;
 }
 
 export interface TraceSummary {
   traceId: string;
-  /** Of its first span. */
+  /** The name of the trace's first span. */
   name: string;
-  /** Epoch milliseconds. */
+  /** When the trace started, in epoch milliseconds. */
   startedAt: number;
   endedAt: number;
   services: string[];
@@ -33,13 +33,16 @@ interface Trace {
 }
 
 const DEFAULTS: TraceLimits = { traces: 500, bytes: 16_000_000 };
-/** What a span takes besides its texts. */
+/** The estimated memory of a span, apart from its strings. */
 const SPAN_BYTES = 400;
 
 /** Keeps the newest traces, and finds those of a correlation id, such as that of a saga. */
 export class TraceStore {
   readonly #limits: TraceLimits;
-  /** Oldest first: those that have a correlation id, and the others, which may be mere reads. */
+  /**
+   * The stored traces, oldest first. Those with a correlation id are kept apart from the others, which may be mere
+   * reads.
+   */
   readonly #traces = { correlated: new Map<string, Trace>(), others: new Map<string, Trace>() };
   readonly #bySubject = new Map<string, Set<string>>();
   #bytes = 0;
@@ -61,8 +64,8 @@ export class TraceStore {
   }
 
   /**
-   * All that is known, in the order of time.
-   * @param id a correlation id, which may have several traces (a cancellation, say, has one of its own), or that of a trace
+   * Returns all stored spans for an id, in order of time.
+   * @param id a trace id, or a correlation id, which may have several traces (a cancellation, say, has its own)
    */
   find(id: string): TraceView {
     const { correlated, others } = this.#traces;
@@ -71,7 +74,7 @@ export class TraceStore {
     return { spans: spans.sort((a, b) => a.startedAt - b.startedAt), dropped: this.#dropped };
   }
 
-  /** All traces that are kept, in no order. Reads, which are many, do not push out those with messages. */
+  /** Summarises all stored traces, unsorted. Traces of reads, which are many, do not push out those with messages. */
   recent(): TraceSummary[] {
     return Object.values(this.#traces).flatMap((traces) => [...traces].map(summarize));
   }
@@ -103,7 +106,7 @@ export class TraceStore {
     while (this.#bytes > bytes) this.#drop(others.size > 0 ? others : correlated);
   }
 
-  /** Drops the oldest. */
+  /** Evicts the oldest trace. */
   #drop(from: Map<string, Trace>): void {
     for (const [id, { spans, bytes, subjects }] of from) {
       from.delete(id);
@@ -121,7 +124,7 @@ export class TraceStore {
 
 function summarize([traceId, { spans, subjects }]: [string, Trace]): TraceSummary {
   const byTime = spans.toSorted((a, b) => a.startedAt - b.startedAt);
-  // By its time alone, a span may seem to begin just before its parent.
+  // The root span is found by its parent id, since by time alone a span may seem to begin just before its parent.
   const ids = new Set(spans.map(({ spanId }) => spanId));
   const root = byTime.find(({ parentId = '' }) => !ids.has(parentId));
   return {

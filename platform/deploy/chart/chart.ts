@@ -9,7 +9,7 @@ import { serverRights } from './rights.ts';
 import { valuesSchema } from './schema.ts';
 import { defaultValues, productionValues, scalingValues } from './values.ts';
 
-/** The files of a system's chart. Its templates only name those of charts/system. */
+/** Generates the files of a system's Helm chart. Its templates only include those of charts/system. */
 export function chartFiles(project: Project): GeneratedFile[] {
   const { system } = project;
   const file = (name: string, edits: GeneratedFile['edits'], text: string) => ({
@@ -46,7 +46,7 @@ export function chartFiles(project: Project): GeneratedFile[] {
 
 function chartDefinition(project: Project): string {
   const { root, chart, release, system } = project;
-  // The link in node_modules is the same on every machine, wherever it leads.
+  // The path of the link in node_modules is used, since it is the same on every machine, wherever it points.
   const installed = path.join(root, 'node_modules/tradewind');
   const charts = path.relative(
     path.join(root, chart),

@@ -7,7 +7,7 @@ export function objectiveKey({ name }: Objective): string {
   return name.replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase());
 }
 
-/** Prometheus' recording rules, with the chart's values in the place of each number. */
+/** Builds the Prometheus recording rules for the chart, with a reference to its values in place of each number. */
 export function chartRules(system: System): object[] {
   const value = (objective: Objective, field: string) =>
     `{{ .Values.alerts.objectives.${objectiveKey(objective)}.${field} }}`;
@@ -17,7 +17,7 @@ export function chartRules(system: System): object[] {
   }));
 }
 
-/** What the chart needs for the alerts of each objective. */
+/** Returns the data from which the chart renders each objective's alerts. */
 export function objectiveAlerts(system: System): object {
   return Object.fromEntries(
     objectivesOf(system).map(({ name, alert, summary, measuresTime = false }) => [

@@ -12,8 +12,8 @@ import { NAMES_OF_THE_CHART } from './names.ts';
 const PATHS_OF_THE_GATEWAY = ['calls', 'console', 'docs', 'health', 'metrics', 'openapi.json'];
 
 /**
- * Who may do what on the servers: the rights that docs/compose.md tells, in the words of Strimzi's resources, of
- * RabbitMQ's definitions and of PostgreSQL. It holds no password. `names` and `paths` are those that no listener may take.
+ * Derives the permissions on all servers, as docs/compose.md describes them, in the formats of Strimzi, RabbitMQ's
+ * definitions and PostgreSQL. The result holds no password. `names` and `paths` are those that no listener may take.
  */
 export function serverRights({ system, declared }: Pick<Project, 'system' | 'declared'>): object {
   const services = system.services.map(({ name }) => name);
@@ -36,7 +36,7 @@ export function serverRights({ system, declared }: Pick<Project, 'system' | 'dec
   };
 }
 
-/** A KafkaUser's `acls`, by user. */
+/** Groups Kafka ACLs by user, in the format of a KafkaUser's `acls`. */
 function kafkaUsers(acls: KafkaAcl[]): Record<string, object[]> {
   const byUser = Map.groupBy(acls, ({ user }) => user);
   return Object.fromEntries([...byUser].map(([user, own]) => [user, own.map(strimziAcl)]));
@@ -74,7 +74,10 @@ function rabbitRights(system: System, isOwn: (user: string) => boolean): RabbitR
   };
 }
 
-/** Each database's owner: the user, whose role is written with `_`. PostgreSQL's exporter enters the one that is `observed`. */
+/**
+ * Maps each database to the user that owns it, whose role name is written with `_`. PostgreSQL's exporter connects to
+ * the `observed` one.
+ */
 function databaseOwners(system: System): object {
   const databases = databasesOf(system);
   return {

@@ -18,17 +18,23 @@ interface ObjectSchema {
   properties: Record<string, ObjectSchema>;
 }
 
-/** What probes, Services and the time to stop are made of too: values of the chart say it, such as `drain`. */
+/**
+ * Variables that cannot be set directly, because probes, Services and the grace period depend on them too. Chart values
+ * such as `drain` set them.
+ */
 const OF_THE_CHART = ['HOST', 'PORT', 'PORT_HOLDER_FILE', 'ADMIN_PORT', 'DRAIN_MS', 'STOP_WITHIN_MS'];
 
-/** The values that a part of another system has of each server. */
+/** The server values that remain for a release that is part of another system, by server. */
 const OF_A_PART: Record<string, string[]> = {
   postgres: ['enabled'],
   rabbitmq: ['enabled'],
   kafka: ['enabled', 'partitions', 'keep'],
 };
 
-/** The schema of the chart's values. Each service takes the variables that it reads, and no others: a typo in one is an error. */
+/**
+ * Builds the JSON Schema of the chart's values. Each service accepts only the variables that it reads, so a typo is an
+ * error.
+ */
 export function valuesSchema(project: Project): object {
   const { properties } = JSON.parse(readTemplate('values.schema.json')) as ObjectSchema;
   const { definitions } = readToolkitJson<{ definitions: object }>('charts/service/values.schema.json');
@@ -59,7 +65,7 @@ function partSchemas(all: ObjectSchema['properties']): object {
   return { ...(Object.fromEntries(servers) as object), ...pick(all, ['global', 'listeners', 'system']) };
 }
 
-/** What each process that the chart starts reads, by its name in the values. */
+/** Returns the schema of the environment variables of each process, keyed by its name in the values. */
 function variablesOf({ system, declared }: Project): Record<string, z.ZodObject> {
   const services = Object.fromEntries(system.services.map((each) => [each.name, configOf(each)]));
   if (system.partOf !== undefined) return services;
@@ -67,7 +73,7 @@ function variablesOf({ system, declared }: Project): Record<string, z.ZodObject>
   const job = z.object({
     ...identityConfig,
     ...connections,
-    GATEWAY_URL: z.url().describe('Where the gateway listens'),
+    GATEWAY_URL: z.url().describe('Address at which the gateway listens'),
     TOPOLOGY: z.enum(['environment']).describe('Where its servers are told'),
   });
   const console = consoleConfig.extend(connections);
@@ -93,7 +99,7 @@ function workloadSchema(config: z.ZodObject): object {
   };
 }
 
-/** A setting that is empty counts as not there. */
+/** Builds the schema of one setting. An empty value counts as unset. */
 function setting({ description, enum: choices }: Property): object {
   return {
     ...(description !== undefined && { description }),

@@ -8,7 +8,7 @@ import { workloadValues } from './workload-values.ts';
 import { toYaml, toYamlBlock } from './yaml.ts';
 
 const OPERATOR = 'tradewind-operator';
-/** Of charts/operator. */
+/** The default image of charts/operator. */
 const OPERATOR_IMAGE = 'tradewind/platform';
 
 const ABOUT: Record<string, string> = {
@@ -20,7 +20,10 @@ const ABOUT: Record<string, string> = {
   operator: 'Runs the commands that need the brokers: dead letters, events, status',
 };
 
-/** The chart's values.yaml: what each workload reaches, then the defaults of the servers. Comments are for helm-docs. */
+/**
+ * Generates the chart's values.yaml: each workload's dependencies, then the servers' defaults. Its comments are for
+ * helm-docs.
+ */
 export function defaultValues(project: Project): string {
   const workloads = workloadsOf(project);
   const describe = (workload: Workload) => {
@@ -53,7 +56,7 @@ function objectiveValues(objective: Objective): string {
   return lines.map((line) => `    ${line}\n`).join('');
 }
 
-/** values-production.yaml */
+/** Generates values-production.yaml, a starting point for production. */
 export function productionValues(project: Project): string {
   const resources = { requests: { cpu: '250m', memory: '192Mi' }, limits: { memory: '512Mi' } };
   const services = workloadsOf(project)
@@ -75,7 +78,7 @@ export function productionValues(project: Project): string {
 }
 
 const MAX_REPLICAS = 4;
-/** What a ResilientService takes at most. */
+/** The most signals that a ResilientService accepts. */
 const MAX_SIGNALS = 8;
 const COMMANDS_PER_REPLICA = 10;
 

@@ -11,7 +11,10 @@ const KEYS_URL = 'http://console:8080/.well-known/jwks.json';
 const TOKENS = { TOKENS_ISSUER: tokenIdentity.issuer, TOKENS_AUDIENCE: tokenIdentity.audience };
 const POD = 'platform/deploy/pod/main.ts';
 
-/** The values of charts/service for a workload: what it runs, and what it reaches. */
+/**
+ * Builds a workload's values for charts/service: the program that it runs, and the servers and services that it
+ * reaches.
+ */
 export function workloadValues(project: Project, workload: Workload): Values {
   const { name, kind, image } = workload;
   const manifest = project.declared.services.find((each) => each.name === name);
@@ -59,7 +62,7 @@ function serviceValues(project: Project, { name, databases, log, tasks, calls }:
   };
 }
 
-/** The console and the two Jobs read from all servers. */
+/** Builds the values of the console and the two Jobs, which read from all servers. */
 function toolValues({ system }: Project): Record<string, Values> {
   const management = { RABBITMQ_MANAGEMENT_URL: 'https://rabbitmq:15671' };
   const toRabbitmq = { podSelector: { matchLabels: { 'app.kubernetes.io/name': 'rabbitmq' } } };

@@ -2,7 +2,7 @@ import { Document, isCollection, visit } from 'yaml';
 
 const FLOW_WITHIN = 90;
 
-/** YAML as Helm reads it. A short list or map below the top stands on one line. */
+/** Serialises a value as YAML for Helm. A short nested list or map is written on one line. */
 export function toYaml(value: object, { anchors = false } = {}): string {
   const document = new Document(value, { version: '1.1', aliasDuplicateObjects: anchors });
   visit(document, (_, node) => {
@@ -11,12 +11,12 @@ export function toYaml(value: object, { anchors = false } = {}): string {
   return document.toString({ lineWidth: 0, directives: false }).replaceAll(/^(?:.*: )?\[ .* \]$/gm, withoutPadding);
 }
 
-/** `[a, b]` for `[ a, b ]`. */
+/** Removes the spaces inside the brackets of a flow sequence, turning `[ a, b ]` into `[a, b]`. */
 function withoutPadding(line: string): string {
   return line.replace('[ ', '[').replace(/ \]$/, ']');
 }
 
-/** The same, indented as the value of a key. */
+/** Serialises a value as YAML, indented beneath a key. */
 export function toYamlBlock(key: string, value: object, indent = ''): string {
   return `${indent}${key}:\n${toYaml(value).replaceAll(/^(?=.)/gm, `${indent}  `)}`;
 }

@@ -7,7 +7,7 @@ import type { System } from '@tradewind/declaration/system.ts';
 import { deployOptions } from '../options.ts';
 import type { Project } from '../project.ts';
 
-/** A new folder for each test, in which a system has `system.ts` and `SERVICE/service.ts`. */
+/** Creates a new project folder for each test, in which a system has `system.ts` and `SERVICE/service.ts`. */
 export function useProjectFolder() {
   let root = '';
   beforeEach(() => void (root = mkdtempSync(path.join(tmpdir(), 'tradewind-project-'))));

@@ -1,36 +1,41 @@
 import { createHash } from 'node:crypto';
 
 export interface GeneratedFile {
-  /** From the project's root. */
+  /** The file's path, relative to the project's root. */
   path: string;
   text: string;
   /**
-   * What becomes of a user's edits. `lost`: the file is derived, and always replaced. `expected`: it is written only where
-   * it is missing. `kept`: it is replaced until it is edited. `in-the-way`: the same, but a deployment needs what is new in it.
+   * How a user's edits are treated. `lost`: the file is derived, and always replaced. `expected`: it is written only if
+   * it is missing. `kept`: it is replaced until it is edited. `in-the-way`: like `kept`, but a deployment needs the new
+   * content.
    */
   edits: 'lost' | 'expected' | 'kept' | 'in-the-way';
 }
 
 export type FileDecision =
   | { action: 'write'; content: string }
-  /** The file is as it should be, or the user's, and misses nothing. */
+  /** Nothing needs writing: the file is up to date, or it is the user's and misses no change. */
   | { action: 'none' }
   /** The user has edited the file, and it would now be generated differently. */
   | { action: 'outdated' };
 
 const STAMP = /^# Written by `tradewind generate` \((\w+)\).*\n/;
 
-/** What to do about a file. @param present what it holds, if it exists. @param force whether edits of a generated file are dropped. */
+/**
+ * Decides whether to write a generated file.
+ * @param present its current content, if it exists.
+ * @param force whether edits of a generated file are dropped.
+ */
 export function decideFile({ text, edits }: GeneratedFile, present: string | undefined, force: boolean): FileDecision {
   const content = edits === 'lost' || edits === 'expected' ? text : stamp(text, edits);
   if (present === undefined) return { action: 'write', content };
-  // Git may have changed the ends of lines.
+  // Git may have converted the line endings.
   const found = present.replaceAll('\r\n', '\n');
   if (found === content || edits === 'expected') return { action: 'none' };
   return edits === 'lost' ? { action: 'write', content } : decideStamped(found, { text, content }, force);
 }
 
-/** The first line of a file has the digest of the rest as it was written. A file without that line was never generated. */
+/** Detects edits by the digest in a generated file's first line. A file without that line was never generated. */
 function decideStamped(
   found: string,
   { text, content }: { text: string; content: string },

@@ -5,10 +5,10 @@ import { fillIn, readTemplate, readToolkitJson } from '../toolkit.ts';
 import { IMAGE_FOLDER, serves, workloadsOf } from '../workloads.ts';
 import type { GeneratedFile } from './decide.ts';
 
-/** Tradewind itself, for the image. */
+/** The path of the packed copy of Tradewind that the image installs. */
 export const TOOLKIT_ARCHIVE = `${IMAGE_FOLDER}/tradewind.tgz`;
 
-/** The Dockerfile of all workloads with what belongs to it, or that of each service. */
+/** Generates the shared Dockerfile with its supporting files, or one Dockerfile for each service. */
 export function imageFiles(project: Project): GeneratedFile[] {
   const { imagePerService, root, descriptions } = project;
   if (!imagePerService) return sharedImageFiles(project);
@@ -46,7 +46,10 @@ function sharedImageFiles(project: Project): GeneratedFile[] {
   ];
 }
 
-/** Only the operator needs the client of Kubernetes, which is too large for everybody who installs Tradewind. */
+/**
+ * Returns the extra packages that the operator needs. The Kubernetes client is too large to be a dependency of
+ * Tradewind itself.
+ */
 function operatorPackages({ system }: Project): string {
   const name = '@kubernetes/client-node';
   const { dependencies } = readToolkitJson<{ dependencies: Record<string, string> }>('operator/package.json');

@@ -6,7 +6,7 @@ import { imagesOf, serves, workloadsOf, type Image, type Workload } from '../wor
 const NAMESPACE = 'tradewind';
 const RELEASE = '/deploy/helm/releases/0';
 
-/** The text of skaffold.yaml. */
+/** Generates the text of skaffold.yaml. */
 export function skaffoldFile(project: Project): string {
   const config = skaffoldConfig(project);
   return (
@@ -51,9 +51,9 @@ function skaffoldConfig(project: Project): SkaffoldConfig {
 }
 
 /**
- * skaffold labels what it deploys by the run; in pods, that would roll all of them each time that it begins. A kind that is
- * named here loses the exceptions that skaffold makes itself: templates of volume claims can never be changed. Strimzi
- * gives the labels of a Kafka to its pods.
+ * The fields that skaffold must not label with its run id, which in pod templates would roll all pods at each run.
+ * Naming a kind here drops skaffold's own exceptions for it, so immutable volume claim templates are listed too.
+ * Strimzi copies the labels of a Kafka to its pods.
  */
 const UNLABELLED = [
   { groupKind: 'Deployment.apps', labels: ['.spec.template.metadata.labels'] },
@@ -80,7 +80,7 @@ function imageValues(workloads: Workload[]): Record<string, string> {
   );
 }
 
-/** Deploys one workload into a release that stands, whose other values stay. */
+/** Builds a skaffold profile that deploys one workload into an existing release, and keeps its other values. */
 function toProfile(workload: Workload): SkaffoldProfile {
   return {
     name: workload.name,

@@ -8,8 +8,8 @@ import {
   type RabbitAccounts,
 } from './create-accounts.ts';
 
-// The Job of a release that is part of another system: `accounts.ts FOLDER`. ACCOUNTS says what to create, and the folder has
-// each password as `SERVER/USER`.
+// The entry point of the Job that creates the accounts of a release that is part of another system: `accounts.ts
+// FOLDER`. ACCOUNTS says what to create, and the folder has each password as `SERVER/USER`.
 const [, , folder = ''] = process.argv;
 const passwordsOf = (server: string) => (user: string) => readFileSync(path.join(folder, server, user), 'utf8');
 

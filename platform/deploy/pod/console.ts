@@ -2,5 +2,5 @@ import { loadSystem } from '@tradewind/declaration/system/load.ts';
 import { runConsole } from '@tradewind/kubernetes/console/run.ts';
 import { loadOrExit } from './load.ts';
 
-// The console's pod, of the system that the image was built for.
+// The entry point of the console's pod, for the system that the image was built for.
 await runConsole(await loadOrExit('console', () => loadSystem(process.env.TRADEWIND_SYSTEM ?? '')), process.env);

@@ -8,7 +8,7 @@ const WITHIN_MS = 30_000;
 export interface PostgresAccounts {
   /** The role that owns each database. */
   databases: Record<string, string>;
-  /** A role that exists, and may enter all of them. */
+  /** An existing role that may connect to all these databases. */
   reader: string;
 }
 
@@ -17,8 +17,8 @@ export type RabbitAccounts = RabbitRights & { vhost: string };
 type PasswordOf = (user: string) => string;
 
 /**
- * Adds roles and databases to a server that runs, and sets the passwords. It can be run again.
- * @param url of an administrator.
+ * Adds roles and databases to a running PostgreSQL server, and sets their passwords. It is idempotent.
+ * @param url the connection URL of an administrator.
  * @throws Error in one line, before it has changed anything, if one of the databases belongs to another role
  */
 export async function createPostgresAccounts(
@@ -52,8 +52,8 @@ export async function createPostgresAccounts(
 }
 
 /**
- * Adds users, their rights and their exchanges to a server that runs, by its management API. The server keeps them when it
- * loads its own definitions at a start.
+ * Adds users, permissions and exchanges to a running RabbitMQ server through its management API. They survive when the
+ * server loads its own definitions at a start.
  * @throws Error in one line
  */
 export async function createRabbitAccounts(

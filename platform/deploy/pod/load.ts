@@ -2,7 +2,7 @@ import path from 'node:path';
 import { describeFault } from '@tradewind/access/describe-fault.ts';
 import { acceptUserModules } from '@tradewind/access/user-modules.ts';
 
-/** An image has Tradewind in a folder of the project. */
+/** The project's root inside an image, where Tradewind is installed in a subfolder. */
 export const PROJECT_FOLDER = path.resolve(import.meta.dirname, '../../../..');
 
 /** Loads code of the user. If that fails, the process ends with one line and exit code 2. */

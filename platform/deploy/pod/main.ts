@@ -3,7 +3,8 @@ import path from 'node:path';
 import type { Manifest } from '@tradewind/declaration/manifest.ts';
 import { PROJECT_FOLDER, loadOrExit } from './load.ts';
 
-// A pod of a system's image: `main.ts gateway MANIFEST`, or `main.ts service|migrate FILE NAME`. It loads no more than it runs.
+// The entry point of a system's image: `main.ts gateway MANIFEST`, or `main.ts service|migrate FILE NAME`. It loads
+// only what it runs.
 const [, , verb, given = '', name = ''] = process.argv;
 const file = path.resolve(PROJECT_FOLDER, given);
 process.chdir(PROJECT_FOLDER);

@@ -5,10 +5,13 @@ import type { Project } from '../project.ts';
 import { runProgram, type ProgramOptions } from './programs.ts';
 
 const STRIMZI = ['oci://quay.io/strimzi-helm/strimzi-kafka-operator', '--version', '1.2.0'];
-/** Strimzi serves every namespace, and leaves NetworkPolicies to the chart: its own would open Kafka to all pods. */
+/**
+ * Helm values that make Strimzi watch every namespace, and leave NetworkPolicies to our chart: its own would open Kafka
+ * to all pods.
+ */
 const STRIMZI_VALUES = ['--set', 'watchAnyNamespace=true,generateNetworkPolicy=false'];
 
-/** A cluster, with its name for kind if it is one of those. */
+/** A cluster, with its kind name if it is a kind cluster. */
 export interface TargetCluster extends Cluster {
   context: string;
   kind: string | undefined;
@@ -25,14 +28,14 @@ export function helm({ context, namespace }: TargetCluster, args: string[], opti
   return runProgram('helm', ['--kube-context', context, '--namespace', namespace, ...args], options);
 }
 
-/** Makes a cluster of kind's, unless it is there. */
+/** Creates a kind cluster, unless it exists. */
 export async function ensureKindCluster({ root }: Project, name: string, say: Say): Promise<void> {
   if ((await runProgram('kind', ['get', 'clusters'])).split('\n').includes(name)) return;
   say(`Making the kind cluster ${name}`);
   await runProgram('kind', ['create', 'cluster', '--name', name, '--config', path.join(root, KIND_CONFIG)]);
 }
 
-/** Which of the operators that the chart can use a cluster has. */
+/** Detects whether Strimzi and the Prometheus operator are installed in a cluster. */
 export async function findOperators(cluster: Cluster): Promise<{ strimzi: boolean; prometheus: boolean }> {
   const versions = (await kubectl(cluster, ['api-versions'])).split('\n');
   return {
@@ -41,7 +44,10 @@ export async function findOperators(cluster: Cluster): Promise<{ strimzi: boolea
   };
 }
 
-/** Only a cluster of kind's gets it: another is not ours to change. @throws Error in one line */
+/**
+ * Installs Strimzi, but only into a kind cluster: any other cluster is not ours to change.
+ * @throws Error in one line
+ */
 export async function installStrimzi(cluster: TargetCluster, say: Say): Promise<void> {
   if (cluster.kind === undefined)
     throw new Error(
@@ -52,7 +58,11 @@ export async function installStrimzi(cluster: TargetCluster, say: Say): Promise<
   await helm({ ...cluster, namespace: 'strimzi' }, [...install, '--create-namespace', '--wait', '--timeout', '10m']);
 }
 
-/** A namespace has one system with servers and a gateway, and any number of its parts. @throws Error in one line */
+/**
+ * Checks that the release fits into the namespace, which holds one system with servers and a gateway, and any number of
+ * its parts.
+ * @throws Error in one line
+ */
 export async function checkNamespace({ system, release }: Project, cluster: TargetCluster): Promise<void> {
   const label = 'jsonpath={.metadata.labels.app\\.kubernetes\\.io/instance}';
   const owner = await kubectl(cluster, ['get', 'service', 'gateway', '--ignore-not-found', '--output', label]);
@@ -67,7 +77,7 @@ export async function checkNamespace({ system, release }: Project, cluster: Targ
     );
 }
 
-/** A new namespace admits restricted pods only. */
+/** Creates the namespace if it is missing, with the `restricted` Pod Security Standard. */
 export async function ensureNamespace(cluster: Cluster): Promise<void> {
   const { namespace: name } = cluster;
   if (await kubectl(cluster, ['get', 'namespace', name, '--ignore-not-found', '--output', 'name'])) return;
@@ -79,7 +89,7 @@ export async function ensureNamespace(cluster: Cluster): Promise<void> {
   await kubectl(cluster, ['create', '--filename', '-'], JSON.stringify(manifest));
 }
 
-/** Gives images to the nodes that run pods. */
+/** Loads images into the kind nodes that run pods. */
 export async function loadImages(name: string, images: string[]): Promise<void> {
   const nodes = (await runProgram('kind', ['get', 'nodes', '--name', name])).split('\n');
   const workers = nodes.filter((node) => node.includes('-worker'));

@@ -4,7 +4,10 @@ import { parse } from 'yaml';
 /** The value at a path, such as `global.image.registry`, in the last of these files that has it. */
 export type ValueReader = (...path: string[]) => unknown;
 
-/** @throws Error in one line, for a file that is missing or no YAML */
+/**
+ * Reads the user's values files.
+ * @throws Error in one line, for a file that is missing or is not YAML
+ */
 export function readOwnValues(files: string[]): ValueReader {
   const documents = files.map(readValues).reverse();
   const valueAt = (document: unknown, path: string[]) =>

@@ -8,13 +8,13 @@ export type Pins = Record<string, { image?: { tag: string }; podAnnotations?: Re
 
 export interface RolloutFacts {
   workloads: Workload[];
-  /** Of each workload's sources now. */
+  /** The current digest of each workload's sources. */
   digests: Map<string, string>;
-  /** The values of the release that stands, or none. */
+  /** The image values of the existing release; empty if there is none. */
   released: Pins;
-  /** Where images go. Those of another registry are not there. */
+  /** The registry that images are pushed to. Images released from another registry are missing there. */
   registry: string;
-  /** For the images that are built now. */
+  /** The tag for the images that are built now. */
   tag: string;
 }
 
@@ -26,8 +26,8 @@ export interface RolloutPlan {
 }
 
 /**
- * A workload keeps its image for as long as its own sources are the same. A Job has no pods to replace, so it takes any
- * newer build of its image.
+ * Plans which images to build and which workloads to roll. A workload keeps its image while its own sources are
+ * unchanged. A Job has no pods to replace, so it takes any newer build of its image.
  */
 export function planRollout({ workloads, digests, released, registry, tag }: RolloutFacts): RolloutPlan {
   const sourcesOf = ({ name, image }: Workload) => `${registry}${image.repository} ${digests.get(name)}`;

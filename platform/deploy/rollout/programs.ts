@@ -2,13 +2,13 @@ import { execFile } from 'node:child_process';
 
 export interface ProgramOptions {
   cwd?: string;
-  /** For its standard input. */
+  /** Text for the program's standard input. */
   input?: string;
   env?: Record<string, string>;
   signal?: AbortSignal;
 }
 
-/** A program ended with an error. The message is one line; `output` is all that the program said. */
+/** The error for a program that failed. The message is one line; `output` is the program's full output. */
 export class ProgramFailed extends Error {
   override readonly name = 'ProgramFailed';
   readonly output: string;
@@ -34,12 +34,13 @@ export function runProgram(
         reject(new ProgramFailed(`this needs ${program}, and it is not on the PATH`, ''));
       else reject(new ProgramFailed(`${program}: ${summarize(stderr) || error.message}`, stderr));
     });
-    child.stdin?.on('error', () => undefined); // it may have ended without reading it
+    // A write error is ignored, since the program may have ended without reading its input.
+    child.stdin?.on('error', () => undefined);
     child.stdin?.end(input);
   });
 }
 
-/** Helm goes on for some lines after `Error:`. Other programs say last what went wrong. */
+/** Extracts the cause from a program's standard error: Helm's lines from `Error:` on, or other programs' last line. */
 function summarize(stderr: string): string {
   const lines = stderr.split('\n').flatMap((line) => line.trim() || []);
   const start = lines.findLastIndex((line) => line.startsWith('Error: '));

@@ -9,14 +9,17 @@ import { KIND_CONFIG } from '../generate.ts';
 import { pathInProject, type Project } from '../project.ts';
 import { IMAGE_FOLDER, serves, workloadsOf, type Workload } from '../workloads.ts';
 
-/** Stands for the console, the Jobs and the operator, which are made of the same files. No service can have this name. */
+/**
+ * The key for the console, the Jobs and the operator, which are built from the same files. No service can have this
+ * name.
+ */
 const TOOLS = 'console';
 const NOT_IN_IMAGES = /^(node_modules|\..*|.*\.(md|log|tgz)|.*\.test\..*)$/;
 
 /**
- * A digest of all that each workload runs, by its name. A file counts for the workloads that import it. A file that nobody
- * imports counts for the workload whose folder it is in, or else for all. The gateway and the tools also depend on what the
- * services declare, but not on their code.
+ * Computes a digest of each workload's sources, by workload name. A file counts for the workloads that import it. A
+ * file that nothing imports counts for the workload whose folder it is in, or else for all. The gateway and the tools
+ * also depend on what the services declare, but not on their code.
  */
 export async function digestSources(project: Project): Promise<Map<string, string>> {
   const workloads = workloadsOf(project);
@@ -41,7 +44,7 @@ export async function digestSources(project: Project): Promise<Map<string, strin
   );
 }
 
-/** Who imports each file of the project, directly or not. */
+/** Maps each file of the project to the workloads that import it, directly or not. */
 async function findImporters(project: Project): Promise<Map<string, string[]>> {
   const { system, root } = project;
   const entries = [
@@ -86,7 +89,9 @@ function ownFolders(project: Project, workloads: Workload[]): { folder: string; 
   );
 }
 
-/** A folder with another Dockerfile holds another program, such as a listener. */
+/**
+ * Lists the source files of the images. A folder with its own Dockerfile is skipped, since it holds another program.
+ */
 function listSources({ root, sources, chart, manifest, imagePerService }: Project, workloads: Workload[]): string[] {
   const dockerfiles = workloads.map(({ image }) => image.dockerfile);
   const generated = [IMAGE_FOLDER, chart, manifest, KIND_CONFIG, 'skaffold.yaml'];
@@ -105,7 +110,10 @@ function listSources({ root, sources, chart, manifest, imagePerService }: Projec
   return [...sources.flatMap(list), ...recipe.filter((file) => existsSync(path.join(root, file)))];
 }
 
-/** Versions of npm compress the same files differently. */
+/**
+ * Reads a source file for the digest. The Tradewind tarball is decompressed, since versions of npm compress the same
+ * files differently.
+ */
 function readSource({ root }: Project, file: string): Buffer {
   const content = readFileSync(path.join(root, file));
   return file === TOOLKIT_ARCHIVE ? gunzipSync(content) : content;

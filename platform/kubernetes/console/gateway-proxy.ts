@@ -3,9 +3,9 @@ import { proxyRequest } from '@tradewind/chassis/http/express/proxy.ts';
 import type { Express, NextFunction, Request, Response } from 'express';
 
 /**
- * Proxies the page's requests of the public API to the gateway, unchanged: this grants no more than the token in them does. So the
- * console can be used at its own port, where the gateway does not show it.
- * @param own whether a path is this process's.
+ * Proxies the page's API requests to the gateway unchanged, which grants no more than their token does. This lets the
+ * console work at its own port if the gateway does not serve it.
+ * @param own whether this process serves a path itself.
  */
 export function mountGatewayProxy(app: Express, gateway: string, own: (path: string) => boolean): void {
   const { host, pathname } = new URL(gateway);

@@ -1,7 +1,7 @@
 /** A resource that opens at its first use, and again after a failed attempt. */
 export interface LazyResource<T> {
   get(): Promise<T>;
-  /** Closes it if it was opened. */
+  /** Closes the resource if it was opened. */
   close(): Promise<void>;
 }
 

@@ -17,23 +17,23 @@ import type { RunnableService } from '@tradewind/service-runner/run.ts';
 import { openLazily } from './open-lazily.ts';
 import type { TraceIntake } from './trace-intake.ts';
 
-/** Path of the public keys. */
+/** The path at which the issuer's public keys are served. */
 export const JWKS_PATH = '/.well-known/jwks.json';
-/** A key that is replaced is believed no longer than this. */
+/** The cache lifetime of the public keys, which limits how long a replaced key is still trusted. */
 const JWKS_MAX_AGE_S = 60;
 
 export interface ConsoleParts extends Pick<ServiceRuntime, 'metrics'> {
   system: System;
   reach: ConnectionInfo;
   issuer: LocalIssuer;
-  /** Origin. */ gateway: string;
-  /** Where a collector sends traces. */
+  /** The gateway's origin. */ gateway: string;
+  /** The receiver to which a collector sends traces. */
   traces?: TraceIntake;
 }
 
 /**
- * The console and the issuer's public keys, where no supervisor has them. The keys are served even while the servers are down; those are
- * opened when somebody looks at the page.
+ * Creates the service that serves the console and the issuer's public keys in a cluster. The keys are served even while
+ * the servers are down, since connections to those open only when the page is used.
  */
 export function consoleService({
   system,
@@ -78,7 +78,10 @@ export function consoleService({
   };
 }
 
-/** What one of the gateways knows of the pods that it calls. Nothing while it does not tell, as one of an earlier release. */
+/**
+ * Fetches one gateway's view of the pods that it calls. The result is empty if the gateway does not report it, as in an
+ * earlier release.
+ */
 async function fetchCalledServices(
   gateway: string,
   token: string,
@@ -95,13 +98,13 @@ async function fetchCalledServices(
   };
 }
 
-/** The address of the Service stands by for its pods. */
+/** Removes the Service's own address from the replicas, since it is only a standby for its pods. */
 function withoutStandby(called: CalledService): CalledService {
   const pods = called.replicas.filter(({ name }) => isIP(new URL(name).hostname.replace(/^\[|\]$/g, '')) > 0);
   return pods.length > 0 ? { ...called, replicas: pods } : called;
 }
 
-/** What is shown is read by the same user as the ledger's. */
+/** Opens the connections from which the console reads, as the ledger's read-only user. */
 async function openObserver(
   system: System,
   reach: ConnectionInfo,

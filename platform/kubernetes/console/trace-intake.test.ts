@@ -15,7 +15,7 @@ async function start(peers?: string): Promise<TraceIntake & { url: string }> {
   return intake as TraceIntake & { url: string };
 }
 
-/** As a collector does. */
+/** Sends spans by OTLP, as a collector does. */
 async function send({ url }: { url: string }, ...spanIds: string[]): Promise<void> {
   const spans = spanIds.map((spanId, index) => ({
     traceId: TRACE,

@@ -7,17 +7,17 @@ import type { Express } from 'express';
 
 export interface TraceIntakeOptions {
   host: string;
-  /** 0 picks a free one. */
+  /** The port to listen on; 0 picks a free one. */
   port: number;
-  /** `host:port` of a name with the addresses of all consoles. */
+  /** The `host:port` of a DNS name that resolves to all consoles. */
   peers?: string | undefined;
 }
 
 const ANSWERS_WITHIN_MS = 1_000;
 
 /**
- * Takes traces from a collector, at a port of its own: who may send them gets neither the console nor its tokens. If there are several
- * consoles, each gets a part of the spans, and asks the others for theirs at that port.
+ * Receives traces from a collector on a separate port, so that senders reach neither the console nor its tokens. With
+ * several consoles, each gets a part of the spans, and asks the others for theirs on that port.
  */
 export class TraceIntake {
   readonly #options: TraceIntakeOptions;
@@ -28,7 +28,7 @@ export class TraceIntake {
     this.#options = options;
   }
 
-  /** Where it listens, without a slash at the end. */
+  /** The origin at which the intake listens, without a trailing slash. */
   get url(): string | undefined {
     return this.#listening?.url;
   }
@@ -48,7 +48,7 @@ export class TraceIntake {
     await this.#listening?.stop();
   }
 
-  /** All that the consoles know of a trace or a correlation id. */
+  /** Collects the spans of a trace or a correlation id from all consoles. */
   async find(id: string): Promise<TraceView> {
     return mergeViews([
       this.#store.find(id),
@@ -62,7 +62,7 @@ export class TraceIntake {
     return [...Map.groupBy(all, ({ traceId }) => traceId).values()].map((parts) => parts.reduce(mergeSummaries));
   }
 
-  /** A console that does not answer is left out. */
+  /** Fetches a path from all consoles. One that does not answer is left out. */
   async #askPeers<T>(path: string): Promise<T[]> {
     const answers = await Promise.all((await findOrigins(this.#options.peers)).map((origin) => ask<T>(origin + path)));
     return answers.filter((answer) => answer !== undefined);
@@ -75,7 +75,7 @@ export class TraceIntake {
   }
 }
 
-/** Of each address that the name has. */
+/** Resolves the peers' DNS name, and returns an origin for each address. */
 async function findOrigins(peers: string | undefined): Promise<string[]> {
   if (peers === undefined) return [];
   const [host = '', port] = peers.split(':');
@@ -92,7 +92,7 @@ async function ask<T>(url: string): Promise<T | undefined> {
   }
 }
 
-/** Two consoles may each have some spans of a trace. */
+/** Merges two summaries of one trace, since two consoles may each have some of its spans. */
 function mergeSummaries(one: TraceSummary, other: TraceSummary): TraceSummary {
   return {
     ...(one.startedAt <= other.startedAt ? one : other),
@@ -103,7 +103,9 @@ function mergeSummaries(one: TraceSummary, other: TraceSummary): TraceSummary {
   };
 }
 
-/** Each span once: a console finds its own address among the others', and a collector may send one again elsewhere. */
+/**
+ * Merges spans without duplicates: a console also queries its own address, and a collector may resend a span elsewhere.
+ */
 function mergeViews(views: TraceView[]): TraceView {
   const spans = new Map(views.flatMap((view) => view.spans).map((span) => [span.spanId, span]));
   return {

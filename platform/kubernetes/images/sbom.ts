@@ -2,11 +2,14 @@ import { execFileSync } from 'node:child_process';
 import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 
-/** `make sbom`: what is in each image, as CycloneDX, by npm and the lock file. Arguments: TAG NAME… */
+/**
+ * The script of `make sbom`: writes a CycloneDX bill of materials for each image, from npm and the lock file.
+ * Arguments: TAG NAME…
+ */
 const ROOT = path.resolve(import.meta.dirname, '../../..');
 const FOLDER = path.join(ROOT, '.sbom');
 
-/** As the Dockerfile installs; what it takes out again is left out here. */
+/** Lists the workspaces that an image's Dockerfile installs, without those that it removes again. */
 const workspaces = (name: string) =>
   name === 'platform'
     ? [...readFileSync(path.join(ROOT, 'platform/Dockerfile'), 'utf8').matchAll(/--workspace (\S+)/g)].map(

@@ -46,7 +46,8 @@ test('an errand runs in the surroundings of the CronJob, with words and variable
     args: ['platform/cli/main.ts', 'status'],
     env: [{ name: 'KAFKA_PASSWORD' }, { name: 'TOPOLOGY', value: 'other' }, { name: 'MARK', value: '>' }],
   });
-  expect(cronJob.spec.jobTemplate.spec.template.spec.containers[0]?.args).toContain('ledger'); // the template stays as it is
+  // The CronJob's template must not be mutated.
+  expect(cronJob.spec.jobTemplate.spec.template.spec.containers[0]?.args).toContain('ledger');
 });
 
 test('files are found beside what the template mounts', () => {
@@ -89,7 +90,7 @@ test('the ledger is given as many acknowledged orders as there are, in files tha
   expect(names.length).toBeGreaterThan(1);
   expect(
     Object.values(errand.files!.texts).filter((text) => Buffer.byteLength(text) > MOST_OF_A_CONFIG_MAP * 0.95),
-  ).toEqual([]); // the rest is for its name, in JSON
+  ).toEqual([]); // The remaining room in a ConfigMap is for its name and the JSON around the data.
 });
 
 test.each([[[]], [['o-1']]])('of the ids %j there is one file', (ids) => {

@@ -27,18 +27,21 @@ export interface Job {
 }
 
 export interface JobSettings {
-  /** Of the Job. */
+  /** The Job's name. */
   name: string;
-  /** Of the container, in place of the template's. */
+  /** The container's arguments, which replace the template's. */
   args: string[];
   env: Record<string, string>;
-  /** Where the files of these ConfigMaps are to be found; none without it. */
+  /** ConfigMaps to mount as files in the folder `at`. */
   files?: { at: string; configMaps: string[] };
-  /** That it runs on; the scheduler chooses without it. */
+  /** The node to run on. By default the scheduler chooses. */
   node?: string;
 }
 
-/** A Job that does an errand in the surroundings that a suspended CronJob describes: image, user, servers that it may reach. */
+/**
+ * Builds a one-off Job from the template of a suspended CronJob, which supplies its image, credentials and network
+ * access.
+ */
 export function createJob({ spec: { jobTemplate } }: CronJob, { name, args, env, files, node }: JobSettings): Job {
   const { template, ...rest } = jobTemplate.spec;
   const [first, ...others] = template.spec.containers;

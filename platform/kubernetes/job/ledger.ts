@@ -1,10 +1,14 @@
 import type { RunJobOptions } from './run.ts';
 
 const IDS_FOLDER = '/acknowledged';
-/** A ConfigMap has room for a mebibyte. */
+/** The most characters in one part of the id list, since a ConfigMap holds one mebibyte. */
 const PART_CHARACTERS = 900_000;
 
-/** `tradewind ledger check` as a Job, which finds the ids of acknowledged orders where they are put. @param wait as `60s` @param options more of the command's */
+/**
+ * Builds the Job for `tradewind ledger check`, with the ids of acknowledged orders mounted as files.
+ * @param wait a duration such as `60s`
+ * @param options further options of the command
+ */
 export function ledgerJob(
   ids: readonly string[] | undefined,
   wait: string,

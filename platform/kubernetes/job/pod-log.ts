@@ -1,30 +1,41 @@
-/** Lines of two streams may stand a little out of their order. */
+/**
+ * A resumed log is read from this long before its last line, since lines of two streams may be slightly out of order.
+ */
 const OVERLAP_MS = 2_000;
-/** `--since-time` knows whole seconds only. */
+/** How long lines are remembered. It exceeds the overlap, since `--since-time` takes whole seconds only. */
 const KEPT_MS = OVERLAP_MS + 2_000;
 
 /**
- * What was read of a pod's log that may break off. It is read again from shortly before the last line, by time: by number the lines cannot be known again,
- * since a kubelet that has begun a new file gives only what is in that. (Lines that it put away during the break are not to be had any more.)
+ * Tracks the lines read from a pod's log, so that reading can resume after a broken connection. It resumes by time,
+ * shortly before the last line. Line numbers would not work, since a kubelet serves only its current log file; lines
+ * rotated away during the break are lost.
  */
 export class PodLog {
-  /** Lines of the last seconds, as they were stamped, and how often each was told. */
+  /** The timestamped lines of the last seconds, and how often each was printed. */
   readonly #told = new Map<string, number>();
   #read = new Map<string, number>();
   #lastMs: number | undefined;
   #fresh = true;
 
-  /** To be asked each time before it is read. @returns options of `kubectl logs` */
+  /**
+   * Call this before each read of the log.
+   * @returns the options for `kubectl logs`
+   */
   nextOptions(): string[] {
     this.#read = new Map();
     if (this.#lastMs === undefined) return ['--timestamps'];
     return ['--timestamps', '--since-time', new Date(this.#lastMs - OVERLAP_MS).toISOString().replace(/\.\d+Z$/, 'Z')];
   }
 
-  /** @param line as `kubectl logs --timestamps` prints it. @returns its text, or undefined when that was told before */
+  /**
+   * Filters out repeated lines.
+   * @param line as `kubectl logs --timestamps` prints it.
+   * @returns its text, or undefined if it was printed before
+   */
   unseenText(line: string): string | undefined {
     const ms = parseTimestamp(line);
-    if (ms === undefined) return this.#fresh ? line : undefined; // what goes on after a line break within a line
+    // A line without a timestamp continues the previous one.
+    if (ms === undefined) return this.#fresh ? line : undefined;
     const times = (this.#read.get(line) ?? 0) + 1;
     this.#read.set(line, times);
     this.#fresh = times > (this.#told.get(line) ?? 0);

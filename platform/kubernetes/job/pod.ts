@@ -1,4 +1,4 @@
-/** What is read of a pod. */
+/** The fields of a pod that this code reads. */
 export interface JobPod {
   metadata: { name: string };
   status?: {
@@ -15,17 +15,17 @@ export interface JobPod {
   };
 }
 
-/** Where the pod of an errand stands. */
+/** The state of a Job's pod. */
 export type PodState =
   | { state: 'waiting'; why: string }
-  /** It will not start by itself. */
+  /** The pod will not start without intervention. */
   | { state: 'stuck'; name: string; why: string }
   | { state: 'running'; name: string }
   | { state: 'ended'; name: string; code: number }
-  /** It is over, and its exit code is not known. */
+  /** The pod has ended, and its exit code is not known. */
   | { state: 'lost'; name: string; why: string };
 
-/** Reasons to wait that only somebody else's act would change. */
+/** Waiting reasons of a container that do not go away without intervention. */
 const UNRECOVERABLE_REASONS = [
   'ErrImagePull',
   'ImagePullBackOff',

@@ -6,20 +6,20 @@ import { PodLog } from './pod-log.ts';
 import { podState, type JobPod, type PodState } from './pod.ts';
 
 export interface RunJobOptions {
-  /** Suspended CronJob whose surroundings it runs in. */
+  /** The name of the suspended CronJob whose template the Job uses. */
   cronJob: string;
-  /** Of the program. */
+  /** The program's arguments. */
   args: string[];
   env?: Record<string, string>;
-  /** Names and texts of files that it finds in `at`. Each goes there in a ConfigMap of its own, so that it may have nearly a mebibyte. */
+  /** Files to mount in the folder `at`, by name. Each gets its own ConfigMap, so that it may have nearly a mebibyte. */
   files?: { at: string; texts: Record<string, string> };
   /** Node to run on, whatever its taints; by default the scheduler chooses. */
   node?: string;
-  /** Told the name of its pod once that has begun. */
+  /** Called with the name of the Job's pod once that has started. */
   onStarted?(pod: string): void;
-  /** Told each line that it writes, whichever stream it writes to. */
+  /** Called with each line of the Job's output, from either stream. */
   onLine(text: string): void;
-  /** Ends it. */
+  /** Aborting this signal ends the Job. */
   signal?: AbortSignal;
 }
 
@@ -28,7 +28,7 @@ const POLL_INTERVAL_MS = 200;
 const RETRY_WINDOW_MS = 120_000;
 
 /**
- * Runs a program in the cluster as a Job, and removes that again.
+ * Runs a program in the cluster as a Job, and deletes the Job afterwards.
  * @returns its exit code.
  * @throws Error in one line when it does not start, or is gone before it has ended.
  */
@@ -59,7 +59,7 @@ export async function runJob(
   }
 }
 
-/** The Job owns the ConfigMaps, so that they are deleted with it. */
+/** Creates the Job and its ConfigMaps. The Job owns them, so that they are deleted with it. */
 async function create(
   cluster: Cluster,
   job: Job,
@@ -94,7 +94,10 @@ async function podOf(cluster: Cluster, job: string): Promise<PodState> {
   return podState(pod);
 }
 
-/** @returns the name of the Job's pod, once it has begun or is over. */
+/**
+ * Waits until the Job's pod has started or ended.
+ * @returns its name.
+ */
 async function waitForPod(cluster: Cluster, job: string, signal?: AbortSignal): Promise<string> {
   let why = '';
   for (const end = Date.now() + STARTS_WITHIN_MS; Date.now() < end && !signal?.aborted; await sleep(POLL_INTERVAL_MS)) {
@@ -106,7 +109,7 @@ async function waitForPod(cluster: Cluster, job: string, signal?: AbortSignal): 
   throw new Error(signal?.aborted ? 'interrupted' : `the Job ${job} does not start: ${why}`);
 }
 
-/** Passes the log on to its end, also past a break of the connection; what was shown is not shown again. */
+/** Streams a pod's log to its end, and resumes after a broken connection without repeating lines. */
 async function followLog(
   cluster: Cluster,
   pod: string,
@@ -126,11 +129,11 @@ async function followLog(
       if (text !== undefined) onLine(text);
     }
     if (signal?.aborted) throw new Error('interrupted');
-    if (before.state === 'ended') return before.code; // a log that was read after the end is whole
+    if (before.state === 'ended') return before.code; // A log that was read after the pod ended is complete.
   }
 }
 
-/** Asks again while the API server does not answer: what runs in the cluster goes on meanwhile. */
+/** Retries a request while the API server does not answer, since the Job keeps running meanwhile. */
 async function retryWhileUnavailable<T>(ask: () => Promise<T>, signal?: AbortSignal): Promise<T> {
   for (const end = Date.now() + RETRY_WINDOW_MS; ; await sleep(POLL_INTERVAL_MS)) {
     try {

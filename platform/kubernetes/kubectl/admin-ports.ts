@@ -2,7 +2,9 @@ import { kubectlJson, type Cluster } from '../kubectl.ts';
 import { openPortForward, type PortForward } from './port-forward.ts';
 
 const PORT = 9090;
-/** Pods of Jobs, such as a check of the ledger, have the labels of a service too, but no such port. */
+/**
+ * The label selector for the services' pods. It excludes pods of Jobs, which have the same labels but no admin port.
+ */
 const PODS = 'app.kubernetes.io/component=service,app.kubernetes.io/part-of=tradewind,!job-name';
 const AT_A_TIME = 8;
 
@@ -11,8 +13,8 @@ interface PodList {
 }
 
 /**
- * Does `work` with the admin port of each pod of the services, ready or not, through port-forwards: for whoever may open those.
- * @param work gets the pod's name and an origin of this machine.
+ * Runs `work` against the admin port of each service pod, ready or not. The user needs the right to open port-forwards.
+ * @param work gets the pod's name and a local origin.
  * @throws Error in one line
  */
 export async function mapAdminPorts<Result>(

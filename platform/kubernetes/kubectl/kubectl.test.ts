@@ -8,7 +8,7 @@ import { runJob } from '../job/run.ts';
 import { mapAdminPorts } from './admin-ports.ts';
 import { openPortForward } from './port-forward.ts';
 
-/** kubectl, as far as it is a program of others that we start and read: test/kubectl.js stands in for it and its cluster. */
+/** These tests start and read kubectl as an external program; test/kubectl.js stands in for it and its cluster. */
 const cluster = { context: 'there', namespace: 'tradewind' };
 const pathBefore = process.env.PATH;
 let bin: string;
@@ -67,7 +67,8 @@ test('a program in the cluster: its lines, its exit code, and nothing left behin
     expect.objectContaining({ data: { more: 'o-2' } }),
   ]);
   expect(files).toMatchObject([{ metadata }, { metadata }]);
-  expect(readdirSync(folder).filter((each) => each.startsWith('job-'))).toEqual([]); // and with it, in a cluster, what it owns
+  // The Job is deleted, and in a real cluster so is everything that it owns.
+  expect(readdirSync(folder).filter((each) => each.startsWith('job-'))).toEqual([]);
 });
 
 test.each([0, 1, 2])(
@@ -151,7 +152,7 @@ test('status is told by a Job in the cluster, and by each pod that is reached', 
 });
 
 test('the admin port of each pod is reached by itself, and let go of', async () => {
-  put('job-any.json', {}); // the stand-in has a pod for as long as there is a Job
+  put('job-any.json', {}); // The fake kubectl has a pod for as long as there is a Job.
   put('play.json', { lines: [], code: 0 });
   const reached = await mapAdminPorts(cluster, async (pod, origin) => [
     pod,
@@ -163,7 +164,7 @@ test('the admin port of each pod is reached by itself, and let go of', async () 
     calls()
       .find((call) => call.includes('pods'))
       ?.join(' '),
-  ).toContain('!job-name'); // pods of Jobs have no such port
+  ).toContain('!job-name'); // Pods of Jobs have no admin port.
   expect(calls().at(-1)?.slice(4)).toEqual(['port-forward', '--address', '127.0.0.1', 'pod/pod-1', ':9090']);
   await expect(fetch(reached[0]?.[1] ?? '')).rejects.toThrow();
 });

@@ -7,13 +7,14 @@ const AGAIN_MS = 250;
 
 /** A port of this machine that leads to a service in the cluster. */
 export interface PortForward {
-  /** As `http://127.0.0.1:40123`. */
+  /** The local origin, such as `http://127.0.0.1:40123`. */
   origin: string;
   close(): Promise<void>;
 }
 
 /**
- * Opens a port-forward to a service on a port that is free. It binds one pod: when that goes, it is opened again on the same port, to another.
+ * Opens a port-forward from a free local port to a service. It is bound to one pod, so when that pod goes, it is
+ * reopened on the same port to another.
  * @param name of the service, or `pod/NAME`.
  * @throws Error in one line
  */

@@ -7,7 +7,10 @@ interface Secret {
   data?: Record<string, string>;
 }
 
-/** The platform's token issuer, by the key that its Secret `identity` holds. @throws Error in one line */
+/**
+ * Opens the platform's token issuer with the key in its Secret `identity`.
+ * @throws Error in one line
+ */
 export async function openIssuerFromSecret(cluster: Cluster): Promise<LocalIssuer> {
   const { data = {} } = await kubectlJson<Secret>(cluster, ['get', 'secret', 'identity']);
   const text = (key: string) => (data[key] === undefined ? undefined : Buffer.from(data[key], 'base64').toString());

@@ -1,7 +1,10 @@
 import { watchFolders } from './watch-folders.ts';
 import { runProgram } from './program.ts';
 
-/** In images for development only: `node platform/kubernetes/restart/main.ts services/orders/main.ts packages services/orders`. */
+/**
+ * The entry point of development images, which restarts a program when its files change: `node
+ * platform/kubernetes/restart/main.ts services/orders/main.ts packages services/orders`.
+ */
 const [file, ...folders] = process.argv.slice(2);
 if (file === undefined || folders.length === 0) {
   process.stderr.write('restart: which program of Node.js, and which folders start it again when they change?\n');

@@ -1,20 +1,26 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { constants } from 'node:os';
 
-/** One that does not stop by itself is killed after this. */
+/** A program that has not stopped this long after the signal is killed. */
 const STOP_WITHIN_MS = 10_000;
 
-/** A program of Node.js in a process of its own, which ends and begins again while this one stays. */
+/** A Node.js program in a child process, which can be restarted while this process keeps running. */
 export interface Program {
-  /** Tells it to end by SIGTERM, and starts it again. One that is down is started. */
+  /** Stops the program with SIGTERM and starts it again. If it is down, it is just started. */
   restart(): void;
-  /** @returns its exit code; 0 when it was down. */
+  /**
+   * Stops the program.
+   * @returns its exit code; 0 if it was already down.
+   */
   end(signal: NodeJS.Signals): Promise<number>;
 }
 
 type State = { is: 'up' | 'ending' | 'restarting'; child: ChildProcess } | { is: 'down' };
 
-/** Starts it with this process's own options of Node.js. When it ends by itself it stays down until the next restart. @param say is given a line for people */
+/**
+ * Starts a program with this process's Node.js options. If it ends by itself, it stays down until the next restart.
+ * @param say prints a message for the user
+ */
 export function runProgram(file: string, say: (line: string) => void): Program {
   let state: State = { is: 'down' };
 
@@ -47,7 +53,10 @@ export function runProgram(file: string, say: (line: string) => void): Program {
   };
 }
 
-/** @returns exit code, as a shell has it for one that a signal ended */
+/**
+ * Stops a child process.
+ * @returns its exit code, in a shell's convention if a signal ended it
+ */
 function stop(child: ChildProcess, signal: NodeJS.Signals): Promise<number> {
   const late = setTimeout(() => child.kill('SIGKILL'), STOP_WITHIN_MS);
   child.kill(signal);

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 
-/** A program that says what its library says, and goes on until it is told to end. */
+/** A test program that prints a value from its library, and runs until it is told to stop. */
 const PROGRAM = `
 import { word } from './library/word.ts';
 const said: string = word;
@@ -36,14 +36,15 @@ beforeEach(() => {
   lines = both[Symbol.asyncIterator]();
 });
 afterEach(async () => {
-  if (restarting.exitCode === null && restarting.kill('SIGTERM')) await once(restarting, 'exit'); // and with it its program
+  // Stopping the restarter also stops its program.
+  if (restarting.exitCode === null && restarting.kill('SIGTERM')) await once(restarting, 'exit');
   rmSync(folder, { recursive: true });
 });
 
 const word = (text: string) => `export const word: string = '${text}';\n`;
 const said = async () => (await lines.next()).value as string;
 
-/** As file sync does it: unpacked by tar, which removes the file and makes another. */
+/** Replaces a file as skaffold's file sync does, where tar removes the file and creates a new one. */
 function replace(name: string, text: string): void {
   const staged = mkdtempSync(path.join(folder, 'staged-'));
   mkdirSync(path.dirname(path.join(staged, name)), { recursive: true });

@@ -1,12 +1,13 @@
 import { readdirSync, statSync, watch, type FSWatcher } from 'node:fs';
 import path from 'node:path';
 
-/** Files that come together are one change. */
+/** File changes within this time count as one change. */
 const DEBOUNCE_MS = 100;
 
 /**
- * Calls `changed` when files below these folders were written, made, replaced or removed. What is watched are folders, each by itself: a file
- * that is replaced, as tar and most editors do it, is another file to a watcher of the file, which is why `node --watch` sees the first change only.
+ * Calls `changed` when files below these folders are written, created, replaced or removed. It watches each folder, not
+ * the files: tar and most editors replace a file, which ends a watch on it. That is why `node --watch` sees only the
+ * first change.
  */
 export function watchFolders(roots: string[], changed: () => void): void {
   const watchers = new Map<number, FSWatcher>();

@@ -2,7 +2,7 @@ import type { Kind } from './openapi.ts';
 
 const of = (group: string, version: string, names: string[]): Kind[] => names.map((kind) => ({ group, version, kind }));
 
-/** What the charts make; a kind that is missing is told by kubeconform. */
+/** The Kubernetes kinds that the charts render. kubeconform reports any kind that is missing here. */
 export const kinds: Kind[] = [
   ...of('', 'v1', ['ConfigMap', 'Namespace', 'Secret', 'Service', 'ServiceAccount']),
   ...of('apps', 'v1', ['Deployment', 'StatefulSet']),

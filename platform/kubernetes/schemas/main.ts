@@ -4,7 +4,7 @@ import { kubectl } from '../kubectl.ts';
 import { kinds } from './kinds.ts';
 import { schemasOf, type OpenApi } from './openapi.ts';
 
-/** `make schemas`: asks a running cluster, which must have Strimzi's and the Prometheus operator's resources. */
+/** The script of `make schemas`. It needs a running cluster with the CRDs of Strimzi and the Prometheus operator. */
 const folder = path.resolve(import.meta.dirname, '../../../charts/test/schemas');
 const context = process.env.KUBE_CONTEXT || undefined;
 const answer = await kubectl({ namespace: 'default', ...(context && { context }) }, ['get', '--raw', '/openapi/v2']);

@@ -1,4 +1,4 @@
-/** A cluster's own description of what it takes (`/openapi/v2`), as far as it is used here. */
+/** The parts of a cluster's OpenAPI document (`/openapi/v2`) that are used here. */
 export interface OpenApi {
   definitions: Record<string, Schema>;
 }
@@ -27,7 +27,7 @@ export interface Kind {
 const SHARED = '_definitions.json';
 const REFERENCE = '#/definitions/';
 const QUANTITY = 'io.k8s.apimachinery.pkg.api.resource.Quantity';
-/** What says something of values, as opposed to what explains it or is for servers. */
+/** The schema keywords that are kept: those that constrain values, not those for documentation or for servers. */
 const KEPT = new Set([
   'type',
   'enum',
@@ -44,8 +44,8 @@ const KEPT = new Set([
 ]);
 
 /**
- * JSON Schemas by which a manifest can be checked without a cluster: a file a kind, named as kubeconform's
- * `{{.ResourceKind}}{{.KindSuffix}}.json`, and one of what they share. A property that the cluster does not know is an error.
+ * Builds JSON Schemas for validating manifests without a cluster: one file for each kind, named as kubeconform's
+ * `{{.ResourceKind}}{{.KindSuffix}}.json`, and one of shared definitions. Unknown properties are errors.
  * @throws Error naming a kind that the cluster does not have
  */
 export function schemasOf({ definitions }: OpenApi, kinds: Kind[]): Map<string, object> {
@@ -75,7 +75,7 @@ function fileOf({ group, version, kind }: Kind): string {
   return `${[kind.toLowerCase(), group.split('.')[0], version].filter(Boolean).join('-')}.json`;
 }
 
-/** All that a definition leads to. */
+/** Collects a definition, and all that it refers to, into `shared`. */
 function follow(name: string, definitions: Record<string, Schema>, shared: Record<string, object>): void {
   for (const [, next = ''] of JSON.stringify(shared[name]).matchAll(/"\$ref":"#\/definitions\/([^"]+)"/g)) {
     const found = definitions[next];
@@ -86,7 +86,10 @@ function follow(name: string, definitions: Record<string, Schema>, shared: Recor
   }
 }
 
-/** @param top a manifest, which has no status as long as nobody but its author knows it. */
+/**
+ * Makes a schema reject unknown properties.
+ * @param top whether it is a whole manifest, which has no status before it is applied.
+ */
 function strict(schema: Schema, top = false): object {
   if (schema.$ref !== undefined) return { $ref: schema.$ref };
   if (schema['x-kubernetes-int-or-string'] || schema.format === 'int-or-string') return { type: ['integer', 'string'] };

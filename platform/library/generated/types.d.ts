@@ -838,23 +838,26 @@ declare module 'tradewind/declaration/access.ts' {
   import type { Topology } from 'tradewind/tasks/port.ts';
   import type { Port } from 'tradewind/declaration/part.ts';
   import { type DeclaredService, type ServiceNeeds } from 'tradewind/declaration/service.ts';
-  /** What a service may reach. Users, permissions and the settings of each process derive from it. */
+  /**
+   * The databases, topics, queues and services that a service may access. Its credentials, permissions and process
+   * settings are derived from this.
+   */
   export interface ServiceAccess {
-    /** Its databases, by the environment variable that names each. */
+    /** The service's database names, keyed by the environment variable that holds each URL. */
     databases: Record<string, string>;
-    /** Topics of the log; consumer groups by the beginning of their names. */
+    /** The log topics that the service writes and reads, and the name prefixes of its consumer groups. */
     log?: {
       writes: string[];
       reads: string[];
       groups: string[];
     };
-    /** Queues are its own by the beginning of their names. `publishes` and `binds` name exchanges. */
+    /** `queues` is the name prefix of the service's own queues. `publishes` and `binds` list exchanges. */
     tasks?: {
       queues: string;
       publishes: string[];
       binds: string[];
     };
-    /** Services that it asks over HTTP. */
+    /** The services that this service calls over HTTP. */
     calls: string[];
   }
   export function accessOf(declared: DeclaredService): ServiceAccess;
@@ -863,7 +866,10 @@ declare module 'tradewind/declaration/access.ts' {
   /** The environment variable with the URL of a port's database. */
   export function databaseVariable({ name, database }: Port): string;
   export function hasParkingLot({ needs }: Pick<DeclaredService, 'needs'>): boolean;
-  /** The topics that a service writes or reads. @param partitions of those that do not exist yet. */
+  /**
+   * Returns the topics that a service writes or reads.
+   * @param partitions the number of partitions for topics that do not exist yet.
+   */
   export function topicsOf(declared: DeclaredService, partitions?: number): TopicSpec[];
   /** The exchanges that a service uses, and the queues of its commands. */
   export function taskTopologyOf({ needs }: DeclaredService): Topology;
@@ -903,23 +909,23 @@ declare module 'tradewind/declaration/commands/aggregate-executor.ts' {
     inTurn<T>({ data }: Named, _: unknown, work: () => Promise<T>): Promise<T>;
     execute({ type, data }: Named, { lineage, fresh }: ExecutionContext): Promise<AggregateExecution>;
   }
-  /** How an aggregate's events become its frozen state. */
+  /** Builds the fold that turns an aggregate's events into its frozen state. */
   export function foldOf(rules: AggregateRules): {
     initial: unknown;
     evolve: (state: unknown, { type, data }: Named) => unknown;
   };
-  /** An event on which `evolve` throws must not be stored: its stream could never be loaded again. */
+  /** Runs `evolve` before events are stored. An event on which it throws would make its stream impossible to load. */
   export function checkFoldable<State>(fold: () => State): State;
 }
 
 declare module 'tradewind/declaration/commands/engine-events.ts' {
   import { z } from 'zod';
-  /** A message inside another, in the version that it was written in. */
+  /** A message embedded in another message, in the version in which it was written. */
   export const wireMessage: z.ZodObject<{
     type: z.ZodString;
     data: z.ZodUnknown;
   }, z.core.$strip>;
-  /** The runtime's own answer to a command. Its `causationid` is the id of that command. */
+  /** The event by which the runtime answers a command that produced no event. Its `causationid` is the command's id. */
   export const CommandAnswered: import("tradewind/messages/contract.ts").EventType<"CommandAnswered", {
     outcome: "done";
   } | {
@@ -951,15 +957,15 @@ declare module 'tradewind/declaration/commands/engine-events.ts' {
       }, z.core.$strip>], "outcome">;
     };
   };
-  /** Any text as the detail of a rejection: short, and without what a store refuses. */
+  /** Turns any text into the detail of a rejection: shortened, and without characters that a store refuses. */
   export function toDetail(text: string): string;
   /** Extension attributes by which a compensation names the command that it undoes. */
   export interface UndoAttributes {
-    /** The id of that command. */
+    /** The id of the command to undo. */
     undoes?: string;
-    /** Its wire type, without the version. */
+    /** The wire type of the command to undo, without its version. */
     undoestype?: string;
-    /** Wire types of the events that say it had no effect, without versions, separated by spaces. */
+    /** Wire types of the events that mean the original command had no effect, without versions, separated by spaces. */
     undoesunless?: string;
   }
 }
@@ -971,20 +977,22 @@ declare module 'tradewind/declaration/commands/guard.ts' {
   import type { Lineage } from 'tradewind/messages/envelope.ts';
   import type { Consumer } from 'tradewind/tasks/port.ts';
   import type { Part, PartContext } from 'tradewind/declaration/part.ts';
-  /** Runs the user's code for some commands. */
+  /** Runs the user's code for the commands of one aggregate or worker. */
   export interface Executor {
-    /** Whether `execute` has effects that no transaction takes back. */
+    /** Whether `execute` has side effects that a rolled-back transaction does not undo. */
     readonly actsOutside: boolean;
-    /** Runs `work` when no other command for the same thing does, so that they do not conflict in the store. */
+    /**
+     * Runs `work` after earlier commands for the same stream have finished, so that they do not conflict in the store.
+     */
     inTurn<T>(command: Named, lineage: Lineage, work: () => Promise<T>): Promise<T>;
     execute(command: Named, context: ExecutionContext): Promise<Execution>;
   }
   export interface ExecutionContext {
-    /** Its `causationid` is the id of the command. */
+    /** The lineage for the resulting events. Its `causationid` is the id of the command. */
     lineage: Lineage;
     /** The id of the command that this one undoes. */
     undoes?: string | undefined;
-    /** Decide on what the store holds now, not on memory. */
+    /** Whether to load the state from the store instead of using the cached one. */
     fresh: boolean;
   }
   /** A decision that is not committed yet. A write without events checks the version that it was made on. */
@@ -994,13 +1002,17 @@ declare module 'tradewind/declaration/commands/guard.ts' {
     committed?(): void;
   }
   /**
-   * Stands before aggregates and workers. It answers a repeated command without a second effect, refuses one that its
-   * compensation overtook, and passes a compensation on only if there is something to undo. Receipts commit with the events.
+   * Deduplicates commands before they reach aggregates and workers. It answers a repeated command without a second
+   * effect, refuses a command whose compensation arrived first, and passes a compensation on only if there is something
+   * to undo. Receipts are committed together with the events.
    */
   export class Guard {
     #private;
     constructor(context: PartContext);
-    /** @returns what starts the consumers of these commands */
+    /**
+     * Registers the executor of these commands.
+     * @returns a function that starts their consumers
+     */
     register(commands: readonly CommandType[], executor: Executor): () => Promise<Consumer[]>;
   }
   /** The guard of a service, which all of its aggregates and workers share. */
@@ -1011,38 +1023,44 @@ declare module 'tradewind/declaration/commands/own-events.ts' {
   import type { ServiceRuntime } from 'tradewind/chassis/service.ts';
   import type { Contract, EventType, Named } from 'tradewind/messages/contract.ts';
   import type { Lineage, NewEvent } from 'tradewind/messages/envelope.ts';
-  /** What the user's code may return: an event, several, or none. */
+  /** The result of a user's decision function: one event, several, or none. */
   export type Decided<Event> = Event | readonly Event[] | undefined;
-  /** The names of the events in what a function returns. */
+  /** The names of the events in a function's return type. */
   export type NamesIn<Result> = Result extends readonly (infer Event)[] ? NamesIn<Event> : Result extends Named ? Result['type'] : never;
   /**
-   * Checks what the user's code returned against the contract, since readers trust stored events.
+   * Validates the events that the user's code returned against the contract, since readers trust stored events.
    * @returns the events as they are stored, without fields that their schemas do not know
    * @throws CodedError `message-type-unknown` · `message-invalid`
    */
   export function checkEvents(contract: Contract, decided: Decided<Named>): Named[];
   export function eventTypeOf({ service, events }: Contract, event: Named): EventType;
-  /** Makes the envelopes of one decision, which all have the same key and cause. */
+  /** Builds the envelopes for the events of one decision, which all have the same partition key and cause. */
   export class EventWriter {
     #private;
     constructor({ contract, runtime }: {
       contract: Contract;
       runtime: Pick<ServiceRuntime, 'clock' | 'random'>;
     }, partitionkey: string, lineage: Lineage);
-    /** Events of the service's own contract. */
+    /** Wraps events of the service's own contract in envelopes. */
     events(events: readonly Named[]): NewEvent[];
     message({ definition }: Pick<EventType, 'definition'>, data: unknown, id?: string): NewEvent;
   }
 }
 
 declare module 'tradewind/declaration/commands/stream-id.ts' {
-  /** An id is part of the names of streams, commands and receipts, which brokers and stores limit. */
+  /**
+   * Maximum size of an id. Ids become part of the names of streams, commands and receipts, which brokers and stores
+   * limit.
+   */
   export const MAX_ID_BYTES = 128;
   export const ID_RULE = "An id is a text of 1 to 128 bytes without slashes and control characters.";
   export function isStreamId(id: unknown): id is string;
-  /** The id in a field of a message. @throws Refusal `id-invalid` */
+  /**
+   * Reads and validates the stream id in a field of a message.
+   * @throws Refusal `id-invalid`
+   */
   export function readStreamId(data: unknown, field: string): string;
-  /** The names of the fields of `Data` that always hold a text. */
+  /** The names of the fields of `Data` whose type is always a string. */
   export type TextField<Data> = {
     [Field in keyof Data & string]: Data[Field] extends string ? Field : never;
   }[keyof Data & string];
@@ -1072,13 +1090,13 @@ declare module 'tradewind/declaration/express/router.ts' {
 
 declare module 'tradewind/declaration/handled-events.ts' {
   import { type Contract, type DataOf, type EventType } from 'tradewind/messages/contract.ts';
-  /** What the functions of a view or an invariant know of an event besides its data. */
+  /** The metadata of an event that the functions of a view or an invariant get besides its data. */
   export interface EventFacts {
     service: string;
-    /** The name in its contract, such as `Held`. */
+    /** The event's name in its contract, such as `Held`. */
     type: string;
     stream: string;
-    /** RFC 3339. */
+    /** When the event happened, in RFC 3339 format. */
     time: string;
   }
   type EventsOf<C extends Contract> = C extends Contract ? C['events'][keyof C['events']] : never;
@@ -1086,10 +1104,10 @@ declare module 'tradewind/declaration/handled-events.ts' {
   type Unambiguous<E, All = E> = E extends EventType ? E['type'] extends Extract<Exclude<All, {
     service: E['service'];
   }>, EventType>['type'] ? never : E['type'] : never;
-  /** `rooms.Held`, and also `Held` unless two of the contracts have an event of that name. */
+  /** The name by which a handler refers to an event: `rooms.Held`, or just `Held` if that is unambiguous. */
   export type EventName<C extends Contract> = Qualified<EventsOf<C>> | Unambiguous<EventsOf<C>>;
   type DataWithName<E, Name> = E extends EventType ? [Extract<Name, E['type'] | Qualified<E>>] extends [never] ? never : DataOf<E> : never;
-  /** The data of the events of some contracts that have one of these names. */
+  /** The data types of those events in the contracts `C` that have one of the names `Name`. */
   export type DataNamed<C extends Contract, Name> = DataWithName<EventsOf<C>, Name>;
   /** The fields that every member of `Data` has, with a value of the type `Value`. */
   export type FieldsOf<Data, Value> = {
@@ -1097,7 +1115,7 @@ declare module 'tradewind/declaration/handled-events.ts' {
   }[keyof Data & string];
   /**
    * Pairs each handler of `on` with the event that it names.
-   * @param subject who declares them, such as `the view status`.
+   * @param subject the declaring part, for error messages, such as `the view status`.
    * @throws CodedError `declaration-invalid`
    */
   export function handledEvents<Handle>(subject: string, from: readonly Contract[], on: Record<string, Handle>): {
@@ -1113,18 +1131,18 @@ declare module 'tradewind/declaration/manifest.ts' {
   import { type PublicRoute } from 'tradewind/declaration/public-route.ts';
   import type { DeclaredService } from 'tradewind/declaration/service.ts';
   import type { System } from 'tradewind/declaration/system.ts';
-  /** A system as JSON: what the gateway, the charts and tools need to know without loading its code. */
+  /** A system described as JSON, so that the gateway, the charts and tools can use it without loading its code. */
   export interface Manifest extends Pick<System, 'name' | 'title' | 'version' | 'description' | 'counts'> {
     services: ServiceManifest[];
     routes: PublicRoute[];
   }
   export interface ServiceManifest extends ServiceAccess {
     name: string;
-    /** The parameter of its paths whose value the logs of a request show as `correlation_id`. */
+    /** The path parameter whose value is logged as a request's `correlation_id`. */
     correlatedBy?: string;
-    /** Whether its own database has an event store. */
+    /** Whether the service's database has an event store. */
     store: boolean;
-    /** The queues of its commands. */
+    /** The names of the service's command queues. */
     queues: string[];
     groups: {
       name: string;
@@ -1132,34 +1150,43 @@ declare module 'tradewind/declaration/manifest.ts' {
     }[];
   }
   export type { PublicRoute };
-  /** @throws CodedError `declaration-invalid` for routes that cannot all be served */
+  /**
+   * Builds a system's manifest.
+   * @throws CodedError `declaration-invalid` for routes that cannot all be served
+   */
   export function manifestOf({ name, title, version, description, counts, services }: System): Manifest;
-  /** A service on simulated ports that is never started: it tells its routes and problems, the hand-written ones too. */
+  /**
+   * Creates a service on simulated ports without starting it, to list its routes and problems, hand-written ones
+   * included.
+   */
   export function inspect(declared: DeclaredService): Pick<Service, 'name' | 'routes' | 'problems'>;
 }
 
 declare module 'tradewind/declaration/objective.ts' {
-  /** What clients may expect of a system within 30 days. It gets recording rules, alerts and values in the chart. */
+  /** A service level objective over 30 days. The chart gets recording rules, alerts and values for it. */
   export interface Objective {
-    /** Lower-case words with hyphens: the label `objective`. */
+    /** The value of the label `objective`, in lower-case words with hyphens. */
     name: string;
-    /** What `percent` means, as a sentence. */
+    /** A sentence that explains what `percent` measures. */
     description: string;
-    /** The default of the share that must succeed. */
+    /** The default target: the percentage of events that must succeed. */
     percent: number;
-    /** Where what takes too long is a failure. `choices` are the bounds of a histogram. */
+    /** A latency threshold above which an event counts as a failure. `choices` are the histogram's bucket bounds. */
     within?: {
       seconds: number;
       description: string;
       choices?: number[];
     };
-    /** The name of the alert that tells when its error budget burns. */
+    /** The name of the alert that fires when the error budget burns too fast. */
     alert: string;
-    /** How the summary of that alert begins. */
+    /** The first words of that alert's summary. */
     summary: string;
-    /** It counts seconds and not events, so no least number of failures applies. */
+    /** Whether the objective counts seconds rather than events, so that no minimum number of failures applies. */
     measuresTime?: boolean;
-    /** Two queries of Prometheus over 5 minutes: what could fail a second, and what does. The arguments may be templates of Helm. */
+    /**
+     * Returns two Prometheus queries over 5 minutes: the rate of all events, and the rate of failures. The arguments may
+     * be Helm templates.
+     */
     measure(given: {
       namespace: string;
       withinSeconds: string;
@@ -1171,7 +1198,10 @@ declare module 'tradewind/declaration/objective.ts' {
 }
 
 declare module 'tradewind/declaration/outline-types.ts' {
-  /** A system as JSON for people: its services, who sends and reads what, and its sagas and views. A browser can import this file. */
+  /**
+   * A JSON description of a system for the console: its services, who sends and reads which messages, and its sagas and
+   * views. A browser can import this file.
+   */
   export interface Outline {
     name: string;
     description?: string;
@@ -1187,7 +1217,7 @@ declare module 'tradewind/declaration/outline-types.ts' {
   }
   export interface ServiceOutline {
     name: string;
-    /** Absent for a service that publishes no events. */
+    /** The service's topic; absent if it publishes no events. */
     topic?: string;
     parts: {
       kind: string;
@@ -1202,7 +1232,7 @@ declare module 'tradewind/declaration/outline-types.ts' {
     }[];
   }
   export interface MessageOutline {
-    /** As in the contract: `Held`. */
+    /** The message's name in its contract, such as `Held`. */
     name: string;
     /** The wire type without its version: `tradewind.rooms.held`. */
     type: string;
@@ -1215,7 +1245,7 @@ declare module 'tradewind/declaration/outline-types.ts' {
     messages: string[];
     /** Wire types of the events that show this traffic in the log: the events themselves, or the answers to the commands. */
     countedBy: string[];
-    /** Where its commands wait. */
+    /** The queues in which the link's commands wait. */
     queues: string[];
   }
   export type PartOutline = SagaOutline | ViewOutline;
@@ -1223,18 +1253,18 @@ declare module 'tradewind/declaration/outline-types.ts' {
     kind: 'saga';
     service: string;
     name: string;
-    /** Until it is confirmed. The steps of one list run side by side. */
+    /** The steps before the saga is confirmed. The steps of one inner list run in parallel. */
     steps: StepOutline[][];
-    /** After it is confirmed. */
+    /** The steps after the saga is confirmed. */
     afterwards: StepOutline[][];
-    /** Events, as `SERVICE.NAME`. */
+    /** The events that start the saga, as `SERVICE.NAME`. */
     startsOn: string[];
     cancelsOn: string[];
   }
   export interface StepOutline {
     name: string;
     kind: 'command' | 'event' | 'time';
-    /** The command that it sends, or the event that it waits for. */
+    /** The command that the step sends, or the event that it waits for. */
     message?: {
       service: string;
       name: string;
@@ -1250,12 +1280,12 @@ declare module 'tradewind/declaration/outline-types.ts' {
     name: string;
     version: number;
     group: string;
-    /** Absent where a function makes the key. */
+    /** The field that keys the view's rows; absent if a function computes the key. */
     key?: string;
     fields: string[];
     /** The fields that rows can be filtered by. */
     by: string[];
-    /** Events, as `SERVICE.NAME`. */
+    /** The events that the view reads, as `SERVICE.NAME`. */
     reads: string[];
   }
 }
@@ -1275,15 +1305,17 @@ declare module 'tradewind/declaration/part.ts' {
   import type { z } from 'zod';
   import type { PartOutline } from 'tradewind/declaration/outline-types.ts';
   /**
-   * What a part needs of the platform, as data. Topics, queues, databases and rights derive from it, and a service gets no
-   * port that none of its parts asks for.
+   * The platform resources that a part needs, as data. Topics, queues, databases and permissions are derived from them,
+   * and a service gets no port that none of its parts asks for.
    */
   export interface Needs {
-    /** The service's event store, with its relay. A service whose contract has events always has one. */
+    /**
+     * Whether the part needs the service's event store and relay. A service whose contract has events always has them.
+     */
     store?: boolean;
-    /** Migrates the event store in the place of its own migration, which it must call. */
+    /** Replaces the event store's standard migration. It must call that migration itself. */
     storeMigration?: (url: string) => Promise<void>;
-    /** The part has the streams `NAME-ID` in that store. No other part may have a name that would share them. */
+    /** The part owns the streams named `NAME-ID` in the event store. No other part may have a name that overlaps them. */
     streams?: string;
     /** Commands that the part consumes. The runtime declares their queues, unless they have an exchange of their own. */
     handles?: readonly CommandType[];
@@ -1307,8 +1339,7 @@ declare module 'tradewind/declaration/part.ts' {
       answer: EventType;
     }[];
     /**
-     * Consumer groups of the log: the service's name, or that with a dot and more. With `parks` the service gets a parking
-     * lot.
+     * The part's consumer groups, each named `SERVICE` or `SERVICE.SUFFIX`. With `parks`, the service gets a parking lot.
      */
     groups?: readonly {
       name: string;
@@ -1325,74 +1356,84 @@ declare module 'tradewind/declaration/part.ts' {
    * `Value` is what other parts get from `context.use`. `Emits` names the events of the contract that it can publish.
    */
   export interface Part<Value = unknown, Emits extends string = string> {
-    /** Tells tools what it is, such as `saga`; `custom` for one that is written by hand. */
+    /** The kind of part, such as `saga`, for tools. A hand-written part has `custom`. */
     readonly kind: string;
-    /** Unique in its service, among the parts of its kind. */
+    /** The part's name, unique among the service's parts of the same kind. */
     readonly name?: string;
-    /** Other parts that it gets from `context.use`. They belong to the service without being listed, and start first. */
+    /**
+     * Other parts that this part gets from `context.use`. They belong to the service without being listed, and start
+     * first.
+     */
     readonly uses?: readonly Part[];
-    /** @param contract of the service that the part belongs to. @throws CodedError `declaration-invalid` */
+    /**
+     * Returns the resources that the part needs.
+     * @param contract of the service that the part belongs to.
+     * @throws CodedError `declaration-invalid`
+     */
     needs?(contract: Contract): Needs;
-    /** What the console draws of a saga or a view. */
+    /** Describes a saga or a view for the console's diagrams. */
     outline?(contract: Contract): PartOutline;
-    /** Called once in each process. It must not do I/O: that begins in `start`. */
+    /** Instantiates the part, once in each process. It must not do I/O: that begins in `start`. */
     create(context: PartContext): CreatedPart<Value>;
-    /** Never set: it only carries the type. */
+    /** A phantom field that is never set. It only carries the type `Emits`. */
     readonly emits?: Emits;
   }
   export interface CreatedPart<Value = unknown> {
     value?: Value;
     routes?: Route[];
-    /** Problems of its routes, by code. */
+    /** The problems that the part's routes can answer with, by code. */
     problems?: ProblemKinds;
-    /** Subscribes and starts workers. The service stops them in reverse. */
+    /** Starts the part's subscriptions and workers. The service stops them in reverse order. */
     start?(): Promise<Stoppable[]> | Stoppable[];
-    /** Why the service cannot handle requests now; empty if it can. The event store is checked anyway. */
+    /** Returns the reasons why the service is not ready; empty if it is. The event store is always checked. */
     unreadyReasons?(): Promise<string[]>;
     /** Further messages that the relay derives from a stored event, and publishes with it. */
     derivedEvents?: PartsOf;
   }
-  /** What a part gets. To read a port that no part of the service has declared in `needs` throws. */
+  /**
+   * The ports and helpers that a part is created with. Reading a port that no part of the service declared in `needs`
+   * throws.
+   */
   export interface PartContext {
     readonly contract: Contract;
     /** Clock, randomness, logger, metrics and tracer. */
     readonly runtime: ServiceRuntime;
     readonly store: EventStore;
-    /** Its `subscribe` is measured. */
+    /** The event log. Its subscriptions are instrumented with metrics. */
     readonly log: Log;
     readonly tasks: Tasks;
     readonly lot: ParkingLot;
-    /** Undefined only if all `calls` are optional, and the process has no address for them. */
+    /** The client for calling other services. It is undefined only if all `calls` are optional and have no address. */
     readonly http: HttpClient | undefined;
     /** All parts of the service, for a part that serves others. */
     readonly parts: readonly Part[];
-    /** The value of another part: the adapter of a port, the values of settings. */
+    /** Returns the value of another part, such as a port's adapter or the values of settings. */
     use<Value>(part: Part<Value>): Value;
   }
-  /** Environment variables of a service, by their schemas. */
+  /** A part that declares environment variables of a service, each with a schema. */
   export interface Settings<Shape extends z.ZodRawShape = z.ZodRawShape> extends Part<z.output<z.ZodObject<Shape>>, never> {
     readonly kind: 'settings';
     readonly shape: Shape;
   }
-  /** A way to the outside, with a real adapter and a simulated one. */
+  /** A part that connects to an external system, with a real adapter and a simulated one. */
   export interface Port<Adapter = unknown> extends Omit<Part<Adapter, never>, 'uses'>, PortDefinition<Adapter> {
     readonly kind: 'port';
     readonly name: string;
   }
   export interface PortDefinition<Adapter> {
-    /** Settings, and other ports, that its adapters get from `use`. */
+    /** The settings and other ports that this port's adapters get from `use`. */
     readonly uses?: readonly (Settings | Port)[];
-    /** `service`: the adapter works on the service's database. `own`: it gets one that has the name of the port. */
+    /** The adapter's database: `service` shares that of the service, and `own` gets one that is named after the port. */
     readonly database?: 'service' | 'own';
-    /** Brings that database up to date before a release starts. `open` must do so too. */
+    /** Migrates the port's database before a release starts. `open` must migrate it too. */
     migrate?(url: string): Promise<void>;
-    /** Opens the real adapter. Its `close`, if it has one, is called at the end. */
+    /** Opens the real adapter. If the adapter has a `close` method, that is called at shutdown. */
     open(context: OpenContext): Adapter | Promise<Adapter>;
     /** Makes an adapter that does no I/O, for tests and for the simulation. */
     simulate(context: SimulateContext): Adapter;
     /**
-     * What the real adapter throws when a call was `refused` and had no effect, and when its answer was `lost`. The simulation
-     * throws the same. Default: errors with the codes `port-unavailable` and `port-timeout`.
+     * The errors that the real adapter throws when a call was `refused` and had no effect, and when its response was
+     * `lost`. The simulation throws the same. Default: errors with the codes `port-unavailable` and `port-timeout`.
      */
     readonly errors?: {
       refused(): Error;
@@ -1401,15 +1442,15 @@ declare module 'tradewind/declaration/part.ts' {
   }
   export interface OpenContext {
     runtime: ServiceRuntime;
-    /** Of its database; empty without one. */
+    /** The URL of the port's database; empty if it has none. */
     url: string;
-    /** Counts the connections to that database. */
+    /** Reports the connections to the port's database in the metrics. */
     watch: WatchConnections;
     use<Value>(part: Part<Value>): Value;
   }
   export interface SimulateContext {
     runtime: ServiceRuntime;
-    /** State that outlives the process: `create` is called once for all processes of the service. */
+    /** Returns state that survives a simulated crash. `create` is called once for all processes of the service. */
     durable<State>(create: () => State): State;
     use<Value>(part: Part<Value>): Value;
   }
@@ -1427,7 +1468,10 @@ declare module 'tradewind/declaration/parts/aggregate.ts' {
       now: number;
     }) => Decided<EventIn<C>>;
   };
-  /** TypeScript resolves a conditional type before it checks a function's body, so a literal such as 'open' stays one. */
+  /**
+   * The type of an `evolve` function. The conditional type is resolved before the function's body is checked, which keeps
+   * a literal such as 'open' from widening to string.
+   */
   type Evolution<State, Data> = [State] extends [unknown] ? (state: State, event: Data) => State : never;
   type Evolutions<C extends Contract, State> = {
     [Name in keyof C['events']]?: Evolution<State, DataOf<C['events'][Name]>>;
@@ -1436,14 +1480,20 @@ declare module 'tradewind/declaration/parts/aggregate.ts' {
     [Name in keyof D]: D[Name] extends (...args: never[]) => infer R ? NamesIn<R> : never;
   }[keyof D];
   export interface AggregateDefinition<C extends Contract, State, D> {
-    /** The field of each of its commands that names the aggregate. */
+    /** The field in each command that holds the aggregate's id. */
     id: TextField<DataOf<C['commands'][keyof NoInfer<D> & keyof C['commands']]>>;
     initial: State;
-    /** For each command, the events that follow. It throws a `Refusal` if the state does not allow the command. */
+    /**
+     * A function for each command that returns the resulting events, or throws a `Refusal` if the state does not allow
+     * it.
+     */
     decide: D;
-    /** For each event that changes the state, the new state. */
+    /** A function for each event that changes the state. It returns the new state. */
     evolve: Evolutions<C, NoInfer<State>>;
-    /** Stores the state as JSON after every 200 events. Change this name whenever `evolve` or the shape of the state changes. */
+    /**
+     * Turns on snapshots, which store the state as JSON every 200 events. Change this name whenever `evolve` or the shape
+     * of the state changes.
+     */
     snapshots?: string;
   }
   export interface Aggregate<Emits extends string = string, C extends Contract = Contract, State = unknown, Decides = string> extends Part<AggregateExecutor, Emits>, Readable {
@@ -1452,14 +1502,14 @@ declare module 'tradewind/declaration/parts/aggregate.ts' {
     readonly contract: C;
     readonly rules: AggregateRules;
     readonly commands: readonly CommandType[];
-    /** Never set: it only carries the type of the state, and the names of the commands. */
+    /** A phantom field that is never set. It only carries the type of the state and the names of the commands. */
     readonly types?: {
       state: State;
       decides: Decides;
     };
   }
   /**
-   * Declares an event-sourced aggregate, as pure functions. Each has the stream `NAME-ID`.
+   * Declares an event-sourced aggregate, as pure functions. Each instance has the stream `NAME-ID`.
    * @throws CodedError `declaration-invalid`
    */
   export function aggregate<C extends Contract, State, D extends Decisions<C, NoInfer<State>>>(contract: C, name: string, definition: AggregateDefinition<C, State, D>): Aggregate<Emitted<D>, C, State, keyof D & string>;
@@ -1488,11 +1538,14 @@ declare module 'tradewind/declaration/parts/handler.ts' {
   export const commandSettings: import("tradewind/declaration/part.ts").Settings<{
     PREFETCH: import("zod").ZodDefault<import("zod").ZodCoercedNumber<unknown>>;
   }>;
-  /** What a handler knows of a command besides its data. */
+  /** The metadata of a command that its handler gets besides the data. */
   export interface CommandContext {
-    /** What the events that follow belong to. */
+    /** The correlation and causation ids for the events that the command produces. */
     lineage: Lineage;
-    /** Committed with those events, or without any, it makes the command take effect once. */
+    /**
+     * The inbox entry for the command. Commit it, with the events if there are any, so that the command takes effect
+     * once.
+     */
     inbox: {
       consumer: string;
       messageId: string;
@@ -1502,21 +1555,24 @@ declare module 'tradewind/declaration/parts/handler.ts' {
   }
   type Handle<Command extends CommandType> = (command: ReturnType<Command>, context: CommandContext, envelope: Envelope) => Promise<unknown>;
   /**
-   * Declares a handler of commands that is written by hand. Unlike an aggregate or a worker, it must itself cope with a
-   * repeated command, and with one that its compensation overtook.
+   * Declares a hand-written command handler. Unlike an aggregate or a worker, it must itself handle duplicate commands,
+   * and commands that arrive after their compensation.
    */
   export function handler<Command extends CommandType>(commands: readonly Command[], { uses, create }: {
     uses?: readonly Part[];
     create(context: PartContext): Handle<Command>;
   }): Part<undefined>;
-  /** Consumes the queue of each command. The caller's part uses `commandSettings`. */
+  /** Starts a consumer on the queue of each command. The calling part must list `commandSettings` in `uses`. */
   export function consumeCommands<Command extends CommandType>(context: PartContext, commands: readonly Command[], handle: Handle<Command>): Promise<Consumer[]>;
   export {};
 }
 
 declare module 'tradewind/declaration/parts/port.ts' {
   import type { Port, PortDefinition } from 'tradewind/declaration/part.ts';
-  /** Declares a way to the outside, such as a payment provider or tables of your own. `context.use(it)` gives its adapter. */
+  /**
+   * Declares a port to an external system, such as a payment provider or tables of your own. `context.use(it)` gives its
+   * adapter.
+   */
   export function port<Adapter>(name: string, definition: PortDefinition<Adapter>): Port<Adapter>;
   export function isPort(part: {
     kind: string;
@@ -1538,7 +1594,7 @@ declare module 'tradewind/declaration/parts/worker.ts' {
   import { type Decided, type NamesIn } from 'tradewind/declaration/commands/own-events.ts';
   import type { Part, PartContext } from 'tradewind/declaration/part.ts';
   export interface WorkContext extends Pick<PartContext, 'use' | 'runtime' | 'http'> {
-    /** The same for every attempt at this command. Give it to the outside as its idempotency key. */
+    /** An idempotency key that is the same for every attempt at this command. Pass it to the external system. */
     key: string;
     /** For a compensation, the `key` of the command that it undoes. */
     undoes: string | undefined;
@@ -1546,10 +1602,16 @@ declare module 'tradewind/declaration/parts/worker.ts' {
   interface WorkerDefinition<Command extends CommandType, Result> {
     /** Ports and settings that `run` gets from `use`. */
     uses?: readonly Part[];
-    /** May run more than once for a key. It throws a `Refusal` to reject the command; any other error is retried. */
+    /**
+     * Performs the command, possibly more than once for a key. Throw a `Refusal` to reject it; any other error is
+     * retried.
+     */
     run(command: DataOf<Command>, context: WorkContext): Result | Promise<Result>;
   }
-  /** Declares the handler of a command that acts outside, through a port. Its events go to the stream `COMMAND:SAGA-ID`. */
+  /**
+   * Declares a worker: the handler of a command that has external effects through a port. Its events go to the stream
+   * `COMMAND:SAGA-ID`.
+   */
   export function worker<Command extends CommandType, Result extends Decided<Named> | void>(command: Command, { uses, run }: WorkerDefinition<Command, Result>): Part<undefined, NamesIn<Result>>;
   export {};
 }
@@ -1560,12 +1622,12 @@ declare module 'tradewind/declaration/public-route.ts' {
   /** A public operation and the service that handles it. */
   export interface PublicRoute {
     method: Route['method'];
-    /** As in OpenAPI: `/rooms/{roomId}`. */
+    /** The path in OpenAPI syntax, such as `/rooms/{roomId}`. */
     path: string;
     service: string;
-    /** No token is needed. If there is one, it must be valid. */
+    /** Whether the route can be called without a token. A token that is sent must still be valid. */
     tokenOptional?: boolean;
-    /** The service answers a repeated `Idempotency-Key` as it did the first time. */
+    /** Whether the service answers a repeated `Idempotency-Key` as it did the first time. */
     idempotent?: boolean;
     /** When there are too many requests, those of a lower priority are refused first. Default 0. */
     priority?: number;
@@ -1574,7 +1636,7 @@ declare module 'tradewind/declaration/public-route.ts' {
     service: string;
     route: Route;
   }): PublicRoute;
-  /** Where the process of a service tells its public routes, for a gateway whose manifest lacks it. */
+  /** The path at which a service lists its public routes, for a gateway whose manifest does not have the service. */
   export const ANNOUNCEMENT_PATH = "/.well-known/tradewind/routes";
   export function announceRoutes({ name: service, routes }: Pick<Service, 'name' | 'routes'>): Route;
 }
@@ -1588,12 +1650,12 @@ declare module 'tradewind/declaration/routes/keep-refusal.ts' {
     keep(response: RouteResponse): StoredResponse;
     problems: ProblemKinds;
     requestId: string;
-    /** The refusals that a later state could lift. */
+    /** The codes of refusals that depend on the state, so that a later attempt could succeed. */
     codes: readonly string[];
   }
   /**
-   * Makes a refusal the answer to its idempotency key. Otherwise another attempt under that key, which a stalled replica still
-   * holds, could succeed after the client was told that nothing was done.
+   * Stores a refusal as the response for its idempotency key. Otherwise another attempt with that key, which a stalled
+   * replica still holds, could succeed after the client was told that nothing was done.
    * @throws any other error as it is.
    */
   export function keepRefusal(error: unknown, { store, keep, problems, requestId, codes }: Keeping): Promise<RouteResponse>;
@@ -1612,14 +1674,19 @@ declare module 'tradewind/declaration/routes/route.ts' {
   import type { Role } from 'tradewind/chassis/http/route.ts';
   import type { Part } from 'tradewind/declaration/part.ts';
   export interface RouteOptions {
-    /** Who may call it; if empty, everyone may, without a token. Default: operators, and with `owner` customers too. */
+    /**
+     * The roles that may call the route; if empty, everyone may, without a token. Default: operators, and with `owner`
+     * customers too.
+     */
     roles?: Extract<Role, 'customer' | 'operator'>[];
-    /** The field that holds a customer's id. A customer reads and writes only what has their own id there. */
+    /**
+     * The field that holds the owning customer's id. Customers can read and write only data that has their own id there.
+     */
     owner?: string;
-    /** For the API's document. */
+    /** The route's summary in the OpenAPI document. */
     summary?: string;
   }
-  /** A route as its target gets it. */
+  /** A route's options together with its parsed path, as passed to the aggregate, saga or view that serves it. */
   export interface RouteSpec extends RouteOptions {
     path: string;
     /** Names of the path's parameters. */
@@ -1627,11 +1694,11 @@ declare module 'tradewind/declaration/routes/route.ts' {
     operationId: string;
     roles: NonNullable<RouteOptions['roles']>;
   }
-  /** Something that a `GET` can show. */
+  /** A part that can serve a `GET` route: a view, an aggregate or a saga. */
   export interface Readable {
     get(route: RouteSpec): Part<unknown, never>;
   }
-  /** Something that a `POST` can start or change. */
+  /** A part that can serve a `POST` route, such as a saga. */
   export interface Writable {
     post(route: RouteSpec): Part<unknown, never>;
   }
@@ -1647,7 +1714,7 @@ declare module 'tradewind/declaration/routes/write-request.ts' {
   import { z } from 'zod';
   import type { RouteSpec } from 'tradewind/declaration/routes/route.ts';
   export const streamId: z.ZodString & z.ZodType<string, string, z.core.$ZodTypeInternals<string, string>>;
-  /** What every write answers. */
+  /** The schema of the response to every write request. */
   export const writtenSchema: z.ZodObject<{
     id: z.ZodString;
     after: z.ZodString;
@@ -1655,20 +1722,23 @@ declare module 'tradewind/declaration/routes/write-request.ts' {
   /** Reads a command, or the input of a saga, from a request: from its path, its body and its caller. */
   export class WriteRequest {
     #private;
-    /** Schemas for the route. */
+    /** The schemas that validate the route's path parameters and body. */
     readonly schemas: {
       params?: z.ZodType;
       body: z.ZodType;
     };
     /** @throws CodedError `declaration-invalid` */
     constructor(schema: z.ZodType, route: RouteSpec, idField: string);
-    /** An id that the request leaves out is made. @throws Problem `request-invalid` · `forbidden` */
+    /**
+     * Reads the id and data from a request. If the request has no id, one is generated.
+     * @throws Problem `request-invalid` · `forbidden`
+     */
     read({ params, body, caller }: RouteRequest, random: Random): {
       id: string;
       data: unknown;
     };
   }
-  /** Whether the caller may see or change something whose `owner` field has this value. */
+  /** Whether the caller may read or change a record with these fields, by the route's `owner` option. */
   export function isOwnedBy(caller: Caller, { owner }: Pick<RouteSpec, 'owner'>, fields: unknown): boolean;
   /** The schema of a path whose only parameter is an id. @throws CodedError `declaration-invalid` */
   export function idParam({ path, params }: RouteSpec): {
@@ -1676,7 +1746,7 @@ declare module 'tradewind/declaration/routes/write-request.ts' {
     read(params: unknown): string;
   };
   export function toLineage(correlationid: string, { requestId, traceparent }: RouteRequest): Lineage;
-  /** Answers a `Refusal` of the user's code with 409, under its own code. */
+  /** Turns a `Refusal` from the user's code into a 409 response with the refusal's code. */
   export function answerRefusals(request: RouteRequest, work: Promise<RouteResponse>): Promise<RouteResponse>;
 }
 
@@ -1691,14 +1761,14 @@ declare module 'tradewind/declaration/runtime/create-service.ts' {
   import type { Tasks } from 'tradewind/tasks/port.ts';
   import type { Port } from 'tradewind/declaration/part.ts';
   import type { DeclaredService } from 'tradewind/declaration/service.ts';
-  /** What a topology gives a service. `accessOf` and `needs` say which of them it must have. */
+  /** The adapters that a topology gives a service. `accessOf` and `needs` say which of them are required. */
   export interface ServicePorts {
     store?: (EventStore & Outbox) | undefined;
     log?: Log | undefined;
     /** Partitions of the topics that the service has to create. Default 4. */
     partitions?: number | undefined;
     tasks?: Tasks | undefined;
-    /** In the service's own database. */
+    /** The parking lot for records that cannot be handled. It is stored in the service's own database. */
     lot?: ParkingLot | undefined;
     http?: HttpClient | undefined;
     wakeup: Wakeup;
@@ -1707,7 +1777,10 @@ declare module 'tradewind/declaration/runtime/create-service.ts' {
   }
   /** Values of a service's settings, by the names of their variables. */
   export type SettingValues = Record<string, unknown>;
-  /** @throws CodedError `config-invalid` */
+  /**
+   * Parses a service's settings from environment variables.
+   * @throws CodedError `config-invalid`
+   */
   export function readSettings(declared: DeclaredService, env: Record<string, string | undefined>): SettingValues;
   /**
    * Compiles a declaration into the `Service` that every topology runs. It does no I/O.
@@ -1728,22 +1801,22 @@ declare module 'tradewind/declaration/runtime/memory-ports.ts' {
   import type { Port } from 'tradewind/declaration/part.ts';
   import type { DeclaredService } from 'tradewind/declaration/service.ts';
   import { type ServicePorts, type SettingValues } from 'tradewind/declaration/runtime/create-service.ts';
-  /** What one service keeps. */
+  /** The in-memory storage of one service. */
   interface ServiceMemory {
     store: DurableState;
     lot: DurableParkingLot;
     ports: Map<Port, unknown>;
   }
-  /** Brokers and databases of a system in memory. They outlive the processes that get ports to them. */
+  /** In-memory brokers and databases for a whole system. They outlive the simulated processes that connect to them. */
   export class SystemMemory {
     #private;
     readonly log: DurableLog;
     readonly tasks: DurableTasks;
     readonly wakeup: import("tradewind/chassis/wakeup.ts").Wakeup;
     of(service: string): ServiceMemory;
-    /** The state that the simulated adapter of a port gets from `durable`. `create` must make it as the port does. */
+    /** Returns the state that a port's simulated adapter gets from `durable`. `create` must build it as the port does. */
     keptBy<State>(service: string, port: Port, create: () => State): State;
-    /** The ports of one process of a service, with the simulated adapters of its own ports. */
+    /** Creates the in-memory ports for one process of a service, with the simulated adapters of its own ports. */
     portsOf(declared: DeclaredService, runtime: ServiceRuntime, { http, settings }?: {
       http?: HttpClient;
       settings?: SettingValues;
@@ -1756,10 +1829,10 @@ declare module 'tradewind/declaration/service.ts' {
   import { type Contract } from 'tradewind/messages/contract.ts';
   import type { z } from 'zod';
   import type { Needs, Part, Port } from 'tradewind/declaration/part.ts';
-  /** The needs of all parts of a service, each thing once. */
+  /** The needs of all parts of a service, merged without duplicates. */
   export type ServiceNeeds = Required<Omit<Needs, 'storeMigration' | 'streams'>> & Pick<Needs, 'storeMigration'>;
   export interface ServiceOptions {
-    /** The parameter of its paths, such as `bookingId`, whose value the logs of a request show as `correlation_id`. */
+    /** The path parameter, such as `bookingId`, whose value is logged as a request's `correlation_id`. */
     readonly correlatedBy?: string;
   }
   /** A service as data and pure functions. `createService` runs it on the ports of a topology. */
@@ -1767,11 +1840,11 @@ declare module 'tradewind/declaration/service.ts' {
     readonly kind: 'service';
     readonly name: string;
     readonly contract: Contract;
-    /** With those that they use, each after what it uses. */
+    /** All parts of the service, including those that are only used by others. Each comes after its dependencies. */
     readonly parts: readonly Part[];
     readonly needs: ServiceNeeds;
     readonly ports: readonly Port[];
-    /** Schemas of the environment variables that its parts declare. */
+    /** The schemas of the environment variables that the service's parts declare. */
     readonly settings: z.ZodRawShape;
   }
   type Unsent<C extends Contract, P extends Part> = Exclude<keyof C['events'], NonNullable<P['emits']>>;
@@ -1783,7 +1856,7 @@ declare module 'tradewind/declaration/service.ts' {
    * @throws CodedError `declaration-invalid`
    */
   export function service<C extends Contract, P extends Part>(contract: C, listed: readonly P[] & AllEventsSent<C, P>, options?: ServiceOptions): DeclaredService;
-  /** Whether a command travels on the exchange of commands, to the queue that has its name. */
+  /** Whether a command is sent through the shared command exchange, to a queue named after the command. */
   export function hasOwnQueue({ exchange }: {
     exchange: {
       name: string;
@@ -1797,45 +1870,56 @@ declare module 'tradewind/declaration/system.ts' {
   import type { Objective } from 'tradewind/declaration/objective.ts';
   import { type DeclaredService } from 'tradewind/declaration/service.ts';
   import type { Workload } from 'tradewind/declaration/workload.ts';
-  /** Something that must be true of a whole system. The ledger defines and checks them. */
+  /** An invariant that must hold for a whole system. The ledger package defines and checks invariants. */
   export interface SystemInvariant {
     readonly kind: string;
-    /** The services whose events it reads. */
+    /** The contracts of the services whose events the invariant reads. */
     readonly from: readonly Contract[];
   }
   export interface SystemDefinition {
-    /** Each a service, or the path of the file whose default export it is, relative to the system's file. */
+    /**
+     * The services, each given directly or as the path of a file that default-exports it, relative to the system's file.
+     */
     services: readonly (string | DeclaredService)[];
     invariants?: readonly SystemInvariant[];
-    /** What users do in the simulation, or the path of the file whose default export that is. Default: requests that are made from the routes' schemas. */
+    /**
+     * The users' behaviour in the simulation, or the path of a file that default-exports it. Default: requests generated
+     * from the routes' schemas.
+     */
     workload?: string | Workload;
-    /** For the public API's document. Default: the system's name. */
+    /** The title in the OpenAPI document. Default: the system's name. */
     title?: string;
-    /** Of the public API, for its document. */
+    /** The API version in the OpenAPI document. */
     version?: string;
-    /** For the public API's document. */
+    /** The description in the OpenAPI document. */
     description?: string;
     /** The path of a public `GET` that counts things by state, as `{ "bookings": { "open": 3 } }`. `tradewind status` shows them. */
     counts?: string;
     /** The file whose default export adds pages to the console, relative to the system's file. */
     console?: string;
-    /** The contracts of services that are deployed from elsewhere. Its own services may send them commands, read their events and call them. */
+    /**
+     * The contracts of services that are deployed separately. This system's services may send them commands, read their
+     * events and call them.
+     */
     external?: readonly Contract[];
-    /** The name of the system whose servers and gateway it uses in a cluster. Its chart then has only its own services. */
+    /**
+     * The name of another system whose servers and gateway this one shares in a cluster. Its chart then has only its own
+     * services.
+     */
     partOf?: string;
-    /** What its clients may expect besides answers of the gateway. Each gets alerts in a cluster. */
+    /** Service level objectives, in addition to the gateway's availability. Each gets alerts in a cluster. */
     objectives?: readonly Objective[];
     /** The services that get several processes with `REPLICAS`. Default: all. */
     replicated?: readonly string[];
   }
-  /** What the file of a system exports. */
+  /** The default export of a system's file. */
   export interface SystemDeclaration extends SystemDefinition {
     readonly kind: 'system';
     readonly name: string;
   }
-  /** A system whose services are loaded, and fit together. */
+  /** A system whose services are loaded and have been checked against each other. */
   export interface System extends Omit<SystemDeclaration, 'services'> {
-    /** In start order: a service comes after those that it sends commands to, where that is possible. */
+    /** The services in start order: where possible, each comes after those that it sends commands to. */
     services: readonly DeclaredService[];
   }
   /** Declares a system: a list of services. */
@@ -1850,13 +1934,13 @@ declare module 'tradewind/declaration/system.ts' {
 declare module 'tradewind/declaration/workload.ts' {
   import type { Duration } from 'tradewind/messages/duration.ts';
   import type { Port } from 'tradewind/declaration/part.ts';
-  /** What the gateway answered. */
+  /** An HTTP response from the gateway. */
   export interface Answer {
     status: number;
     headers: Record<string, string>;
-    /** The JSON of the answer; an empty object if it has none. */
+    /** The parsed JSON body; an empty object if the response has none. */
     body: ReturnType<typeof JSON.parse>;
-    /** The body as it came. */
+    /** The raw response body. */
     text: string;
   }
   export interface RequestOptions {
@@ -1865,7 +1949,7 @@ declare module 'tradewind/declaration/workload.ts' {
     /** The `Idempotency-Key`. Default: a new one for each request, which its retries keep. */
     key?: string;
   }
-  /** Choices that follow from the seed. */
+  /** Random choices that are determined by the simulation's seed. */
   export interface Choices {
     /** A whole number from `least` to `most`, both included. */
     int(least: number, most: number): number;
@@ -1874,9 +1958,9 @@ declare module 'tradewind/declaration/workload.ts' {
     chance(probability: number): boolean;
     uuid(): string;
   }
-  /** A client of the gateway. It repeats a request until the answer is none of 429, 503 and 504. */
+  /** A simulated client of the gateway. It retries a request as long as the status is 429, 503 or 504. */
   export interface Visitor {
-    /** Unique in a run, such as `guest-3`. Ids that are made from it make a story easy to read. */
+    /** An id that is unique in a run, such as `guest-3`. Ids derived from it make a failure report easy to read. */
     readonly id: string;
     readonly random: Choices;
     get(path: string, options?: RequestOptions): Promise<Answer>;
@@ -1885,19 +1969,26 @@ declare module 'tradewind/declaration/workload.ts' {
     /** Waits in virtual time. A number is milliseconds. */
     sleep(duration: Duration | number): Promise<void>;
   }
-  /** What a check can look at, once the system is at rest. */
+  /** The read access that a check gets once the system has settled. */
   export interface Inspector extends Pick<Visitor, 'get'> {
-    /** The simulated adapter of a port, without faults. */
+    /** Returns the simulated adapter of a port, without injected faults. */
     use<Adapter>(port: Port<Adapter>): Adapter;
   }
   export interface WorkloadDefinition {
-    /** Runs before the visits and the faults. An answer with a status of 400 or more ends the simulation. */
+    /**
+     * Prepares data before the visits and the faults begin. A response with a status of 400 or more ends the simulation.
+     */
     setUp?(visitor: Visitor): Promise<unknown>;
-    /** What users do. A seed plays each of them equally often, side by side, while faults happen. To throw is a breach. */
+    /**
+     * The users' sessions, by name. A seed plays each equally often, concurrently, while faults happen. A visit that
+     * throws is a breach.
+     */
     visits: Record<string, (visitor: Visitor) => Promise<unknown>>;
     /** How many visits a seed plays, from 1 to 1,000. Default: 10 to 14. */
     count?: number;
-    /** By the sentence that says what must be true. Each returns true, or else false or what is wrong. */
+    /**
+     * Final checks, keyed by a sentence that says what must be true. Each returns true, or else false or what is wrong.
+     */
     checks?: Record<string, (inspector: Inspector) => boolean | string | Promise<boolean | string>>;
     /** Values of settings, as the environment would give them. All others have their defaults. */
     settings?: Record<string, string>;
@@ -3523,71 +3614,88 @@ declare module 'tradewind/platform/cli/api.ts' {
     readonly status: number;
     constructor(code: string, status: number, message: string);
   }
-  /** The public API, as an operator. */
+  /** A client of the public API that authenticates as an operator. */
   export interface OperatorApi {
-    /** Of the gateway. */
+    /** The gateway's origin. */
     readonly origin: string;
-    /** Requests that had to be sent more than once. */
+    /** The number of requests that had to be sent more than once. */
     readonly resent: number;
-    /** Resolves with any answer. @throws UserError when there is none within the retry window. */
+    /**
+     * Sends a request, and resolves with the response, whatever its status.
+     * @throws UserError when there is none within the retry window.
+     */
     send(what: ClientRequest): Promise<ClientReply>;
     /** Gives up at the next failure instead of retrying. */
     stopRetrying(): void;
-    /** @returns the answer's body. @throws Refused where it is a problem. */
+    /**
+     * Sends a request, and returns the response's body.
+     * @throws Refused if the response is a problem.
+     */
     request<Body>(what: ClientRequest): Promise<Body>;
   }
   interface ApiOptions {
     /** How long to retry during an outage. */
     retryWindowMs?: number;
-    /** Idempotency key of the command, by which a user can ask again. */
+    /** The command's idempotency key, with which a user can safely run it again. */
     key?: string;
-    /** The command continues where it stopped when run again: no advice about uncertain changes is needed. */
+    /**
+     * Set if the command continues where it stopped when run again, so that no advice about uncertain changes is needed.
+     */
     resumable?: true;
-    /** Whose token is sent. Default: an operator's. */
+    /** The caller whose token is sent. Default: an operator. */
     caller?: TokenSubject;
   }
   /**
-   * Does `work` with the API of the platform that the command names.
-   * @throws Uncertain where what it changes may have been changed, or was in part.
+   * Runs `work` with a client for the platform that the command names.
+   * @throws UncertainOutcome if a change may have been made, or was made in part.
    */
   export function withApi<T>(command: Command, terminal: CommandContext, work: (api: OperatorApi) => Promise<T>, { retryWindowMs, key, resumable, caller }?: ApiOptions): Promise<T>;
-  /** The platform's reason for refusing a request, in one line. @param name gives the name of a field by its JSON pointer. */
+  /**
+   * Turns a problem response into an error with a one-line reason.
+   * @param name gives the name of a field by its JSON pointer.
+   */
   export function refusalFrom({ status, body }: ClientReply, name?: (pointer: string) => string): Refused;
-  /** A path of the API; escapes the ids in it. */
+  /** A template tag that builds an API path, and escapes the ids in it. */
   export function apiPath(parts: TemplateStringsArray, ...ids: string[]): string;
   export {};
 }
 
 declare module 'tradewind/platform/cli/colour-states.ts' {
   import type { Terminal } from 'tradewind/platform/cli/terminal.ts';
-  /** Colours the names of states in a text that is for people, where colours are shown. */
+  /** Colours the names of states in a text, if the terminal shows colours. */
   export function colourStates({ colour }: Pick<Terminal, 'colour'>, text: string): string;
 }
 
 declare module 'tradewind/platform/cli/command-help.ts' {
   import { Option, type Command } from 'commander';
-  /** What the help of a command says besides its options. */
+  /** The text of a command's help, apart from its options. */
   export interface CommandHelp {
     summary: string;
-    /** Default: the summary, as a sentence. */
+    /** The full description. Default: the summary, as a sentence. */
     description?: string;
-    /** Without `tradewind` before each. */
+    /** Example command lines, without the leading `tradewind`. */
     examples: string[];
-    /** What each exit code means; 2 is said for all. */
+    /** The meaning of each exit code. That of 2 is added to every command. */
     exits: Record<number, string>;
-    /** Whether it asks the platform to change something. */
+    /** Whether the command asks the platform to change something. */
     changes?: true;
   }
-  /** A command that does something. @param usage its name and arguments, as `get <order>`. */
+  /**
+   * Adds a command with its help and the option `--json`.
+   * @param usage its name and arguments, as `get <order>`.
+   */
   export function addCommand(parent: Command, usage: string, { summary, description, examples, exits, changes }: CommandHelp): Command;
-  /** The idempotency key of a command that changes something. @param without what becomes of it where it is left out */
+  /**
+   * Creates the option `--key` for a command that changes something.
+   * @param without says in the help what happens if it is left out
+   */
   export function idempotencyKeyOption(without: string): Option;
-  /** A command that only holds others. */
+  /** Adds a command that only groups subcommands. */
   export function addCommandGroup(parent: Command, name: string, { summary, description, examples }: Omit<CommandHelp, 'exits' | 'changes'>): Command;
 }
 
 declare module 'tradewind/platform/cli/duration.ts' {
-  /** `60s`, `5m`, `1h`, `250ms` in milliseconds. The amount is a whole number of up to nine digits. */
+  /** Parses `60s`, `5m`, `1h` or `250ms` into milliseconds. The amount is a whole number of up to nine digits. */
   export function parseDuration(text: string): number;
 }
 
@@ -3598,16 +3706,18 @@ declare module 'tradewind/platform/cli/extension.ts' {
   import type { CommandContext, Wording } from 'tradewind/platform/cli/terminal.ts';
   /** Adds a command, or a group of commands, to the program. */
   export type AddCommand = (program: Command, context: CommandContext) => void;
-  /** What a system adds to the command line. */
+  /** The commands, filters and wording that a system adds to the command line. */
   export interface ExtensionDefinition extends Wording {
     commands?: readonly AddCommand[];
-    /** For `tradewind --help`: a command line without `tradewind`, and what it does. */
+    /**
+     * Examples for `tradewind --help`: each key is a command line without `tradewind`, and its value says what it does.
+     */
     examples?: Record<string, string>;
     /** Further options of `events tail`. */
     eventFilters?: readonly EventFilter[];
     /** Read models that are written by hand, for `projections`. */
     projections?: readonly OwnProjection[];
-    /** The system's own answers to `sagas list`, `show` and `resume`, unless `--saga` or `--state` is given. */
+    /** The system's own handlers for `sagas list`, `show` and `resume`, used unless `--saga` or `--state` is given. */
     sagas?: OwnSagas;
   }
   export interface Extension extends ExtensionDefinition {
@@ -3623,15 +3733,17 @@ declare module 'tradewind/platform/cli/extension.ts' {
   export interface OwnProjection {
     name: string;
     path: string;
-    /** Its consumer group. */
+    /** The read model's consumer group. */
     group: string;
-    /** What it calls a row, such as `order`. Each of its generations has their number under the plural, `orders`. */
+    /**
+     * The read model's word for a row, such as `order`. Each generation reports its row count under the plural, `orders`.
+     */
     row: string;
-    /** Says in a line what `live` or `candidate` of a comparison has. */
+    /** Summarises the `live` or `candidate` generation of a comparison in one line. */
     summarise(generation: never): string;
   }
   export interface OwnSagas {
-    /** The path of a `GET` that they need. On a platform that lacks it, the general commands answer. */
+    /** The path of a `GET` that these handlers need. On a platform that lacks it, the general commands are used. */
     route: string;
     list(api: OperatorApi, context: CommandContext, options: {
       json?: true;
@@ -3650,15 +3762,18 @@ declare module 'tradewind/platform/cli/extension.ts' {
 }
 
 declare module 'tradewind/platform/cli/number-format.ts' {
-  /** `1,250` */
+  /** Formats a number with thousands separators, such as `1,250`. */
   export function formatNumber(value: number): string;
-  /** `1 order`, `2,000 orders` */
+  /** Formats a count with its noun, such as `1 order` or `2,000 orders`. */
   export function formatCount(value: number, what: string): string;
 }
 
 declare module 'tradewind/platform/cli/pagination.ts' {
   import type { OperatorApi } from 'tradewind/platform/cli/api.ts';
-  /** Up to `limit` items of a list that the API gives page by page. @param query its filters; undefined ones are left out. */
+  /**
+   * Fetches up to `limit` items of a paginated list.
+   * @param query its filters; undefined ones are left out.
+   */
   export function fetchItems<Item>(api: OperatorApi, path: string, query: Record<string, string | undefined>, limit: number): Promise<Item[]>;
 }
 
@@ -3678,13 +3793,13 @@ declare module 'tradewind/platform/cli/system-names.ts' {
     /** The consumer groups that park records. */
     groups: string[];
     sagas: string[];
-    /** As `SERVICE.VIEW`. */
+    /** The views, as `SERVICE.VIEW`. */
     views: string[];
     /** The public routes, without those that sagas, views, consumer groups and topics come with. */
     routes: RouteName[];
   }
   export function namesOf({ services, routes }: Pick<Manifest, 'services' | 'routes'>): SystemNames;
-  /** Sagas, views and consumer groups, each known by the routes that it has for operators. */
+  /** Finds a system's sagas, views and consumer groups from the operator routes that each of them has. */
   export function partsIn(routes: readonly RouteName[]): {
     sagas: string[];
     views: string[];
@@ -3695,9 +3810,12 @@ declare module 'tradewind/platform/cli/system-names.ts' {
 }
 
 declare module 'tradewind/platform/cli/table.ts' {
-  /** Rows in columns as wide as they need to be, under their heads; a column of figures stands at its right edge. */
+  /**
+   * Formats rows as a table with a header. Columns are as wide as their content, and numeric ones are aligned to the
+   * right.
+   */
   export function formatTable(heads: string[], rows: string[][]): string;
-  /** `name: value` on lines of their own, the values under each other. Undefined ones are left out. */
+  /** Formats `name: value` lines with aligned values. Undefined values are left out. */
   export function formatFields(entries: Record<string, string | undefined>): string;
 }
 
@@ -3705,78 +3823,84 @@ declare module 'tradewind/platform/cli/terminal.ts' {
   import type { Screen } from 'tradewind/platform/client/progress.ts';
   import type { Manifest } from 'tradewind/declaration/manifest.ts';
   import type { SystemNames } from 'tradewind/platform/cli/system-names.ts';
-  /** What a command needs of the terminal and the process. */
+  /** The output streams, environment and signals that a command uses. */
   export interface Terminal {
     env: NodeJS.ProcessEnv;
     /** Writes a line, or several. */
     out(text: string): void;
     err(text: string): void;
-    /** Resolves when all of `out` is written. @throws Error why it cannot be */
+    /**
+     * Resolves when all output has been written.
+     * @throws Error if writing failed
+     */
     written?(): Promise<void>;
-    /** Where long work shows how far it is. */
+    /** The stream on which long-running work shows its progress. */
     screen: Screen;
     /** Whether `out` shows colours. */
     colour: boolean;
-    /** Aborts at Ctrl-C. A command that asks for it must then end by itself, with INTERRUPTED. */
+    /** Returns a signal that aborts at Ctrl-C. A command that uses it must then end by itself, with INTERRUPTED. */
     interrupted(): AbortSignal;
   }
-  /** The system that is meant where no other is named: by `start`, by the releases' announcements, and in a cluster. */
+  /** The system that applies when no other is named: for `start`, for platforms of earlier releases, and in a cluster. */
   export interface DefaultSystem {
     name: string;
     file: string;
   }
   /** A system's own words, for help, tables and messages. */
   export interface Wording {
-    /** What its messages are correlated by, such as `order`. Default: `key`. */
+    /** The system's word for the key that correlates its messages, such as `order`. Default: `key`. */
     keyName?: string | undefined;
     /** For each field of a request, the options that it may come from, so that a refusal names the option. Default: the option of the same name. */
     fieldOptions?: Record<string, string[]> | undefined;
   }
-  /** What a command registers itself with. `exit` sets the code that the program ends with; `args` is what it was called with. */
+  /** The context that each command is registered with. `exit` sets the program's exit code; `args` are its arguments. */
   export interface CommandContext extends Terminal {
     edition: {
       system: DefaultSystem;
     };
     /** The system that the command is about. */
     system: Wording & {
-      /** Empty unless help or completion is asked for: to find them may take a second. */
+      /** The system's names for help and completion. They are empty otherwise, since finding them may take a second. */
       names: SystemNames;
-      /** May load the system's files. @throws Error in one line */
+      /**
+       * Returns the system's manifest, which may load its files.
+       * @throws Error in one line
+       */
       manifest(): Promise<Manifest>;
     };
     args: string[];
     exit(code: number): void;
   }
-  /** Exit code of what Ctrl-C ended. */
+  /** The exit code of a command that Ctrl-C ended. */
   export const INTERRUPTED = 130;
-  /** What the user asked for cannot be done: one line, exit 2. */
+  /** An error that is shown to the user in one line, and ends the command with exit code 2. */
   export class UserError extends Error {
     readonly name: string;
   }
-  /** Exit code of what may have been done or not. */
+  /** The exit code of a command whose change may or may not have been made. */
   export const UNCERTAIN = 4;
-  /** No certain answer came to a request that changes something: one line that says how to ask again, and the exit code. */
+  /** The error for a change whose outcome is unknown. Its message says how to retry safely. */
   export class UncertainOutcome extends UserError {
     readonly name = "Uncertain";
     readonly exitCode: number;
     constructor(message: string, exitCode?: number);
   }
-  /** What an error says, in one line. */
+  /** Returns the first line of an error's message. */
   export function firstLine(error: unknown): string;
   /** Waits for the output. @throws UserError where it cannot be written, such as to a full disk. */
   export function flushOutput({ written }: Terminal): Promise<void>;
-  /** Writes a result: as JSON, or as people read it. */
+  /** Prints a result, as JSON or as text. */
   export function writeResult({ out }: Terminal, json: true | undefined, value: unknown, text: () => string): void;
 }
 
 declare module 'tradewind/platform/cli/whole-number.ts' {
-  /** Reads a whole number from `low` to `high`. */
+  /** Creates an option parser for a whole number from `low` to `high`. */
   export function wholeNumberParser(low: number, high: number): (text: string) => number;
 }
 
 declare module 'tradewind/platform/client/client.ts' {
   import type { Clock } from 'tradewind/chassis/clock.ts';
-  /** `tries`: how often the request was sent, this answer's time included. */
+  /** An HTTP response. `tries` is how often the request was sent in all. */
   export interface ClientReply {
     status: number;
     headers: Record<string, string>;
@@ -3789,10 +3913,10 @@ declare module 'tradewind/platform/client/client.ts' {
     token: () => Promise<string>;
     retryWindowMs: number;
     transport?: Partial<Transport>;
-    /** Times the pauses between attempts. By default the system's. */
+    /** The clock for the pauses between attempts. Default: the system clock. */
     clock?: Pick<Clock, 'elapsed' | 'sleep'>;
   }
-  /** In ms; `keepAlive`: whether connections serve more than one request. */
+  /** Connection settings. Timeouts are in milliseconds; `keepAlive` says whether connections are reused. */
   export interface Transport {
     connectTimeout: number;
     answerTimeout: number;
@@ -3802,24 +3926,24 @@ declare module 'tradewind/platform/client/client.ts' {
     method: string;
     path: string;
     body?: unknown;
-    /** Idempotency key. */
+    /** The request's `Idempotency-Key`. */
     key?: string;
-    /** Default JSON. */
+    /** The `Accept` header. Default: JSON. */
     accept?: string;
     /** Called when an attempt ends and it is unknown whether it took effect. A later answer under the same key settles that. */
     onUncertain?: () => void;
   }
   /**
-   * Sends a request again, under the same key, while the platform is unreachable, answers 429, 503 or 504, or cuts the
-   * connection. It honours Retry-After.
+   * An HTTP client that retries a request with the same idempotency key while the platform is unreachable, answers 429,
+   * 503 or 504, or cuts the connection. It honours Retry-After.
    */
   export class RetryingClient {
     #private;
-    /** Number of resends by their cause: the answer before, or the code of an error. */
+    /** The number of retries by their cause: the previous response, or the code of an error. */
     readonly resends: Map<string, number>;
     constructor(options: ClientOptions);
     send(what: ClientRequest): Promise<ClientReply>;
-    /** How often a request was sent again. */
+    /** The total number of retries. */
     get resent(): number;
     /** Stops retrying; a request in flight may still be answered. */
     stopRetrying(): void;
@@ -3831,25 +3955,28 @@ declare module 'tradewind/platform/client/client.ts' {
 }
 
 declare module 'tradewind/platform/client/progress.ts' {
-  /** What progress is shown on: a terminal, or anything that text is written to. */
+  /** The output for progress: a terminal, or any stream that takes text. */
   export interface Screen {
     write(text: string): unknown;
     isTTY?: boolean | undefined;
     columns?: number | undefined;
   }
-  /** One line that is rewritten on a terminal, ten times a second at most; elsewhere a line every few seconds, and the last. */
+  /**
+   * A progress display. On a terminal it rewrites one line, at most ten times a second; elsewhere it prints a line every
+   * few seconds, and the last.
+   */
   export interface Progress {
     show(text: string): void;
-    /** A line that stays, above the one that is rewritten. */
+    /** Prints a permanent line above the progress line. */
     say(text: string): void;
     end(): void;
   }
-  /** What a line that is rewritten begins with. */
+  /** The escape sequence that clears the current line before it is rewritten. */
   export const CLEAR_LINE = "\r\u001B[K";
   export function createProgress(out: Screen): Progress;
-  /** `[████····] 1,000/2,000` */
+  /** Formats a progress bar with counts, such as `[████····] 1,000/2,000`. */
   export function progressBar(done: number, of: number): string;
-  /** `[████····]`, full only at the end */
+  /** Formats a progress bar such as `[████····]`. It is full only when all is done. */
   export function progressBlocks(done: number, of: number, width?: number): string;
 }
 
@@ -3857,13 +3984,13 @@ declare module 'tradewind/platform/simulator/simulate-in-test.ts' {
   export interface SimulateInTestOptions {
     /** How many seeds to play. Default 100. */
     seeds?: number;
-    /** The first of them. Default 1. */
+    /** The first seed to play. Default 1. */
     from?: number;
     /** Plays this seed only, such as one that once had a breach. */
     seed?: number;
   }
   export interface SimulatedInTest {
-    /** How many were played. */
+    /** The number of seeds that were played. */
     seeds: number;
     /** How often each answer was given and each event was stored, as `POST /rooms 200` and `rooms.Added`. */
     seen: Record<string, number>;
@@ -4732,14 +4859,17 @@ declare module 'tradewind/shop/commands' {
 declare module 'tradewind/simulation/checks/breach.ts' {
   /** A broken invariant. */
   export interface Breach {
-    /** Name of the invariant: one of the ledger's, or one of the simulation's own. */
+    /** The name of the invariant: one of the ledger's, or one of the simulation's own. */
     invariant: string;
-    /** What must be true, in a sentence, unless `INVARIANTS` has that. */
+    /** The invariant as a sentence, unless `INVARIANTS` already has one. */
     says?: string;
     /** The key, stream or request that is wrong. */
     subject: string;
     detail: string;
-    /** It was found by a check that may count on the set-up and the visits, so that a smaller plan may break it for lack of them. */
+    /**
+     * Set if the check may depend on the set-up and the visits, so that a shrunk plan could fail it just by omitting
+     * them.
+     */
     needsWorkload?: true;
   }
 }
@@ -4749,23 +4879,26 @@ declare module 'tradewind/simulation/client/clients.ts' {
   import type { Simulation } from 'tradewind/simulation/runtime/simulation.ts';
   import { GatewayClient, type GatewayReply } from 'tradewind/simulation/client/gateway-client.ts';
   export const OPERATOR = "operator:admin";
-  /** The users and operators of one run. The run is not at rest while one of them has work. */
+  /** The simulated users and operators of one run. The run has not settled while one of them has work. */
   export class Clients {
     #private;
     readonly gateway: GatewayClient;
     /** The names of all requests that shrinking may leave out. */
     readonly optional: string[];
     constructor(simulation: Simulation);
-    /** Whether somebody waits for an answer. */
+    /** Whether any client is waiting for a response. */
     get busy(): boolean;
-    /** Those who sleep, and until when, in epoch milliseconds. */
+    /** The clients that are sleeping, and until when, in epoch milliseconds. */
     get sleepers(): {
       who: string;
       until: number;
     }[];
-    /** @param onError by default, an error is a fault of the client's own code */
+    /**
+     * Starts a client's work in the background.
+     * @param onError by default, an error counts as a bug in the client's own code
+     */
     start(work: () => Promise<unknown>, onError?: (error: unknown) => void): void;
-    /** Once nothing else is in flight, time jumps to the end of a long sleep. */
+    /** Sleeps in virtual time. Once nothing else is in flight, time jumps to the end of a long sleep. */
     sleep(ms: number, who?: string): Promise<void>;
     /** Whether shrinking has left out the request with this name, which must be the same in each run of a seed. */
     omits(name: string): boolean;
@@ -4781,7 +4914,7 @@ declare module 'tradewind/simulation/client/gateway-client.ts' {
     path: string;
     /** The caller, as `customer:ID` or `operator:NAME`. */
     as: string;
-    /** Who sends it, for the story. Without a name the story leaves the request out. */
+    /** The sender's name in the failure report. A request without a name is left out of the report. */
     who?: string;
     key?: string;
     body?: object;
@@ -4793,17 +4926,20 @@ declare module 'tradewind/simulation/client/gateway-client.ts' {
     body: Record<string, unknown>;
     text: string;
   }
-  /** A client outside of the platform, who sends requests to the gateway until they are answered. */
+  /** A simulated external client, which sends requests to the gateway and retries them until they are answered. */
   export class GatewayClient {
     #private;
     /** How many requests have no final answer yet. */
     waiting: number;
-    /** How often those who have a name got each final answer, as `POST /rooms/{roomId} 200`. */
+    /** Counts the final responses to named clients, by keys such as `POST /rooms/{roomId} 200`. */
     readonly answers: Map<string, number>;
     constructor(simulation: Simulation);
     /** Sends a request until it gets a final answer, however long that takes. */
     send(asked: GatewayRequest): Promise<GatewayReply>;
-    /** @returns undefined when there was no answer. */
+    /**
+     * Sends a request without retries.
+     * @returns undefined when there was no answer.
+     */
     sendOnce({ method, path, as, key, body, accept }: GatewayRequest): Promise<GatewayReply | undefined>;
     happens(probability: number): boolean;
   }
@@ -4815,8 +4951,8 @@ declare module 'tradewind/simulation/driver.ts' {
   import type { DriverOptions, DriverRun } from 'tradewind/simulation/runtime/driver-run.ts';
   import type { Simulation } from 'tradewind/simulation/runtime/simulation.ts';
   /**
-   * Drives a system through a simulation. `workload(…)` compiles to one. A system whose ports or checks need more than a
-   * workload can say exports one from the file that its `workload` names.
+   * Drives a system through a simulation. `workload(…)` compiles to a driver. A system that needs more than a workload
+   * can express exports its own driver from the file that its `workload` names.
    */
   export interface Driver<S extends Step = Step> extends Planner<S>, DriverOptions {
     readonly kind: 'driver';
@@ -4832,7 +4968,7 @@ declare module 'tradewind/simulation/faults/active-faults.ts' {
   import type { Dependency } from 'tradewind/simulation/plan/targets.ts';
   import type { PortOperation } from 'tradewind/simulation/runtime/port-operation.ts';
   import { PoisonRecords } from 'tradewind/simulation/faults/poison-records.ts';
-  /** A fault that waits for its port call. */
+  /** A fault that is armed to hit a later port call. */
   export interface ArmedFault {
     calls: number;
     /** The only operation or dependency whose calls count, such as `log.commit` or `port:bank`. By default, all calls count. */
@@ -4840,7 +4976,7 @@ declare module 'tradewind/simulation/faults/active-faults.ts' {
     effect: 'crash-before' | 'crash-after' | 'stalls';
     inject(operation: PortOperation): void;
   }
-  /** What happens to a call: `lost` has its effect, but its caller gets an error. */
+  /** The fate of a port call. With `lost`, the call takes effect, but its caller gets an error. */
   export type CallOutcome = 'usual' | 'refused' | 'lost' | ArmedFault;
   /** One in `every` calls loses its answer. With `operation`, only its calls count, and only one answer is lost. */
   interface AnswerLoss {
@@ -4849,7 +4985,10 @@ declare module 'tradewind/simulation/faults/active-faults.ts' {
     onLost(operation: PortOperation): void;
   }
   type PublishFault = 'duplicates' | 'reordering' | 'partial-publish';
-  /** The faults in force. Injecting a fault adds it here, healing removes it, and each port call asks for its outcome. */
+  /**
+   * The currently active faults. Injecting a fault adds it here, healing removes it, and each port call asks for its
+   * outcome.
+   */
   export class ActiveFaults {
     #private;
     /** How often each kind of fault took effect. */
@@ -4859,19 +4998,31 @@ declare module 'tradewind/simulation/faults/active-faults.ts' {
     readonly poisonRecords: PoisonRecords;
     constructor(services?: readonly DeclaredService[]);
     countInjected(kind: FaultKind): void;
-    /** @param machine name of the machine whose calls count */
+    /**
+     * Arms a fault for a later port call.
+     * @param machine name of the machine whose calls count
+     */
     arm(machine: string, armed: ArmedFault): void;
     takeDown(target: Dependency): void;
     heal(target: Dependency): void;
     isDown(target: Dependency): boolean;
-    /** @returns a function that ends it, unless another fault of this kind has replaced it. */
+    /**
+     * Starts losing responses from a dependency.
+     * @returns a function that ends the fault, unless another fault of this kind has replaced it.
+     */
     loseAnswers(target: Dependency, loss: AnswerLoss): () => void;
     armPublishFault(kind: PublishFault, lane: OutboxLane, times: number): void;
-    /** @returns whether this publish gets the fault. */
+    /**
+     * Uses up one pending publish fault.
+     * @returns whether this publish gets the fault.
+     */
     takePublishFault(kind: PublishFault, lane: OutboxLane): boolean;
     /** Ends every fault, also those that wait for a call. */
     clear(): void;
-    /** @param machine name of the machine that the caller runs on */
+    /**
+     * Decides which fault, if any, hits a port call.
+     * @param machine name of the machine that the caller runs on
+     */
     outcomeOf(machine: string, operation: PortOperation): CallOutcome;
   }
   export {};
@@ -4885,25 +5036,31 @@ declare module 'tradewind/simulation/faults/poison-records.ts' {
   type Aim = Pick<PoisonRecordFault, 'group' | 'of' | 'as'>;
   interface ActivePoison extends Aim {
     service: string;
-    /** Called with the machine that reads the first such record. */
+    /** Called with the machine that reads the first poisoned record. */
     onRead: ((machine: string, hit: Aim) => void) | undefined;
   }
   /** The message of the error that a poison of the kind `bug` throws. */
   export const PLANTED_BUG = "the simulation plays a bug that hits this saga";
-  /** The sagas and aggregates whose records a service cannot handle at the moment. */
+  /** Tracks the sagas and aggregates whose records a service cannot handle at the moment. */
   export class PoisonRecords {
     #private;
     constructor(services: readonly DeclaredService[]);
-    /** @returns a function that ends it, as an upgrade of the service does. */
+    /**
+     * Starts poisoning records.
+     * @returns a function that ends it, as an upgrade of the service does.
+     */
     begin(service: string, { group, of, as }: Aim, onRead: ActivePoison['onRead']): () => void;
     clear(): void;
-    /** A group may park only what was poison at some time, and what has the same key as that. */
+    /** Whether a group may park a record: only if it was poisoned at some time, or has the same key as one that was. */
     mayPark(service: string, group: string, { key, record: { envelope } }: ParkRequest): boolean;
-    /** A record of the log or of a parking lot, as the service reads it on a machine. */
+    /** Returns a record of the log or of a parking lot as the service sees it, which may be poisoned. */
     read<Holder extends {
       envelope: Envelope;
     }>(service: string, machine: string, holder: Holder): Holder;
-    /** @param group of a saga: its service, a dot and its name. */
+    /**
+     * Whether a simulated bug currently hits a saga's stream.
+     * @param group of a saga: its service, a dot and its name.
+     */
     hasBug(group: string, stream: string): boolean;
   }
   export {};
@@ -4918,8 +5075,9 @@ declare module 'tradewind/simulation/plan/faults.ts' {
     index: number;
   }
   /**
-   * A fault that lasts heals by itself. `calls` counts port calls from the fault's instant on, so that it can hit between
-   * any two of them. With `operation`, only the calls of that operation or dependency count.
+   * A fault without its start time. A fault with a duration heals by itself. `calls` counts port calls from the fault's
+   * start, so that it can hit between any two of them. With `operation`, only the calls of that operation or dependency
+   * count.
    */
   export type UntimedFault = 
   /** The process ends at its nth port call, before or after the effect. Its connections break, or fall silent. */
@@ -4932,19 +5090,19 @@ declare module 'tradewind/simulation/plan/faults.ts' {
     silent: boolean;
     downMs: number;
   }
-  /** The process is told to stop, finishes its work, and another one starts. */
+  /** The process shuts down gracefully, and a new one starts. */
    | {
     kind: 'restart';
     replica: ReplicaId;
     downMs: number;
   }
-  /** The process stands still for a while, then goes on. */
+  /** The process is paused for a while, then continues. */
    | {
     kind: 'pause';
     replica: ReplicaId;
     ms: number;
   }
-  /** A pause that begins with the nth port call. Other replicas take over all its leases meanwhile. */
+  /** The process is paused at its nth port call. Other replicas take over all its leases meanwhile. */
    | {
     kind: 'presumed-dead';
     replica: ReplicaId;
@@ -4962,7 +5120,7 @@ declare module 'tradewind/simulation/plan/faults.ts' {
     ms: number;
     byMs: number;
   }
-  /** No HTTP request reaches it, and no answer comes back. */
+  /** The replica is cut off from the network: no HTTP request or response gets through. */
    | {
     kind: 'network-cut';
     replica: ReplicaId;
@@ -4974,7 +5132,7 @@ declare module 'tradewind/simulation/plan/faults.ts' {
     target: Dependency;
     ms: number;
   }
-  /** PostgreSQL is down: every store and read model. */
+  /** PostgreSQL is down, and with it every store and read model. */
    | {
     kind: 'postgres-down';
     ms: number;
@@ -4987,7 +5145,7 @@ declare module 'tradewind/simulation/plan/faults.ts' {
     every: number;
     operation?: string;
   }
-  /** Publishes arrive twice. */
+  /** Published messages arrive twice. */
    | {
     kind: 'duplicates';
     lane: OutboxLane;
@@ -5032,22 +5190,26 @@ declare module 'tradewind/simulation/plan/faults.ts' {
     kind: 'poison';
     queue: string;
   } | PoisonRecordFault;
-  /** `at` is in ms after the set-up. */
+  /** A fault with its start time. `at` is in milliseconds after the set-up. */
   export type Fault = {
     at: number;
   } & UntimedFault;
   /**
-   * For `ms`, the service of a group cannot handle the events of one saga or aggregate: those of one type have a version that
-   * it does not know yet, or a bug hits all of them. With `crash`, the process that reads the first such record crashes that
-   * many port calls later, or that many commits of its position. Without, the group's leases end soon after, and a view is
-   * rebuilt meanwhile.
+   * A fault in which, for `ms`, a group's service cannot handle the events of one saga or aggregate: those of one type
+   * have a version that it does not know yet, or a bug hits all of them. With `crash`, the process that reads the first
+   * such record crashes that many port calls or position commits later. Without, the group's leases end soon after, and a
+   * view is rebuilt meanwhile.
    */
   export interface PoisonRecordFault {
     kind: 'poison-record';
     group: string;
-    /** Their correlation id; or a count, to take that of the nth record that the service reads from now on. */
+    /**
+     * The correlation id of the poisoned events; or a number n, to take that of the nth record that the service reads.
+     */
     of: string | number;
-    /** A wire type without its version, `its-type` for the type of that nth record, or `bug`. */
+    /**
+     * The events to poison: a wire type without its version, `its-type` for the type of the nth record, or `bug` for all.
+     */
     as: string;
     ms: number;
     crash?: {
@@ -5057,38 +5219,44 @@ declare module 'tradewind/simulation/plan/faults.ts' {
   }
   export type FaultKind = Fault['kind'];
   export type RebuildAction = 'from-scratch' | 'back' | 'discard' | 'drop-old';
-  /** In ms after the set-up. A fault that still waits for its port call by then is dropped. */
+  /**
+   * Returns when the last fault ends, in ms after the set-up. A fault that still waits for its port call by then is
+   * dropped.
+   */
   export function lastFaultEndsAt(faults: readonly Fault[]): number;
 }
 
 declare module 'tradewind/simulation/plan/plan.ts' {
   import type { Fault } from 'tradewind/simulation/plan/faults.ts';
   import type { FaultTargets } from 'tradewind/simulation/plan/targets.ts';
-  /** Something that a user does, at an instant in ms after the set-up. It is data, so that a plan can shrink. */
+  /** A user's action, at a time in ms after the set-up. It is plain data, so that a plan can be shrunk. */
   export interface Step {
     at: number;
   }
   export interface Planner<S extends Step = Step> {
-    /** What the seed decides. `poisonRecords` that are aimed at its steps replace those that would be drawn. */
+    /** Generates the steps for a seed. Any `poisonRecords` that it returns replace the randomly drawn ones. */
     plan(seed: number): {
       steps: S[];
       poisonRecords?: Fault[];
     };
   }
-  /** What a seed decides in advance. Latencies and ids are drawn during the run, from other streams of the same seed. */
+  /**
+   * The replicas, steps and faults that a seed determines before a run. Latencies and ids are drawn during the run, from
+   * other streams of the same seed.
+   */
   export interface Plan {
     seed: number;
-    /** By service, in start order. */
+    /** The number of replicas of each service, in start order. */
     replicas: Record<string, number>;
     /** How long a saga waits for an answer before it sends the command again. */
     stepTimeoutMs: number;
-    /** By instant. */
+    /** The users' steps, sorted by time. */
     steps: Step[];
-    /** By instant. */
+    /** The faults, sorted by time. */
     faults: Fault[];
-    /** Only in a plan that was shrunk: the names of requests that are left out. */
+    /** The names of requests that shrinking has left out. */
     omitted?: string[];
-    /** Only in a plan that was shrunk: it gives the same steps other latencies. */
+    /** Set by shrinking, to run the same steps with other latencies. */
     timing?: number;
   }
   export function createPlan(seed: number, { targets, driver }: {
@@ -5105,11 +5273,11 @@ declare module 'tradewind/simulation/plan/targets.ts' {
   export const GATEWAY = "gateway";
   /** The database of a service: `store` has an event store, `model` has none. */
   type Database = `store:${string}` | `model:${string}`;
-  /** What a port connects to, and what may be down. */
+  /** A dependency that a port connects to, and that a fault can take down. */
   export type Dependency = Database | `port:${string}` | OutboxLane | 'http' | 'tokens';
-  /** What the faults of a system can hit, by name. */
+  /** The services, stores, groups and queues of a system that faults can hit, by name. */
   export interface FaultTargets {
-    /** In start order, with the gateway. Faults hit each as often as its weight says. */
+    /** The services in start order, with the gateway. Faults hit each in proportion to its weight. */
     services: {
       name: string;
       weight: number;
@@ -5148,32 +5316,32 @@ declare module 'tradewind/simulation/runtime/driver-run.ts' {
   import type { Breach } from 'tradewind/simulation/checks/breach.ts';
   import type { Step } from 'tradewind/simulation/plan/plan.ts';
   import type { SimulatedProcess } from 'tradewind/simulation/runtime/process.ts';
-  /** What a driver says of all its runs. */
+  /** The options of a driver that apply to all its runs. */
   export interface DriverOptions {
     /** Values of settings, as the environment would give them. */
     readonly settings?: Record<string, string> | undefined;
     /** Names of invariants whose breaches are not reported. */
     readonly ignore?: readonly string[] | undefined;
   }
-  /** One run of a driver. Its requests are work of the `Clients`, so that the run waits for them. */
+  /** One run of a driver. It sends its requests through `Clients`, so that the run waits for them. */
   export interface DriverRun<S extends Step = Step> {
     setUp(): void;
     perform(step: S): void;
-    /** Called at rest, while virtual time passes. */
+    /** Runs the driver's own checks once the system has settled. Virtual time passes meanwhile. */
     findBreaches(): Promise<Breach[]>;
     /** Ids that clients were told are accepted, for the ledger. */
     readonly acknowledged?: ReadonlySet<string>;
-    /** Figures of the run, by what they count. */
+    /** Returns the run's statistics, keyed by what they count. */
     counts?(): Record<string, number>;
-    /** A process's adapter of a port, with faults of the driver's own; undefined for the usual ones. */
+    /** Wraps a process's port adapter with the driver's own faults. Returning undefined selects the standard faults. */
     adapt?(port: Port, adapter: unknown, process: SimulatedProcess): unknown;
     /** Wraps a process's client of the other services. */
     observeHttp?(http: HttpClient): HttpClient;
-    /** What is in flight in the system's own ports. */
+    /** Lists the work that is in flight in the system's own ports. */
     pendingWork?(): Iterable<string>;
     /** Ends the claims that a service holds in its own ports, as its server does for a process that it presumes dead. */
     presumeDead?(service: string): void;
-    /** Mends the cause of a failed compensation, and resumes the saga, in the place of the usual request. */
+    /** Fixes the cause of a failed compensation and resumes the saga, instead of the standard resume request. */
     resume?(id: string): void;
   }
 }
@@ -5182,18 +5350,18 @@ declare module 'tradewind/simulation/runtime/port-operation.ts' {
   import type { Dependency } from 'tradewind/simulation/plan/targets.ts';
   /** A method of a port, and the errors that its caller gets when it fails. */
   export interface PortOperation {
-    /** Such as `store:rooms.append`. */
+    /** The dependency and method, such as `store:rooms.append`. */
     name: string;
     target: Dependency;
-    /** Whether it has an effect, which stays when its answer gets lost. */
+    /** Whether the operation has an effect, which stays even if its answer is lost. */
     changes: boolean;
-    /** Nothing was done. */
+    /** Creates the error for a call that was refused and had no effect. */
     refusedError(): Error;
-    /** Something may have been done. */
+    /** Creates the error for a call that may have taken effect. */
     unknownOutcomeError(): Error;
   }
   export const simulationErrors: import("tradewind/messages/errors.ts").ErrorCatalogue<"port-unavailable" | "port-timeout">;
-  /** What the caller of a dependency gets when a call is refused, and when its answer is lost. */
+  /** The errors that a dependency's caller gets when a call is refused, and when its answer is lost. */
   export interface CallErrors {
     refused(): Error;
     lost(): Error;
@@ -5203,7 +5371,7 @@ declare module 'tradewind/simulation/runtime/port-operation.ts' {
     reading: Method[];
     changing: Method[];
   }, errors?: CallErrors): Record<Method, PortOperation>;
-  /** An operation that has an effect. */
+  /** Describes a single port operation that has an effect. */
   export function portOperation(target: Dependency, method: string, given?: CallErrors): PortOperation;
 }
 
@@ -5215,26 +5383,28 @@ declare module 'tradewind/simulation/runtime/process.ts' {
   import type { Trace } from 'tradewind/simulation/runtime/trace.ts';
   /** Every simulation begins at 2026-01-01T00:00:00Z. */
   export const SIMULATION_EPOCH_MS: number;
-  /** Where a process runs. */
+  /** The simulated machine on which a process runs. */
   export interface Machine {
     readonly name: string;
     readonly index: number;
-    /** How far its clock is off. */
+    /** The offset of the machine's clock from the true time. */
     skewMs: number;
-    /** Factor by which calls from here take longer. */
+    /** The factor by which calls from this machine take longer. */
     slowness: number;
   }
-  /** What all processes share. */
+  /** The parts of a simulation that all processes share. */
   export interface ProcessEnvironment {
-    /** Names the random streams of the processes. */
+    /** The seed from which each process's random streams are derived. */
     readonly seed: number | string;
     readonly scheduler: Scheduler;
     readonly trace: Trace;
     readonly activeFaults: ActiveFaults;
-    /** Called with what a task threw: it would have ended a real process. */
+    /** Called with an uncaught error of a task, which would have ended a real process. */
     reportUncaught(process: SimulatedProcess, error: unknown): void;
   }
-  /** One run of a service, from its start to its end. Its pending timers and calls never happen after that. */
+  /**
+   * One simulated process of a service, from its start to its end. Its pending timers and calls never fire after that.
+   */
   export class SimulatedProcess {
     #private;
     readonly name: string;
@@ -5244,12 +5414,12 @@ declare module 'tradewind/simulation/runtime/process.ts' {
     readonly environment: ProcessEnvironment;
     /** The machine's clock, which faults can set wrong. */
     readonly clock: Clock;
-    /** The true time, as the servers see it; its timers fire only while this process runs. */
+    /** The true time, as the servers see it. Its timers fire only while this process runs. */
     readonly trueClock: Clock;
     readonly random: Random;
     /** Delays have their own random stream, so that the process's own draws do not depend on them. */
     readonly delayRandom: Random;
-    /** It ended as it was told to, and did not crash. */
+    /** Whether the process shut down gracefully, as opposed to crashing. */
     hasStopped: boolean;
     constructor(machine: Machine, run: number, options: ProcessEnvironment);
     get dead(): boolean;
@@ -5258,9 +5428,9 @@ declare module 'tradewind/simulation/runtime/process.ts' {
     later(us: number, task: () => void): () => void;
     /** Runs `task` when this process ends; the returned function cancels that. */
     atEnd(task: () => void): () => void;
-    /** Lasts until `resume` has been called as often as `pause`. */
+    /** Pauses the process until `resume` has been called as often as `pause`. */
     pause(): void;
-    /** Runs the missed tasks now, each with all its consequences before the next. */
+    /** Ends a pause, and runs the missed tasks, each with all its consequences before the next. */
     resume(): void;
     end(): void;
   }
@@ -5277,7 +5447,7 @@ declare module 'tradewind/simulation/runtime/replica.ts' {
     process: SimulatedProcess;
     service: Service;
     tasks: MemoryTasks;
-    /** Absent until the service has started. */ handler?: Handler;
+    /** The service's HTTP handler; absent until the service has started. */ handler?: Handler;
   }
   /** One replica of a service, with its machine. It runs one process after another. */
   export class Replica implements Machine {
@@ -5286,7 +5456,7 @@ declare module 'tradewind/simulation/runtime/replica.ts' {
     readonly index: number;
     skewMs: number;
     slowness: number;
-    /** Network cuts in force: while there are any, no HTTP request or answer comes through. */
+    /** The number of active network partitions. While it is above 0, no HTTP request or response gets through. */
     networkCuts: number;
     runs: number;
     running: RunningService | undefined;
@@ -5313,45 +5483,45 @@ declare module 'tradewind/simulation/runtime/simulation.ts' {
   import { Replica } from 'tradewind/simulation/runtime/replica.ts';
   import { Trace } from 'tradewind/simulation/runtime/trace.ts';
   import { SimulatedWakeups } from 'tradewind/simulation/runtime/wakeups.ts';
-  /** A system with all that the simulation derives from it once. */
+  /** A system together with the data that the simulation derives from it once, for all seeds. */
   export interface PreparedSystem extends System {
     manifest: Manifest;
     /** Finds a public route as the gateway does. */
     findRoute(method: string, path: string): RouteMatch<PublicRoute>;
     targets: FaultTargets;
     driver: DriverOptions;
-    /** By service: the defaults, and what the driver sets. */
+    /** The settings of each service: the defaults, overridden by the driver's values. */
     settings: ReadonlyMap<string, SettingValues>;
   }
   /** One run's whole state, except for the memory of its processes. */
   export class Simulation {
     readonly plan: Plan;
-    /** Names the random streams of latencies and ids. */
+    /** The seed from which the random streams of latencies and ids are derived. */
     readonly seed: number | string;
     readonly scheduler: Scheduler;
     readonly system: PreparedSystem;
-    /** What outlives the processes. */
+    /** The in-memory databases and brokers, which survive crashes of processes. */
     readonly durable: SystemMemory;
     readonly activeFaults: ActiveFaults;
     /** The operations that each fault hit, of the faults that wait for port calls. */
     readonly hits: Map<Fault, Set<string>>;
     readonly wakeups: SimulatedWakeups;
     readonly trace: Trace;
-    /** Breaches that were seen while it ran, also those without consequences. */
+    /** The breaches that were seen during the run, including those without consequences. */
     readonly breaches: Breach[];
     readonly logger: Logger;
     readonly replicas: Replica[];
     /** The methods of the system's own ports that are not `async`, and were seen to return a promise. */
     readonly promising: Set<string>;
-    /** Set before the first process starts. */
+    /** The driver's run. It is set before the first process starts. */
     driven: DriverRun | undefined;
-    /** The true time. */
+    /** The simulation's true clock, without any machine's skew. */
     readonly clock: import("tradewind/chassis/clock.ts").Clock;
     constructor(plan: Plan, system: PreparedSystem, traced: boolean);
     reportUncaught({ name, machine }: SimulatedProcess, error: unknown): void;
-    /** The plan's timeout of steps counts unless the driver sets one. */
+    /** Returns a service's settings. The plan's step timeout applies unless the driver sets one. */
     settingsOf(service: string): SettingValues;
-    /** @returns undefined for the gateway */
+    /** Returns a service's declaration, or undefined for the gateway. */
     declarationOf(service: string): DeclaredService | undefined;
     replicasOf(service: string): Replica[];
   }
@@ -5359,7 +5529,7 @@ declare module 'tradewind/simulation/runtime/simulation.ts' {
 
 declare module 'tradewind/simulation/runtime/trace.ts' {
   import type { Moment } from 'tradewind/simulation/story/moment.ts';
-  /** Sources of lines that no process writes. */
+  /** Pseudo-processes that stand as the source of trace lines which no real process writes. */
   export const faultSource: {
     name: string;
     index: number;
@@ -5368,24 +5538,33 @@ declare module 'tradewind/simulation/runtime/trace.ts' {
     name: string;
     index: number;
   };
-  /** What happened, in order: always as a hash; when they are asked for, as lines, and as the moments of a story. */
+  /**
+   * Records what happens in a run, in order: always as a hash and, on request, as text lines and as moments for the
+   * failure report.
+   */
   export class Trace {
     #private;
-    /** Port calls so far. */
+    /** The number of port calls so far. */
     calls: number;
     readonly lines: string[] | undefined;
     readonly moments: ({
       atMs: number;
     } & Moment)[] | undefined;
     constructor(now: () => number, traced: boolean);
-    /** Equal for two runs that went the same way. */
+    /** A hash of everything recorded. It is equal for two runs that went the same way. */
     get hash(): string;
-    /** @param about called only when lines are kept */
+    /**
+     * Records a step of the run.
+     * @param about gives its details, and is called only when lines are kept
+     */
     note(who: {
       name: string;
       index: number;
     }, what: string, about?: () => string): void;
-    /** @param moment called only when moments are kept */
+    /**
+     * Records a moment for the failure report.
+     * @param moment called only when moments are kept
+     */
     tell(moment: () => Moment): void;
   }
 }
@@ -5394,11 +5573,13 @@ declare module 'tradewind/simulation/runtime/wakeups.ts' {
   import type { Wakeup } from 'tradewind/chassis/wakeup.ts';
   import type { SimulatedProcess } from 'tradewind/simulation/runtime/process.ts';
   import type { Scheduler } from 'tradewind/simulation/time/scheduler.ts';
-  /** Wakeups between processes: late, merged, and sometimes lost, as their port allows. */
+  /**
+   * Simulates wakeup notifications between processes. As their port allows, they are delayed, merged and sometimes lost.
+   */
   export class SimulatedWakeups {
     #private;
     constructor(scheduler: Scheduler);
-    /** The wakeups of one process: its listeners end with it. */
+    /** Creates the wakeup adapter of one process. Its listeners are removed when the process ends. */
     forProcess(process: SimulatedProcess): Wakeup;
     wake(channel: string): void;
   }
@@ -5406,7 +5587,7 @@ declare module 'tradewind/simulation/runtime/wakeups.ts' {
 
 declare module 'tradewind/simulation/story/moment.ts' {
   import type { NewEvent } from 'tradewind/messages/envelope.ts';
-  /** Something that happened in a run, of which its story may tell. */
+  /** An occurrence in a run that its failure report (the story) may show. */
   export type Moment = RequestMoment | CommitMoment | CallMoment | FaultMoment | ErrorMoment | SkipMoment;
   export interface RequestMoment {
     kind: 'request';
@@ -5415,7 +5596,7 @@ declare module 'tradewind/simulation/story/moment.ts' {
     method: string;
     path: string;
     body: object;
-    /** Filled in when the final answer comes. `code` is that of a problem. */
+    /** The final response, filled in when it arrives. `code` is the problem's code, if any. */
     answer: {
       status?: number;
       code?: unknown;
@@ -5434,9 +5615,9 @@ declare module 'tradewind/simulation/story/moment.ts' {
     service: string;
     port: string;
     method: string;
-    /** As text, since the code may change the objects later. */
+    /** The call's arguments as text, since the code may mutate the objects later. */
     args: string;
-    /** Such as `→ true`; empty for `undefined`. */
+    /** The call's result, such as `→ true`; empty for `undefined`. */
     result: string;
   }
   interface FaultMoment {
@@ -5450,7 +5631,7 @@ declare module 'tradewind/simulation/story/moment.ts' {
     who: string;
     error: unknown;
   }
-  /** Time jumped, since everything only waited. */
+  /** A jump of virtual time, made because everything was only waiting for timers. */
   interface SkipMoment {
     kind: 'skip';
     ms: number;
@@ -5466,7 +5647,7 @@ declare module 'tradewind/simulation/time/scheduler.ts' {
     get now(): number;
     /** Runs `task` in `us` microseconds; the returned function cancels that. */
     after(us: number, task: () => void): () => void;
-    /** Lets time jump, as for machines that were suspended: the tasks that are overdue then run at once, in their order. */
+    /** Jumps forward in time, as for suspended machines. The tasks that become overdue run at once, in their order. */
     skip(us: number): void;
     /** Runs tasks until `done`, or until none is left. Each task has all its consequences before the next one runs. */
     run(done: () => boolean): Promise<void>;
@@ -5838,22 +6019,27 @@ declare module 'tradewind/testing' {
 declare module 'tradewind/testing/aggregate-scenario.ts' {
   import type { Aggregate } from 'tradewind/declaration/parts/aggregate.ts';
   import type { Named } from 'tradewind/messages/contract.ts';
-  /** One aggregate, after some events and commands. A scenario never changes, so several tests can go on from one. */
+  /** A given-when-then test of one aggregate. Scenarios are immutable, so several tests can continue from one. */
   export class AggregateScenario<Command extends Named = Named, Event extends Named = Named, State = unknown> {
     #private;
     private constructor();
     static after(aggregate: Aggregate, history: readonly Named[]): AggregateScenario;
     /** The state after all events so far. */
     get state(): State;
-    /** Decides a command, and applies its events. @param now what `decide` gets as the time: epoch milliseconds, or RFC 3339. */
+    /**
+     * Decides a command, and applies its events.
+     * @param now the time that `decide` gets: epoch milliseconds, or RFC 3339.
+     */
     when(given: Command, { now }?: {
       now?: number | string;
     }): AggregateScenario<Command, Event, State>;
-    /** The last command led to exactly these events. Without arguments: to none, and it was not refused. */
+    /**
+     * Asserts that the last command produced exactly these events. Without arguments: that it succeeded with no event.
+     */
     thenEvents(...expected: Event[]): this;
-    /** The last command was refused, with this code if one is given. */
+    /** Asserts that the last command was refused, with this code if one is given. */
     thenRefused(code?: string): this;
-    /** The state is exactly this. */
+    /** Asserts that the aggregate has exactly this state. */
     thenState(expected: State): this;
   }
 }
@@ -5880,43 +6066,45 @@ declare module 'tradewind/testing/saga-scenario.ts' {
   import type { CommandType, Named } from 'tradewind/messages/contract.ts';
   import { type Duration } from 'tradewind/messages/duration.ts';
   import type { Saga } from 'tradewind/sagas/saga.ts';
-  /** How far a saga is, as its route shows it. */
+  /** A saga's status, as its `GET` route reports it. */
   export type SagaStatus = 'absent' | 'running' | 'completing' | 'compensating' | 'compensation-failed' | 'ended';
-  /** Needed only where steps that run side by side have commands or answers of the same name. */
+  /** Names the step that is meant. It is needed only if parallel steps have commands or answers of the same name. */
   interface WhichStep {
     step?: string;
   }
-  /** One saga, after some inputs. A scenario never changes, so several tests can go on from one. */
+  /** A given-when-then test of one saga. Scenarios are immutable, so several tests can continue from one. */
   export class SagaScenario<Input = unknown> {
     #private;
     private constructor();
     static of({ name, definition }: Saga): SagaScenario;
-    /** The saga is started, as by its route. */
+    /** Starts the saga, as a request to its route would. */
     whenStarted(input: Input): SagaScenario<Input>;
-    /** An event arrives: the answer to a command, or one for `waitFor`, `startOn` or `cancelOn`. */
+    /** Delivers an event to the saga: the answer to a command, or an event for `waitFor`, `startOn` or `cancelOn`. */
     when(event: Named, which?: WhichStep): SagaScenario<Input>;
-    /** The handler of a command threw a `Refusal`. */
+    /** Tells the saga that the handler of a command threw a `Refusal`. */
     whenRefused(command: CommandType, { detail, ...which }?: WhichStep & {
       detail?: string;
     }): SagaScenario<Input>;
-    /** The handler of a command had no event, or a compensation found nothing to undo. */
+    /** Tells the saga that the handler of a command produced no event, or that a compensation found nothing to undo. */
     whenNothingToDo(command: CommandType, which?: WhichStep): SagaScenario<Input>;
-    /** Time passes without any answer. */
+    /** Advances the time without delivering any answer to the saga. */
     whenTimePasses(duration: Duration): SagaScenario<Input>;
-    /** Somebody calls the saga's route `cancel`. */
+    /** Cancels the saga, as a request to its `cancel` route would. */
     whenCancelled(): SagaScenario<Input>;
-    /** An operator has a failed compensation tried again. */
+    /** Retries a failed compensation, as an operator would. */
     whenResumed(): SagaScenario<Input>;
-    /** The last `when` made the saga send exactly these commands. Without arguments: none. */
+    /** Asserts that the last `when` made the saga send exactly these commands. Without arguments: none. */
     thenSent(...expected: Named[]): this;
-    /** The last `when` made the saga publish exactly these events, by `started`, `confirmed` or `cancelled`. */
+    /**
+     * Asserts that the last `when` made the saga publish exactly these events, by `started`, `confirmed` or `cancelled`.
+     */
     thenPublished(...expected: Named[]): this;
-    /** The saga is confirmed. Steps after `confirm()` may still run. */
+    /** Asserts that the saga is confirmed. Steps after `confirm()` may still run. */
     thenConfirmed(): this;
-    /** The saga is cancelled, for this reason if one is given. Compensations may still run. */
+    /** Asserts that the saga is cancelled, for this reason if one is given. Compensations may still run. */
     thenCancelled(reason?: string): this;
     thenStatus(status: SagaStatus): this;
-    /** The saga waits for exactly the steps with these names, in any order. */
+    /** Asserts that the saga waits for exactly the steps with these names, in any order. */
     thenWaitsFor(...steps: string[]): this;
   }
   export {};
@@ -5925,16 +6113,19 @@ declare module 'tradewind/testing/saga-scenario.ts' {
 declare module 'tradewind/testing/view-scenario.ts' {
   import type { Contract, Named } from 'tradewind/messages/contract.ts';
   import type { View } from 'tradewind/views/declared-view.ts';
-  /** The rows of one view, after some events. A scenario never changes, so several tests can go on from one. */
+  /** A given-when-then test of one view. Scenarios are immutable, so several tests can continue from one. */
   export class ViewScenario<Row = unknown> {
     #private;
     private constructor();
     static of(view: View): ViewScenario;
-    /** Folds an event, or skips it as the view would. @param from its contract, if two have an event of that name. */
+    /**
+     * Applies an event to the view, or skips it as the view would.
+     * @param from the event's contract, if two have an event of that name.
+     */
     when(event: Named, { from }?: {
       from?: Contract;
     }): ViewScenario<Row>;
-    /** The row with this key is exactly this. `undefined` says that there is none. */
+    /** Asserts that the row with this key equals `expected`. `undefined` asserts that there is no such row. */
     thenRow(key: string | number, expected: Row | undefined): this;
   }
 }

@@ -1,5 +1,5 @@
-// What `"jest": { "preset": "tradewind" }` sets. Jest loads modules by itself, so the hooks of platform/node do not reach it.
-// Jest loads this file in a Node.js as old as 20.
+// The Jest preset for `"jest": { "preset": "tradewind" }`. Jest loads modules itself, so the hooks of platform/node do
+// not apply. This file must load in Node.js 20.
 import { readdirSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -14,7 +14,7 @@ const workspaces = ['packages', 'platform'].flatMap((group) =>
 
 export default {
   transform: { '\\.[cm]?ts$': path.join(ROOT, 'platform/library/jest/transformer.js') },
-  // Of all that is installed, only TypeScript is transformed.
+  // Within node_modules, only TypeScript files are transformed.
   transformIgnorePatterns: ['/node_modules/.*(?<!\\.ts)$'],
   moduleNameMapper: {
     '^tradewind$': path.join(ROOT, 'platform/library/index.ts'),

@@ -3,7 +3,10 @@ import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { transformSync, version } from 'esbuild';
 
-/** CommonJS, unless Jest runs the file as an ES module: that needs a flag of Node.js, which most projects do not set. */
+/**
+ * Returns esbuild's options. The output is CommonJS unless Jest runs the file as an ES module, which needs a Node.js
+ * flag that most projects do not set.
+ */
 function optionsFor(file, { supportsStaticESM }) {
   const common = { loader: 'ts', sourcefile: file, sourcemap: 'both', target: `node${process.versions.node}` };
   if (supportsStaticESM) return { ...common, format: 'esm' };

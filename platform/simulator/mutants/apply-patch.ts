@@ -11,7 +11,10 @@ export class PatchError extends Error {
   }
 }
 
-/** `source` with the bug in it. @throws PatchError */
+/**
+ * Applies a planted bug's patch to a source text.
+ * @throws PatchError
+ */
 export function applyPatch(source: string, patch: Patch): string {
   const [found, ...more] = source.matchAll(anyLayout(patch.find));
   if (!found) throw new PatchError('target-gone', patch);
@@ -20,7 +23,10 @@ export function applyPatch(source: string, patch: Patch): string {
   return source.slice(0, found.index) + patch.replace + source.slice(found.index + found[0].length);
 }
 
-/** Finds `text` however the formatter breaks its lines: other white space, and a comma before a closing bracket. */
+/**
+ * Builds a pattern that matches `text` however it is formatted: with other white space, or a comma before a closing
+ * bracket.
+ */
 function anyLayout(text: string): RegExp {
   const spaced = text.replace(/[$()*+.?[\\\]^{|}]|\w+|\s+/g, (token) => {
     if (/\s/.test(token)) return '\\s+';

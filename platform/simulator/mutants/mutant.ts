@@ -1,10 +1,10 @@
 import type { ScenarioName } from '@tradewind/simulation/scenario.ts';
 
-/** Replaces a text of the real source. */
+/** A text replacement in a real source file, which plants a bug. */
 export interface Patch {
-  /** Path from the root of the repository. */
+  /** The file's path from the root of the repository. */
   file: string;
-  /** Must be in the file exactly once; line breaks and indentation may differ. */
+  /** The text to replace. It must occur exactly once; line breaks and indentation may differ. */
   find: string;
   replace: string;
 }
@@ -12,9 +12,9 @@ export interface Patch {
 /** A plausible bug, which the simulation must find. */
 export interface Mutant {
   name: string;
-  /** What goes wrong, in a sentence: docs/planted-bugs.md shows it. */
+  /** A sentence that says what goes wrong. docs/planted-bugs.md shows it. */
   description: string;
   patches: Patch[];
-  /** What finds it soonest. Default `platform`. */
+  /** The scenario that finds the bug soonest. Default `platform`. */
   scenario?: ScenarioName;
 }

@@ -5,20 +5,20 @@ import type { Mutant } from './mutant.ts';
 import { describeInvariants, type MutantResult } from './results.ts';
 
 export interface MutationReport {
-  /** In the order in which they ended. */
+  /** The result of each planted bug, in the order in which their searches ended. */
   mutants: MutantResult[];
-  /** The unpatched source, played with the same seeds. */
+  /** The result of the unpatched source, played with the same seeds. */
   unpatched: MutantResult & { seeds: number };
 }
 
 export interface MutationOptions {
   /** Seeds 1 to this many are played for each mutant, until one finds it. */
   seeds: number;
-  /** Only mutants whose name contains this. */
+  /** Plays only the mutants whose name contains this text. */
   only?: string;
-  /** Only mutants that these have to find. */
+  /** Plays only the mutants that are assigned to these scenarios. */
   scenarios?: readonly ScenarioName[];
-  /** Of the system. */
+  /** The file that declares the system. */
   file: string;
   among: readonly Mutant[];
   say(line: string): void;
@@ -99,7 +99,7 @@ function describeSeeds(count: number): string {
   return count === 1 ? '1 seed' : `${count} seeds`;
 }
 
-/** Each mutant gets its own thread, since a thread loads each module once, patched or not. */
+/** Searches for one mutant in a new thread, since a thread loads each module only once, patched or not. */
 async function testMutant(
   mutant: Mutant,
   { file, first, last, timeoutMs }: { file: string; first: number; last: number; timeoutMs: number },

@@ -4,11 +4,11 @@ import type { StoryLine } from '@tradewind/simulation/story/story.ts';
 import type { Shrunk } from '../threads/messages.ts';
 import { untilBreach } from './trace-of.ts';
 
-/** A breach as people are told of it, in the terminal and on a page. */
+/** The report of a breach, as shown in the terminal and on an HTML page. */
 export interface BreachStory {
   title: string;
   lines: StoryLine[];
-  /** What is wrong in the end. */
+  /** The violation that the final check found. */
   finding: string;
   replay: string;
 }
@@ -20,7 +20,10 @@ export function toBreachStory(seed: number, { breach, story }: Shrunk, replay: s
   return { title: `Seed ${seed} breaks "${sentenceOf(breach)}"`, lines: story, finding, replay };
 }
 
-/** @param page where the story is drawn. A scenario without a story shows its plan and the end of its trace. */
+/**
+ * Formats a breach for the terminal. A scenario without a story shows its plan and the end of its trace.
+ * @param page the file with the story's diagram.
+ */
 export function formatBreach({ title, lines, finding, replay }: BreachStory, shrunk: Shrunk, page?: string): string[] {
   const width = Math.max(0, ...lines.map(({ who }) => who.length));
   const told = lines

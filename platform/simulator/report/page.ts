@@ -3,7 +3,10 @@ import { formatInstant, withTimes, type BreachStory } from './breach-story.ts';
 
 type Drawn = StoryLine['drawn'][number];
 
-/** Each participant has two columns of the grid, and its lifeline runs between them. The first column has the time. */
+/**
+ * The diagram's CSS. Each participant has two grid columns, with its lifeline between them. The first column has the
+ * time.
+ */
 const STYLE = `
 :root { color-scheme: light dark; --line: light-dark(#c5ccd6, #3d4654); --ink: light-dark(#1c2430, #dfe5ee); --paper: light-dark(#fff, #14181f);
   --soft: light-dark(#eef2f7, #222a36); --bad: light-dark(#b42318, #ff9188); --bad-soft: light-dark(#fdecea, #3a1d1b); }
@@ -25,7 +28,7 @@ time { grid-column: 1; align-self: end; padding-right: .6rem; text-align: right;
 .arrow.left::after { left: -5px; border-right: 9px solid; }
 `;
 
-/** A story as a sequence diagram: one file, without scripts or anything from elsewhere. */
+/** Renders a story as a sequence diagram in one self-contained HTML file without scripts. */
 export function drawPage({ title, lines, finding, replay }: BreachStory): string {
   const rows = lines.flatMap((line) => line.drawn.map((drawn, index) => ({ line, drawn, isFirst: index === 0 })));
   const named = rows.flatMap(({ drawn }) => ('from' in drawn ? [drawn.from, drawn.to] : (drawn.over ?? [])));

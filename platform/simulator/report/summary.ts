@@ -7,13 +7,13 @@ export class SeedSummary {
   readonly seen = new Map<string, number>();
   readonly #threads: number;
   readonly #begun = performance.now();
-  /** Of each seed, by what was counted. */
+  /** Each seed's statistics, keyed by what was counted. */
   readonly #counts = new Map<string, number[]>();
   readonly #byKind = new Map<string, number[]>();
   readonly #drained: number[] = [];
   #wallMs = 0;
   #simulatedMs = 0;
-  /** Of the platform. */
+  /** The CPU time that the platform scenario took. */
   #cpuMs = 0;
   #hash = 0;
 
@@ -32,7 +32,8 @@ export class SeedSummary {
       for (const [what, times] of Object.entries(seen)) this.seen.set(what, (this.seen.get(what) ?? 0) + times);
       if (drainedMs !== undefined) this.#drained.push(drainedMs);
       this.#simulatedMs += simulatedMs;
-      this.#hash ^= parseInt(hash.slice(0, 8), 16); // does not depend on the order in which seeds end
+      // XOR makes the combined hash independent of the order in which seeds end.
+      this.#hash ^= parseInt(hash.slice(0, 8), 16);
     }
   }
 
@@ -44,7 +45,7 @@ export class SeedSummary {
     return this.seeds / (this.#wallMs / 1_000);
   }
 
-  /** What the workload reached, in the system's own names. */
+  /** Lists the responses and events that the workload reached, using the system's own names. */
   overview(): string[] {
     const all = [...this.seen].sort(([a], [b]) => a.localeCompare(b, 'en'));
     const byRoute = Map.groupBy(

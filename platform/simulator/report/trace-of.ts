@@ -1,8 +1,8 @@
 import type { Breach } from '@tradewind/simulation/checks/breach.ts';
 
-/** Faults belong to the trace of everything. */
+/** Matches trace lines about faults, which every filtered trace includes. */
 const FAULT_LINE = /^\s*[\d.]+ {2}fault|crash-(before|after)|stalls/;
-/** Starts and ends of processes belong to it from its first line on. */
+/** Matches trace lines about starts and ends of processes, which a filtered trace includes from its first line on. */
 const LIFECYCLE_LINE = /^\s*[\d.]+ {2}\S+ +(starts|has started|has ended|is told to stop|cannot start)/;
 
 /** The lines about one saga or aggregate, with all faults; empty when the id is unknown. */
@@ -19,7 +19,7 @@ export function traceOf(id: string, lines: readonly string[]): string[] {
       );
 }
 
-/** The lines up to the first that tells of a breach; all if none does. */
+/** Returns the trace up to the first line that reports a breach; all of it if none does. */
 export function untilBreach({ invariant }: Breach, lines: readonly string[]): readonly string[] {
   const at = lines.findIndex((line) => line.includes(`breaks ${invariant}`));
   return at < 0 ? lines : lines.slice(0, at + 1);

@@ -13,12 +13,12 @@ export interface Examination {
   seed: number;
   /** Plays a plan of the scenario. */
   run(plan: SeedPlan, options?: { traced?: boolean }): Promise<SeedOutcome>;
-  /** Whether a breach is to be shrunk. It is asked after the seed was played. */
+  /** Whether to shrink a breach. It is called after the seed was played. */
   shrinks(): boolean;
   onShrinking(tried: number): void;
 }
 
-/** Plays a seed twice, which must give the same, and shrinks its first breach. */
+/** Plays a seed twice to check that it is deterministic, and shrinks its first breach. */
 export async function examine(loaded: LoadedScenario, examination: Examination): Promise<Examined> {
   const plan = loaded.scenario.createPlan(examination.seed);
   const first = await examination.run(plan, { traced: true });
@@ -66,7 +66,7 @@ function locate(error: unknown): string | undefined {
   return place && path.relative('.', place);
 }
 
-/** The story has the data that the trace's hash lacks. */
+/** Returns the lines by which two runs are compared. The story has data that the trace's hash lacks. */
 function linesOf(loaded: LoadedScenario, outcome: SeedOutcome): string[] {
   return [...storyOf(loaded, outcome, true).map(({ who, text }) => `${who} ${text}`), `trace ${outcome.hash}`];
 }

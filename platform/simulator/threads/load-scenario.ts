@@ -9,7 +9,7 @@ export interface LoadedScenario {
 }
 
 /**
- * Loads the scenario with what it needs: a thread that has patched sources must not have loaded them before.
+ * Loads a scenario and its modules lazily, so that a thread can patch the sources first.
  * @throws Error in one line, with file and line where they are known.
  */
 export async function loadScenario(name: ScenarioName, file: string): Promise<LoadedScenario> {

@@ -4,17 +4,17 @@ import type { StoryLine } from '@tradewind/simulation/story/story.ts';
 import type { Patch } from '../mutants/mutant.ts';
 import type { Escape } from './real-world.ts';
 
-/** What a thread is started with. */
+/** The data that a simulation thread is started with. */
 export interface ThreadSetup {
-  /** Of the system. */
+  /** The file that declares the system. */
   file: string;
-  /** What it plays of each seed. */
+  /** The scenarios that the thread plays for each seed. */
   scenarios: readonly ScenarioName[];
-  /** Applied to the sources before they are loaded. */
+  /** The patches of a planted bug, applied to the sources before they are loaded. */
   patches?: readonly Patch[];
 }
 
-/** What a thread gives for each scenario of a seed. */
+/** A thread's result for one scenario of a seed. */
 export interface ScenarioResult {
   scenario: ScenarioName;
   outcome: SeedOutcome;
@@ -25,24 +25,24 @@ export interface ScenarioResult {
 export interface Examined {
   scenario: ScenarioName;
   outcome: SeedOutcome;
-  /** The first lines of their stories in which the two runs differ. */
+  /** The first story line in which the two runs differ, from each of them. */
   differs?: [string, string];
-  /** Of the first breach, if that was asked for. */
+  /** The shrunk form of the first breach, if shrinking was asked for. */
   shrunk?: Shrunk;
 }
 
 export interface Shrunk {
   breach: Breach;
-  /** How many runs it took. */
+  /** The number of runs that shrinking took. */
   tried: number;
   /** The smallest plan, a line for each of its parts. */
   plan: string[];
-  /** Empty for a scenario that has none: `trace` stands for it. */
+  /** The failure report. It is empty for a scenario without one, where `trace` is shown instead. */
   story: StoryLine[];
   trace: string[];
 }
 
-/** By the name of each job, what it is given and what it gives. */
+/** The jobs that a simulation thread accepts, each with its input and result. */
 export interface Jobs {
   play(seed: number): Promise<ScenarioResult[]>;
   examine(request: { seed: number; shrinks: boolean }): Promise<Examined[]>;

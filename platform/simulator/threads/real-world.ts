@@ -7,19 +7,19 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { getCallSites } from 'node:util';
 import { isUsersFile } from '@tradewind/access/user-modules.ts';
 
-/** A use of the real world by the user's code: no seed can replay it. */
+/** A nondeterministic call by the user's code, such as reading the real clock, which no seed can replay. */
 export interface Escape {
   kind: 'clock' | 'randomness' | 'timer' | 'network' | 'io';
-  /** Such as `Date.now`. */
+  /** The function that was called, such as `Date.now`. */
   what: string;
-  /** `file:line`; undefined if a library did it with none of the user's code on the stack. */
+  /** The call's `file:line`; undefined if a library made it with none of the user's code on the stack. */
   place: string | undefined;
 }
 
 const FRAMES = 40;
-/** Metrics and logs read the clock, and change nothing of a run. */
+/** Matches callers whose use of the clock is harmless: metrics and logs do not affect a run. */
 const HARMLESS = /\/node_modules\/(prom-client|pino)\/|^node:internal\/console/;
-/** What Node.js calls the resources that wait for the event loop, which does not turn during a run. */
+/** Node.js' names of the async resources that wait for the event loop, which does not turn during a run. */
 const RESOURCES: [RegExp, Pick<Escape, 'kind' | 'what'>][] = [
   [/^(Timeout|Immediate)$/, { kind: 'timer', what: 'a timer of Node.js' }],
   [/^(UDP|GETADDRINFO|QUERYWRAP|TCPSERVER)/, { kind: 'network', what: 'a socket' }],
@@ -29,7 +29,10 @@ const RESOURCES: [RegExp, Pick<Escape, 'kind' | 'what'>][] = [
 
 /** Notes where the user's code in this thread reads the real clock or randomness, and keeps it from the network. */
 export class RealWorld {
-  /** While files load, libraries may do as they like: only the user's own lines count. */
+  /**
+   * Whether modules are still loading. Until that ends, only calls from the user's own lines count, not those of
+   * libraries.
+   */
   isLoading = true;
   readonly #found = new Map<string, Escape>();
 
@@ -57,7 +60,7 @@ export class RealWorld {
     replaceImmediates();
   }
 
-  /** Runs `work`, and also notes all else that it leaves to the event loop. That slows it down. */
+  /** Runs `work`, and also records every resource that it leaves to the event loop. This is slower. */
   async closely<T>(work: () => Promise<T>): Promise<T> {
     const hook = createHook({
       init: (_, type) => {
@@ -72,7 +75,7 @@ export class RealWorld {
     }
   }
 
-  /** All that was noted so far, each place and kind once. */
+  /** The nondeterministic calls recorded so far, one for each place and kind. */
   get escapes(): Escape[] {
     return [...this.#found.values()];
   }
@@ -118,7 +121,10 @@ export class RealWorld {
   }
 }
 
-/** Libraries such as Express only yield by `setImmediate`. A tick does that too, and comes during a run. */
+/**
+ * Replaces `setImmediate` with `nextTick`, which does fire during a run. Libraries such as Express use it only to
+ * yield.
+ */
 function replaceImmediates(): void {
   const setImmediate = (task: (...args: unknown[]) => void, ...args: unknown[]) => {
     const immediate = { isCleared: false, ref: () => immediate, unref: () => immediate };

@@ -2,12 +2,12 @@ import { Worker } from 'node:worker_threads';
 import type { Jobs, ThreadMessage, ThreadSetup } from './messages.ts';
 import type { Escape } from './real-world.ts';
 
-/** Maximum time of one run: far more than any takes. */
+/** The timeout of one run, far above what any run takes. */
 export const SEED_TIMEOUT_MS = 120_000;
 
 /** A thread that plays one seed after another. Each thread loads the sources itself, so it can have patched ones. */
 export class SeedThread {
-  /** The uses of the real world that it has seen so far. */
+  /** The nondeterministic calls that the thread has seen so far. */
   escapes: Escape[] = [];
   onShrinking: (tried: number) => void = () => undefined;
   readonly #worker: Worker;
@@ -25,12 +25,18 @@ export class SeedThread {
     this.#worker.on('exit', (code) => this.#die((seed) => `seed ${seed}: its thread ended with code ${code}`));
   }
 
-  /** @throws Error in one line, when the system cannot be loaded, a run takes too long or the thread dies. */
+  /**
+   * Plays a seed.
+   * @throws Error in one line, when the system cannot be loaded, a run takes too long or the thread dies.
+   */
   play(seed: number): ReturnType<Jobs['play']> {
     return this.#ask(seed, 'play', seed) as ReturnType<Jobs['play']>;
   }
 
-  /** @throws as `play` */
+  /**
+   * Plays a seed twice with its trace, and optionally shrinks its breach.
+   * @throws as `play`
+   */
   examine(seed: number, shrinks: boolean): ReturnType<Jobs['examine']> {
     return this.#ask(seed, 'examine', { seed, shrinks }) as ReturnType<Jobs['examine']>;
   }

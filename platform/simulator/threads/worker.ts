@@ -66,10 +66,10 @@ async function run(
   plan: SeedPlan,
   { traced = false } = {},
 ): Promise<SeedOutcome> {
-  // A run makes thousands of errors, and only a story reads their stacks.
+  // Stack traces are off unless the run is traced: it creates thousands of errors, and only a story reads their stacks.
   Error.stackTraceLimit = traced ? STACK_FRAMES : 0;
   const outcome = await (traced ? world.closely(() => scenario.run(plan, { traced })) : scenario.run(plan));
-  // Node.js tells of unhandled rejections only when the event loop turns.
+  // Node.js reports unhandled rejections only when the event loop turns.
   await setImmediate();
   const isReported = !system?.driver.ignore?.includes('no-uncaught-error');
   for (const error of unhandled.splice(0).filter(() => isReported))

@@ -18,7 +18,8 @@ export const account = aggregate(accounts, 'account', {
       if (!isOpen) throw new Refusal('account-unknown', `${entry.accountId} is not open.`);
       return accounts.Deposited(entry);
     },
-    // These two undo a step. They arrive only if that step was done, and must not refuse: a balance may go below 0.
+    // These two commands undo a step. They arrive only if that step was done, and must not refuse: a balance may go
+    // below 0.
     Restore: (entry) => accounts.Restored(entry),
     Reclaim: (entry) => accounts.Reclaimed(entry),
   },

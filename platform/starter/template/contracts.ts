@@ -1,4 +1,4 @@
-// All that the services know of each other.
+// The contracts: the commands and events that are all the services know of each other.
 import { contract, id, z } from 'tradewind';
 
 const points = z.int().min(1).max(1_000_000);

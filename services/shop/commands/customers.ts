@@ -51,15 +51,18 @@ function register(parent: Command, context: CommandContext): void {
     changes: true,
     exits: { 0: 'registered' },
   })
-    .requiredOption('--name <name>', 'what they are called')
-    .requiredOption('--credit-limit <amount>', 'what they may have ordered and not paid back, such as 5000.00')
+    .requiredOption('--name <name>', 'name of the customer')
+    .requiredOption(
+      '--credit-limit <amount>',
+      'the most that the customer may have ordered and not paid back, such as 5000.00',
+    )
     .addOption(currencyOption())
     .option('--revolving', 'a paid order frees its credit; the platform must run with CORRECTIONS=true')
-    .option('--id <id>', 'id; left out, one is made')
+    .option('--id <id>', 'id of the customer; left out, one is generated')
     .addOption(
       new Option(
         '--subject <subject>',
-        'or the subject of their tokens, such as "auth0|5f7c", of which the id is made',
+        'subject of their tokens, such as "auth0|5f7c", from which the id is derived; an alternative to --id',
       ).conflicts('id'),
     )
     .addOption(idempotencyKeyOption('each call registers a customer'))

@@ -4,12 +4,12 @@ import type { EventFilter } from '@tradewind/cli/index.ts';
 export const eventFilters: EventFilter[] = [
   {
     flags: '--order <id>',
-    description: 'of this order only (or of this customer or product, for what belongs to no order)',
+    description: 'show only the events of this order (or of this customer or product, if they belong to no order)',
     matches: ({ correlationid }, id) => correlationid === id,
   },
   {
     flags: '--product <id>',
-    description: 'of this product only, with the orders that have it',
+    description: 'show only the events of this product and of the orders that contain it',
     matches: ({ data }, id) => concernsProduct(data, id),
   },
 ];

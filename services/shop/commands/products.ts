@@ -56,12 +56,12 @@ function register(parent: Command, context: CommandContext): void {
     changes: true,
     exits: { 0: 'registered' },
   })
-    .requiredOption('--name <name>', 'what it is called')
-    .requiredOption('--price <amount>', 'of one unit, such as 12.50')
+    .requiredOption('--name <name>', 'name of the product')
+    .requiredOption('--price <amount>', 'price of one unit, such as 12.50')
     .addOption(currencyOption())
-    .option('--id <id>', 'id; left out, one is made')
+    .option('--id <id>', 'id of the product; left out, one is generated')
     .addOption(
-      new Option('--stock <units>', 'units that are there from the first').argParser(
+      new Option('--stock <units>', 'initial number of units in stock').argParser(
         wholeNumberParser(1, MAX_STOCK_RECEIPT),
       ),
     )
@@ -121,9 +121,11 @@ function listAll(parent: Command, context: CommandContext): void {
   addCommand(parent, 'list', {
     summary: 'list products by id',
     examples: ['products list', 'products list --limit 1000 --json'],
-    exits: { 0: 'listed, even where there is none' },
+    exits: { 0: 'the list was printed, even if it is empty' },
   })
-    .addOption(new Option('--limit <n>', 'how many at most').argParser(wholeNumberParser(1, 10_000)).default(50))
+    .addOption(
+      new Option('--limit <n>', 'maximum number of products').argParser(wholeNumberParser(1, 10_000)).default(50),
+    )
     .action(({ limit, json }: { limit: number; json?: true }, command: Command) =>
       withApi(command, context, async (api) => {
         const found = await fetchItems<Product>(api, '/products', {}, limit);
@@ -144,7 +146,7 @@ function listAll(parent: Command, context: CommandContext): void {
 
 function receive(parent: Command, context: CommandContext): void {
   addCommand(parent, 'receive <product>', {
-    summary: 'units arrived and can be ordered',
+    summary: 'add delivered units to the stock of a product',
     examples: [
       'products receive p-0001 50',
       'products receive p-0001 50 --key delivery-42     # again with the same key: the same delivery',
@@ -152,7 +154,7 @@ function receive(parent: Command, context: CommandContext): void {
     changes: true,
     exits: { 0: 'received' },
   })
-    .argument('<units>', 'how many', wholeNumberParser(1, MAX_STOCK_RECEIPT))
+    .argument('<units>', 'number of units', wholeNumberParser(1, MAX_STOCK_RECEIPT))
     .addOption(idempotencyKeyOption('each call is a delivery'))
     .action(
       (id: string, quantity: number, { key = randomUUID(), json }: { key?: string; json?: true }, command: Command) =>
@@ -192,8 +194,8 @@ function change(parent: Command, context: CommandContext): void {
     changes: true,
     exits: { 0: 'changed' },
   })
-    .option('--name <name>', 'what it is called from now on')
-    .option('--price <amount>', 'of one unit, such as 12.50')
+    .option('--name <name>', 'new name of the product')
+    .option('--price <amount>', 'price of one unit, such as 12.50')
     .addOption(
       new Option('--currency <code>', "ISO 4217 code of --price; left out, the product's own").argParser(parseCurrency),
     )
@@ -227,8 +229,8 @@ function writeOff(parent: Command, context: CommandContext): void {
     changes: true,
     exits: { 0: 'written off' },
   })
-    .argument('<units>', 'how many', wholeNumberParser(1, MAX_STOCK_RECEIPT))
-    .option('--reason <text>', 'why, for the log')
+    .argument('<units>', 'number of units', wholeNumberParser(1, MAX_STOCK_RECEIPT))
+    .option('--reason <text>', 'reason for the write-off, stored in its event')
     .addOption(idempotencyKeyOption('each call is a write-off'))
     .action(
       (id: string, quantity: number, options: { reason?: string; key?: string; json?: true }, command: Command) => {

@@ -2,16 +2,16 @@ import type { CallRule, ObservedCall } from './observed.ts';
 
 export interface BreakerRuleOptions {
   windowMs: number;
-  /** So many calls in that time, and this share of them failed, open it. */
+  /** The breaker opens after this many calls within its window, if the given share of them failed. */
   minCalls: number;
   failureRate: number;
-  /** Shortest time for which it stays open. */
+  /** The shortest time for which the breaker stays open. */
   openMs: number;
-  /** Calls that it lets through after that. */
+  /** The number of trial calls that the breaker lets through when it is half open. */
   probes: number;
 }
 
-/** Counts instants of the last time. */
+/** Counts events within a sliding time window. */
 class Recent {
   readonly #instants: number[] = [];
   #first = 0;
@@ -27,8 +27,8 @@ class Recent {
 }
 
 /**
- * An open breaker lets only its probes through. It is open beyond doubt after so many failures in a row that whatever it
- * counted before is the smaller part, until a call succeeds.
+ * The rule that an open circuit breaker lets only its trial calls through. A breaker is certainly open after so many
+ * consecutive failures that they outweigh its earlier counts, and until a call succeeds.
  */
 export function openBreakerProbesOnly({ probes, openMs, ...limits }: BreakerRuleOptions): CallRule {
   const { windowMs, minCalls, failureRate } = limits;
@@ -39,10 +39,10 @@ export function openBreakerProbesOnly({ probes, openMs, ...limits }: BreakerRule
   };
   const successes = new Recent();
   let failures = new Recent();
-  /** How many calls had succeeded when a call began: what is older than the last success says little. */
+  /** The number of successes at the start of each call. A call that began before the last success says little. */
   const begunAfter = new WeakMap<ObservedCall, number>();
   let succeeded = 0;
-  /** Calls that passed since it is open. */
+  /** The calls that were let through since the breaker opened. */
   let passed: Recent | undefined;
   return {
     invariant: 'open-breaker-lets-only-probes-through',

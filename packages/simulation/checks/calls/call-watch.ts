@@ -7,25 +7,28 @@ import type { ServiceView } from './service-view.ts';
 
 export interface CallWatchOptions {
   caller: string;
-  /** In ms, as the caller's timers have it. */
+  /** Returns the time in milliseconds, as the caller's timers see it. */
   now(): number;
-  /** How far the caller's clock, which its deadlines go by, is ahead of that. Default 0. */
+  /** How far the clock that the caller's deadlines use is ahead of `now`. Default 0. */
   aheadMs?(): number;
-  /** The service that a name or the origin of a replica belongs to. */
+  /** Returns the observed state of the service that a name, or a replica's origin, belongs to. */
   viewOf(target: string): ServiceView;
   report(breach: Breach): void;
 }
 
-/** By this header the network knows which attempts belong to one call. */
+/** The header by which the simulated network groups the attempts of one call. */
 const CALL_HEADER = 'x-simulated-call';
-/** Answers that count as failures: the service, or whoever answered for it, cannot do it. */
+/** Statuses that count as failures: the service, or a proxy in front of it, is unavailable. */
 const UNAVAILABLE = new Set([502, 503, 504]);
 
-/** Watches the HTTP of one process from both sides: what is called, and what the network gets of it. */
+/**
+ * Observes one process's HTTP calls above and below its balancer, and checks each call and its attempts against the
+ * rules.
+ */
 export class CallWatch {
   readonly #options: CallWatchOptions;
   readonly #calls = new Map<string, ObservedCall>();
-  /** Rules that were broken: each is reported once. */
+  /** The rules that were already broken, so that each is reported once. */
   readonly #broken = new Set<CallRule>();
   #count = 0;
 
@@ -33,12 +36,12 @@ export class CallWatch {
     this.#options = options;
   }
 
-  /** What the process calls services by. */
+  /** Wraps the client through which the process calls services, to observe whole calls. */
   calls(http: HttpClient): HttpClient {
     return { send: (request) => this.#call(http, request) };
   }
 
-  /** What sends a request to one replica. */
+  /** Wraps the client that sends a request to one replica, to observe single attempts. */
   attempts(http: HttpClient): HttpClient {
     return {
       send: (request) => {
@@ -83,7 +86,7 @@ export class CallWatch {
     return this.#follow(http, request, attempt);
   }
 
-  /** Sends an attempt or a probe to a replica, and learns from what becomes of it. */
+  /** Sends an attempt or a probe to a replica, and records its outcome. */
   async #follow(http: HttpClient, request: HttpRequest, attempt?: ObservedAttempt): Promise<HttpResponse> {
     const { now, viewOf } = this.#options;
     const { endpoints } = viewOf(request.service);

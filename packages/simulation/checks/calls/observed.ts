@@ -2,7 +2,7 @@
 export interface ObservedCall {
   readonly id: number;
   readonly service: string;
-  /** It may be sent again though it may have arrived. */
+  /** Whether the call may be sent again even if an earlier attempt may have arrived. */
   readonly repeatable: boolean;
   readonly deadline: number;
   /** The caller's clock was this far ahead when it called, so it gives up that much sooner. */
@@ -14,19 +14,22 @@ export interface ObservedCall {
 /** A request on its way to one replica. */
 export interface ObservedAttempt {
   readonly origin: string;
-  /** What its sender was told; undefined while it waits. */
+  /** How the attempt ended for its sender; undefined while it is pending. */
   end: AttemptEnd | undefined;
-  /** Of its answer, if it got one. */
+  /** The HTTP status of the response, if one came. */
   status?: number;
 }
 
-/** `refused`: it has certainly not arrived; `given-up`: its sender closed the connection. */
+/** How an attempt ended. `refused`: it certainly did not arrive; `given-up`: its sender closed the connection. */
 export type AttemptEnd = 'answered' | 'refused' | 'broken' | 'silent' | 'given-up';
 
-/** How a call ended for the one who made it. `unavailable`: by an answer that says so; `error`: by a status of 500; `not-made`: a policy refused it. */
+/**
+ * How a call ended for its caller. `unavailable`: status 502 to 504; `error`: status 500; `not-made`: a policy refused
+ * it.
+ */
 export type CallEnd = 'answered' | 'unavailable' | 'error' | 'failed' | 'not-made';
 
-/** Keeps one invariant of the calls from one process to one service. What a method returns is a breach. */
+/** Checks one invariant of the calls from one process to one service. A method returns text to report a breach. */
 export interface CallRule {
   readonly invariant: string;
   called?(call: ObservedCall, now: number): string | undefined;

@@ -1,7 +1,7 @@
 import { mayHaveArrived, type CallRule, type ObservedAttempt, type ObservedCall } from './observed.ts';
 import type { SeenEndpoints } from './seen-endpoints.ts';
 
-/** What is not repeatable is never sent twice after it may have arrived. */
+/** The rule that a call which is not idempotent is never sent again once it may have arrived. */
 export function sentOnce(): CallRule {
   return {
     invariant: 'not-sent-twice',
@@ -12,13 +12,16 @@ export function sentOnce(): CallRule {
   };
 }
 
-/** Each call earns a share of a retry. It is free after a replica that refused or hangs, because that adds no load. */
+/**
+ * The rule that retries stay within the retry budget, to which each call adds a share. A retry after a replica refused
+ * or hung is free, because it adds no load.
+ */
 export function withinRetryBudget(
   endpoints: SeenEndpoints,
   { share, reserve }: { share: number; reserve: number },
 ): CallRule & { left(): number } {
   let left = reserve;
-  /** Without the bound of what can be saved up: a retry is paid for before it is sent, and calls earn meanwhile. */
+  /** The budget's cap is ignored here, because a retry is paid for before it is sent, and calls add to it meanwhile. */
   let earned = reserve;
   return {
     invariant: 'retries-within-budget',
@@ -42,10 +45,10 @@ function isLeft({ end }: ObservedAttempt): boolean {
   return end === undefined || end === 'given-up';
 }
 
-/** Never more calls under way to a service than its bulkhead allows. */
+/** The rule that a service never has more concurrent calls than its bulkhead allows. */
 export function withinBulkhead(limit: number): CallRule {
   const underWay = new Set<ObservedCall>();
-  /** One that is between two attempts counts as over, because its caller may be about to learn of its end. */
+  /** A call between two attempts counts as over, because its caller may be about to learn of its end. */
   const isOver = ({ returned, attempts, deadline }: ObservedCall, now: number) =>
     returned || now >= deadline || attempts.at(-1)?.end !== undefined;
   return {
@@ -58,10 +61,10 @@ export function withinBulkhead(limit: number): CallRule {
   };
 }
 
-/** With a smaller share of replicas well, those that fail help out. */
+/** If a smaller share of the replicas is healthy, the balancer also uses failing ones. */
 const FEW = 0.3;
 
-/** An ejected endpoint gets probes only, as long as somebody else is well. */
+/** The rule that an ejected endpoint gets only probes, as long as another one is healthy. */
 export function ejectedGetProbesOnly(endpoints: SeenEndpoints): CallRule {
   return {
     invariant: 'ejected-get-probes-only',
@@ -76,7 +79,7 @@ export function ejectedGetProbesOnly(endpoints: SeenEndpoints): CallRule {
   };
 }
 
-/** No call fails while somebody is well who has not had it. */
+/** The rule that no call fails while a healthy replica has not been tried. */
 export function healthyGetsIt(endpoints: SeenEndpoints, budget: { left(): number }): CallRule {
   return {
     invariant: 'somebody-healthy-gets-it',
@@ -89,10 +92,13 @@ export function healthyGetsIt(endpoints: SeenEndpoints, budget: { left(): number
   };
 }
 
-/** The network cannot see what the budget paid for hedges that had no replica to go to, so only a nearly full one is certain. */
+/**
+ * The retry budget counts as available only when it is nearly full, since the network cannot see what it paid for
+ * hedges that had no replica to go to.
+ */
 const AMPLE_BUDGET = 150;
 
-/** A call that one replica answers with 500 goes to another one, if it may be repeated. */
+/** The rule that a call which one replica answers with 500 is retried on another, if it is idempotent. */
 export function errorsGoElsewhere(endpoints: SeenEndpoints, budget: { left(): number }): CallRule {
   return {
     invariant: 'errors-go-elsewhere',
@@ -105,13 +111,13 @@ export function errorsGoElsewhere(endpoints: SeenEndpoints, budget: { left(): nu
   };
 }
 
-/** So many errors in a row are far more than the balancer needs to tell an outlier. */
+/** This many consecutive errors are far more than the balancer needs to detect an outlier. */
 const MANY_ERRORS = 40;
 
-/** A replica that fails each call, which another one then answers, is soon left out. */
+/** The rule that a replica is soon ejected if it fails every call that another replica then answers. */
 export function outliersAreEjected(endpoints: SeenEndpoints): CallRule {
   const inARow = new Map<string, number>();
-  /** By origin: when its row of errors last grew past `MANY_ERRORS`. */
+  /** When each replica's run of errors last exceeded `MANY_ERRORS`, by origin. */
   const provenAt = new Map<string, number>();
   return {
     invariant: 'outliers-are-ejected',
@@ -133,10 +139,10 @@ export function outliersAreEjected(endpoints: SeenEndpoints): CallRule {
   };
 }
 
-/** Timers are of whole milliseconds. */
+/** Tolerance for a call's deadline, since timers have a resolution of whole milliseconds. */
 const LATE_MS = 5;
 
-/** A call is over by its deadline, whatever becomes of it. */
+/** The rule that every call ends by its deadline, whatever its outcome. */
 export function endsInTime(): CallRule {
   return {
     invariant: 'calls-end-by-their-deadline',

@@ -1,30 +1,30 @@
 interface SeenEndpoint {
-  /** Its last answer, to a request or a probe. */
+  /** When the replica last answered a request or a probe. */
   answeredAt: number;
-  /** When it last refused, broke or did not answer something, if ever. */
+  /** When the replica last refused a connection, broke one or failed to answer, if ever. */
   failedAt: number | undefined;
-  /** A request was refused or broke since its last answer. */
+  /** Whether a request was refused or interrupted since the replica's last answer. */
   gone: boolean;
-  /** When that began, the last time. */
+  /** When the replica last became `gone`. */
   goneAt: number | undefined;
-  /** What waits there for an answer, and since when none of it got any. */
+  /** The number of requests that wait for an answer from the replica, and since when none of them got one. */
   waiting: number;
   waitingSince: number;
-  /** When somebody last gave up waiting there, after silence. */
+  /** When a caller last gave up on the replica because it stayed silent. */
   leftAt: number | undefined;
 }
 
-/** Who has just answered is there. */
+/** A replica that answered within this time is certainly up. */
 const JUST_MS = 150;
-/** Whoever leaves a replica sends elsewhere at the next tick of its clock. */
+/** A caller that gives up on a replica retries elsewhere at the next tick of its clock, within this time. */
 const TIMER_MS = 2;
 
-/** What the network told one caller about the replicas of a service. */
+/** The state of a service's replicas, as one caller could know it from the network. */
 export class SeenEndpoints {
   readonly #endpoints: Map<string, SeenEndpoint>;
   readonly #silentMs: number;
 
-  /** @param silentMs after which a replica that answers nothing must be known to hang */
+  /** @param silentMs the time without an answer after which the caller must know that a replica hangs */
   constructor(origins: readonly string[], silentMs: number) {
     this.#silentMs = silentMs;
     this.#endpoints = new Map(
@@ -74,19 +74,22 @@ export class SeenEndpoints {
     endpoint.waiting -= 1;
   }
 
-  /** Why nobody may choose it now; undefined if somebody may. */
+  /** Returns why the balancer must not choose this replica now, or undefined if it may. */
   whyEjected(origin: string, now: number): string | undefined {
     if (this.#endpoints.get(origin)?.gone) return 'has refused or broken a connection, and answered nothing since';
     return this.#silenceMs(origin, now) > this.#silentMs ? 'has answered nothing for long' : undefined;
   }
 
-  /** Whether its callers must think that it does nothing: its connections fail, or it has been silent for a moment. */
+  /** Whether the replica must look stuck to its callers: its connections fail, or it has been silent for a moment. */
   seemsStuck(origin: string, now: number): boolean {
     const { gone, leftAt } = this.#endpoints.get(origin) ?? {};
     return gone || (leftAt !== undefined && now - leftAt <= TIMER_MS) || this.#silenceMs(origin, now) >= JUST_MS;
   }
 
-  /** Whether it has just been found gone: what waited there then goes elsewhere, and its own connections may have broken as well. */
+  /**
+   * Whether the replica has just been found gone. Its pending requests are then retried elsewhere, and their own
+   * connections may have broken as well.
+   */
   justWent(origin: string, now: number): boolean {
     const { goneAt } = this.#endpoints.get(origin) ?? {};
     return goneAt !== undefined && now - goneAt <= TIMER_MS;
@@ -97,7 +100,7 @@ export class SeenEndpoints {
     return endpoint && endpoint.waiting > 0 ? now - endpoint.waitingSince : 0;
   }
 
-  /** Replicas that are well beyond doubt: they have never failed, and have just answered. */
+  /** Returns the replicas that are certainly healthy: they have never failed, and have just answered. */
   well(now: number): string[] {
     return [...this.#endpoints].flatMap(([origin, { failedAt, answeredAt }]) =>
       failedAt === undefined && now - answeredAt < JUST_MS ? [origin] : [],

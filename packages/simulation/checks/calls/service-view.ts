@@ -3,15 +3,16 @@ import type { CallRule } from './observed.ts';
 import { ejectedGetProbesOnly, errorsGoElsewhere, healthyGetsIt, sentOnce, withinRetryBudget } from './rules.ts';
 import { SeenEndpoints } from './seen-endpoints.ts';
 
-/** What is known of the calls from one process to one service, and what must hold for them. */
+/** The observed state of the calls from one process to one service, and the rules that they must obey. */
 export interface ServiceView {
   endpoints: SeenEndpoints;
   rules: readonly CallRule[];
 }
 
 /**
- * @param silentMs after which a replica that answers nothing must be known to hang
- * @param more what holds besides the rules for each balanced call
+ * Creates the observed state and the rules for calls to one service.
+ * @param silentMs the time without an answer after which the caller must know that a replica hangs
+ * @param more further rules, besides those for every balanced call
  */
 export function createServiceView(
   origins: readonly string[],

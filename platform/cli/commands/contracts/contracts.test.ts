@@ -15,7 +15,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-/** Each release is a file of its own, since a process imports a file only once. */
+/** Writes one version of a test system to a new file, since a process imports a file only once. */
 function release(added: string, exported = "system('inn', { services: [owner, reader] })"): string {
   const file = path.join(folder, `release-${readdirSync(folder).length}.ts`);
   writeFileSync(

@@ -13,13 +13,13 @@ interface Options {
 const EXIT_CODES: Record<Report['verdict'], number> = { compatible: 0, breaking: 1, unknown: 3 };
 const THE_FILE = 'The file declares a system or one service; the default is ./system.ts. No platform has to run.';
 
-/** `tradewind contracts` */
+/** `tradewind contracts`: records the services' message contracts, and checks changes for compatibility. */
 export function contracts(program: Command, context: CommandContext): void {
   const group = addCommandGroup(program, 'contracts', {
     summary: 'find changes of commands and events that would break a deployed service',
     examples: ['contracts record', 'contracts check'],
   });
-  // That module takes a while: not for a line of help.
+  // This module is slow to load, so it is imported lazily to keep `--help` fast.
   const load = () => import('./judge.ts');
 
   addCommand(group, 'check [file]', {

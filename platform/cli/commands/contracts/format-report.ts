@@ -4,7 +4,7 @@ import { listOf, type Finding } from '@tradewind/evolution/finding.ts';
 
 const SIGNS: Record<Finding['level'], string> = { break: '✗', unknown: '?', safe: '✓', note: '·' };
 
-/** A report for people: each finding, the order of deployment, and the verdict. */
+/** Formats a compatibility report as text: each finding, the order of deployment, and the verdict. */
 export function formatReport(report: Report): string {
   const paragraphs = [report.findings.flatMap(formatFinding), formatOrder(report), [formatVerdict(report)]];
   return paragraphs

@@ -18,7 +18,10 @@ interface Judged {
   removed: string[];
 }
 
-/** @throws UserError */
+/**
+ * Compares the contracts in a system's file with their records.
+ * @throws UserError
+ */
 export async function checkFile(given: string | undefined, records: string | undefined): Promise<Report> {
   const { report, folder, services } = await judge(given, records);
   // A wrong path must not pass as a system in which everything is new.
@@ -29,7 +32,11 @@ export async function checkFile(given: string | undefined, records: string | und
   return report;
 }
 
-/** @returns the files that were written or removed; none at all if the report forbids it. @throws UserError */
+/**
+ * Records the contracts in a system's file.
+ * @returns the files that were written or removed; none at all if the report forbids it.
+ * @throws UserError
+ */
 export async function recordFile(
   given: string | undefined,
   records: string | undefined,
@@ -38,7 +45,7 @@ export async function recordFile(
   const { report, folder, services, removed } = await judge(given, records);
   if (services.length === 0 && force)
     throw new UserError(`${report.findings[0]?.message} needs an upcaster, also with --force`);
-  // What is recorded first is deployed already, so an order of deployment has no bearing on it.
+  // The first record describes what is already deployed, so findings about the order of deployment do not block it.
   const isFirst =
     folder.own.length === 0 && report.findings.every(({ level, code }) => level !== 'break' || code === 'no-order');
   if (report.verdict !== 'compatible' && !force && !isFirst) return { report };

@@ -5,13 +5,19 @@ import { serviceRecord, type ServiceRecord } from '@tradewind/evolution/record.t
 import { writeFileAtomically } from '@tradewind/host/atomic-write.ts';
 import { firstLine, UserError } from '../../terminal.ts';
 
-/** The records of a repository: `SERVICE.json` for its own services, and `others/SERVICE.json` for copies from elsewhere. */
+/**
+ * The folder of recorded contracts: `SERVICE.json` for the repository's own services, and `others/SERVICE.json` for
+ * copies from elsewhere.
+ */
 export class RecordFolder {
   readonly path: string;
   readonly own: ServiceRecord[];
   readonly others: ServiceRecord[];
 
-  /** @throws UserError for a file that is no record. */
+  /**
+   * Reads all records in the folder.
+   * @throws UserError for a file that is not a record.
+   */
   constructor(folder: string) {
     this.path = folder;
     this.own = readRecords(folder);
@@ -19,7 +25,10 @@ export class RecordFolder {
     this.others = readRecords(path.join(folder, 'others')).filter(({ service }) => !isOwn(service));
   }
 
-  /** @returns the file, unless it has that content already. */
+  /**
+   * Writes a service's record.
+   * @returns the file's path, unless it already had that content.
+   */
   write(record: ServiceRecord): string[] {
     const text = formatJson(record as Json);
     if (this.own.some((each) => formatJson(each as Json) === text)) return [];
@@ -29,7 +38,10 @@ export class RecordFolder {
     return [file];
   }
 
-  /** @returns the file. */
+  /**
+   * Deletes a service's record.
+   * @returns the file's path.
+   */
   remove(service: string): string {
     rmSync(this.#fileOf(service));
     return this.#fileOf(service);

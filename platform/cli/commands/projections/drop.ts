@@ -7,10 +7,10 @@ import type { Rebuild } from './rebuild-state.ts';
 
 export function discard(parent: Command, context: CommandContext, projections: Projections): void {
   addCommand(parent, 'discard', {
-    summary: 'stop a rebuild, or refuse what it made, and drop that',
+    summary: 'stop a rebuild, or reject its result, and drop the new generation',
     examples: [`projections discard ${projections.example}`],
     changes: true,
-    exits: { 0: 'it will be gone in a moment, or there was none' },
+    exits: { 0: 'the new generation is being dropped, or there was none' },
   })
     .addArgument(projections.argument())
     .action((name: string, { json }: { json?: true }, command: Command) =>
@@ -31,7 +31,7 @@ export function dropOld(parent: Command, context: CommandContext, projections: P
       'Drops the generation that was read before the last switch: its disk space is free, and there is no way back to it. The next switch does so too. Of a view, it also drops the versions that no longer run.',
     examples: [`projections drop-old ${projections.example}`],
     changes: true,
-    exits: { 0: 'it is gone, or there was none' },
+    exits: { 0: 'the earlier generation is gone, or there was none' },
   })
     .addArgument(projections.argument())
     .action((given: string, { json }: { json?: true }, command: Command) =>

@@ -32,7 +32,7 @@ export function list(parent: Command, context: CommandContext, projections: Proj
         const listed = await Promise.all(all.map((each) => describe(api, each, log)));
         writeResult(context, json, listed, () => colourStates(context, formatListed(listed, all)));
       });
-    // A view tells how far it is behind. For a read model that is written by hand, the log must.
+    // A view reports its own lag. The lag of a hand-written read model must be read from the log.
     return projections.own.length === 0 ? print() : withBrokers(command, context, ({ log }) => print(log));
   });
 }

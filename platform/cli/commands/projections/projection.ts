@@ -7,7 +7,7 @@ import { fetchRoutes, unknownName } from '../../served-routes.ts';
 import { partsIn } from '../../system-names.ts';
 import { UserError, type CommandContext } from '../../terminal.ts';
 
-/** A view, or a read model that is written by hand. Only the latter has a `group`: a view tells its own. */
+/** A view, or a hand-written read model. Only the latter has a `group`: a view reports its own. */
 export type Projection = Omit<OwnProjection, 'group'> & { group?: string };
 
 /** The read models that commands can name. */
@@ -24,17 +24,21 @@ export class Projections {
   }
 
   argument(): Argument {
-    return suggest(new Argument('<projection>', 'its name'), this.#declared);
+    return suggest(new Argument('<projection>', 'name of the view'), this.#declared);
   }
 
-  /** All that the platform serves. */
+  /** Fetches all views and read models that the platform serves. */
   async fetchAll(api: OperatorApi): Promise<Projection[]> {
     const routes = await fetchRoutes(api);
     const own = this.own.filter((each) => routes.some(({ path }) => path === `${each.path}/rebuild`));
     return [...own, ...partsIn(routes).views.map(toProjection)];
   }
 
-  /** @param given `SERVICE.VIEW`, or the name of a view that only one service has. @throws UserError */
+  /**
+   * Finds a view by name.
+   * @param given `SERVICE.VIEW`, or the name of a view that only one service has.
+   * @throws UserError
+   */
   async find(api: OperatorApi, given: string): Promise<Projection> {
     const all = await this.fetchAll(api);
     const exact = all.find(({ name }) => name === given);

@@ -7,11 +7,11 @@ import { discard, dropOld } from './drop.ts';
 import { Projections } from './projection.ts';
 import { rebuild, rollback, switchTo } from './rebuild.ts';
 
-/** `tradewind projections …` */
+/** `tradewind projections`: lists views, rebuilds them, and switches between their generations. */
 export function projections(program: Command, context: CommandContext, extension: ExtensionDefinition): void {
   const all = new Projections(context, extension.projections ?? []);
   const parent = addCommandGroup(program, 'projections', {
-    summary: 'views: how far they are behind; rebuild them from the log, and go back',
+    summary: 'show how far views are behind the log, rebuild them, and undo a rebuild',
     examples: [
       'projections list',
       `projections rebuild ${all.example}`,

@@ -5,7 +5,7 @@ import type { Projection } from './projection.ts';
 
 interface Comparison {
   equal: boolean;
-  /** Only its projection knows what it tells of a generation. */
+  /** A summary of the live generation. Its shape is known only to the projection. */
   live: never;
   candidate: never;
   differing: number;
@@ -14,14 +14,14 @@ interface Comparison {
 
 export interface Generation {
   name: 'live' | 'candidate' | 'retired';
-  /** Of the view. */
+  /** The version of the view that built this generation. */
   version?: number;
   records: number;
-  /** The number of its rows, under the projection's word for them. */
+  /** The generation's row count, under the projection's own word for its rows. */
   [rows: string]: unknown;
 }
 
-/** As the platform says it. */
+/** The state of a rebuild, as the platform's API reports it. */
 export interface Rebuild {
   state: 'never' | 'running' | 'differs' | 'failed' | 'done' | 'discarding' | 'discarded';
   records: number;
@@ -43,7 +43,7 @@ export function isInProgress({ state }: Rebuild): boolean {
   return state === 'running' || state === 'discarding';
 }
 
-/** What became of it, in a line, and what the comparison says. */
+/** Formats a rebuild's outcome in one line, followed by the result of the comparison. */
 export function formatRebuild({ state, records, error, comparison }: Rebuild, projection: Projection): string {
   const why = error ? `  ${error.detail} (${error.code})` : '';
   return [

@@ -10,7 +10,7 @@ import type { Projection, Projections } from './projection.ts';
 import { fetchRebuild, formatRebuild, isInProgress, type Rebuild } from './rebuild-state.ts';
 
 const POLL_INTERVAL_MS = 200;
-/** Rates are those of the last so many looks. */
+/** The progress rate is computed over this many of the latest polls. */
 const RATE_SAMPLES = 25;
 
 interface Options {
@@ -22,7 +22,7 @@ interface Options {
 
 const exits: CommandHelp['exits'] = {
   0: 'switched; with --no-wait: begun',
-  1: 'it differs from what is read, or failed: what is read stays, and what was built is kept',
+  1: 'the new generation differs from the live one, or the rebuild failed; the live one stays, and the new one is kept',
   [INTERRUPTED]: 'interrupted; the rebuild goes on',
 };
 
@@ -36,7 +36,7 @@ The one that was read is kept. An interrupted rebuild continues where it stopped
     exits,
     changes: true,
   })
-    .option('--from-scratch', 'start again, even after an interrupted rebuild')
+    .option('--from-scratch', 'rebuild from the start of the log, instead of resuming an interrupted rebuild')
     .action((name: string, options: Options, command: Command) =>
       withApi(command, context, async (api) =>
         runRebuild(api, context, await projections.find(api, name), {
@@ -47,12 +47,12 @@ The one that was read is kept. An interrupted rebuild continues where it stopped
     );
 }
 
-/** Not without something to switch to: that would begin a rebuild. */
+/** Adds `projections switch`. It refuses if no new generation exists, since its request would then start a rebuild. */
 export function switchTo(parent: Command, context: CommandContext, projections: Projections): void {
   addRebuildCommand(parent, projections, 'switch', {
-    summary: 'switch to a generation that waits, since it differs or its rebuild failed',
+    summary: 'switch to a new generation that was held back because it differs or its rebuild failed',
     description:
-      'Takes the generation that waits to where the log is, compares it again, and switches to it: with --accept-differences also if it differs.',
+      'Catches the new generation up with the log, compares it with the live one again, and switches to it. If the two differ, it switches only with --accept-differences.',
     examples: [`projections switch ${projections.example} --accept-differences`],
     exits,
     changes: true,
@@ -71,7 +71,7 @@ export function rollback(parent: Command, context: CommandContext, projections: 
   addRebuildCommand(parent, projections, 'rollback', {
     summary: 'go back to the generation that was read before the last switch',
     description:
-      'Takes the generation that was read before the last switch to where the log is, and switches back to it. The two differ, unless the last rebuild changed nothing: see what, then accept it.',
+      'Catches the previous generation up with the log, and switches back to it. The two differ unless the last rebuild changed nothing: review the differences, then accept them.',
     examples: [
       `projections rollback ${projections.example}`,
       `projections rollback ${projections.example} --accept-differences`,
@@ -88,8 +88,8 @@ export function rollback(parent: Command, context: CommandContext, projections: 
 function addRebuildCommand(parent: Command, projections: Projections, name: string, manual: CommandHelp): Command {
   return addCommand(parent, name, manual)
     .addArgument(projections.argument())
-    .option('--accept-differences', 'switch over even if it differs from what is read')
-    .option('--no-wait', 'do not wait until it is done');
+    .option('--accept-differences', 'switch over even if the generation differs from the live one')
+    .option('--no-wait', 'return at once, without waiting for the rebuild to end');
 }
 
 async function runRebuild(
@@ -131,7 +131,7 @@ async function untilEnded(
   }
 }
 
-/** ` 51,200/s, 12 s left`, or what it waits out. */
+/** Formats a rebuild's progress, such as ` 51,200/s, 12 s left`, or the error that it is waiting out. */
 function formatRate(looks: { at: number; records: number }[], { records, total, error }: Rebuild): string {
   if (error) return `  ${error.code}`;
   const [first, last] = [looks[0], looks.at(-1)];

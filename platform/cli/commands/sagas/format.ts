@@ -2,7 +2,10 @@ import { sagaStates, type SagaList, type SagaStory, type SagaSummary } from '@tr
 import { formatNumber } from '../../number-format.ts';
 import { formatFields, formatTable } from '../../table.ts';
 
-/** The counts of each kind of saga, and then the sagas that were asked for. @param state as in `--state`. */
+/**
+ * Formats the counts of each kind of saga, followed by the listed sagas.
+ * @param state as in `--state`.
+ */
 export function formatLists(lists: SagaList[], state: string): string {
   if (lists.length === 0) return 'This system has no saga.';
   const rows = lists.flatMap(({ name, sagas }) =>
@@ -18,7 +21,7 @@ export function formatLists(lists: SagaList[], state: string): string {
   ].join('\n');
 }
 
-/** A count that the platform gave up on has a plus. */
+/** Builds the table row of one saga's counts. An incomplete count is marked with a plus. */
 function toCountRow({ name, counts, complete, ended }: SagaList): string[] {
   const cells = sagaStates.map((state) => {
     const hasEnded = state === 'confirmed' || state === 'cancelled';
@@ -59,7 +62,9 @@ export function formatStory(story: SagaStory): string {
   ].join('\n\n');
 }
 
-/** The input and the plan of the first event stand above the events already. */
+/**
+ * Summarises an event's data. The first event's input and plan are left out, since they are printed above the events.
+ */
 function summariseData(event: string, data: unknown): string {
   if (event === 'SagaStarted') return '';
   const { step, answer } = Object(data) as { step?: string; answer?: { type: string; data: unknown } };

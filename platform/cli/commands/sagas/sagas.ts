@@ -21,38 +21,42 @@ interface Options {
   json?: true;
 }
 
-/** `tradewind sagas …` */
+/** `tradewind sagas`: lists, shows and resumes sagas. */
 export function sagas(program: Command, context: CommandContext, { sagas: own }: ExtensionDefinition): void {
   const parent = addCommandGroup(program, 'sagas', {
-    summary: 'sagas by state, and the history of one; resume those that wait for a person',
+    summary: 'list sagas, show the history of one, and resume those whose compensation failed',
     examples: ['sagas list', 'sagas list --state cancelled', 'sagas show 7f3a', 'sagas resume 7f3a'],
   });
   for (const add of [list, show, resume]) add(parent, context, own);
 }
 
 const sagaOption = ({ system }: CommandContext) =>
-  suggest(new Option('--saga <name>', 'of this kind of saga only'), system.names.sagas);
+  suggest(new Option('--saga <name>', 'only sagas with this name'), system.names.sagas);
 
 function list(parent: Command, context: CommandContext, own: OwnSagas | undefined): void {
   const [name = 'NAME'] = context.system.names.sagas;
   addCommand(parent, 'list', {
     summary: 'count sagas by state, and list those of a state',
     description:
-      'Counts the sagas of each kind by state, and lists some. Open ones come longest at their step first, ended ones in the order of their ids. ' +
-      'One in the state compensation-failed waits for a person.',
+      'Counts the sagas of each kind by state, and lists some. Open sagas are sorted by how long they have been at their step, ended ones by id. ' +
+      'A saga in the state compensation-failed waits for an operator to resume it.',
     examples: [
       'sagas list',
       `sagas list --saga ${name} --state all --limit 500`,
       "sagas list --state compensation-failed --json | jq -r '.[].sagas[].id'",
     ],
-    exits: { 0: 'listed, even where there is none' },
+    exits: { 0: 'the list was printed, even if it is empty' },
   })
     .addOption(sagaOption(context))
     .addOption(
-      new Option('--state <state>', 'which to list; left out, the open ones').choices(['open', 'all', ...sagaStates]),
+      new Option('--state <state>', 'state of the sagas to list; left out, the open ones').choices([
+        'open',
+        'all',
+        ...sagaStates,
+      ]),
     )
     .addOption(
-      new Option('--limit <n>', `how many of a kind at most; left out, ${DEFAULT_LIMIT}`).argParser(
+      new Option('--limit <n>', `maximum number of sagas of each kind; left out, ${DEFAULT_LIMIT}`).argParser(
         wholeNumberParser(0, 10_000),
       ),
     )
@@ -107,7 +111,9 @@ function resume(parent: Command, context: CommandContext, own: OwnSagas | undefi
     );
 }
 
-/** The names of the sagas that a command is about, or the system's own commands where they answer it. */
+/**
+ * Returns the names of the sagas that a command applies to, or the system's own handlers if they take over the command.
+ */
 async function chooseKinds(
   api: OperatorApi,
   { saga, state, limit }: Options,
@@ -121,7 +127,10 @@ async function chooseKinds(
   return saga === undefined ? names : [saga];
 }
 
-/** One kind's counts, and up to `limit` of its sagas. It has a `nextCursor` if there may be more. */
+/**
+ * Fetches the counts of one kind of saga, and up to `limit` of its sagas. The result has a `nextCursor` if there may be
+ * more.
+ */
 async function fetchList(api: OperatorApi, kind: string, state: string, limit: number): Promise<SagaList> {
   const fetchPage = (wanted: number, more: Record<string, string>) => {
     const query = new URLSearchParams({ state, limit: String(Math.min(wanted, LARGEST_PAGE)), ...more });
@@ -136,7 +145,10 @@ async function fetchList(api: OperatorApi, kind: string, state: string, limit: n
   return all;
 }
 
-/** @throws UserError unless exactly one of the kinds has a saga of that id. */
+/**
+ * Fetches a saga's history by id.
+ * @throws UserError unless exactly one of the kinds has a saga of that id.
+ */
 async function findStory(api: OperatorApi, kinds: string[], id: string): Promise<SagaStory> {
   const asked = kinds.map((kind) =>
     api.request<SagaStory>({ method: 'GET', path: apiPath`/sagas/${kind}/${id}` }).catch((error: unknown) => {

@@ -5,7 +5,7 @@ export interface Size {
   width: number;
   height: number;
 }
-/** `x` and `y` are those of its centre. */
+/** A rectangle on the map; `x` and `y` are its centre. */
 export interface Box extends Size, Point {}
 interface Point {
   x: number;
@@ -14,7 +14,7 @@ interface Point {
 
 export interface MapLayout extends Size {
   services: { name: string; box: Box }[];
-  /** `path` is for SVG, and leads from the sender to the receiver. */
+  /** The links between services. `path` is an SVG path from the sender to the receiver. */
   links: { link: Link; label: Box; path: string }[];
 }
 
@@ -25,7 +25,7 @@ const LABEL: Size = { width: 132, height: 38 };
  * @param downwards whether the ranks follow each other from top to bottom, and not from left to right.
  */
 export function layOutMap(services: ({ name: string } & Size)[], all: Link[], downwards: boolean): MapLayout {
-  // All is computed from left to right, and turned at the end.
+  // The layout is always computed from left to right, and rotated at the end if needed.
   const turn = <T extends Size>(size: T): T => (downwards ? { ...size, width: size.height, height: size.width } : size);
   const turnPoint = <T extends Point>(point: T): T => (downwards ? { ...point, x: point.y, y: point.x } : point);
   const links = all.filter(({ from, to }) => from !== to);
@@ -53,12 +53,18 @@ export function layOutMap(services: ({ name: string } & Size)[], all: Link[], do
   };
 }
 
-/** The graph keeps nodes in a plain object, and a service may be called `constructor`. */
+/**
+ * Returns a service's node id. It has a prefix, since the graph keeps nodes in a plain object, and a service may be
+ * called `constructor`.
+ */
 function nodeOf(service: string): string {
   return `service ${service}`;
 }
 
-/** All links of two services get one direction in the graph: that of their commands, or else that of their events. */
+/**
+ * Whether a link runs in the graph's direction. All links between two services get one direction: that of their
+ * commands, or else of their events.
+ */
 function leadsForward({ from, to }: Link, links: Link[]): boolean {
   const weight = (sender: string, receiver: string) =>
     links
@@ -77,11 +83,11 @@ interface Route {
   label: Box;
   from: Box;
   to: Box;
-  /** In the direction of the link. */
+  /** The points that the link passes through, from sender to receiver. */
   via: Point[];
 }
 
-/** A link runs straight through each rank that it crosses, so that its curves stay in the gaps between ranks. */
+/** Routes a link straight through each rank that it crosses, so that its curves stay in the gaps between ranks. */
 function toRoute(link: Link, edge: EdgeLabel, boxes: Map<string, Box>): Route {
   const [from, to, label] = [toBox(boxes.get(link.from)), toBox(boxes.get(link.to)), toBox(edge)];
   const direction = Math.sign(to.x - from.x);
@@ -94,7 +100,10 @@ function toRoute(link: Link, edge: EdgeLabel, boxes: Map<string, Box>): Route {
   return { link, label, from, to, via: via.sort((a, b) => direction * (a.x - b.x)) };
 }
 
-/** Where a link meets a service. The links of one side are spread over it, in an order in which they do not cross. */
+/**
+ * Returns the point where a link meets a service's box. The links on one side are spread out in an order in which they
+ * do not cross.
+ */
 function portOf(route: Route, end: 'from' | 'to', routes: Route[]): Point {
   const nearest = (each: Route, at: 'from' | 'to') => each.via.at(at === 'from' ? 0 : -1) ?? each.label;
   const box = route[end];
@@ -111,7 +120,7 @@ function portOf(route: Route, end: 'from' | 'to', routes: Route[]): Point {
   return { x: box.x + (side * box.width) / 2, y: box.y + (share - 0.5) * box.height };
 }
 
-/** Each end is straight for a few pixels, so that an arrowhead sits on its line. */
+/** Builds a link's SVG path. Each end is straight for a few pixels, so that an arrowhead sits on its line. */
 function toPath(points: Point[], turn: (point: Point) => Point): string {
   const write = (point: Point) => `${turn(point).x.toFixed(1)} ${turn(point).y.toFixed(1)}`;
   return points

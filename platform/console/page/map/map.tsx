@@ -10,11 +10,11 @@ import { rateOf, troubleOf, waitingOf } from './measures.ts';
 
 const NARROW = '(max-width: 48rem)';
 const SHOWN_PARTS = 4;
-/** A map is made no smaller than this to fit; then it scrolls. */
+/** The smallest scale to which the map is shrunk to fit. Beyond that it scrolls. */
 const SMALLEST_SCALE = 0.8;
 const KINDS: Link['kind'][] = ['commands', 'events', 'calls'];
 
-/** The services, and the messages between them. */
+/** Draws the map of the services and the messages between them. */
 export function SystemMap({ traffic }: { traffic: Traffic | undefined }) {
   const { system, status } = usePlatform();
   const narrow = useMedia(NARROW);
@@ -79,7 +79,7 @@ export function MapLegend() {
   );
 }
 
-/** On a narrow screen, the direction that needs less width. */
+/** Lays the map out. On a narrow screen, it picks the direction that needs less width. */
 function chooseLayout({ services, links }: Outline, narrow: boolean): MapLayout {
   const ends = links.flatMap(({ from, to }) => (from === to ? [] : [from, to]));
   const sized = services.map(({ name, parts }) => ({
@@ -97,7 +97,7 @@ function placeOf({ x, y, width, height }: Box) {
   return { x: x - width / 2, y: y - height / 2, width, height };
 }
 
-/** All names if they fit, or else the first and the number of the others. */
+/** Shows a link's message names: all if they fit, or else the first and the number of the others. */
 function Names({ messages }: Pick<Link, 'messages'>) {
   const all = messages.join(', ') || 'HTTP';
   const fits = all.length <= 19 || messages.length === 1;
@@ -162,7 +162,7 @@ function ServiceCard({ service, traffic, choose }: CardProps) {
   );
 }
 
-/** What a service has published, or else how much waits for it. */
+/** Describes a service's load: the events that it has published, or else the work that waits for it. */
 function describeLoad({ name, topic, groups, queues }: ServiceOutline, traffic?: Traffic, status?: PlatformStatus) {
   const measured = traffic?.services.find((each) => each.name === name);
   if (topic !== undefined) return measured ? countOf(measured.events, 'event') : '–';

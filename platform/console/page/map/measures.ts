@@ -2,13 +2,13 @@ import type { Link, ServiceOutline } from '@tradewind/declaration/outline-types.
 import type { PlatformStatus, Traffic } from '../../status.ts';
 import { formatCount } from '../format.ts';
 
-/** Messages a second. Undefined for a link that leaves no mark in the log. */
+/** Returns a link's messages per second; undefined if its traffic does not show in the log. */
 export function rateOf({ countedBy }: Link, traffic: Traffic | undefined): number | undefined {
   if (!traffic || countedBy.length === 0) return undefined;
   return countedBy.reduce((sum, type) => sum + (traffic.rates[type] ?? 0), 0);
 }
 
-/** Commands that are not done yet. Undefined for a link without queues. */
+/** Counts the unfinished commands in a link's queues; undefined for a link without queues. */
 export function waitingOf({ queues }: Pick<Link, 'queues'>, status: PlatformStatus | undefined): number | undefined {
   if (!status || queues.length === 0) return undefined;
   return status.queues
@@ -16,7 +16,7 @@ export function waitingOf({ queues }: Pick<Link, 'queues'>, status: PlatformStat
     .reduce((sum, { ready, unsettled, retrying }) => sum + (ready ?? 0) + (unsettled ?? 0) + (retrying ?? 0), 0);
 }
 
-/** What waits for an operator in a service; empty if nothing does. */
+/** Describes a service's dead letters and parked records, which need an operator; empty if it has none. */
 export function troubleOf({ queues, groups }: ServiceOutline, status: PlatformStatus | undefined): string {
   if (!status) return '';
   const counts = {

@@ -15,7 +15,7 @@ import { rateOf, troubleOf, waitingOf } from './measures.ts';
 
 const LATEST = 6;
 
-/** The whole system, or one service. */
+/** The map page, which shows the whole system or one service. */
 export function MapPage({ rest: [name] }: PageProps) {
   const { system } = usePlatform();
   const { value: traffic, error } = usePolled(() => ask<Traffic>('traffic'), 1_500);
@@ -125,7 +125,7 @@ function LatestEvents({ events }: { events: SeenEvent[] | undefined }) {
   );
 }
 
-/** What the map draws, as a table, and with what a service sends to itself. */
+/** Shows the map's links as a table, including the messages that a service sends to itself. */
 function Links({ links, traffic }: { links: Link[]; traffic: Traffic | undefined }) {
   const { status } = usePlatform();
   return (

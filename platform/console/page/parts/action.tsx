@@ -3,7 +3,7 @@ import type { ActionProps } from '../extension.d.ts';
 import { messageOf, NoAnswer } from '../api.ts';
 import { Failure } from './layout.tsx';
 
-/** It is never `disabled` for the browser, which would take the focus from it. */
+/** A button that runs an action. It never uses the `disabled` attribute, which would take the focus from it. */
 export function Action({ run, confirm: question, primary, disabled, label, children }: ActionProps) {
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState<string>();

@@ -2,7 +2,7 @@ import { useEffect, useRef } from 'preact/hooks';
 import uPlot from 'uplot';
 import type { ChartProps } from '../extension.d.ts';
 
-/** Seconds that are shown, and points that are kept. */
+/** The number of seconds that a chart shows, which is also the number of points that it keeps. */
 const KEPT = 300;
 const NARROWEST_S = 30;
 const HEIGHT = 200;
@@ -38,7 +38,7 @@ export function Chart({ label, series, point }: ChartProps) {
   return <div class="chart" ref={box} role="img" aria-label={label} />;
 }
 
-/** Seconds since the epoch. A chart without points ends now. */
+/** Returns a chart's time range in epoch seconds. A chart without points ends now. */
 function timeRange(first: number | null, last: number | null): [number, number] {
   const end = last ?? Date.now() / 1000;
   return [Math.min(end - NARROWEST_S, Math.max(first ?? end, end - KEPT)), end];

@@ -1,7 +1,7 @@
 import { useEffect, useRef } from 'preact/hooks';
 import type { FilterProps, LookupProps } from '../extension.d.ts';
 
-/** A field that leads to the page of an id. */
+/** An input field that opens the page of the id that is typed in. */
 export function Lookup({ label, at }: LookupProps) {
   const go = (event: SubmitEvent) => {
     event.preventDefault();
@@ -16,7 +16,9 @@ export function Lookup({ label, at }: LookupProps) {
   );
 }
 
-/** Fields whose values are part of the address. They stay the same elements when it changes, and so keep the focus. */
+/**
+ * Filter fields whose values are stored in the address. Their elements survive a change of it, and so keep the focus.
+ */
 export function Filter({ values, at }: FilterProps) {
   const form = useRef<HTMLFormElement>(null);
   const inputs = () => [...(form.current?.querySelectorAll('input') ?? [])];

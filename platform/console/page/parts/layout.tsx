@@ -46,7 +46,7 @@ export function Empty({ children }: { children: ComponentChildren }) {
   return <p class="empty">{children}</p>;
 }
 
-/** For an address that names nothing. */
+/** The message for an address that names something that does not exist. */
 export function Unknown({ what, name }: { what: string; name: string | undefined }) {
   return (
     <Empty>
@@ -55,7 +55,7 @@ export function Unknown({ what, name }: { what: string; name: string | undefined
   );
 }
 
-/** Terms with their values. One without a value is left out. */
+/** A definition list of names and values. Entries without a value are left out. */
 export function Facts({ facts }: { facts: Record<string, ComponentChildren> }) {
   return (
     <dl class="facts">
@@ -85,7 +85,7 @@ export function ServiceLink({ name }: { name: string }) {
   );
 }
 
-/** A correlation id, as a link to all that is known of it. */
+/** A correlation id, shown as a link to everything that is known about it. */
 export function IdLink({ id }: { id: string }) {
   return (
     <a class="id" href={href(['traces', id])} title={id}>

@@ -20,10 +20,10 @@ interface DeadLetter {
   envelope: Envelope;
 }
 
-/** RabbitMQ moves each message to show it, which takes long for thousands. */
+/** The timeout for reading dead letters. RabbitMQ moves each message to show it, which takes long for thousands. */
 const DEADLINE_MS = 60_000;
 
-/** Commands that failed on every attempt, by queue. */
+/** The page that lists dead letters, the commands that failed on every attempt, by queue. */
 export function DeadLettersPage({ query }: PageProps) {
   const { search, queue: paged, cursor } = Object.fromEntries(query);
   const { status } = usePlatform();
@@ -72,7 +72,7 @@ function Queue({ queue, dead, search, cursor, tell }: QueueProps) {
     60_000,
     page,
   );
-  // Since reading moves them, they are read seldom, and when their number changes.
+  // Reading dead letters moves them, so they are reloaded seldom, and when their number changes.
   const counted = useRef(dead);
   useEffect(() => {
     if (counted.current !== dead) refresh();
@@ -109,7 +109,10 @@ function Queue({ queue, dead, search, cursor, tell }: QueueProps) {
   );
 }
 
-/** In a cluster the console's user may not touch the services' queues; that of the command line may. */
+/**
+ * Points the user to a command if access is refused: in a cluster, only the command line may touch the services'
+ * queues.
+ */
 function pointTo(command: string): (error: unknown) => never {
   return (error) => {
     if (!(error instanceof ApiProblem) || error.status !== 403) throw error;

@@ -13,7 +13,7 @@ import { usePolled } from '../poll.ts';
 import { StuckMessage } from './stuck-message.tsx';
 
 const PAGE_SIZE = 100;
-/** The route lists no more, and has no cursor. Later records are found by their key. */
+/** The most parked records that the route lists. It has no cursor, so later records are found by their key. */
 const MAX_LISTED = 1_000;
 
 interface ParkedRecord {
@@ -27,7 +27,7 @@ interface ParkedRecord {
   envelope: Partial<Envelope>;
 }
 
-/** Records of the log that a consumer cannot handle. Without a group in the address, the first that has some. */
+/** The page of parked log records. Without a group in the address, it shows the first group that has some. */
 export function ParkedPage({ rest: [named], query }: PageProps) {
   const { system, status } = usePlatform();
   const groups = system.services.flatMap((service) =>
@@ -57,7 +57,7 @@ export function ParkedPage({ rest: [named], query }: PageProps) {
   );
 }
 
-/** One page of the records that the address asks for. Its cursor is the number of records before it. */
+/** Loads the page of parked records that the address asks for. The cursor is the number of records before it. */
 function useRecords(group: string, query: URLSearchParams) {
   const { key, cursor } = Object.fromEntries(query);
   const state = query.get('state') === 'dropped' ? 'dropped' : 'parked';

@@ -5,7 +5,7 @@ import { Panel, ServiceLink } from '../parts/layout.tsx';
 import { Table } from '../parts/table.tsx';
 import { usePlatform } from '../platform.ts';
 
-/** Depth of each queue, lag of each consumer group, rows in each outbox. */
+/** The page with the depth of each queue, the lag of each consumer group, and the rows in each outbox. */
 export function QueuesPage() {
   const { status } = usePlatform();
   return (
@@ -53,7 +53,10 @@ export function QueuesPage() {
   );
 }
 
-/** @param at where an operator sees to what is counted. */
+/**
+ * Shows a count.
+ * @param at the address of the page where an operator can handle the counted items.
+ */
 function Count({ n, at }: { n: number | null | undefined; at?: string }) {
   if (!n) return <span class="quiet">{formatCount(n)}</span>;
   return at === undefined ? (

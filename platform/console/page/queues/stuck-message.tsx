@@ -6,16 +6,16 @@ import { IdLink, Json } from '../parts/layout.tsx';
 import { usePlatform } from '../platform.ts';
 
 interface Props {
-  /** A record that could not be decoded may lack any field. */
+  /** The message's envelope. A record that could not be decoded may lack any field. */
   envelope: Partial<Envelope> | null | undefined;
   reason: string;
   attempts: number;
   at: string | number;
-  /** What can be done about it. */
+  /** The buttons that act on the message. */
   children: ComponentChildren;
 }
 
-/** A parked record or a dead letter. */
+/** Shows a parked record or a dead letter. */
 export function StuckMessage({ envelope, reason, attempts, at, children }: Props) {
   const { system } = usePlatform();
   const { type, correlationid } = envelope ?? {};

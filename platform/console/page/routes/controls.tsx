@@ -7,7 +7,10 @@ interface Props<Kind extends Field['kind'] = Field['kind']> extends Member {
   change(draft: Draft): void;
 }
 
-/** The controls of the members of an object. @param required whether the object is: if not, they all may stay empty. */
+/**
+ * The form controls for an object's properties.
+ * @param required whether the object is required; if not, all may stay empty.
+ */
 export function Members({ field, required, draft, change }: Props<'object'>) {
   const drafts = draft as Draft[];
   return (

@@ -1,6 +1,6 @@
 import type { JsonSchema } from '@tradewind/chassis/http/openapi/document.ts';
 
-/** The control for a value. What no other control can take is typed as JSON. */
+/** The kind of form control for a value. A value that fits no other control is typed as JSON. */
 export type Field = { hint?: string; nullable?: boolean } & (
   | { kind: 'text' | 'number' | 'json'; example?: string }
   | { kind: 'choice'; choices: unknown[] }
@@ -14,10 +14,10 @@ export interface Member {
   field: Field;
 }
 
-/** What the user has typed: a text for a control, a list for the members of an object or the items of a list. */
+/** The user's unparsed input: a string for one control, or a list for an object's properties or an array's items. */
 export type Draft = string | Draft[];
 
-/** A schema may refer to itself. */
+/** Limit on the nesting of form fields, since a schema may refer to itself. */
 const MAX_DEPTH = 8;
 const EXAMPLES: Record<string, string> = { 'date-time': '2030-01-31T12:00:00Z', date: '2030-01-31', time: '12:00:00' };
 
@@ -33,7 +33,7 @@ export function toField(schema: JsonSchema, named: Record<string, JsonSchema>, d
   };
 }
 
-/** A union is written as a list of schemas, or as a list of types. */
+/** Returns the alternatives of a union, which JSON Schema writes as a list of schemas or as a list of types. */
 function optionsOf(anyOf: unknown, types: unknown): JsonSchema[] {
   if (Array.isArray(anyOf)) return anyOf as JsonSchema[];
   return Array.isArray(types) ? types.map((type: unknown) => ({ type })) : [];
@@ -78,7 +78,7 @@ export function isEmpty(draft: Draft): boolean {
 }
 
 /**
- * The value to send. What is optional and left empty is left out. The service checks the rest, and names what is wrong.
+ * Converts form input into the value to send. Empty optional fields are left out; the service validates the rest.
  * @throws Error for JSON that cannot be parsed
  */
 export function toValue({ name, required, field }: Member, draft: Draft): unknown {
@@ -91,7 +91,7 @@ export function toValue({ name, required, field }: Member, draft: Draft): unknow
   return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
 }
 
-/** The draft of a choice is its place in the list. */
+/** Parses the text of one control. For a choice, the text is its index in the list of options. */
 function readText(name: string, field: Field, text: string): unknown {
   if (field.kind === 'text') return text;
   if (text === '') return undefined;

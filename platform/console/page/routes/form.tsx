@@ -22,12 +22,12 @@ interface Request {
 }
 
 const JSON_FIELD: Field = { kind: 'json' };
-/** A route may be meant to wait, as that of the log is. */
+/** The timeout of a request from the form. It is long, since some routes, such as the event feed, wait on purpose. */
 const DEADLINE_MS = 60_000;
-/** Of an answer, in characters, until all of it is asked for. */
+/** The number of characters of a response that are shown until the user asks for all. */
 const SHOWN = 100_000;
 
-/** A form that calls one route, and what it answered. */
+/** A form that calls one route, and shows the response. */
 export function RouteForm({ operation }: { operation: Operation }) {
   const { id, method, path, summary, body } = operation;
   const inPath = useDraft('path', { kind: 'object', members: operation.inPath });
@@ -103,7 +103,7 @@ function useDraft(name: string, field: Field) {
   return { name, required: true, field, draft, change };
 }
 
-/** Fields that are not valid yet give an empty text to begin with. */
+/** Converts the form's fields to JSON text. If they are not valid yet, the text starts empty. */
 function toJsonText(read: () => unknown): string {
   try {
     return JSON.stringify(read(), null, 2);
@@ -112,7 +112,10 @@ function toJsonText(read: () => unknown): string {
   }
 }
 
-/** A write without a certain answer keeps its key, so that the same request takes effect once however often it is sent. */
+/**
+ * Sends the form's request. A write with an unknown outcome keeps its idempotency key, so that resending it takes
+ * effect once.
+ */
 function useSending({ method }: Operation) {
   const [outcome, setOutcome] = useState<{ answer?: Answer; error?: string; uncertain?: boolean; sending?: boolean }>(
     {},

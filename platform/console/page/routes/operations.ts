@@ -3,7 +3,7 @@ import { toField, type Field, type Member } from './fields.ts';
 
 /** A route, with the fields of its form. */
 export interface Operation {
-  /** `POST /rooms`. */
+  /** The method and path, such as `POST /rooms`. */
   id: string;
   method: string;
   path: string;
@@ -11,7 +11,7 @@ export interface Operation {
   inPath: Member[];
   inQuery: Member[];
   body?: Field;
-  /** Whether the same key gets the same answer. */
+  /** Whether the route answers a repeated idempotency key as it did the first time. */
   idempotent: boolean;
 }
 
@@ -50,7 +50,10 @@ export function operationsOf({ paths, components }: OpenApiDocument): Operation[
   );
 }
 
-/** @throws Error for a value that a browser would read as another path */
+/**
+ * Builds a request's path and query.
+ * @throws Error for a value that a browser would read as another path
+ */
 export function toTarget(path: string, inPath: Record<string, unknown>, inQuery: Record<string, unknown>): string {
   const filled = path.replaceAll(/\{([^}]+)\}/g, (_, name: string) => {
     const text = String(inPath[name] ?? '');

@@ -9,7 +9,7 @@ import { usePolled } from '../poll.ts';
 import { RouteForm } from './form.tsx';
 import { isForOperators, operationsOf } from './operations.ts';
 
-/** The public routes, the system's own apart from those for operators, and the form of the chosen one. */
+/** The page that lists the public routes, with those for operators apart, and shows the form of the chosen one. */
 export function RoutesPage({ query }: PageProps) {
   const { routes } = usePlatform().system;
   const { value: operations, error } = usePolled(

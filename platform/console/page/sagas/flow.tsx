@@ -4,7 +4,7 @@ import { formatDuration } from '../format.ts';
 import { Badge } from '../parts/layout.tsx';
 import { hueOf, usePlatform } from '../platform.ts';
 
-/** What a box of the flow says of the sagas that are there. */
+/** The label on a step's box in the flow diagram, which describes the sagas at that step. */
 export interface Mark {
   tone: Tone;
   text: string;
@@ -16,7 +16,7 @@ interface Props {
   outcomes: { confirmed?: Mark | undefined; cancelled?: Mark | undefined };
 }
 
-/** The steps of a saga in their order, and beneath them the compensations, which lead back. */
+/** Draws a saga's steps in order, and beneath them the compensations, which lead back. */
 export function Flow({ saga: { name, steps, afterwards, startsOn, cancelsOn }, markOf, outcomes }: Props) {
   const lastUndone = steps.findLastIndex((stage) => stage.some(({ undo }) => undo));
   const stage = (each: StepOutline[], at: number) => (

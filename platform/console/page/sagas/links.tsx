@@ -4,7 +4,7 @@ import { usePlatform } from '../platform.ts';
 import { usePolled } from '../poll.ts';
 import { sagaPath } from './one-saga.tsx';
 
-/** A batch of messages may belong to many sagas. */
+/** The most saga ids that are looked up, since a batch of messages may belong to many sagas. */
 const MAX_IDS = 5;
 
 /** Links to the sagas that have these ids, if there are any. */

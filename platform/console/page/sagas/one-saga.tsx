@@ -24,7 +24,7 @@ export function sagaPath(name: string, id: string): string {
   return `/sagas/${name}/${encodeURIComponent(id)}`;
 }
 
-/** One saga: where it is in the flow, its events, and its trace. */
+/** Shows one saga: its position in the flow, its events, and its trace. */
 export function OneSaga({ saga, id }: { saga: SagaOutline; id: string }) {
   const { name } = saga;
   const {

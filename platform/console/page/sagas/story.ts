@@ -13,7 +13,7 @@ interface EngineData {
   outcome?: string;
 }
 
-/** A few words on an event of the engine, in the system's own names. The system's own events speak for themselves. */
+/** Summarises an event of the saga engine, using the system's own names. Other events get no summary. */
 export function describeEvent({ name, data }: { name: string; data: unknown }, system: Outline): string {
   // A saga with a format of its own stores such events under the types of its contract.
   if (!name.startsWith('Saga')) return '';

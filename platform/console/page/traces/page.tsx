@@ -40,7 +40,7 @@ function OneTrace({ id }: { id: string }) {
   );
 }
 
-/** Sorts as the start of the trace does. Unlike a number in the list, it stays the same when new traces come. */
+/** Returns a page cursor that sorts by the trace's start. Unlike an index, it stays valid when new traces arrive. */
 function cursorOf({ startedAt, traceId }: TraceSummary): string {
   return `${startedAt.toFixed(3)}-${traceId}`;
 }

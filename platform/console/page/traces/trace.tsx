@@ -8,10 +8,13 @@ import { hueOf, usePlatform } from '../platform.ts';
 import { usePolled } from '../poll.ts';
 import { layOut, type WaterfallRow } from './waterfall.ts';
 
-/** Beyond that, lines are not indented further. */
+/** Spans that are nested deeper than this are not indented further. */
 const MAX_DEPTH = 14;
 
-/** @param id a correlation id, or that of a trace. */
+/**
+ * Loads a trace.
+ * @param id a correlation id or a trace id.
+ */
 export function useTrace(id: string): Polled<TraceView> {
   return usePolled(() => ask<TraceView>(`traces/${encodeURIComponent(id)}`), 1_000, id);
 }
@@ -20,7 +23,7 @@ export function Trace({ id }: { id: string }) {
   return <TracePanel trace={useTrace(id)} />;
 }
 
-/** Where the time went: each service's part in it, as a waterfall. */
+/** Shows a trace as a waterfall, with the time that each service took. */
 export function TracePanel({ trace: { value, error } }: { trace: Polled<TraceView> }) {
   const { system } = usePlatform();
   const { rows, services, duration } = layOut(value?.spans ?? []);

@@ -1,6 +1,6 @@
 import type { FinishedSpan } from '@tradewind/tracing/finished-span.ts';
 
-/** A span as one line: how deep it is in its trace, and where its bar is, in hundredths of the whole time. */
+/** One row of the waterfall: a span, its depth in the trace, and its bar's position in percent of the total time. */
 export interface WaterfallRow {
   span: FinishedSpan;
   depth: number;
@@ -10,13 +10,13 @@ export interface WaterfallRow {
 
 export interface Waterfall {
   rows: WaterfallRow[];
-  /** In the order in which they took part. */
+  /** The trace's services, in order of first appearance. */
   services: string[];
-  /** From the first start to the last end, in ms. */
+  /** The time from the first span's start to the last span's end, in milliseconds. */
   duration: number;
 }
 
-/** Lays spans out: each after its parent, siblings by time. One whose parent is not there begins at the margin. */
+/** Lays spans out: each after its parent, siblings by time. A span whose parent is missing is not indented. */
 export function layOut(spans: readonly FinishedSpan[]): Waterfall {
   const byTime = spans.toSorted((a, b) => a.startedAt - b.startedAt);
   const ids = new Set(spans.map(({ spanId }) => spanId));

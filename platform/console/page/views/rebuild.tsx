@@ -17,7 +17,7 @@ const TONES: Record<Rebuild['state'], Tone> = {
   discarded: 'quiet',
 };
 
-/** What can be asked of a rebuild, by the words on its button. */
+/** The request that each rebuild button sends, keyed by the button's label. */
 const REQUESTS = {
   'Rebuild from the log': ['POST', 'rebuild'],
   'Go on with the rebuild': ['POST', 'rebuild'],
@@ -37,9 +37,12 @@ function availableRequests({ state, generations, version }: Rebuild): (keyof typ
   return ['Rebuild from the log'];
 }
 
-/** The generations of a view: building another one, and deciding between the two. */
+/**
+ * The panel for a view's generations, from which an operator starts a rebuild and chooses between the old and the new
+ * one.
+ */
 export function RebuildPanel({ base, load = () => call<Rebuild>('GET', `${base}/rebuild`) }: RebuildProps) {
-  // Each answer counts the rows, so it is asked for less often while nothing happens.
+  // Each response counts the rows, so the state is polled less often while no rebuild runs.
   const { value, error, refresh } = usePolled(load, ({ state }) => (TONES[state] === 'busy' ? 500 : 5_000), base);
   const state = value && (
     <Badge tone={TONES[value.state]}>{value.state === 'never' ? 'never rebuilt' : value.state}</Badge>
@@ -98,7 +101,7 @@ function describeComparison({ equal, live, candidate, differing, examples }: Non
   return `They differ in ${countOf(differing, 'row')}${such}. Live: ${describe(live)}; candidate: ${describe(candidate)}.`;
 }
 
-/** Rate since this page first saw the rebuild run. */
+/** Shows a rebuild's rate since this page first saw it running. */
 function Rate({ rebuild: { records, total, startedAt } }: { rebuild: Rebuild }) {
   const first = useRef<{ of: string | undefined; at: number; records: number }>(null);
   const now = performance.now();

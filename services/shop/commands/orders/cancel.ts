@@ -15,10 +15,10 @@ import { platformId } from '../platform-id.ts';
 export function cancel(parent: Command, context: CommandContext): void {
   addCommand(parent, 'cancel <order>', {
     summary: 'cancel an order before it is confirmed',
-    description: 'Cancels an order; what was secured for it is given back. One that is confirmed can only be refunded.',
+    description: 'Cancels an order, and releases its credit and stock. A confirmed order can only be refunded.',
     examples: ['orders cancel 7f3a'],
     changes: true,
-    exits: { 0: 'cancelled, now or before' },
+    exits: { 0: 'the order is cancelled, by this call or an earlier one' },
   })
     .addOption(idempotencyKeyOption('one is made'))
     .action((orderId: string, { json, key = randomUUID() }: { json?: true; key?: string }, command: Command) =>

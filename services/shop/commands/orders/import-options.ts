@@ -33,12 +33,16 @@ export interface ImportOptions extends Omit<HistoryFileOptions, 'optional'>, Cho
 /** How the file is read. */
 export function addReadingOptions(command: Command): Command {
   return command
-    .option('--dry-run', 'read it only: what would be placed, and what is wrong, by cause')
-    .addOption(new Option('--from <shop>', 'whose export it is (default: by its columns)').choices(Object.keys(shops)))
+    .option('--dry-run', 'only read the file, and report what would be placed and what is wrong, by cause')
+    .addOption(
+      new Option('--from <shop>', 'the shop software that exported the file (default: by its columns)').choices(
+        Object.keys(shops),
+      ),
+    )
     .addOption(
       new Option(
         '--column <column=name>',
-        `what the file calls a column; repeat it for each of ${COLUMNS.join(', ')}; without a name, none is read`,
+        `the name that the file uses for a column; repeat it for each of ${COLUMNS.join(', ')}; without a name, the column is not read`,
       ).argParser(columnParser(COLUMNS, 'NAME')),
     )
     .addOption(
@@ -60,23 +64,23 @@ export function addReadingOptions(command: Command): Command {
     .option('--sheet <name>', 'which sheet of an .xlsx workbook is read, if it has several')
     .option(
       '--orders <file>',
-      'where date, customer, currency and status stand, if the other has the lines of orders only',
+      'a second file with the date, customer, currency and status of each order, if the first has only order lines',
     )
-    .option('--orders-sheet <name>', 'which sheet of that file is read')
+    .option('--orders-sheet <name>', 'which sheet of the --orders file is read')
     .addOption(
       new Option(
         '--encoding <name>',
-        'what its letters are written in, such as shift_jis (default: UTF-8, UTF-16 or Windows-1252, as they look)',
+        'character encoding of the file, such as shift_jis (default: UTF-8, UTF-16 or Windows-1252, detected from the content)',
       ).argParser(encoding),
     )
     .addOption(
       new Option(
         '--dates <order>',
-        'what 01/02/2026 is: day or month first (default: by all dates of the file)',
+        'whether a date such as 01/02/2026 has the day or the month first (default: by all dates of the file)',
       ).choices(['dmy', 'mdy']),
     )
     .addOption(
-      new Option('--decimal <mark>', 'what stands before decimals (default: by all amounts of the file)').choices([
+      new Option('--decimal <mark>', 'the decimal separator (default: by all amounts of the file)').choices([
         'point',
         'comma',
       ]),
@@ -137,31 +141,31 @@ export function addRowOptions(command: Command): Command {
 export function addReplayOptions(command: Command): Command {
   return command
     .addOption(
-      new Option('--speed <speed>', 'how much faster than it was, such as 1x or 60x, or max')
+      new Option('--speed <speed>', 'replay speed relative to the original dates, such as 1x or 60x, or max')
         .argParser(speed)
         .default(Infinity, 'max'),
     )
     .addOption(
-      new Option('--window <n>', 'orders on their way through the platform at a time, at most')
+      new Option('--window <n>', 'maximum number of orders in flight at a time')
         .argParser(wholeNumberParser(1, 1_000))
         .default(100),
     )
     .option(
       '--credit-limit <amount>',
-      'of customers that are registered (default: the largest that the platform takes; it takes more with LARGE_AMOUNTS=true)',
+      'credit limit of the customers that the import registers (default: the largest that the platform takes; it takes more with LARGE_AMOUNTS=true)',
     )
     .option(
       '--revolving',
       'a paid order frees the credit of customers that are registered; the platform needs CORRECTIONS=true',
     )
     .addOption(
-      new Option('--stock <units>', 'of products that are registered')
+      new Option('--stock <units>', 'initial stock of the products that the import registers')
         .argParser(wholeNumberParser(0, 1_000_000_000))
         .default(1_000_000),
     )
-    .option('--payment-method <name>', 'how all of them are paid', 'card-ok')
+    .option('--payment-method <name>', 'payment method of all imported orders', 'card-ok')
     .addOption(
-      new Option('--wait <duration>', 'how long the end waits for the next order to settle')
+      new Option('--wait <duration>', 'after the last order is placed, how long to wait for the next one to settle')
         .argParser(parseDuration)
         .default(30_000, '30s'),
     );
@@ -181,7 +185,7 @@ export function limitIn({
 function undoneOption(flags: string, what: string): Option {
   return new Option(
     flags,
-    `${what}: skip leaves them out, replay places them and has them cancelled (default: skip, told, and exit 1)`,
+    `${what}: skip leaves them out, replay places them and has them cancelled (default: skip, with a warning and exit code 1)`,
   ).choices(['skip', 'replay']);
 }
 

@@ -34,13 +34,17 @@ export function list(parent: Command, context: CommandContext): void {
       'orders list --customer c-0001 --status cancelled',
       'orders list --after 2026-11-01T00:00:00Z --limit 500 --json',
     ],
-    exits: { 0: 'listed, even where there is none' },
+    exits: { 0: 'the list was printed, even if it is empty' },
   })
-    .option('--customer <id>', "this customer's only")
-    .addOption(new Option('--status <status>', 'in this status only').choices(['placed', 'confirmed', 'cancelled']))
-    .option('--after <time>', 'placed after this instant (RFC 3339)')
-    .option('--before <time>', 'placed before this instant')
-    .addOption(new Option('--limit <n>', 'how many at most').argParser(wholeNumberParser(1, 10_000)).default(20))
+    .option('--customer <id>', 'list only the orders of this customer')
+    .addOption(
+      new Option('--status <status>', 'list only orders in this status').choices(['placed', 'confirmed', 'cancelled']),
+    )
+    .option('--after <time>', 'list only orders placed after this time (RFC 3339)')
+    .option('--before <time>', 'list only orders placed before this time')
+    .addOption(
+      new Option('--limit <n>', 'maximum number of orders').argParser(wholeNumberParser(1, 10_000)).default(20),
+    )
     .action(({ customer, status, after, before, limit, json }: Options, command: Command) =>
       withApi(command, context, async (api) => {
         const query = {

@@ -40,7 +40,7 @@ interface Accepted {
 /** `tradewind orders place` */
 export function place(parent: Command, context: CommandContext): void {
   addCommand(parent, 'place', {
-    summary: 'place an order, at the prices of now',
+    summary: 'place an order at the current prices',
     description:
       'Places an order. It is accepted at once; credit, stock and payment are secured afterwards: see `orders watch`.',
     examples: [
@@ -51,20 +51,20 @@ export function place(parent: Command, context: CommandContext): void {
     changes: true,
     exits: { ...watchExitCodes('with --watch: '), 0: 'placed; with --watch: confirmed' },
   })
-    .requiredOption('--customer <id>', 'whose order')
+    .requiredOption('--customer <id>', 'id of the customer who places the order')
     .addOption(
-      new Option('--line <product[:quantity]>', 'what is ordered; repeat it for each product')
+      new Option('--line <product[:quantity]>', 'a product and its quantity; repeat it for each product')
         .argParser(parseLine)
         .makeOptionMandatory(),
     )
     .option(
       '--payment-method <name>',
-      'how it is paid; card-declined, card-slow, card-late, card-twice, card-unavailable show what goes wrong',
+      'payment method; card-declined, card-slow, card-late, card-twice and card-unavailable simulate failures',
       'card-ok',
     )
     .option('--id <order>', 'id of the order; left out, one is made')
     .addOption(idempotencyKeyOption('each call places an order'))
-    .option('--watch', 'follow it until its saga has ended')
+    .option('--watch', 'follow the order until its saga has ended')
     .addOption(waitOption().implies({ watch: true }))
     .action(
       (

@@ -60,18 +60,22 @@ export function refund(parent: Command, context: CommandContext): void {
       'The credit is free again, and the units can be sold again. The platform must run with CORRECTIONS=true.',
     examples: ['orders refund 7f3a', 'orders refund 7f3a --line p-0001:1 --no-restock --reason broken'],
     changes: true,
-    exits: { 0: 'refunded', 1: 'the provider refused it', 3: 'it is still pending, and goes on' },
+    exits: {
+      0: 'refunded',
+      1: 'the payment provider refused the refund',
+      3: 'the refund is still pending, and goes on',
+    },
   })
     .addOption(
       new Option(
         '--line <product[:quantity]>',
-        'what is refunded, one unit unless a quantity is given; repeat it for each product. Left out, all that is left',
+        'a product to refund, one unit unless a quantity is given; repeat it for each product. Left out, everything that is not refunded yet',
       ).argParser(parseLine),
     )
     .option('--no-restock', 'the units do not come back into the stock')
-    .option('--reason <text>', "why, for the order's history")
+    .option('--reason <text>', "reason for the refund, shown in the order's history")
     .addOption(
-      new Option('--wait <duration>', 'wait for the provider this long at most')
+      new Option('--wait <duration>', 'maximum time to wait for the payment provider')
         .argParser(parseDuration)
         .default(30_000, '30s'),
     )
@@ -112,7 +116,7 @@ export function refunds(parent: Command, context: CommandContext): void {
   addCommand(parent, 'refunds <order>', {
     summary: 'list the refunds of an order, and what is left to refund',
     examples: ['orders refunds 7f3a'],
-    exits: { 0: 'listed, even where there is none' },
+    exits: { 0: 'the list was printed, even if it is empty' },
   }).action((orderId: string, { json }: { json?: true }, command: Command) =>
     withApi(command, context, async (api) => {
       const all = await api.request<OrderRefunds>({ method: 'GET', path: refundsPath(orderId) });

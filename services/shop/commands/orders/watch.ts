@@ -29,7 +29,7 @@ export const watchExitCodes = (when = ''): Record<number, string> => ({
 });
 
 export function waitOption(): Option {
-  return new Option('--wait <duration>', 'follow it for this long at most').argParser(parseDuration);
+  return new Option('--wait <duration>', 'maximum time to follow the order').argParser(parseDuration);
 }
 
 interface FollowOptions {

@@ -29,7 +29,7 @@ const podOf = (name: string) => server.objects.get(name) as Pod;
 const until = (what: string, holds: () => boolean) => waitUntil(what, holds, { everyMs: 5 });
 const untilSuspended = (name: string) => until(`${name} is suspended`, () => isSuspended(podOf(name)));
 const count = (request: string) => server.requests.filter((each) => each === request).length;
-/** As the kubelet does every 10 s. */
+/** Overwrites a pod's `Ready` condition, as the kubelet does every 10 s. */
 const writeBack = (name: string, status = 'True') =>
   server.put(name, { ...podOf(name), status: { ...podOf(name).status, conditions: [{ type: 'Ready', status }] } });
 
@@ -59,7 +59,7 @@ afterEach(async () => {
   stopPods();
 });
 
-/** Two pods that answer. */
+/** Starts the controller with two pods that answer their probes. */
 async function startTwo(health: object, more = {}) {
   const pods = [await startPod('first'), await startPod('second')];
   for (const pod of pods)
@@ -164,7 +164,8 @@ test('a pod that the kubelet found unready meanwhile is not made ready', async (
 
 test('the next leader puts back, or replaces, what the last one suspended', async () => {
   const [first] = await hangOne({ replaceAfterSeconds: 2 });
-  const changeLeader = () => ['follows' as const, 'leads' as const].forEach((office) => controller.lead(office));
+  const changeLeader = () =>
+    ['follows' as const, 'leads' as const].forEach((leaderState) => controller.lead(leaderState));
   await untilSuspended('first');
   first!.answer = well;
   changeLeader();

@@ -4,7 +4,7 @@ import type { WorkReading } from '../plan/plan.ts';
 import { readDelay, type Goal } from '../resource/signals.ts';
 
 /** How many replicas a backlog needs to reach its goal. */
-export function wishForBacklog(
+export function desiredReplicas(
   backlog: Backlog,
   pace: Pace,
   { goal: { perReplica, targetDelay = '' }, current }: { goal: Goal; current: number },

@@ -4,7 +4,7 @@ import { changePod, isPodOf } from '../kubernetes/pods.ts';
 import { PodProbes } from '../probes/pod-probes.ts';
 import { findTarget } from '../probes/target.ts';
 import { writeEvent } from '../reconcile/events.ts';
-import type { Keeper, KeeperOptions } from '../reconcile/keeper.ts';
+import type { Reconciler, ReconcilerOptions } from '../reconcile/reconciler.ts';
 import { StatusWriter } from '../reconcile/status-writer.ts';
 import type { FailoverSpec } from '../resource/failover.ts';
 import { API_GROUP, API_VERSION, KIND, type ResilientService } from '../resource/resilient-service.ts';
@@ -27,32 +27,32 @@ interface Tools {
   writer: RoleWriter;
 }
 
-/** Questions to a pod within the time after which it is silent: one may get lost. */
+/** Number of probes that a pod gets before it counts as silent, so that one lost probe does no harm. */
 const QUESTIONS = 4;
 
-/** Has one pod of a ResilientService's Deployment serve at a time. */
-export class FailoverKeeper implements Keeper {
+/** Reconciles `spec.failover`: keeps exactly one pod of the Deployment active, and fails over to a standby. */
+export class FailoverReconciler implements Reconciler {
   readonly #name: string;
-  readonly #options: KeeperOptions;
+  readonly #options: ReconcilerOptions;
   readonly #status: StatusWriter;
   #tools: Tools | undefined;
-  /** Why the last request of a user was not followed, until the next change. */
+  /** Why the user's last switch-over request was refused. It is reported until the active pod changes. */
   #refusal: string | undefined;
 
-  constructor(name: string, options: KeeperOptions) {
+  constructor(name: string, options: ReconcilerOptions) {
     this.#name = name;
     this.#options = options;
     this.#status = new StatusWriter({ ...options, condition: 'Active' });
   }
 
-  async look(stopped: AbortSignal): Promise<void> {
+  async reconcile(stopped: AbortSignal): Promise<void> {
     const { services, deployments } = this.#options;
     const service = services.get(this.#name);
     if (!service || service.metadata.deletionTimestamp !== undefined) return;
     const { failover } = service.spec;
     const deployment = deployments.get(service.spec.deployment);
     const obstacle = failover && findObstacle(service, { failover, deployment, services: services.values() });
-    if (failover && deployment && !obstacle) return this.#keep({ service, failover, deployment }, stopped);
+    if (failover && deployment && !obstacle) return this.#reconcileRoles({ service, failover, deployment }, stopped);
     await this.close();
     await this.#status.write(service, obstacle && { condition: { status: 'False', ...obstacle } });
   }
@@ -63,12 +63,12 @@ export class FailoverKeeper implements Keeper {
     return Promise.resolve();
   }
 
-  async #keep(pair: Pair, stopped: AbortSignal): Promise<void> {
+  async #reconcileRoles(pair: Pair, stopped: AbortSignal): Promise<void> {
     const { service } = pair;
     const { probes, writer } = this.#toolsFor(pair);
     const pods = this.#podsOf(pair.deployment);
     const holder = await writer.holder(pods);
-    // Whoever wrote that time may have had a clock that is ahead.
+    // The operator that wrote `since` may have had a clock that runs ahead, so the difference can be negative.
     const activeForMs = Math.abs(this.#options.clock.now() - (holder?.since ?? 0));
     const { silentForMs } = pair.failover;
     const situation = { active: holder?.pod, activeForMs, silentForMs, pods: judgePods(pods, probes) };
@@ -81,7 +81,7 @@ export class FailoverKeeper implements Keeper {
     await this.#status.write(service, describeActive(choice, active, this.#refusal));
   }
 
-  /** The resource may have had another Deployment before, whose pod is still the active one. */
+  /** Deactivates a pod of another Deployment, which is still active if the resource named that Deployment before. */
   async #relieveStranger(name: string | undefined, { failover: { label }, deployment }: Pair): Promise<void> {
     const { api, pods } = this.#options;
     const pod = name === undefined ? undefined : pods.get(name);
@@ -89,7 +89,7 @@ export class FailoverKeeper implements Keeper {
     await changePod(api, pod, { metadata: { uid: pod.metadata.uid, labels: { [label]: null } } });
   }
 
-  /** A user's request goes before, if it can be followed. */
+  /** Chooses the active pod. A user's switch-over request takes precedence if it can be granted. */
   async #choose(service: ResilientService, situation: Situation): Promise<Choice> {
     const wanted = await takeRequest(service, this.#options.api);
     const answer = wanted === undefined ? undefined : answerRequest(situation, wanted);
@@ -138,7 +138,7 @@ export class FailoverKeeper implements Keeper {
   }
 }
 
-/** Also if it was taken out: it may still be the active one. */
+/** Whether a pod belongs to the Deployment. A pod that was taken out counts too, since it may still be active. */
 function isOwn(pod: Pod, deployment: Deployment): boolean {
   return isPodOf(pod, deployment) || isTakenOutOf(pod, deployment);
 }

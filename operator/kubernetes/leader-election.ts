@@ -6,68 +6,68 @@ import type { ApiServer } from './api-server.ts';
 import { LeaseRecord } from './lease-record.ts';
 import type { Lease } from './objects.ts';
 
-/** Whether this process leads. */
-export type Office =
-  /** It holds the Lease. */
+/** The state of this process in the leader election. */
+export type LeaderState =
+  /** This process holds the Lease. */
   | 'leads'
-  /** It did, and has not heard in time that it still does. Nobody else is known to have led since. */
+  /** This process held the Lease, but its renewal was not confirmed in time. No other leader is known. */
   | 'unsure'
-  /** Another one leads, or may have since this one did. */
+  /** Another process is the leader, or may have been since this one was. */
   | 'follows';
 
-interface LeadershipOptions {
+interface LeaderElectionOptions {
   api: ApiServer;
   namespace: string;
-  /** Of the Lease. */
+  /** Name of the Lease. */
   name: string;
-  /** Who this process is, different for each. */
+  /** Identifies this process as the Lease's holder. It must differ between processes. */
   identity: string;
   clock: Clock;
   logger: Logger;
-  /** Called with each change. */
-  changed(office: Office): void;
+  /** Called whenever the state of this process changes. */
+  changed(leaderState: LeaderState): void;
 }
 
-/** How long the Lease lasts after the leader was last heard of. A slow API server makes it longer. */
+/** Bounds of the Lease's duration. The duration grows when the API server answers slowly. */
 const LEASE_SECONDS = { least: 2, most: 15 };
-/** The leader gives up so long before that, by its own clock. */
+/** The leader steps down this long before its Lease expires, measured on its own clock. */
 const MARGIN_MS = 500;
 const RENEW_EVERY_MS = 500;
-/** What is left of a slow answer with the next one, if that is quick. */
+/** Decay factor of the slowest recent response time of the API server. */
 const REMEMBERED = 0.7;
 const CONFLICT = 409;
 const MISSING = 404;
 
 /**
- * One of several processes leads: the holder of a Lease. Times of other machines are not compared: a Lease has expired when
- * this process has seen no change of it for as long as it lasts.
+ * Elects one of several processes as leader, by a Lease. Clocks of different machines are never compared: a Lease
+ * counts as expired when this process has seen no change to it for its whole duration.
  */
-export class Leadership {
-  readonly #options: LeadershipOptions;
+export class LeaderElection {
+  readonly #options: LeaderElectionOptions;
   readonly #lease: LeaseRecord;
   readonly #stopped = new AbortController();
   #running: Promise<void> | undefined;
   #seen: { version: string; at: number } | undefined;
-  /** The Lease as this process wrote it last, while nobody else is known to have written it. */
+  /** The Lease as this process last wrote it, as long as no other writer is known. */
   #own: Lease | undefined;
-  /** How often the Lease had changed hands when this process took it last. */
+  /** The Lease's number of transitions when this process last acquired it. */
   #term: number | undefined;
-  /** How long the API server takes to answer, at its slowest lately. */
+  /** The slowest recent response time of the API server. */
   #slowestMs = 0;
   #cancelGivingUp = (): void => undefined;
-  #office: Office = 'follows';
+  #leaderState: LeaderState = 'follows';
   #holder: string | undefined;
 
-  constructor(options: LeadershipOptions) {
+  constructor(options: LeaderElectionOptions) {
     this.#options = options;
     this.#lease = new LeaseRecord(options.name, { ...options, leases: options.api.election });
   }
 
   get leads(): boolean {
-    return this.#office === 'leads';
+    return this.#leaderState === 'leads';
   }
 
-  /** Who leads, as the Lease said last. */
+  /** The identity of the leader, as last read from the Lease. */
   get holder(): string | undefined {
     return this.#holder;
   }
@@ -76,7 +76,7 @@ export class Leadership {
     this.#running ??= this.#run();
   }
 
-  /** Gives the Lease back, so that another process leads at once. */
+  /** Stops campaigning and releases the Lease, so that another process takes over at once. */
   async stop(): Promise<void> {
     this.#stopped.abort();
     await this.#running;
@@ -101,7 +101,11 @@ export class Leadership {
     }
   }
 
-  /** The leader need not read the Lease: if another has written it, the API server refuses. @returns whether it is held now */
+  /**
+   * Acquires or renews the Lease. The leader renews without reading it first: if another process has written it, the
+   * API server refuses the write.
+   * @returns whether this process now holds the Lease
+   */
   async #take(): Promise<boolean> {
     if (this.#own && (await this.#write(this.#own))) return true;
     const lease = await this.#lease.read();
@@ -117,7 +121,10 @@ export class Leadership {
     return Boolean(holder) && holder !== identity && clock.elapsed() - this.#seen.at < seconds * 1_000;
   }
 
-  /** @returns whether nobody else had written it meanwhile */
+  /**
+   * Writes the Lease with this process as its holder.
+   * @returns false if another process wrote it first
+   */
   async #write(before: Lease | undefined): Promise<boolean> {
     const { identity, clock } = this.#options;
     const leaseDurationSeconds = secondsFor(this.#slowestMs);
@@ -136,7 +143,7 @@ export class Leadership {
     return true;
   }
 
-  /** An answer that comes after that time does not bring this process into office. */
+  /** Makes this process the leader until `end`. A renewal that is confirmed after `end` has no effect. */
   #leadUntil(end: number, term: number | undefined): void {
     const { clock } = this.#options;
     const leftMs = end - clock.elapsed();
@@ -152,18 +159,22 @@ export class Leadership {
     if (this.leads) this.#enter('unsure');
   }
 
-  #enter(office: Office): void {
-    if (this.#office === office) return;
-    this.#office = office;
+  #enter(leaderState: LeaderState): void {
+    if (this.#leaderState === leaderState) return;
+    this.#leaderState = leaderState;
     this.#options.logger.info(
-      { office },
-      { leads: 'leads now', unsure: 'may lead no longer', follows: 'follows' }[office],
+      { leaderState },
+      {
+        leads: 'this process is now the leader',
+        unsure: 'the Lease was not renewed in time, so this process stops reconciling',
+        follows: 'follows',
+      }[leaderState],
     );
-    this.#options.changed(office);
+    this.#options.changed(leaderState);
   }
 }
 
-/** Long enough for the next renewal to be answered, even if that takes longer again. */
+/** Returns a Lease duration that leaves time for the next renewal, even if the API server gets slower. */
 function secondsFor(slowestMs: number): number {
   const { least, most } = LEASE_SECONDS;
   return Math.min(Math.max(Math.ceil((3 * slowestMs + RENEW_EVERY_MS + MARGIN_MS) / 1_000), least), most);

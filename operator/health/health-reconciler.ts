@@ -3,7 +3,7 @@ import { deletePod } from '../kubernetes/pods.ts';
 import { findObstacle } from '../plan/obstacle.ts';
 import { findTarget } from '../probes/target.ts';
 import { writeEvent } from '../reconcile/events.ts';
-import type { Keeper, KeeperOptions } from '../reconcile/keeper.ts';
+import type { Reconciler, ReconcilerOptions } from '../reconcile/reconciler.ts';
 import { StatusWriter, type StatusPart } from '../reconcile/status-writer.ts';
 import type { HealthSpec } from '../resource/health.ts';
 import type { ResilientService } from '../resource/resilient-service.ts';
@@ -18,8 +18,8 @@ import { writeReadiness, type Change, type WriteResult } from './suspension.ts';
 import { leaveBehind, takeOut } from './take-out.ts';
 import { describeTakenOut, findSurplus, isTakenOut } from './taken-out.ts';
 
-interface HealthKeeperOptions extends KeeperOptions {
-  /** The pods of each resource, by its name. All keepers share it, to judge nodes. */
+interface HealthReconcilerOptions extends ReconcilerOptions {
+  /** The probe results of each resource's pods, by resource name. All reconcilers share them to judge node health. */
   witnesses: Map<string, readonly Witness[]>;
 }
 
@@ -29,16 +29,19 @@ interface Care {
   deployment: Deployment;
 }
 
-type Look = ReturnType<ObservedPods['look']>;
+type Observation = ReturnType<ObservedPods['observe']>;
 
-/** On a busy node, pods fall silent and answer again all the time. */
+/** Rate limit for Events about suspensions: on a busy node, pods fall silent and recover all the time. */
 const SUSPENSION_EVENT_EVERY_MS = 60_000;
 const STATUS_EVERY_MS = 2_000;
 
-/** Keeps silent pods of one ResilientService out of the traffic, and has those replaced that stay silent or never start. */
-export class HealthKeeper implements Keeper {
+/**
+ * Reconciles `spec.health`: takes unresponsive pods out of the traffic, and replaces pods that stay unresponsive or
+ * never start.
+ */
+export class HealthReconciler implements Reconciler {
   readonly #name: string;
-  readonly #options: HealthKeeperOptions;
+  readonly #options: HealthReconcilerOptions;
   readonly #status: StatusWriter;
   readonly #crashLoops: CrashLoops;
   #pods: { of: string; observed: ObservedPods } | undefined;
@@ -47,14 +50,14 @@ export class HealthKeeper implements Keeper {
   #suspensionEventAt = -Infinity;
   #reported = { message: '', at: -Infinity };
 
-  constructor(name: string, options: HealthKeeperOptions) {
+  constructor(name: string, options: HealthReconcilerOptions) {
     this.#name = name;
     this.#options = options;
     this.#status = new StatusWriter({ ...options, condition: 'Healthy' });
     this.#crashLoops = new CrashLoops(options);
   }
 
-  async look(stopped: AbortSignal): Promise<void> {
+  async reconcile(stopped: AbortSignal): Promise<void> {
     const { services, deployments } = this.#options;
     const service = services.get(this.#name);
     if (!service || service.metadata.deletionTimestamp !== undefined) return;
@@ -62,7 +65,7 @@ export class HealthKeeper implements Keeper {
     const deployment = deployments.get(wanted);
     const others = services.values().filter(({ spec }) => spec.health);
     const obstacle = health && findObstacle(service, { deployment, services: others, autoscalers: [] });
-    if (health && deployment && !obstacle) return this.#keep({ service, health, deployment }, stopped);
+    if (health && deployment && !obstacle) return this.#reconcilePods({ service, health, deployment }, stopped);
     await this.close();
     await this.#status.write(service, obstacle && { condition: { status: 'False', ...obstacle } });
   }
@@ -74,8 +77,8 @@ export class HealthKeeper implements Keeper {
     return Promise.resolve();
   }
 
-  async #keep(care: Care, stopped: AbortSignal): Promise<void> {
-    const { own, takenOut } = this.#podsOf(care).look(care.deployment);
+  async #reconcilePods(care: Care, stopped: AbortSignal): Promise<void> {
+    const { own, takenOut } = this.#podsOf(care).observe(care.deployment);
     this.#options.witnesses.set(this.#name, [...own, ...takenOut]);
     const witnesses = () => [...this.#options.witnesses.values()].flat();
     const { resume, suspend, replace } = chooseMeasures({
@@ -93,11 +96,11 @@ export class HealthKeeper implements Keeper {
         ...replace.map((each) => this.#takeOut(care, each)),
         ...stranded.map((each) => this.#leaveBehind(care, each)),
       ]);
-    // After a change, the watch tells how things are.
+    // After a change to a pod, the status is written by the reconcile that the watch event triggers.
     if ([resume, suspend, replace, stranded].flat().length === 0) await this.#report(care, { own, takenOut });
   }
 
-  async #report({ service, health, deployment }: Care, { own, takenOut }: Look): Promise<void> {
+  async #report({ service, health, deployment }: Care, { own, takenOut }: Observation): Promise<void> {
     const replicas = deployment.spec.replicas ?? 1;
     const known = takenOut.map(({ pod }) => pod).filter(isTakenOut);
     for (const pod of findSurplus(known, replicas)) await deletePod(this.#options.api, pod);
@@ -106,7 +109,7 @@ export class HealthKeeper implements Keeper {
       replicas,
       targets: own.map(({ pod }) => findTarget(pod, deployment, health)),
       takenOut: known.map(describeTakenOut),
-      crashLoops: this.#crashLoops.look(own.map(({ pod }) => pod)),
+      crashLoops: this.#crashLoops.observe(own.map(({ pod }) => pod)),
       lacksRight: this.#lacksRight,
     });
     await this.#writeStatus(service, status);
@@ -122,7 +125,7 @@ export class HealthKeeper implements Keeper {
     await this.#status.write(service, status);
   }
 
-  /** Without the right to suspend a pod, only taking it out gets it out of the traffic. */
+  /** Marks a silent pod as not ready. If the operator lacks the right to do so, the pod is taken out instead. */
   async #suspend(care: Care, silent: SilentPod<ObservedPod>): Promise<void> {
     const { reason } = silent.probe;
     const result = await this.#write(care, silent, { to: 'suspended', because: reason });
@@ -163,7 +166,7 @@ export class HealthKeeper implements Keeper {
     await writeEvent(care.service, { type: 'Warning', reason: 'TakenOut', message }, this.#options);
   }
 
-  /** What was learned of pods is forgotten when they are asked something else. */
+  /** Returns the tracked pods of the Deployment. Their probe history is discarded when the probe settings change. */
   #podsOf({ health, deployment }: Care): ObservedPods {
     const of = JSON.stringify([health, deployment.metadata.uid]);
     if (this.#pods?.of !== of) {

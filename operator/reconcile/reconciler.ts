@@ -5,18 +5,18 @@ import type { Deployment, HorizontalPodAutoscaler, Pod } from '../kubernetes/obj
 import type { WatchedCollection } from '../kubernetes/watched-collection.ts';
 import type { ResilientService } from '../resource/resilient-service.ts';
 
-/** Keeps one thing of a resource as it should be: its size, the health of its pods, who is active. */
-export interface Keeper {
+/** Brings one aspect of a resource to its desired state: the number of replicas, pod health, or the active pod. */
+export interface Reconciler {
   /**
-   * Gathers, plans and applies.
-   * @param stopped aborted when nothing may be changed any more
+   * Observes the current state, plans the changes, and applies them.
+   * @param stopped aborted when the reconciler must stop making changes
    * @throws when the API server refuses or does not answer
    */
-  look(stopped: AbortSignal): Promise<void>;
+  reconcile(stopped: AbortSignal): Promise<void>;
   close?(): Promise<void>;
 }
 
-/** What is known of the namespace. */
+/** The watch caches of the namespace. */
 export interface Surroundings {
   services: WatchedCollection<ResilientService>;
   deployments: WatchedCollection<Deployment>;
@@ -24,11 +24,11 @@ export interface Surroundings {
   autoscalers: WatchedCollection<HorizontalPodAutoscaler>;
 }
 
-export interface KeeperOptions extends Surroundings {
+export interface ReconcilerOptions extends Surroundings {
   api: ApiServer;
   namespace: string;
   clock: Clock;
   logger: Logger;
-  /** Has the keepers of the resource look at once. */
+  /** Triggers all reconcilers of the resource at once. */
   wake(): void;
 }

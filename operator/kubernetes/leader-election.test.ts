@@ -5,21 +5,21 @@ import { systemLogger } from '@tradewind/chassis/system/logger.ts';
 import { Registry } from 'prom-client';
 import { waitUntil } from '../../test/wait-until.ts';
 import { ApiServer } from './api-server.ts';
-import { Leadership, type Office } from './leadership.ts';
+import { LeaderElection, type LeaderState } from './leader-election.ts';
 import { SmallApiServer } from '../../test/small-api-server.js';
 
 let server: SmallApiServer;
-const opened: { api: ApiServer; leadership: Leadership }[] = [];
+const opened: { api: ApiServer; election: LeaderElection }[] = [];
 let most = 0;
 beforeEach(async () => {
   server = new SmallApiServer();
   const url = await server.start();
   most = 0;
-  const count = () => (most = Math.max(most, opened.filter((each) => each.leadership.leads).length));
+  const count = () => (most = Math.max(most, opened.filter((each) => each.election.leads).length));
   for (const identity of ['a', 'b']) {
     const api = new ApiServer({ url, clock, metrics: new Registry() });
     const logger = systemLogger({ level: 'silent' });
-    const leadership = new Leadership({
+    const election = new LeaderElection({
       api,
       namespace: 'any',
       name: 'lease',
@@ -28,12 +28,12 @@ beforeEach(async () => {
       logger,
       changed: count,
     });
-    opened.push({ api, leadership });
+    opened.push({ api, election });
   }
 });
 afterEach(async () => {
-  for (const { api, leadership } of opened.splice(0)) {
-    await leadership.stop();
+  for (const { api, election } of opened.splice(0)) {
+    await election.stop();
     await api.close();
   }
   server.stop();
@@ -41,27 +41,27 @@ afterEach(async () => {
 
 const started = async () => {
   const [first, second] = opened;
-  first!.leadership.start();
-  await waitUntil('the first leads', () => first!.leadership.leads);
-  second!.leadership.start();
+  first!.election.start();
+  await waitUntil('the first leads', () => first!.election.leads);
+  second!.election.start();
   return [first!, second!] as const;
 };
 
 test('one leads; when it stops, the other does at once', async () => {
   const [first, second] = await started();
   await clock.sleep(600);
-  expect(second.leadership.leads).toBe(false);
-  await first.leadership.stop();
+  expect(second.election.leads).toBe(false);
+  await first.election.stop();
   expect(server.lease.spec.holderIdentity).not.toBe('a');
-  await waitUntil('the second leads', () => second.leadership.leads);
+  await waitUntil('the second leads', () => second.election.leads);
   expect(most).toBe(1);
 });
 
 test('when one no longer reaches the API server, it stops leading before the other begins', async () => {
   const [first, second] = await started();
   await first.api.close();
-  await waitUntil('the second leads', () => second.leadership.leads);
-  expect(first.leadership.leads).toBe(false);
+  await waitUntil('the second leads', () => second.election.leads);
+  expect(first.election.leads).toBe(false);
   expect(most).toBe(1);
 });
 
@@ -69,11 +69,11 @@ test('after a slow answer it gives up in time too', async () => {
   const time = new ManualClock();
   const answers: (() => void)[] = [];
   server.fault = (request, response) => {
-    if (request.method !== 'POST') return answers.length > 0; // nothing is answered any more
+    if (request.method !== 'POST') return answers.length > 0; // From here on, the API server answers no request.
     answers.push(() => response.writeHead(200).end('{}'));
     return true;
   };
-  const leadership = new Leadership({
+  const election = new LeaderElection({
     api: opened[0]!.api,
     namespace: 'any',
     name: 'lease',
@@ -82,35 +82,36 @@ test('after a slow answer it gives up in time too', async () => {
     logger: systemLogger({ level: 'silent' }),
     changed: () => undefined,
   });
-  leadership.start();
+  election.start();
   await waitUntil('the question', () => answers.length > 0, { everyMs: 5 });
   await time.advance(1_400);
   answers[0]!();
-  await waitUntil('it leads', () => leadership.leads, { everyMs: 5 });
+  await waitUntil('it leads', () => election.leads, { everyMs: 5 });
   await time.advance(101);
-  expect(leadership.leads).toBe(false);
+  expect(election.leads).toBe(false);
   server.fault = () => false;
   server.cut();
-  await leadership.stop();
+  await election.stop();
 });
 
-/** One that leads, by a clock of its own. */
+/** Starts a single candidate with a manual clock. It becomes the leader. */
 async function startAlone() {
   const time = new ManualClock();
-  const offices: Office[] = [];
+  const states: LeaderState[] = [];
   const { api } = opened[0]!;
-  const leadership = new Leadership({
+  const election = new LeaderElection({
     api,
     namespace: 'any',
     name: 'lease',
     identity: 'alone',
     clock: time,
     logger: systemLogger({ level: 'silent' }),
-    changed: (office) => offices.push(office),
+    changed: (leaderState) => states.push(leaderState),
   });
-  const until = (office: Office) => waitUntil(office, () => offices.at(-1) === office, { everyMs: 5 });
-  leadership.start();
-  return { time, offices, until, stop: () => leadership.stop() };
+  const until = (leaderState: LeaderState) =>
+    waitUntil(leaderState, () => states.at(-1) === leaderState, { everyMs: 5 });
+  election.start();
+  return { time, states, until, stop: () => election.stop() };
 }
 
 test('the leader only writes', async () => {
@@ -129,7 +130,7 @@ test.each([
   ['nobody else led', 'alone', ['leads', 'unsure', 'leads']],
   ['another led', 'b', ['leads', 'unsure', 'follows', 'leads']],
 ])('after a fault of the API server it knows whether %s meanwhile', async (_, holder, expected) => {
-  const { time, offices, until, stop } = await startAlone();
+  const { time, states, until, stop } = await startAlone();
   await until('leads');
   server.fault = (__, response) => Boolean(response.writeHead(500).end());
   await time.advance(1_600);
@@ -143,13 +144,13 @@ test.each([
   server.fault = () => false;
   await waitUntil('it leads again', async () => {
     await time.advance(500);
-    return offices.at(-1) === 'leads';
+    return states.at(-1) === 'leads';
   });
-  expect(offices).toEqual(expected);
+  expect(states).toEqual(expected);
   await stop();
 });
 
-test('while the API server is slow, the Lease lasts longer, and the leader stays in office', async () => {
+test('while the API server is slow, the Lease lasts longer, and the leader keeps the Lease', async () => {
   const waiting: (() => Promise<void>)[] = [];
   server.fault = (request, response) => {
     if (request.method === 'GET') return false;
@@ -159,7 +160,7 @@ test('while the API server is slow, the Lease lasts longer, and the leader stays
     });
     return true;
   };
-  const { time, offices, stop } = await startAlone();
+  const { time, states, stop } = await startAlone();
   for (let times = 1; times <= 5; times += 1) {
     await waitUntil('a renewal', () => waiting.length === times, { everyMs: 5 });
     await time.advance(2_000);
@@ -167,7 +168,7 @@ test('while the API server is slow, the Lease lasts longer, and the leader stays
     await clock.sleep(50);
     await time.advance(500);
   }
-  expect(offices).toEqual(['leads']);
+  expect(states).toEqual(['leads']);
   await waitUntil('the last renewal', () => waiting.length === 6, { everyMs: 5 });
   server.fault = () => false;
   await waiting.at(-1)!();
@@ -175,13 +176,13 @@ test('while the API server is slow, the Lease lasts longer, and the leader stays
 });
 
 test('a Lease that another took meanwhile is not given back', async () => {
-  const { leadership } = opened[0]!;
-  leadership.start();
-  await waitUntil('it leads', () => leadership.leads);
+  const { election } = opened[0]!;
+  election.start();
+  await waitUntil('it leads', () => election.leads);
   server.fault = () => {
     server.lease.spec.holderIdentity = 'b';
     return false;
   };
-  await leadership.stop();
+  await election.stop();
   expect(server.lease.spec.holderIdentity).toBe('b');
 });
