@@ -24,18 +24,23 @@ function busyLane(settings = { paceMs: 6, maxPaceMs: 192 }) {
 }
 
 test.each([
-  [0, 6],
-  [2, 6],
   [15, 48],
   [35, 96],
   [150, 192],
   [500, 500],
-])('passes that take %i ms begin every %i ms', (tookMs, intervalMs) => {
+])('under load, passes that take %i ms begin every %i ms', (tookMs, intervalMs) => {
   expect(busyLane()({ tookMs })).toBe(intervalMs);
 });
 
+test('a lane does not wait while less than one row comes during a pass, also after a time of load', () => {
+  const run = busyLane();
+  expect(run({ tookMs: 2, rowsPerSecond: 300 })).toBe(2);
+  expect(run({ tookMs: 2, rowsPerSecond: 1_000 })).toBe(6);
+  expect(run({ tookMs: 2, rowsPerSecond: 300 })).toBe(2);
+});
+
 test('rows that come fast do not wait for more', () => {
-  expect(busyLane()({ tookMs: 5, rowsPerSecond: 100 })).toBe(12);
+  expect(busyLane()({ tookMs: 5, rowsPerSecond: 400 })).toBe(12);
   expect(busyLane()({ tookMs: 5, rowsPerSecond: 5_000 })).toBe(6);
 });
 
@@ -43,7 +48,7 @@ test("the beat is short again soon after a broker's outage", () => {
   const run = busyLane();
   run({ tookMs: 1 });
   run({ tookMs: 30_000, passes: 1 });
-  expect(run({ tookMs: 1, passes: 20 })).toBe(6);
+  expect(run({ tookMs: 1, rowsPerSecond: 2_000, passes: 20 })).toBe(6);
 });
 
 test('the beat can be fixed, or switched off', () => {

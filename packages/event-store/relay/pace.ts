@@ -1,5 +1,5 @@
 export interface PaceSettings {
-  /** Least time between two passes, unless more than a page waits: rows that come in between are published together. */
+  /** Least time between two passes under load, unless more than a page waits: rows that come in between are published together. */
   paceMs: number;
   /** How long that time may grow while passes are slow. */
   maxPaceMs: number;
@@ -9,12 +9,15 @@ export interface PaceSettings {
 const PASSES_PER_BEAT = 4;
 /** Rows that are worth a pass of their own: to wait for more saves little. */
 const ENOUGH_ROWS = 48;
+/** A lane is under load when at least so many rows come during one pass. */
+const LOADED_ROWS = 1;
 /** Weight of the newest pass in the averages. */
 const NEWEST_WEIGHT = 0.15;
 
 /**
  * Decides when a lane's next pass begins. A pass costs database, broker and consumers about the same for one row as for
- * twenty. Where they are short of processors, passes take longer; then the lane makes fewer and larger ones.
+ * twenty. Where they are short of processors, passes take longer; then the lane makes fewer and larger ones. A lane
+ * without load does not wait, since no other row would come to share the pass.
  */
 export class Pace {
   readonly #settings: PaceSettings;
@@ -41,6 +44,8 @@ export class Pace {
    * what they publish together is handled together, and its results share a commit.
    */
   delayAt(now: number): number {
+    const { tookMs, rows, intervalMs } = this.#average;
+    if (rows * tookMs < LOADED_ROWS * intervalMs) return 0;
     const beatMs = this.#beatMs();
     return now >= this.#beganAt + beatMs ? 0 : beatMs - (now % beatMs);
   }
