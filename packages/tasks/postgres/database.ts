@@ -2,7 +2,7 @@ import type { WatchConnections } from '@tradewind/chassis/connections.ts';
 import type { Connection } from '@tradewind/chassis/postgres/connection.ts';
 import { CONFLICTS, PostgresPool } from '@tradewind/chassis/postgres/pool.ts';
 import type pg from 'pg';
-import { asTasksError, SESSION_OVER } from './failure.ts';
+import { asTasksError, SESSION_OVER, TOPOLOGY_CHANGED } from './failure.ts';
 
 /** A statement that each connection prepares once. */
 export interface Statement {
@@ -44,7 +44,7 @@ export function openTasksDatabase(url: string, connections: number, watch?: Watc
     connections,
     settings: SETTINGS,
     queryTimeoutMs: 15_000,
-    expectedErrors: [...CONFLICTS, SESSION_OVER],
+    expectedErrors: [...CONFLICTS, SESSION_OVER, TOPOLOGY_CHANGED],
     watch,
   });
   const queryableOn = (client: Connection): Queryable => ({

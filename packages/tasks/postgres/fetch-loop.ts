@@ -1,15 +1,15 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { DeliveryWorker } from '../delivery-worker.ts';
-import type { Task } from '../port.ts';
 import type { TasksDatabase } from './database.ts';
-import { isSessionOver } from './failure.ts';
+import { isSessionOver, isTopologyChanged } from './failure.ts';
 import { ConsumedQueue, type ClaimedDelivery } from './consumed-queue.ts';
+import type { Publication } from './publication.ts';
 import type { SessionKeeper, ConsumerSession } from './session.ts';
-import { settlementParameters, PendingSettlements, type PendingSettlement } from './settlements.ts';
-import type { StoredQueue, TopologyCache } from './topology-cache.ts';
+import { PendingSettlements, type PendingSettlement } from './settlements.ts';
+import { runStep, type QueueFetch } from './step.ts';
+import type { TopologyCache } from './topology-cache.ts';
 
-const STEP = { name: 'tasks-step', text: 'select * from tasks.step($1, $2, $3, $4, $5, $6, $7, $8)' };
 const RECOVER = { name: 'tasks-recover', text: 'select tasks.recover($1, $2, $3) as stands' };
 
 /** Of one step. */
@@ -18,18 +18,13 @@ const MAX_SETTLEMENTS = 1_000;
 const LIGHT_STEP = 8;
 const RETRY_AFTER_MS = 200;
 
-interface Row {
-  place: number;
-  id: number;
-  attempt: number;
-  retries: number;
-  redelivered: boolean;
-  task: Task;
-}
-interface QueueFetch {
-  consumed: ConsumedQueue;
-  queue: StoredQueue;
-  slots: number;
+type PlannedFetch = QueueFetch & { consumed: ConsumedQueue };
+
+/** A publication that waits for the next step. */
+interface Handover {
+  publication: Publication;
+  resolve(waiting: Set<string> | undefined): void;
+  reject(error: unknown): void;
 }
 
 interface Options {
@@ -48,12 +43,14 @@ interface Options {
 
 /**
  * Fetches and settles for all consumers of this process, one statement and one commit at a time. Each step settles what
- * consumers have finished since the last, and fetches as many messages as they have free slots.
+ * consumers have finished since the last, and fetches as many messages as they have free slots. A step also publishes what this
+ * process sends to its own consumers, so that they get it without another round trip.
  */
 export class FetchLoop {
   readonly #options: Options;
   readonly #queues = new Map<string, ConsumedQueue>();
   readonly #settlements = new PendingSettlements();
+  #handover: Handover | undefined;
   #stepping: Promise<void> | undefined;
   /** When the next step is due, if one waits. */
   #dueAt = Infinity;
@@ -95,8 +92,28 @@ export class FetchLoop {
     this.#stepSoon();
   }
 
+  /** Whether a consumer of this process could begin with one of these messages at once. */
+  canHandOver({ copies }: Publication): boolean {
+    if (this.#closed || this.#failing || this.#handover) return false;
+    return copies.some(({ queue }) => (this.#queues.get(queue)?.freeSlots ?? 0) > 0);
+  }
+
+  /**
+   * Publishes with the next step, if `canHandOver` allows it.
+   * @returns the queues in which messages wait for a consumer, or undefined if nothing was stored and it must be routed again
+   * @throws CodedError `tasks-unavailable`
+   */
+  handOver(publication: Publication): Promise<Set<string> | undefined> {
+    return new Promise((resolve, reject) => {
+      this.#handover = { publication, resolve, reject };
+      this.#stepSoon();
+    });
+  }
+
   close(): void {
     this.#closed = true;
+    this.#handover?.resolve(undefined);
+    this.#handover = undefined;
     this.#cancelPoll?.();
     this.#cancelLinger();
   }
@@ -112,6 +129,7 @@ export class FetchLoop {
   /** Begins a step if there is a reason to: at the end of this event loop turn, or a moment later. */
   #stepSoon(): void {
     if (this.#stepping || this.#closed) return;
+    if (this.#handover) return this.#stepNow();
     const fetching = this.#queuesToFetch().length > 0;
     if (!fetching && this.#settlements.size === 0) return;
     const { clock } = this.#options;
@@ -179,15 +197,19 @@ export class FetchLoop {
 
   async #step(): Promise<void> {
     const { sessionKeeper, clock, logger } = this.#options;
+    const handover = this.#handover;
+    this.#handover = undefined;
     try {
       const session = await sessionKeeper.current();
       if (this.#unsure) await this.#recover(session);
-      await this.#exchange(session);
+      const waiting = await this.#exchange(session, handover?.publication);
+      handover?.resolve(waiting);
       this.#failing = false;
     } catch (error) {
       this.#unsure = true;
       if (!this.#failing) logger?.warn({ err: error }, 'queues not worked on');
       this.#failing = true;
+      handover?.reject(error);
       await clock.sleep(RETRY_AFTER_MS);
     }
   }
@@ -204,67 +226,50 @@ export class FetchLoop {
     this.#unsure = false;
   }
 
-  async #exchange(session: ConsumerSession): Promise<void> {
-    const { database, sessionKeeper, topologies, logger } = this.#options;
-    const settled = this.#settlements.peek(MAX_SETTLEMENTS);
-    const ours = settled.filter(({ claimed }) => claimed.session === session.id);
-    if (ours.length < settled.length)
-      logger?.warn({ refused: settled.length - ours.length }, 'settled too late: others have these tasks');
-    const fetches = await this.#planFetches(topologies);
-    for (const { consumed } of fetches) consumed.mayHaveMessages = false;
+  /** @returns the queues in which published messages wait for a consumer, or undefined if the server refused the step */
+  async #exchange(session: ConsumerSession, publication: Publication | undefined): Promise<Set<string> | undefined> {
+    const { database, sessionKeeper, logger } = this.#options;
+    const pending = this.#settlements.peek(MAX_SETTLEMENTS);
+    const settled = pending.filter(({ claimed }) => claimed.session === session.id);
+    if (settled.length < pending.length)
+      logger?.warn({ refused: pending.length - settled.length }, 'settled too late: others have these tasks');
+    const fetches = await this.#planFetches(publication);
     try {
-      const rows = await database.rows<Row & Record<string, unknown>>(STEP, [
-        session.id,
-        session.epoch,
-        ...settlementParameters(ours),
-        fetches.map(({ queue }) => queue.id),
-        fetches.map(({ slots }) => slots),
-        fetches.map(({ consumed }) => consumed.watermark.scanFrom(this.#options.clock.elapsed())),
-      ]);
-      this.#settlements.drop(settled.length);
-      this.#load = settled.length + rows.length;
-      this.#dispatch(session, fetches, rows);
+      const claimed = await runStep(database, { session, settled, fetches, publication });
+      this.#settlements.drop(pending.length);
+      this.#load = pending.length + claimed.flat().length;
+      const waiting = new Set(publication?.copies.map(({ queue }) => queue));
+      for (const [at, fetch] of fetches.entries())
+        if (this.#dispatch(fetch, claimed[at] ?? [])) waiting.delete(fetch.name);
+      return waiting;
     } catch (error) {
       for (const { consumed } of fetches) consumed.mayHaveMessages = true;
-      if (!isSessionOver(error)) throw error;
-      await sessionKeeper.discard(session);
+      if (isSessionOver(error)) await sessionKeeper.discard(session);
+      else if (!isTopologyChanged(error)) throw error;
+      return undefined;
     }
   }
 
-  async #planFetches(topologies: TopologyCache): Promise<QueueFetch[]> {
+  /** The queues of a publication are fetched too, so that older messages and due retries come before the new ones. */
+  async #planFetches(publication: Publication | undefined): Promise<PlannedFetch[]> {
+    const { topologies, clock } = this.#options;
     const { queues } = await topologies.cached();
+    for (const { queue } of publication?.copies ?? []) this.wake(queue);
     return this.#queuesToFetch().flatMap((consumed) => {
-      const queue = queues.get(consumed.queue);
-      return queue ? [{ consumed, queue, slots: consumed.freeSlots }] : [];
+      const { queue: name, freeSlots: slots, watermark } = consumed;
+      const queue = queues.get(name);
+      if (!queue) return [];
+      consumed.mayHaveMessages = false;
+      return [{ consumed, name, queue, slots, floor: watermark.scanFrom(clock.elapsed()) }];
     });
   }
 
-  #dispatch(session: ConsumerSession, fetches: QueueFetch[], rows: Row[]): void {
-    const now = this.#options.clock.elapsed();
-    rows.sort((a, b) => a.id - b.id);
-    for (const [at, { consumed, queue, slots }] of fetches.entries()) {
-      const ours = rows.filter(({ place }) => place === at + 1);
-      consumed.watermark.scanned(now, ours.at(-1)?.id ?? 0);
-      if (ours.length === slots) consumed.mayHaveMessages = true;
-      for (const row of ours) {
-        const claimed = toClaimedDelivery(row, queue, consumed.queue, session);
-        if (!consumed.dispatch(claimed)) this.#settlements.add({ claimed, settlement: { type: 'back' } });
-      }
-    }
+  /** @returns whether the fetch has emptied its queue */
+  #dispatch({ consumed, slots }: PlannedFetch, deliveries: ClaimedDelivery[]): boolean {
+    consumed.watermark.scanned(this.#options.clock.elapsed(), deliveries.at(-1)?.id ?? 0);
+    if (deliveries.length === slots) consumed.mayHaveMessages = true;
+    for (const claimed of deliveries)
+      if (!consumed.dispatch(claimed)) this.#settlements.add({ claimed, settlement: { type: 'back' } });
+    return deliveries.length < slots;
   }
-}
-
-function toClaimedDelivery(
-  { id, attempt, retries, redelivered, task: { exchange, routingKey, envelope } }: Row,
-  queue: StoredQueue,
-  name: string,
-  { id: session }: ConsumerSession,
-): ClaimedDelivery {
-  return {
-    id,
-    session,
-    queue,
-    retries,
-    delivery: { queue: name, exchange, routingKey, envelope, attempt, redelivered },
-  };
 }

@@ -130,6 +130,76 @@ test('a publisher whose answer was lost is told that it may publish again', asyn
   expect(await depth()).toMatchObject({ ready: 3 });
 });
 
+test('a task for a free consumer of the publishing process is taken by its insert; the others wait their turn', async () => {
+  const { tasks, sql, queue, until } = await broker({ pollMs: 60_000 });
+  const { name, send, depth } = await queue();
+  await sql.query(`
+    create table updated (id text);
+    create function note() returns trigger language plpgsql as $$
+      begin insert into updated values (new.task -> 'envelope' ->> 'id'); return new; end $$;
+    create trigger note after update on tasks.messages for each row execute function note()`);
+  const seen: string[] = [];
+  const { promise: finished, resolve: finish } = Promise.withResolvers<typeof done>();
+  await tasks.consume(name, { prefetch: 3 }, ({ envelope }) => (seen.push(envelope.id), finished));
+  await send(1);
+  await sql.query('insert into tasks.messages (queue, task) select id, $2 from tasks.queues where name = $1', [
+    name,
+    JSON.stringify(task('e', 'key', 1)),
+  ]);
+  await send(3, 2);
+  const [begun, counts] = [[...seen], await depth()];
+  finish(done);
+  expect(begun).toEqual(ids(0, 3));
+  expect(counts).toMatchObject({ ready: 2, unsettled: 3 });
+  await until('all came', () => seen.length === 5);
+  expect(seen).toEqual(ids(0, 5));
+  expect((await sql.query('select id from updated order by id')).rows).toEqual([{ id: '1' }, { id: '3' }, { id: '4' }]);
+});
+
+test('a task that was taken by its insert comes again as redelivered when its process is taken for dead', async () => {
+  const { tasks, other, sql, queue, until } = await broker({ pollMs: 50 });
+  const { name, send } = await queue();
+  const { promise: finished, resolve: finish } = Promise.withResolvers<typeof done>();
+  ends.push(async () => finish(done));
+  await tasks.consume(name, { prefetch: 1 }, () => finished);
+  await send(1);
+  await sql.query('select tasks.finish(id) from tasks.sessions');
+  const heir = scripted();
+  await other.consume(name, { prefetch: 1 }, heir.handle);
+  await until('it came again', () => heir.seen.length === 1);
+  expect(heir.seen[0]).toMatchObject({ attempt: 1, redelivered: true });
+});
+
+test('a process that publishes to itself stores a task once, though its session has ended and the topology has changed', async () => {
+  const { tasks, other, sql, queue, until } = await broker({ pollMs: 60_000 });
+  const { name, exchange, send, depth } = await queue();
+  const one = scripted();
+  await tasks.consume(name, { prefetch: 5 }, one.handle);
+  await other.declare({
+    exchanges: [],
+    queues: [{ name: 'copy' }],
+    bindings: [{ exchange, queue: 'copy', pattern: 'key' }],
+  });
+  await sql.query('select tasks.finish(id) from tasks.sessions');
+  await send(1);
+  await until('it is settled', async () => one.seen.length > 0 && (await depth())?.unsettled === 0);
+  expect(one.ids()).toEqual(['0']);
+  expect(await tasks.depths()).toContainEqual(expect.objectContaining({ queue: 'copy', ready: 1 }));
+});
+
+test('a task is delivered though the answer to the insert that took it was lost', async () => {
+  const { url, queue, until } = await broker();
+  const { name, exchange } = await queue();
+  const wire = await lossyWire(url);
+  const client = await opened(wire.url, { pollMs: 60_000, settleMs: 60_000, sessionMs: 600_000, notify: false });
+  const one = scripted();
+  await client.consume(name, { prefetch: 5 }, one.handle);
+  await client.publish([task(exchange, 'key', 0)]);
+  wire.lose(1);
+  await expect(client.publish([task(exchange, 'key', 1)])).rejects.toMatchObject({ code: 'tasks-unavailable' });
+  await until('it came', () => one.ids().includes('1'));
+});
+
 test('a server that is killed under load loses no message: publishers and consumers continue when it is back', async () => {
   const root = mkdtempSync('/var/tmp/tradewind-tasks-');
   chmodSync(root, 0o755);

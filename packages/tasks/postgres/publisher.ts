@@ -2,6 +2,8 @@ import { encodeTask } from '../message.ts';
 import type { Task } from '../port.ts';
 import { requireQueue, routeToQueues } from '../topology.ts';
 import type { TasksDatabase } from './database.ts';
+import type { FetchLoop } from './fetch-loop.ts';
+import { publicationParameters, type Publication, type QueuedCopy } from './publication.ts';
 import type { StoredTopology, TopologyCache } from './topology-cache.ts';
 
 const PUBLISH = { name: 'tasks-publish', text: 'select tasks.publish($1, $2, $3) as published' };
@@ -22,17 +24,11 @@ interface PublishCall {
   reject(error: unknown): void;
 }
 
-/** One message for one queue. */
-interface QueuedCopy {
-  queue: string;
-  id: number;
-  line: string;
-}
-
 interface Options {
   database: TasksDatabase;
   topologies: TopologyCache;
-  /** Called with the queues that got messages. */
+  fetchLoop: Pick<FetchLoop, 'canHandOver' | 'handOver'>;
+  /** Called with the queues that got messages which no consumer has yet. */
   onPublished(queues: Iterable<string>): void;
 }
 
@@ -85,23 +81,27 @@ export class PostgresTaskPublisher {
 
   /** Routes by the cached topology, and again by a fresh one if that was out of date. */
   async #send(group: PublishCall[]): Promise<void> {
-    const { database, topologies, onPublished } = this.#options;
+    const { topologies, onPublished } = this.#options;
     for (let topology = await topologies.cached(); ; topology = await topologies.refresh()) {
       const routed = group.map((call) => ({ call, outcome: routeCopies(call.tasks, topology) }));
       const copies = routed.flatMap(({ outcome }) => ('copies' in outcome ? outcome.copies : []));
-      const [row] = await database.rows<{ published: boolean }>(PUBLISH, [
-        topology.version,
-        copies.map(({ id }) => id),
-        `[${copies.map(({ line }) => line).join(',')}]`,
-      ]);
-      if (!row?.published) continue;
+      const waiting = await this.#store({ version: topology.version, copies });
+      if (!waiting) continue;
       for (const { call, outcome } of routed) {
         if ('copies' in outcome) call.resolve();
         else call.reject(outcome.error);
       }
-      onPublished(new Set(copies.map(({ queue }) => queue)));
+      onPublished(waiting);
       return;
     }
+  }
+
+  /** @returns the queues in which messages wait for a consumer, or undefined if nothing was stored and it must be routed again */
+  async #store(publication: Publication): Promise<Set<string> | undefined> {
+    const { database, fetchLoop } = this.#options;
+    if (fetchLoop.canHandOver(publication)) return fetchLoop.handOver(publication);
+    const [row] = await database.rows<{ published: boolean }>(PUBLISH, publicationParameters(publication));
+    return row?.published ? new Set(publication.copies.map(({ queue }) => queue)) : undefined;
   }
 }
 

@@ -67,7 +67,6 @@ export async function openPostgresTasks(options: PostgresTasksOptions): Promise<
     for (const queue of queues) wakeup.wake(queueChannel(queue));
     broadcast?.send(queues);
   };
-  const publisher = new PostgresTaskPublisher({ database, topologies, onPublished: wakeConsumers });
   const sessionKeeper: SessionKeeper = new SessionKeeper({
     database,
     clock,
@@ -86,6 +85,7 @@ export async function openPostgresTasks(options: PostgresTasksOptions): Promise<
     settleMs,
     ...(logger && { logger }),
   });
+  const publisher = new PostgresTaskPublisher({ database, topologies, fetchLoop, onPublished: wakeConsumers });
   const consumers = new PostgresConsumers({
     random,
     wakeup,

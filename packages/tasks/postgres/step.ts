@@ -1,0 +1,70 @@
+import { decodeTask } from '../message.ts';
+import type { Task } from '../port.ts';
+import type { ClaimedDelivery } from './consumed-queue.ts';
+import type { Queryable } from './database.ts';
+import { publicationParameters, type Publication } from './publication.ts';
+import type { ConsumerSession } from './session.ts';
+import { settlementParameters, type PendingSettlement } from './settlements.ts';
+import type { StoredQueue } from './topology-cache.ts';
+
+const STEP = { name: 'tasks-step', text: 'select * from tasks.step($1, $2, $3, $4, $5, $6, $7, $8)' };
+const STEP_AND_PUBLISH = {
+  name: 'tasks-step-and-publish',
+  text: 'select * from tasks.step_and_publish($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11)',
+};
+
+/** Asks for up to `slots` messages of a queue whose ids are above `floor`. */
+export interface QueueFetch {
+  name: string;
+  queue: StoredQueue;
+  slots: number;
+  floor: number;
+}
+
+/** What a session does in one statement and one commit. */
+interface Step {
+  session: ConsumerSession;
+  settled: PendingSettlement[];
+  fetches: QueueFetch[];
+  publication: Publication | undefined;
+}
+
+interface Row {
+  /** The index of the fetch, counted from 1. */
+  place: number;
+  id: number;
+  attempt: number;
+  retries: number;
+  redelivered: boolean;
+  /** Null for a message of the step's own publication. */
+  task: Task | null;
+}
+
+/**
+ * @returns for each fetch, the deliveries that the session has claimed, oldest first
+ * @throws CodedError `tasks-unavailable`; the server's error if the session is over or the publication's topology outdated
+ */
+export async function runStep(database: Queryable, step: Step): Promise<ClaimedDelivery[][]> {
+  const { session, settled, fetches, publication } = step;
+  const rows = await database.rows<Row & Record<string, unknown>>(publication ? STEP_AND_PUBLISH : STEP, [
+    session.id,
+    session.epoch,
+    ...settlementParameters(settled),
+    fetches.map(({ queue }) => queue.id),
+    fetches.map(({ slots }) => slots),
+    fetches.map(({ floor }) => floor),
+    ...(publication ? publicationParameters(publication) : []),
+  ]);
+  rows.sort((a, b) => a.id - b.id);
+  return fetches.map(({ name, queue }, at) => {
+    // The session has claimed the first of the copies for the queue, and their ids rise in the order of publishing.
+    const copies = publication?.copies.filter(({ id }) => id === queue.id) ?? [];
+    return rows
+      .filter(({ place }) => place === at + 1)
+      .map(({ id, attempt, retries, redelivered, task }) => {
+        const { exchange, routingKey, envelope } = task ?? decodeTask(copies.shift()?.line ?? '');
+        const delivery = { queue: name, exchange, routingKey, envelope, attempt, redelivered };
+        return { id, session: session.id, queue, retries, delivery };
+      });
+  });
+}
