@@ -99,6 +99,11 @@ export interface SubscribeOptions {
   topics: string[];
   /** Default 500 records. */
   maxBatchSize?: number;
+  /**
+   * For a consumer whose batches cost about the same whatever their size. While records keep coming, its batches begin this
+   * far apart. A record after a quiet time does not wait, and the last before a pause waits a fifth of this time at most.
+   */
+  gatherMs?: number;
   /** Where a group without a position starts. Default `beginning`. */
   from?: 'beginning' | 'end';
   /** For a consumer that stores its position together with its effects: the next offset to read. It overrides the group's position. */

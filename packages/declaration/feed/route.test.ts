@@ -181,7 +181,7 @@ describe('on PostgreSQL', () => {
     await admin.query(`
       create function dawdle() returns trigger language plpgsql as $$
         begin if new.record_offset % 40 = 7 then perform pg_sleep(0.03); end if; return null; end $$;
-      create trigger dawdle after insert on log.records for each row execute function dawdle()`);
+      create trigger dawdle after insert on log.entries for each row execute function dawdle()`);
     const cut = () =>
       admin.query(
         'select pg_terminate_backend(pid) from pg_stat_activity where datname = current_database() and pid <> pg_backend_pid()',

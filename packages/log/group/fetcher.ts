@@ -1,5 +1,6 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
+import { Gathering } from './gathering.ts';
 import type { PartitionConsumer } from './partition-consumer.ts';
 import { Signal } from './signal.ts';
 import type { FetchResult, GroupStore } from './store.ts';
@@ -15,8 +16,8 @@ interface FetcherOptions {
   batch: number;
   /** Polls this often when no hint arrives. */
   pollMs: number;
-  /** Waits this long after a hint, to fetch for several at once. */
-  lingerMs: number;
+  /** While records keep coming, fetches begin this far apart. */
+  gatherMs: number;
 }
 
 /** Most records in one response, over all partitions. */
@@ -28,23 +29,20 @@ const NO_RECORDS: FetchResult = { records: [], more: false };
 export class Fetcher {
   readonly #options: FetcherOptions;
   readonly #signal: Signal;
-  #lingering = false;
+  readonly #gathering: Gathering;
   #stopped = false;
   #polledAt = 0;
 
   constructor(options: FetcherOptions) {
     this.#options = options;
     this.#signal = new Signal(options.clock);
+    this.#gathering = new Gathering(options.gatherMs);
   }
 
   /** A partition may have records. */
   notifyRecords(): void {
-    if (this.#lingering) return;
-    this.#lingering = true;
-    this.#options.clock.after(this.#options.lingerMs, () => {
-      this.#lingering = false;
-      this.#signal.raise();
-    });
+    this.#gathering.recordArrival(this.#options.clock.elapsed());
+    this.#signal.raise();
   }
 
   /** A partition can take a batch. */
@@ -56,8 +54,9 @@ export class Fetcher {
     while (!this.#stopped) {
       this.#poll();
       const ready = this.#options.leased() ? [...this.#options.consumers()].filter((each) => each.readyToFetch) : [];
-      if (ready.length > 0) await this.#fetch(ready);
-      else await this.#signal.wait(this.#untilPoll());
+      const delayMs = ready.length > 0 ? this.#gathering.delayAt(this.#options.clock.elapsed()) : this.#untilPoll();
+      if (ready.length > 0 && delayMs === 0) await this.#fetch(ready);
+      else await this.#signal.wait(delayMs);
     }
   }
 
@@ -66,11 +65,12 @@ export class Fetcher {
     this.#signal.raise();
   }
 
-  /** Hints can get lost, so each partition is also polled. */
+  /** Hints can get lost, so each partition is also polled. The members of a process poll together, and share a statement. */
   #poll(): void {
-    const { clock } = this.#options;
+    const { clock, pollMs } = this.#options;
     if (this.#untilPoll() > 0) return;
-    this.#polledAt = clock.elapsed();
+    const now = clock.elapsed();
+    this.#polledAt = now - (now % pollMs);
     for (const each of this.#options.consumers()) each.notifyRecords();
   }
 
@@ -83,6 +83,8 @@ export class Fetcher {
     const limit = Math.max(1, Math.min(batch, Math.floor(MAX_FETCH_RECORDS / ready.length)));
     try {
       const fetched = await store.fetch(ready.map((each) => each.nextFetch(limit)));
+      const largest = Math.max(...fetched.map(({ records }) => records.length));
+      if (largest > 0) this.#gathering.recordBatches(clock.elapsed(), { full: largest >= limit });
       for (const [at, consumer] of ready.entries()) consumer.accept(fetched[at] ?? NO_RECORDS);
     } catch (error) {
       logger?.warn({ err: error }, 'records not fetched');

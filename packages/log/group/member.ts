@@ -18,11 +18,12 @@ export interface GroupRuntime {
   /** A member without a heartbeat for this long loses its partitions. */
   leaseMs: number;
   pollMs: number;
+  /** The `gatherMs` of a subscription that has none. */
   lingerMs: number;
 }
 
 /** Hint that a partition has new records. */
-const partitionChannel = (partition: TopicPartition): string => `log:${partitionName(partition)}`;
+export const partitionChannel = (partition: TopicPartition): string => `log:${partitionName(partition)}`;
 /** Hint that a group's members or leases changed. */
 export const groupChannel = (group: string): string => `log-group:${group}`;
 
@@ -56,7 +57,7 @@ export class GroupMember implements Subscription {
     handle: (batch: LogRecord[]) => Promise<void>,
   ) {
     const { store, clock, logger, pollMs, lingerMs } = runtime;
-    const { group, topics, loadPosition, maxBatchSize = DEFAULT_BATCH_SIZE } = subscription;
+    const { group, topics, loadPosition, maxBatchSize = DEFAULT_BATCH_SIZE, gatherMs = lingerMs } = subscription;
     const leased = () => clock.elapsed() < this.#leasedUntil;
     this.#runtime = runtime;
     this.#membership = { group, member: id, topics: [...new Set(topics)] };
@@ -82,7 +83,7 @@ export class GroupMember implements Subscription {
       leased,
       batch: maxBatchSize,
       pollMs,
-      lingerMs,
+      gatherMs,
       consumers: () => this.#consumers.values(),
     });
   }

@@ -44,11 +44,11 @@ export class AssignedPartitions {
       channel,
       session,
       handle,
-      subscription: { loadPosition, maxBatchSize = DEFAULT_BATCH_SIZE },
+      subscription: { loadPosition, gatherMs = 0, maxBatchSize = DEFAULT_BATCH_SIZE },
     } = options;
     this.#options = options;
     this.#commits = createCommitBatcher(cluster, session, (lease) => this.#holds(lease));
-    this.#prefetcher = new Prefetcher({ cluster, clock, logger, channel, batch: maxBatchSize });
+    this.#prefetcher = new Prefetcher({ cluster, clock, logger, channel, batch: maxBatchSize, gatherMs });
     this.#context = {
       clock,
       logger,

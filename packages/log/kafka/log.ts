@@ -45,7 +45,7 @@ export interface KafkaLogOptions {
   sessionMs?: number;
   /** How long a running batch may delay the move of its partition to another member. Default 60 s. */
   rebalanceMs?: number;
-  /** Messages published within this time share a request. Default 1 ms. */
+  /** Messages that are published within this time after a request share the next one. Default 1 ms. */
   lingerMs?: number;
   /** How long a publish is retried before it rejects with `log-unavailable`. Default 30 s. */
   deliveryMs?: number;

@@ -1,5 +1,6 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
+import { Gathering } from '../group/gathering.ts';
 import type { PartitionConsumer } from '../group/partition-consumer.ts';
 import { partitionName, type TopicPartition } from '../group/store.ts';
 import type { LogRecord } from '../port.ts';
@@ -17,6 +18,8 @@ interface PrefetcherOptions {
   channel: string;
   /** Largest batch, in records. */
   batch: number;
+  /** While records keep coming, batches begin this far apart. */
+  gatherMs: number;
 }
 
 /** Long polling: a broker responds when there are records, or after this time. */
@@ -57,11 +60,14 @@ export class Prefetcher {
   readonly #busy = new Map<number, Set<number>>();
   /** When fetches were last merged, by broker. */
   readonly #mergedAt = new Map<number, number>();
+  readonly #gathering: Gathering;
+  #cancelGathering: () => void = () => undefined;
   #scheduled = false;
   #stopped = false;
 
   constructor(options: PrefetcherOptions) {
     this.#options = options;
+    this.#gathering = new Gathering(options.gatherMs);
   }
 
   add(of: TopicPartition, consumer: PartitionConsumer): void {
@@ -81,6 +87,7 @@ export class Prefetcher {
 
   stop(): void {
     this.#stopped = true;
+    this.#cancelGathering();
   }
 
   /** Call it when a partition can take a batch, or has new records. */
@@ -94,7 +101,7 @@ export class Prefetcher {
   }
 
   async #turn(): Promise<void> {
-    for (const buffer of this.#buffers.values()) this.#hand(buffer);
+    this.#handOut([...this.#buffers.values()].filter((buffer) => this.#prepare(buffer)));
     const wanted = [...this.#buffers.values()].filter(
       (each) =>
         !each.fetching &&
@@ -115,14 +122,30 @@ export class Prefetcher {
     for (const [node, buffers] of byNode) void this.#fetch(node, buffers);
   }
 
-  #hand(buffer: PartitionBuffer): void {
+  /** Brings a buffer and its consumer up to date with each other. @returns whether the consumer can take a batch from it */
+  #prepare(buffer: PartitionBuffer): boolean {
     const { consumer, waiting } = buffer;
     if (waiting.length > 0 || buffer.next === undefined) consumer.notifyRecords();
     else consumer.skipTo(buffer.next);
-    if (!consumer.readyToFetch) return;
+    if (!consumer.readyToFetch) return false;
     buffer.next ??= consumer.nextFetch(1).from;
-    if (waiting.length > 0)
-      consumer.accept({ records: waiting.splice(0, this.#options.batch), more: waiting.length > 0 });
+    return waiting.length > 0;
+  }
+
+  /** Gives each consumer a batch, or schedules a turn for the time when the gathering ends. */
+  #handOut(ready: PartitionBuffer[]): void {
+    const { clock, batch } = this.#options;
+    if (ready.length === 0) return;
+    this.#cancelGathering();
+    const full = ready.some(({ waiting }) => waiting.length >= batch);
+    const delayMs = full ? 0 : this.#gathering.delayAt(clock.elapsed());
+    if (delayMs > 0) {
+      this.#cancelGathering = clock.after(delayMs, () => this.schedule());
+      return;
+    }
+    this.#gathering.recordBatches(clock.elapsed(), { full });
+    for (const { consumer, waiting } of ready)
+      consumer.accept({ records: waiting.splice(0, batch), more: waiting.length > 0 });
   }
 
   async #fetch(node: BrokerNode, ready: PartitionBuffer[]): Promise<void> {
@@ -189,6 +212,7 @@ export class Prefetcher {
     const from = buffer.next ?? 0;
     // Brokers send whole batches, which may begin before the requested offset.
     for (const record of records) if (record.offset >= from) buffer.waiting.push(decodeRecord(buffer, record));
+    if (records.length > 0) this.#gathering.recordArrival(this.#options.clock.elapsed());
     buffer.next = Math.max(from, next ?? 0);
     buffer.fetching = false;
     buffer.failing = false;

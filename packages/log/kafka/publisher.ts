@@ -14,7 +14,7 @@ interface PublisherOptions {
   cluster: KafkaCluster;
   clock: Clock;
   logger?: Logger;
-  /** Messages published within this time share a request. */
+  /** Messages that are published within this time after a request share the next one. */
   lingerMs: number;
   /** How long a batch is retried. */
   deliveryMs: number;
@@ -55,6 +55,7 @@ export class KafkaPublisher {
   #producer: ProducerIdentity | undefined;
   #asking: Promise<ProducerIdentity> | undefined;
   #sending = false;
+  #sentAt = -Infinity;
   #lingering: (() => void) | undefined;
 
   constructor(options: PublisherOptions) {
@@ -95,7 +96,8 @@ export class KafkaPublisher {
       if (!queue.busy) this.#ready.add(queue);
     }
     const bytes = encoded.reduce((sum, each) => sum + each.bytes, 0);
-    if (this.#ready.size > 0) this.#schedule(bytes < IMMEDIATE_SEND_BYTES ? this.#options.lingerMs : 0);
+    const lingerMs = bytes < IMMEDIATE_SEND_BYTES ? Math.max(0, this.#sentAt + this.#options.lingerMs - since) : 0;
+    if (this.#ready.size > 0) this.#schedule(lingerMs);
   }
 
   /** Sends after `ms`, or with 0 at the end of this turn of the event loop; that includes what was scheduled for later. */
@@ -115,6 +117,7 @@ export class KafkaPublisher {
   async #send(): Promise<void> {
     this.#sending = false;
     this.#lingering = undefined;
+    this.#sentAt = this.#options.clock.elapsed();
     const queues = [...this.#ready];
     this.#ready.clear();
     for (const queue of queues) {

@@ -1,9 +1,11 @@
+import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { testDatabase } from '../../../test/database.ts';
 import { groupStoreContract } from '../group/store.contract.ts';
 import { connectLogDatabase } from './database.ts';
 import { postgresGroupStore } from './group-store.ts';
 import { migrate } from './migrate.ts';
 import { PostgresReader } from './reader.ts';
+import { RecentRecords } from './recent-records.ts';
 import { TopicCache } from './topics.ts';
 
 groupStoreContract('PostgreSQL', async () => {
@@ -12,7 +14,13 @@ groupStoreContract('PostgreSQL', async () => {
   const [durable, quick] = [connectLogDatabase(url, { durable: true }), connectLogDatabase(url, { durable: false })];
   const topics = new TopicCache(durable);
   return {
-    store: postgresGroupStore({ durable, quick, topics, reader: new PostgresReader(quick, topics) }),
+    store: postgresGroupStore({
+      durable,
+      quick,
+      topics,
+      reader: new PostgresReader(quick, topics),
+      recent: new RecentRecords(systemClock),
+    }),
     topic: (name) => topics.ensure([{ name, partitions: 1 }]),
     async close() {
       await Promise.all([durable.close(), quick.close()]);

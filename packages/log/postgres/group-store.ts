@@ -10,6 +10,7 @@ import type {
 } from '../group/store.ts';
 import type { LogDatabase } from './database.ts';
 import type { PostgresReader } from './reader.ts';
+import type { RecentRecords } from './recent-records.ts';
 import type { TopicCache } from './topics.ts';
 
 const JOIN = {
@@ -66,10 +67,11 @@ interface GroupStorage {
   quick: LogDatabase;
   topics: TopicCache;
   reader: PostgresReader;
+  recent: Pick<RecentRecords, 'read'>;
 }
 
 /** Consumer groups in PostgreSQL: leases expire by the server's clock. */
-export function postgresGroupStore({ durable, quick, topics, reader }: GroupStorage): GroupStore {
+export function postgresGroupStore({ durable, quick, topics, reader, recent }: GroupStorage): GroupStore {
   const commits = new Batcher<PendingCommit, boolean>({
     send: (batch) => commitPositions(quick, topics, batch),
     weigh: () => 1,
@@ -94,7 +96,12 @@ export function postgresGroupStore({ durable, quick, topics, reader }: GroupStor
     async leave({ group, member }) {
       await quick.rows(LEAVE, [group, member]);
     },
-    fetch: (wanted) => reader.fetch(wanted),
+    async fetch(wanted) {
+      const kept = wanted.map((each) => recent.read(each));
+      const missing = wanted.filter((_, at) => !kept[at]);
+      const fetched = missing.length > 0 ? await reader.fetch(missing) : [];
+      return kept.flatMap((each) => each ?? fetched.splice(0, 1));
+    },
   };
 }
 

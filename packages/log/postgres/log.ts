@@ -14,6 +14,7 @@ import { migrate } from './migrate.ts';
 import { postgresPositions } from './positions.ts';
 import { PostgresPublisher } from './publisher.ts';
 import { PostgresReader } from './reader.ts';
+import { RecentRecords } from './recent-records.ts';
 import { startRetention } from './retention.ts';
 import { TopicCache } from './topics.ts';
 
@@ -28,7 +29,7 @@ export interface PostgresLogOptions {
   leaseMs?: number;
   /** Polls this often when no hint arrives. Default 250 ms. */
   pollMs?: number;
-  /** Waits this long after a hint, to fetch for several at once. Default 2 ms. */
+  /** While records keep coming, a member without `gatherMs` fetches this far apart. Default 2 ms. */
   lingerMs?: number;
   /** How often expired records are deleted. Default 60 s. */
   retentionEveryMs?: number;
@@ -53,14 +54,19 @@ export async function openPostgresLog(options: PostgresLogOptions): Promise<Log>
   await migrate(url);
   const durable = connectLogDatabase(url, { durable: true, watch });
   const quick = connectLogDatabase(url, { durable: false, watch });
-  const notices = new WakeupBroadcast({ url, channel: CHANNEL, clock, onWakeup: (name) => options.wakeup.wake(name) });
+  const recent = new RecentRecords(clock);
+  const onWakeup = (channel: string): void => {
+    recent.forget(channel);
+    options.wakeup.wake(channel);
+  };
+  const notices = new WakeupBroadcast({ url, channel: CHANNEL, clock, onWakeup });
   await notices.start();
   const wakeup = notifyingWakeup(options.wakeup, notices);
   const topics = new TopicCache(durable);
   const reader = new PostgresReader(quick, topics);
-  const publisher = new PostgresPublisher(durable);
+  const publisher = new PostgresPublisher(durable, (records) => recent.add(records));
   const runtime: GroupRuntime = {
-    store: postgresGroupStore({ durable, quick, topics, reader }),
+    store: postgresGroupStore({ durable, quick, topics, reader, recent }),
     clock,
     logger,
     wakeup,
@@ -80,6 +86,7 @@ export async function openPostgresLog(options: PostgresLogOptions): Promise<Log>
       return given;
     },
     async subscribe(subscription, handle) {
+      recent.watch(subscription.topics);
       const member = new GroupMember(runtime, random.id(), subscription, handle);
       await member.start(subscription.from ?? 'beginning');
       members.add(member);

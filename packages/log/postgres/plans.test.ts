@@ -20,18 +20,18 @@ test('a read of a long log is not planned anew each time, and touches only the r
   const read = async () => (await reader.fetch([{ topic: 'long', partition: 0, from: 5, limit: 2 }]))[0]!.records;
   try {
     await log.ensureTopics([{ name: 'long', partitions: 1 }]);
-    await ask('vacuum analyze log.records');
+    await ask('vacuum analyze log.entries');
     expect(await read()).toEqual([]);
     await log.publish('long', messages(RECORDS));
     for (let times = 0; times < 10; times += 1) expect(await read()).toHaveLength(2);
-    await ask('analyze log.records');
+    await ask('analyze log.entries');
     for (let times = 0; times < 10; times += 1) expect(await read()).toHaveLength(2);
 
     expect(await ask(`select custom_plans from pg_prepared_statements where name = 'log-fetch'`)).toBeLessThanOrEqual(
       5,
     );
     await ask('select pg_stat_force_next_flush()');
-    const touched = await ask(`select seq_tup_read + idx_tup_fetch from pg_stat_user_tables where relname = 'records'`);
+    const touched = await ask(`select seq_tup_read + idx_tup_fetch from pg_stat_user_tables where relname = 'entries'`);
     expect(touched).toBeGreaterThanOrEqual(40);
     expect(touched).toBeLessThan(200);
   } finally {

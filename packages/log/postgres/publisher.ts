@@ -3,26 +3,36 @@ import { encodeMessage } from '../message.ts';
 import { partitionForKey } from '../partition.ts';
 import type { Message, Position } from '../port.ts';
 import type { LogDatabase } from './database.ts';
+import type { PublishedRecord } from './recent-records.ts';
+import { TemplateCache } from './templates.ts';
 import type { StoredTopic } from './topics.ts';
 
-const PUBLISH = { name: 'log-publish', text: 'select log.publish($1::int[], $2::int[], $3, $4::int[], $5::int[])' };
+const PUBLISH = {
+  name: 'log-publish',
+  text: 'select firsts, now_ms from log.append($1::int[], $2::int[], $3, $4::int[], $5::int[], $6::int[])',
+};
 /** Largest statement, in UTF-16 units, unless a single message is larger. */
 const MAX_STATEMENT_LENGTH = 4_000_000;
 
 interface PublishBatch {
   topic: StoredTopic;
   partitions: number[];
-  lines: string[];
+  messages: { message: Message; line: string }[];
   size: number;
 }
 
 /** Concurrent calls share a statement and a commit. */
 export class PostgresPublisher {
   readonly #database: LogDatabase;
+  readonly #templates: TemplateCache;
+  readonly #onPublished: (records: PublishedRecord[]) => void;
   readonly #lots: Batcher<PublishBatch, Position[]>;
 
-  constructor(database: LogDatabase) {
+  /** @param onPublished is called after each commit, before the calls that it has served resolve. */
+  constructor(database: LogDatabase, onPublished: (records: PublishedRecord[]) => void) {
     this.#database = database;
+    this.#templates = new TemplateCache(database);
+    this.#onPublished = onPublished;
     this.#lots = new Batcher({
       send: (lots) => this.#send(lots),
       weigh: (lot) => lot.size,
@@ -39,23 +49,27 @@ export class PostgresPublisher {
 
   async #send(lots: PublishBatch[]): Promise<Position[][]> {
     const { ids, counts, slots, places } = groupByPartition(lots);
-    const lines = lots.map((lot) => lot.lines.join('\n')).join('\n');
+    const entries = await this.#templates.toEntries(lots.flatMap(({ messages }) => messages));
     const [row] = await this.#database.rows(PUBLISH, [
       arrayLiteral(ids),
       arrayLiteral(counts),
-      lines,
+      entries.map(({ body }) => body).join('\n'),
+      arrayLiteral(entries.map(({ templateId }) => templateId ?? 'null')),
       arrayLiteral(slots),
       arrayLiteral(places),
     ]);
     const firsts = (row?.[0] as string[]).map(Number);
-    let at = 0;
-    return lots.map(({ partitions }) =>
-      partitions.map((partition) => {
-        const offset = (firsts[(slots[at] ?? 0) - 1] ?? 0) + (places[at] ?? 0);
-        at += 1;
-        return { partition, offset };
+    const at = Number(row?.[1]);
+    let n = 0;
+    const published = lots.map(({ topic, partitions, messages }) =>
+      messages.map(({ line }, index): PublishedRecord => {
+        const offset = (firsts[(slots[n] ?? 0) - 1] ?? 0) + (places[n] ?? 0);
+        n += 1;
+        return { topic: topic.name, partition: partitions[index] ?? 0, offset, at, line };
       }),
     );
+    this.#onPublished(published.flat());
+    return published.map((records) => records.map(({ partition, offset }) => ({ partition, offset })));
   }
 }
 
@@ -84,19 +98,19 @@ function groupByPartition(lots: PublishBatch[]): {
 function splitIntoBatches(topic: StoredTopic, messages: Message[], partitions: number): PublishBatch[] {
   const all: PublishBatch[] = [];
   // All are encoded before any is sent, so a message that is too large leaves nothing of its call in the log.
-  const lines = messages.map(encodeMessage);
-  for (const [at, line] of lines.entries()) {
+  for (const message of messages) {
+    const line = encodeMessage(message);
     let lot = all.at(-1);
     if (!lot || lot.size + line.length > MAX_STATEMENT_LENGTH)
-      all.push((lot = { topic, partitions: [], lines: [], size: 0 }));
-    lot.lines.push(line);
-    lot.partitions.push(partitionForKey(messages[at]?.key ?? '', partitions));
+      all.push((lot = { topic, partitions: [], messages: [], size: 0 }));
+    lot.messages.push({ message, line });
+    lot.partitions.push(partitionForKey(message.key, partitions));
     lot.size += line.length;
   }
   return all;
 }
 
 /** An array literal. The driver would inspect each element to build one. */
-function arrayLiteral(numbers: number[]): string {
+function arrayLiteral(numbers: (number | 'null')[]): string {
   return `{${numbers.join(',')}}`;
 }

@@ -7,7 +7,7 @@ import type { TopicCache } from './topics.ts';
 
 /**
  * Reads all partitions in one statement, with a row for each. Offsets have no gaps, so the first one gives the others.
- * Messages are joined to one JSON text, which is cheaper than a row for each. `$4` limits the bytes for each partition, but
+ * Messages are joined to one JSON text, which is cheaper than a row for each. `$4` limits the stored bytes for each partition, but
  * one record always comes.
  */
 const FETCH = {
@@ -20,7 +20,7 @@ const FETCH = {
     from (
       select record_offset, sum(size) over (order by record_offset rows unbounded preceding) - size as before
       from (
-        select record_offset, octet_length(message) as size from log.records
+        select record_offset, octet_length(body) as size from log.entries
         where partition_id = wanted.partition_id and record_offset >= wanted.from_offset
         order by record_offset limit wanted.most) as next_ones
     ) as measured

@@ -40,7 +40,7 @@ beforeAll(async () => {
   before = await running.countRows();
   expect(before).toMatchObject({
     'orders.public.events': expect.any(Number),
-    'brokers.log.records': expect.any(Number),
+    'brokers.log.entries': expect.any(Number),
     'provider.public.entries': 1,
   });
 });

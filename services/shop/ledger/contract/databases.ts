@@ -28,7 +28,7 @@ const tables: Record<keyof Databases, string[]> = {
   provider: ['entries'],
   order_history: ['live.orders', 'live.positions'],
   notifications: ['notifications'],
-  brokers: ['log.records'],
+  brokers: ['log.entries'],
 };
 const saved = (table: string) => `saved_${table.replace('.', '_')}`;
 

@@ -212,15 +212,15 @@ const breaks: Break[] = [
     in: 'brokers',
     broken: 'log-holds-every-event',
     names: 'payment-o-sold',
-    sql: `update log.records set message = replace(message, 'ref-1', 'ref-9')`,
+    sql: `update log.entries set body = replace(body, 'ref-1', 'ref-9')`,
   },
   {
     what: 'two records of the log are exchanged',
     in: 'brokers',
     broken: 'log-holds-every-event',
     names: 'customer-c-1',
-    sql: `update log.records r set message = o.message from log.records o
-      where r.partition_id = o.partition_id and r.message like '%customer-c-1%' and r.record_offset + o.record_offset = 1`,
+    sql: `update log.entries r set body = o.message, template_id = null from log.records o
+      where r.partition_id = o.partition_id and o.message like '%customer-c-1%' and r.record_offset + o.record_offset = 1`,
   },
 ];
 

@@ -1,0 +1,91 @@
+import type { Clock } from '@tradewind/chassis/clock.ts';
+import { partitionChannel } from '../group/member.ts';
+import type { FetchResult, PartitionRead, TopicPartition } from '../group/store.ts';
+import { decodeMessage } from '../message.ts';
+import type { LogRecord } from '../port.ts';
+
+/** A member that lags by more than this reads from the database. */
+const KEEP_MS = 250;
+/** The most that is kept of all partitions, in UTF-16 units. */
+const MAX_LENGTH = 8_000_000;
+
+/** A record that this process has published, and whose commit the server has confirmed. */
+export interface PublishedRecord extends TopicPartition {
+  offset: number;
+  /** When the log appended it, in epoch milliseconds. */
+  at: number;
+  /** The message, as `encodeMessage` wrote it. */
+  line: string;
+}
+
+interface KeptRecord {
+  published: PublishedRecord;
+  keptUntil: number;
+  /** Groups share the decoded record, as they do when they share a fetch. */
+  decoded: LogRecord | undefined;
+}
+
+/**
+ * The newest records of each partition that this process both publishes to and reads. Its members get them from here,
+ * without a round trip. The records of a partition are consecutive, so a member can skip none that another process published.
+ */
+export class RecentRecords {
+  readonly #clock: Pick<Clock, 'elapsed'>;
+  readonly #topics = new Set<string>();
+  /** By the partition's channel of hints. */
+  readonly #partitions = new Map<string, KeptRecord[]>();
+  #length = 0;
+
+  constructor(clock: Pick<Clock, 'elapsed'>) {
+    this.#clock = clock;
+  }
+
+  /** Keeps the records of these topics from now on. */
+  watch(topics: string[]): void {
+    for (const topic of topics) this.#topics.add(topic);
+  }
+
+  add(records: PublishedRecord[]): void {
+    const now = this.#clock.elapsed();
+    for (const kept of this.#partitions.values()) {
+      const young = kept.findIndex(({ keptUntil }) => keptUntil > now);
+      if (young !== 0) this.#drop(kept, young === -1 ? kept.length : young);
+    }
+    for (const published of records) if (this.#topics.has(published.topic)) this.#keep(published, now + KEEP_MS);
+  }
+
+  /** Another process has published to the partition of this channel, so its end is no longer known. */
+  forget(channel: string): void {
+    const kept = this.#partitions.get(channel);
+    if (kept) this.#drop(kept, kept.length);
+  }
+
+  /** @returns undefined unless the record at `from` is kept */
+  read({ from, limit, ...where }: PartitionRead): FetchResult | undefined {
+    const kept = this.#partitions.get(partitionChannel(where)) ?? [];
+    const start = from - (kept[0]?.published.offset ?? 0);
+    if ((kept[start]?.keptUntil ?? -Infinity) <= this.#clock.elapsed()) return undefined;
+    const records = kept.slice(start, start + limit).map((each) => (each.decoded ??= decode(each.published)));
+    return { records, more: start + limit < kept.length };
+  }
+
+  #keep(published: PublishedRecord, keptUntil: number): void {
+    const channel = partitionChannel(published);
+    const kept = this.#partitions.get(channel) ?? [];
+    this.#partitions.set(channel, kept);
+    const fits = this.#length + published.line.length <= MAX_LENGTH;
+    if (!fits || kept.at(-1)?.published.offset !== published.offset - 1) this.#drop(kept, kept.length);
+    if (!fits) return;
+    kept.push({ published, keptUntil, decoded: undefined });
+    this.#length += published.line.length;
+  }
+
+  #drop(kept: KeptRecord[], count: number): void {
+    for (const { published } of kept.splice(0, count)) this.#length -= published.line.length;
+  }
+}
+
+function decode({ topic, partition, offset, at, line }: PublishedRecord): LogRecord {
+  const { key, envelope } = decodeMessage(line);
+  return { topic, partition, offset, key, envelope, at };
+}

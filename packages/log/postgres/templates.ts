@@ -1,0 +1,86 @@
+import type { Message } from '../port.ts';
+import type { LogDatabase } from './database.ts';
+
+/** JSON has no raw control characters, so these two can mark places in it. The view `log.records` knows them too. */
+const SEPARATOR = '\u0001';
+const KEY_MARK = '\u0002';
+/** Attributes that have the same value in all messages of a type. */
+const CONSTANT_ATTRIBUTES: ReadonlySet<string> = new Set(['specversion', 'type', 'source', 'datacontenttype']);
+/** A longer message is stored as it is: PostgreSQL compresses it. */
+const MAX_SPLIT_LENGTH = 8_000;
+/** A longer template might not fit into its index. */
+const MAX_TEMPLATE_LENGTH = 800;
+/** A publisher whose messages are all different stores no more templates than this. */
+const MAX_TEMPLATES = 1_000;
+
+const STORE_TEMPLATE = {
+  name: 'log-store-template',
+  text: `
+  insert into log.templates as t (template) values ($1)
+  on conflict (template) do update set template = t.template returning template_id`,
+};
+
+/** A row of `log.entries`. Without a template, the body is the whole message. */
+export interface Entry {
+  templateId: number | null;
+  body: string;
+}
+
+/**
+ * Splits the JSON of a message into a template for PostgreSQL's `format`, which messages of one type share, and a body.
+ * The body has the key, and then the other values, in which a mark stands for the key.
+ */
+export function splitMessage({ key, envelope }: Message): { template: string; body: string } {
+  const keyText = JSON.stringify(key).slice(1, -1);
+  let [attributes, values] = ['', ''];
+  for (const [name, value] of Object.entries(envelope)) {
+    const text = JSON.stringify(value) as string | undefined;
+    if (text === undefined) continue;
+    const isConstant = CONSTANT_ATTRIBUTES.has(name);
+    const isString = text.startsWith('"');
+    const hole = isString ? '"%s"' : '%s';
+    attributes += `,${escapePercent(JSON.stringify(name))}:${isConstant ? escapePercent(text) : hole}`;
+    if (!isConstant) values += `${isString ? text.slice(1, -1) : text}${SEPARATOR}`;
+  }
+  return {
+    template: `{"key":"%s","envelope":{${attributes.slice(1)}}}`,
+    body: `${keyText}${SEPARATOR}${keyText === '' ? values : values.replaceAll(keyText, KEY_MARK)}`,
+  };
+}
+
+function escapePercent(text: string): string {
+  return text.includes('%') ? text.replaceAll('%', '%%') : text;
+}
+
+/** The templates that this process has stored, cached without expiry: none is ever deleted or changed. */
+export class TemplateCache {
+  readonly #database: LogDatabase;
+  readonly #ids = new Map<string, number>();
+
+  constructor(database: LogDatabase) {
+    this.#database = database;
+  }
+
+  /**
+   * Makes the rows for messages, and first stores the templates that are new.
+   * @throws CodedError `log-unavailable`
+   */
+  async toEntries(messages: { message: Message; line: string }[]): Promise<Entry[]> {
+    const entries: Entry[] = [];
+    for (const { message, line } of messages) {
+      const split = line.length <= MAX_SPLIT_LENGTH ? splitMessage(message) : undefined;
+      const templateId = split && (this.#ids.get(split.template) ?? (await this.#store(split.template)));
+      entries.push(split && templateId ? { templateId, body: split.body } : { templateId: null, body: line });
+    }
+    return entries;
+  }
+
+  /** @returns undefined for a template that is beyond the limits */
+  async #store(template: string): Promise<number | undefined> {
+    if (template.length > MAX_TEMPLATE_LENGTH || this.#ids.size >= MAX_TEMPLATES) return undefined;
+    const [row] = await this.#database.rows(STORE_TEMPLATE, [template]);
+    const id = Number(row?.[0]);
+    this.#ids.set(template, id);
+    return id;
+  }
+}
