@@ -16,6 +16,9 @@ import type { Projector } from './projector.ts';
 /** The consumer group, and the name of its parking lot. */
 export const HISTORY_GROUP = consumerGroups.history;
 
+/** Under load, changes may show this much later, and share statements for it. */
+const GATHER_MS = 50;
+
 interface Parts {
   log: Log;
   model: Pick<ReadModel, 'position'>;
@@ -51,6 +54,7 @@ export async function startHistoryConsumer({
       group: HISTORY_GROUP,
       topics: historyTopics,
       maxBatchSize: batch,
+      gatherMs: GATHER_MS,
       loadPosition: async (topic, partition) => (await model.position(topic, partition)) ?? 0,
     },
     (records) =>

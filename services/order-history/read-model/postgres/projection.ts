@@ -22,11 +22,8 @@ interface ProjectedStreamRow {
 /** Most streams read, or rows written, by one statement, unless a single call has more. */
 const MAX_BATCH_WEIGHT = 20_000;
 
-/**
- * The generation in `schema`. Calls of several partitions at the same time share a round trip.
- * @param everyMs least time between two of them: under load, an order costs the less the more share one
- */
-export function postgresProjection({ query }: Pick<Database, 'query'>, schema: Schema, everyMs = 0): Projection {
+/** The generation in `schema`. Calls of several partitions at the same time share a round trip. */
+export function postgresProjection({ query }: Pick<Database, 'query'>, schema: Schema): Projection {
   const held = { name: `held-${schema}`, text: projectedStreamsSql(schema) };
 
   const holding = async (strands: OrderStream[]): Promise<Map<string, ProjectedStream>> => {
@@ -52,7 +49,6 @@ export function postgresProjection({ query }: Pick<Database, 'query'>, schema: S
     },
     weigh: (strands) => strands.length,
     maxWeight: MAX_BATCH_WEIGHT,
-    everyMs,
   });
   const applying = new Batcher<ChangeBatch, PromiseSettledResult<boolean>>({
     send: createBatchWriter(query, schema),

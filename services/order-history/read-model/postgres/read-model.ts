@@ -16,9 +16,6 @@ interface AuditRow {
   entries: AuditEntry[];
 }
 
-/** Changes may show this much later, and share statements for it. */
-const BATCH_EVERY_MS = 25;
-
 /**
  * The read model in PostgreSQL.
  * @param url of a database of its own. `connections` at most, default 3, and two more while it is rebuilt.
@@ -36,7 +33,7 @@ export async function openPostgresReadModel({
   const database = connect(url, connections, watch);
   const { query } = database;
   return {
-    ...postgresProjection(database, 'live', BATCH_EVERY_MS),
+    ...postgresProjection(database, 'live'),
 
     async order(orderId) {
       const [row] = await query<OrderRow>(

@@ -25,7 +25,8 @@ export function projectedStreamsSql(schema: Schema): string {
  * Writes positions, orders, audit trail and tally of batches of several partitions in one statement: one transaction
  * and one round trip. Batch n moves a position from `$3[n]` to `$4[n]`; if the position is another, the batch writes
  * nothing. Positions come first, sorted: a rebuild that switches generations locks their table, and a statement that
- * waits for it resolves the names of all other tables afterwards.
+ * waits for it resolves the names of all other tables afterwards. Only sums of the tally are read, so all batches are
+ * counted in the rows of the first partition that moves, whose position this statement has locked.
  */
 export function applySql(schema: Schema): string {
   return `
@@ -66,8 +67,11 @@ export function applySql(schema: Schema): string {
       where n in (select n from moved)
     ), counted as (
       insert into ${schema}.tally as held (topic, partition, name, count)
-      select wanted.topic, wanted.partition, new.name, new.count
-      from json_to_recordset($7::json) as new (n int, name text, count bigint) join wanted using (n) where n in (select n from moved)
+      select wanted.topic, wanted.partition, summed.name, summed.count
+      from (
+        select name, sum(count) as count from json_to_recordset($7::json) as new (n int, name text, count bigint)
+        where n in (select n from moved) group by name having sum(count) <> 0
+      ) as summed join wanted on wanted.n = (select min(n) from moved)
       on conflict (topic, partition, name) do update set count = held.count + excluded.count
     )
     select n from moved`;
