@@ -101,7 +101,7 @@ export interface SubscribeOptions {
   maxBatchSize?: number;
   /**
    * For a consumer whose batches cost about the same whatever their size. While records keep coming, its batches begin this
-   * far apart. A record after a quiet time does not wait, and the last before a pause waits a fifth of this time at most.
+   * far apart. A record after a quiet time does not wait, and the last of a short series waits a fifth of this time at most.
    */
   gatherMs?: number;
   /** Where a group without a position starts. Default `beginning`. */

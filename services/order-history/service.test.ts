@@ -117,14 +117,15 @@ test('who asks for a version is answered the moment it is folded', async () => {
     body: { status: 'placed' },
   });
   expect(clock.now()).toBe(began + 20);
+  // These events follow closely, so they are folded once the log has paused for 10 ms.
   clock.after(30, () => void publish(published.slice(2)));
   expect(await ask('/orders/o1?minVersion=2')).toMatchObject({
     status: 200,
     body: { status: 'confirmed', version: 2 },
   });
-  expect(clock.now()).toBe(began + 50);
+  expect(clock.now()).toBe(began + 60);
   expect(await ask('/orders/o1?minVersion=1')).toMatchObject({ status: 200, body: { version: 2 } });
-  expect(clock.now()).toBe(began + 50);
+  expect(clock.now()).toBe(began + 60);
   expect(await ask('/orders/o1?minVersion=9')).toMatchObject({ status: 503 });
   const waits = await metrics.getSingleMetricAsString('tradewind_history_read_wait_seconds');
   expect(waits).toContain('_bucket{le="0.05",outcome="shown"} 3');

@@ -83,8 +83,9 @@ export class Fetcher {
     const limit = Math.max(1, Math.min(batch, Math.floor(MAX_FETCH_RECORDS / ready.length)));
     try {
       const fetched = await store.fetch(ready.map((each) => each.nextFetch(limit)));
-      const largest = Math.max(...fetched.map(({ records }) => records.length));
-      if (largest > 0) this.#gathering.recordBatches(clock.elapsed(), { full: largest >= limit });
+      const records = fetched.reduce((sum, each) => sum + each.records.length, 0);
+      const full = fetched.some((each) => each.records.length >= limit);
+      if (records > 0) this.#gathering.recordBatches(clock.elapsed(), { records, full });
       for (const [at, consumer] of ready.entries()) consumer.accept(fetched[at] ?? NO_RECORDS);
     } catch (error) {
       logger?.warn({ err: error }, 'records not fetched');

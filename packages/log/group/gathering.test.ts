@@ -10,7 +10,7 @@ async function batchesAfter(pausesMs: number[], count = 1): Promise<[atMs: numbe
   await log.ensureTopics([{ name: 't', partitions: 1 }]);
   const start = clock.now();
   const batches: [number, number][] = [];
-  await log.subscribe({ group: 'g', topics: ['t'], gatherMs: 50, maxBatchSize: 20 }, async (batch) => {
+  await log.subscribe({ group: 'g', topics: ['t'], gatherMs: 50, maxBatchSize: 100 }, async (batch) => {
     batches.push([clock.now() - start, batch.length]);
   });
   for (const ms of pausesMs) await clock.sleep(ms).then(() => log.publish('t', messages(count)));
@@ -35,10 +35,17 @@ test('records that keep coming are handled once in an interval, and the last one
   ]);
 });
 
+test('under load, the pauses between publishes do not end the gathering', async () => {
+  expect(await batchesAfter([100, 20, 20], 30)).toEqual([
+    [100, 30],
+    [150, 60],
+  ]);
+});
+
 test('a backlog does not wait', async () => {
-  expect(await batchesAfter([100], 50)).toEqual([
-    [100, 20],
-    [100, 20],
-    [100, 10],
+  expect(await batchesAfter([100], 250)).toEqual([
+    [100, 100],
+    [100, 100],
+    [100, 50],
   ]);
 });

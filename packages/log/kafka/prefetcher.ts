@@ -143,7 +143,8 @@ export class Prefetcher {
       this.#cancelGathering = clock.after(delayMs, () => this.schedule());
       return;
     }
-    this.#gathering.recordBatches(clock.elapsed(), { full });
+    const records = ready.reduce((sum, { waiting }) => sum + waiting.length, 0);
+    this.#gathering.recordBatches(clock.elapsed(), { records, full });
     for (const { consumer, waiting } of ready)
       consumer.accept({ records: waiting.splice(0, batch), more: waiting.length > 0 });
   }

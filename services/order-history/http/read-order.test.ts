@@ -89,7 +89,7 @@ test('a cancellation is shown although the view had the order as open', async ()
   const events = store('o1', 'cancelled');
   await publish(events.slice(0, 2));
   clock.after(20, () => void publish(events.slice(2)));
-  expect(await get('/orders/o1')).toMatchObject({ status: 200, body: { status: 'cancelled', version: 2 }, ms: 20 });
+  expect(await get('/orders/o1')).toMatchObject({ status: 200, body: { status: 'cancelled', version: 2 }, ms: 30 });
 });
 
 test('a settled order costs orders nothing, and an open one whose view is current one request and no wait', async () => {
