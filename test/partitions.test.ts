@@ -30,7 +30,7 @@ afterEach(() => bed.stop());
 
 const partitions = () => bed.memory.log.topic(TOPIC).partitions;
 const used = () => partitions().filter(({ next }) => next > 0).length;
-const waiting = () => bed.memory.of('meters').store.outbox.log.size;
+const waiting = () => bed.memory.of('meters').store.waitingEvents().length;
 const addPartitions = (count: number) =>
   partitions().push(...Array.from({ length: count }, () => new MemoryPartition()));
 const withPartitions = (count: number) => ({ ports: () => ({ partitions: count }) });

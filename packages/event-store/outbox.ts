@@ -18,7 +18,10 @@ export type OutboxRow =
   | { id: number; lane: 'log'; topic: string; key: string; envelope: Envelope; parts?: EventParts }
   | { id: number; lane: 'tasks'; exchange: string; routingKey: string; envelope: Envelope };
 
-/** What the relay needs from a database: the rows, and a lease that decides which relay may delete them. */
+/**
+ * What the relay needs from a database: the rows that wait, and a lease that decides which relay may remove them. A store
+ * need not keep a row for each event: it may keep the position up to which events are published.
+ */
 export interface Outbox {
   /**
    * Acquires or renews the lease of a lane for `ttlMs`. The epoch rises with each new holder.
@@ -27,14 +30,14 @@ export interface Outbox {
   acquireLease(lane: OutboxLane, holder: string, ttlMs: number): Promise<number | undefined>;
   /** Releases the lease, if `holder` has it. */
   releaseLease(lane: OutboxLane, holder: string): Promise<void>;
-  /** Rows with an id above `floor`, in the order of ids; without those that a call of `removePublished` right before deletes, even if it is not awaited. */
+  /** Rows with an id above `floor`, in the order of ids; without those that a call of `removePublished` right before removes, even if it is not awaited. */
   scan(lane: OutboxLane, floor: number, limit: number): Promise<OutboxRow[]>;
   /**
    * The id up to which no new row can appear: every transaction that was given a lower one has ended. A scan that begins
    * there skips nothing. It never falls.
    */
   highWaterMark(lane: OutboxLane): Promise<number>;
-  /** Deletes published rows if `epoch` still leads. @returns whether it leads. */
+  /** Takes published rows out of the outbox if `epoch` still leads. @returns whether it leads. */
   removePublished(lane: OutboxLane, epoch: number, ids: number[]): Promise<boolean>;
   /**
    * Stores over how many partitions of the log the keys of the events are spread, unless a number is stored already.

@@ -8,7 +8,7 @@ export type Version = number;
 export interface EventStore {
   /**
    * Appends events to streams, with effects that commit with them: all or none, in one round trip.
-   * Each event also becomes an outbox row for the topic of this store.
+   * Each event then waits in the outbox for the topic of this store.
    * Appends that one process makes at the same time share a statement and a commit; one that
    * conflicts fails alone. `writes` may be empty if only the effects matter.
    * @returns version of each stream after the append, in the order of `writes`.

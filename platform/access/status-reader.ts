@@ -6,8 +6,8 @@ import type { BrokerConnections } from './brokers.ts';
 import { parks, readStatus, type StatusSources } from './read-status.ts';
 
 const COUNT_PARKED = "select count(*)::int as records from parking.records where state = 'parked' and group_name = $1";
-const COUNT_OUTBOX =
-  'select (select count(*)::int from outbox_log) as log, (select count(*)::int from outbox_tasks) as tasks';
+/** In a store that no process of this version has opened yet, every event that waits has a row. */
+const HAS_POSITION = `select from pg_class where oid = to_regclass('relay_position')`;
 
 /** Reads the status that the console shows, through connections separate from the services'. */
 export interface StatusReader {
@@ -35,10 +35,7 @@ export function openStatusReader(
     Promise.all(
       services
         .filter(({ needs }) => needs.store)
-        .map(async ({ name, pool }) => {
-          const { rows } = await pool.query<{ log: number; tasks: number }>({ text: COUNT_OUTBOX });
-          return { name, log: rows[0]?.log ?? 0, tasks: rows[0]?.tasks ?? 0 };
-        }),
+        .map(async ({ name, pool }) => ({ name, ...(await countOutbox(pool)) })),
     );
   const parkedRecords = async (group: string) => {
     const owner = services.find(({ needs }) => parks(needs, group));
@@ -50,6 +47,14 @@ export function openStatusReader(
       await Promise.all(services.map(({ pool }) => pool.close()));
     },
   };
+}
+
+async function countOutbox(pool: PostgresPool): Promise<{ log: number; tasks: number }> {
+  const events = (await pool.query({ text: HAS_POSITION })).rowCount ? 'waiting_events(0, null)' : 'outbox_log';
+  const { rows } = await pool.query<{ log: number; tasks: number }>({
+    text: `select (select count(*)::int from ${events}) as log, (select count(*)::int from outbox_tasks) as tasks`,
+  });
+  return rows[0] ?? { log: 0, tasks: 0 };
 }
 
 function openPool(url: string): PostgresPool {

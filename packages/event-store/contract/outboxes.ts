@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { newEvents, useStore, task, waiting, type OpenStore } from './harness.ts';
+import { newEvents, order, useStore, task, waiting, type OpenStore } from './harness.ts';
 
 const TTL_MS = 300;
 
@@ -71,6 +71,23 @@ export function outboxes(open: OpenStore): void {
       ]);
       expect(removed).toBe(true);
       expect(rest.map((row) => row.envelope.streamversion)).toEqual([3, 4, 5]);
+    });
+
+    test('an event that is left out of a removal waits on, before those that follow', async () => {
+      const { store } = fixture;
+      const epoch = (await store.acquireLease('log', 'one', 60_000))!;
+      await store.append([{ stream: 's', expected: 0, events: newEvents(4) }]);
+      const [first, second, third] = (await waiting(store, 'log')).map((row) => row.id);
+      await fixture.pass(50);
+      await store.removePublished('log', epoch, [first!, third!]);
+      expect(order(await waiting(store, 'log'), 's')).toEqual([2, 4]);
+      expect(order(await store.scan('log', 0, 1), 's')).toEqual([2]);
+      expect(order(await store.scan('log', second!, 1), 's')).toEqual([4]);
+      const backlog = await store.backlog('log');
+      expect(backlog.rows).toBe(2);
+      expect(backlog.oldestMs).toBeGreaterThanOrEqual(50);
+      await store.removePublished('log', epoch, [second!]);
+      expect(order(await waiting(store, 'log'), 's')).toEqual([4]);
     });
 
     test('a relay that has lost the lead deletes nothing', async () => {

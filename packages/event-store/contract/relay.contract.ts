@@ -310,6 +310,22 @@ export function relayContract(name: string, open: (wakeup: Wakeup) => Promise<Re
       await consumer.stop();
     });
 
+    test('an event that the log refuses holds up its own key only, also for the next relay', async () => {
+      const publish: Log['publish'] = async (topic, messages) =>
+        messages.some(({ key }) => key === 'key-1')
+          ? Promise.reject(logErrors.error('message-too-large'))
+          : log.publish(topic, messages);
+      const metrics = start({ log: { publish } });
+      await until(async () => (await metrics.metrics()).includes('outbox_leader{lane="log"} 1'));
+      await write(3, 10);
+      await until(async () => (await waiting(fixture.store, 'log')).length === 10);
+      expect(firsts(await published(), 's-1')).toEqual([]);
+      await relays.shift()?.stop();
+      start();
+      await emptied('log');
+      for (let n = 0; n < 3; n += 1) expect(firsts(await published(), `s-${n}`)).toEqual(upTo(10));
+    });
+
     test('what is committed while a page is being published goes before what follows that page', async () => {
       await fixture.store.append([{ stream: 's-0', expected: 0, events: [newEvent()] }]);
       for (let n = 1; n <= 9; n += 1)

@@ -28,12 +28,12 @@ interface CopiedAppend {
 /** @throws as `EventStore.append` */
 export function append(
   durable: DurableState,
-  { writes, effects, topic, now }: { writes: StreamWrite[]; effects: AppendEffects; topic: string; now: number },
+  { writes, effects, now }: { writes: StreamWrite[]; effects: AppendEffects; now: number },
 ): Version[] {
   const copied = copy(writes, effects);
   check(durable, copied);
   const levels = changeLevels(durable, copied.levels);
-  const versions = copied.writes.map((write) => store(durable, write, { topic, now }));
+  const versions = copied.writes.map((write) => store(durable, write, now));
   for (const task of copied.tasks) {
     durable.position += 1;
     durable.outbox.tasks.set(durable.position, { row: { id: durable.position, lane: 'tasks', ...task }, at: now });
@@ -85,17 +85,16 @@ function check(durable: DurableState, { writes, inbox, answers }: CopiedAppend):
 function store(
   durable: DurableState,
   write: CopiedAppend['writes'][number],
-  { topic, now }: { topic: string; now: number },
+  now: number,
 ): Version {
   const { stream, events } = write;
   const kept = durable.streams.get(stream) ?? [];
   if (events.length > 0) durable.streams.set(stream, kept);
   for (const draft of events) {
     const event: Envelope = deepFreeze({ ...draft, subject: stream, streamversion: kept.length + 1 });
-    const id = (durable.position += 1);
+    durable.position += 1;
     kept.push(event);
-    durable.events.push({ position: id, event });
-    durable.outbox.log.set(id, { row: { id, lane: 'log', topic, key: event.partitionkey, envelope: event }, at: now });
+    durable.events.push({ position: durable.position, event, at: now });
   }
   return kept.length;
 }

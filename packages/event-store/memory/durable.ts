@@ -7,15 +7,16 @@ interface Lease {
   epoch: number;
   expiresAt: number;
 }
-interface OutboxEntry {
-  row: OutboxRow;
+export interface StoredEvent {
+  position: number;
+  event: Envelope;
   at: number;
 }
 
 /** What survives a crash of a store in memory. All values in it are frozen. */
 export class DurableState {
   readonly streams = new Map<string, Envelope[]>();
-  readonly events: { position: number; event: Envelope }[] = [];
+  readonly events: StoredEvent[] = [];
   /** When each message was handled, by consumer and message id as JSON. */
   readonly inbox = new Map<string, number>();
   /** By scope and key, as JSON. */
@@ -23,8 +24,10 @@ export class DurableState {
   readonly timers = new Map<string, Timer>();
   readonly levels = new Map<string, Level>();
   readonly snapshots = new Map<string, Snapshot>();
-  /** By id, in its order. */
-  readonly outbox: Record<OutboxLane, Map<number, OutboxEntry>> = { log: new Map(), tasks: new Map() };
+  /** The rows of the outbox by id, in its order. An event has one only if the relay's position has passed it unpublished. */
+  readonly outbox = { log: new Map<number, StoredEvent>(), tasks: new Map<number, { row: OutboxRow; at: number }>() };
+  /** Every event beyond this position waits for the log. */
+  relayPosition = 0;
   readonly leases = new Map<OutboxLane, Lease>();
   pinnedPartitions: number | undefined;
   /** The sequence that events and outbox rows share. */
@@ -32,5 +35,23 @@ export class DurableState {
 
   version(stream: string): number {
     return this.streams.get(stream)?.length ?? 0;
+  }
+
+  /** The events beyond a position, in order. */
+  eventsAfter(position: number, limit = Infinity): StoredEvent[] {
+    const { events } = this;
+    let from = 0;
+    for (let past = events.length; from < past;) {
+      const middle = (from + past) >> 1;
+      if ((events[middle]?.position ?? 0) <= position) from = middle + 1;
+      else past = middle;
+    }
+    return events.slice(from, from + limit);
+  }
+
+  /** The events beyond a position that wait for the log, in order. */
+  waitingEvents(after = 0, limit = Infinity): StoredEvent[] {
+    const passed = [...this.outbox.log.values()].filter(({ position }) => position > after);
+    return [...passed, ...this.eventsAfter(Math.max(after, this.relayPosition), limit)].slice(0, limit);
   }
 }

@@ -2,7 +2,7 @@ import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { Outbox } from '../outbox.ts';
 import type { DurableState } from './durable.ts';
 
-export function memoryOutbox(durable: DurableState, clock: Clock): Outbox {
+export function memoryOutbox(durable: DurableState, clock: Clock, topic: string): Outbox {
   return {
     async acquireLease(lane, holder, ttlMs) {
       const now = clock.now();
@@ -17,8 +17,12 @@ export function memoryOutbox(durable: DurableState, clock: Clock): Outbox {
       if (lease?.holder === holder) durable.leases.set(lane, { ...lease, expiresAt: -Infinity });
     },
     async scan(lane, floor, limit) {
+      if (lane === 'log')
+        return durable
+          .waitingEvents(floor, limit)
+          .map(({ position, event }) => ({ id: position, lane, topic, key: event.partitionkey, envelope: event }));
       const rows = [];
-      for (const [id, { row }] of durable.outbox[lane]) {
+      for (const [id, { row }] of durable.outbox.tasks) {
         if (rows.length === limit) break;
         if (id > floor) rows.push(row);
       }
@@ -30,12 +34,23 @@ export function memoryOutbox(durable: DurableState, clock: Clock): Outbox {
     async removePublished(lane, epoch, ids) {
       if (durable.leases.get(lane)?.epoch !== epoch) return false;
       for (const id of ids) durable.outbox[lane].delete(id);
+      if (lane === 'log') advancePosition(durable, new Set(ids));
       return true;
     },
     pinPartitions: async (partitions) => (durable.pinnedPartitions ??= partitions),
     async backlog(lane) {
-      const [oldest] = durable.outbox[lane].values();
-      return { rows: durable.outbox[lane].size, oldestMs: oldest ? Math.max(0, clock.now() - oldest.at) : 0 };
+      const waiting = lane === 'log' ? durable.waitingEvents() : [...durable.outbox.tasks.values()];
+      return { rows: waiting.length, oldestMs: waiting[0] ? Math.max(0, clock.now() - waiting[0].at) : 0 };
     },
   };
+}
+
+/** Moves the position to the last published event. An event that it passes unpublished gets a row. */
+function advancePosition(durable: DurableState, published: Set<number>): void {
+  const highest = [...published].reduce((a, b) => Math.max(a, b), durable.relayPosition);
+  for (const stored of durable.eventsAfter(durable.relayPosition, highest - durable.relayPosition)) {
+    if (stored.position > highest) break;
+    if (!published.has(stored.position)) durable.outbox.log.set(stored.position, stored);
+    durable.relayPosition = stored.position;
+  }
 }

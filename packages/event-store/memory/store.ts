@@ -27,7 +27,7 @@ export function memoryEventStore(options: MemoryEventStoreOptions): EventStore &
   const { topic, name, clock, wakeup, durable = new DurableState() } = options;
   return {
     async append(writes, effects = {}) {
-      const versions = append(durable, { writes, effects, topic, now: clock.now() });
+      const versions = append(durable, { writes, effects, now: clock.now() });
       if (writes.some((write) => write.events.length > 0)) wakeup?.wake(outboxChannel(name, 'log'));
       if (effects.tasks?.length) wakeup?.wake(outboxChannel(name, 'tasks'));
       return versions;
@@ -51,7 +51,7 @@ export function memoryEventStore(options: MemoryEventStoreOptions): EventStore &
       for (const [id, timer] of durable.timers) if (timer.dueAt > latest) durable.timers.set(id, { ...timer, dueAt });
     },
     ...listing(durable),
-    ...memoryOutbox(durable, clock),
+    ...memoryOutbox(durable, clock, topic),
     async prune(before) {
       for (const [message, at] of durable.inbox) if (at < before.inbox) durable.inbox.delete(message);
       for (const [key, { at }] of durable.responses) if (at < before.answers) durable.responses.delete(key);
@@ -70,16 +70,7 @@ function load(durable: DurableState, { stream, after, snapshotSchema }: StreamRe
 
 function listing(durable: DurableState): Pick<EventStore, 'readAll' | 'listStreams'> {
   return {
-    async readAll(after, limit) {
-      const { events } = durable;
-      let from = 0;
-      for (let past = events.length; from < past;) {
-        const middle = (from + past) >> 1;
-        if ((events[middle]?.position ?? 0) <= after) from = middle + 1;
-        else past = middle;
-      }
-      return events.slice(from, from + limit);
-    },
+    readAll: async (after, limit) => durable.eventsAfter(after, limit).map(({ position, event }) => ({ position, event })),
     async listStreams(prefix, after, limit) {
       return [...durable.streams]
         .filter(([stream]) => stream.startsWith(prefix) && stream > after)

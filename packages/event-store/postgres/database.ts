@@ -22,8 +22,8 @@ export interface Database {
 
 /**
  * Commits are durable whatever the database's default, and appends rely on READ COMMITTED. Every statement uses indexes:
- * plans are made once, before there are statistics, and must not be made again for each array. The last setting tells triggers
- * that events and levels are changed together, which the first version did not do.
+ * plans are made once, before there are statistics, and must not be made again for each array. The last settings tell triggers
+ * what earlier releases did not do: events and levels are changed together, and the relay can follow a position.
  */
 const SETTINGS = {
   synchronous_commit: 'on',
@@ -34,6 +34,7 @@ const SETTINGS = {
   enable_hashjoin: 'off',
   jit: 'off',
   'tradewind.keeps_levels': 'on',
+  'tradewind.knows_position': 'on',
 };
 
 export function connect(url: string, connections: number, watch?: WatchConnections): Database {

@@ -33,37 +33,37 @@ const PIN = {
     on conflict (single) do update set partitions = p.partitions returning partitions`,
 };
 
-/** Each event is looked up by its key: with a plain join, a plan that was made for few events may read them all. */
-const ROWS: Record<OutboxLane, string> = {
-  log: `
-    select o.id::float8 as id, e.stream, e.version, e.envelope, o.parts
-    from outbox_log o cross join lateral (select * from events where position = o.id limit 1) e
-    where o.id > $1 and o.id <> all($4::bigint[]) order by o.id limit $2`,
-  tasks: `
-    select o.id::float8 as id, o.exchange, o.routing_key, o.envelope from outbox_tasks o
-    where o.id > $1 and o.id <> all($4::bigint[]) order by o.id limit $2`,
+/**
+ * Takes published rows (`$4`) out of the outbox and returns the next ones, in one round trip; at least one row, which says
+ * whether epoch `$3` leads. The lease row is locked, so that a removal and a change of leader never overlap. The commit does
+ * not wait for the disk: if a crash undoes it, the rows are published again.
+ */
+const STEP: Record<OutboxLane, Statement> = {
+  log: { name: 'step-log', text: 'select * from relay_step($1, $2, $3, $4)' },
+  tasks: {
+    name: 'step-tasks',
+    text: `
+      with leader as materialized (
+        select set_config('synchronous_commit', 'off', true) from relay_leases where lane = 'tasks' and epoch = $3 for share),
+      removed as (delete from outbox_tasks where id = any($4::bigint[]) and exists (select from leader))
+      select (select exists (select from leader)) as leads, rows.* from (values (1)) one left join lateral (
+        select o.id::float8 as id, o.exchange, o.routing_key, o.envelope from outbox_tasks o
+        where o.id > $1 and o.id <> all($4::bigint[]) order by o.id limit $2) as rows on true`,
+  },
 };
 
-/**
- * Deletes published rows (`$4`) and returns the next ones, in one round trip; at least one row, which says whether epoch
- * `$3` leads. The lease row is locked, so that a delete and a change of leader never overlap.
- */
-const step = (lane: OutboxLane): Statement => ({
-  name: `step-${lane}`,
-  text: `
-    with leader as materialized (select from relay_leases where lane = '${lane}' and epoch = $3 for share),
-    removed as (delete from outbox_${lane} where id = any($4::bigint[]) and exists (select from leader))
-    select (select exists (select from leader)) as leads, rows.* from (values (1)) one left join lateral (${ROWS[lane]}) as rows on true`,
-});
-const STEP = { log: step('log'), tasks: step('tasks') };
-
-const backlog = (lane: OutboxLane): Statement => ({
-  name: `backlog-${lane}`,
-  text: `
-    select count(*)::int as rows, coalesce(extract(epoch from clock_timestamp() - min(at)) * 1000, 0)::float8 as oldest
-    from outbox_${lane}`,
-});
-const BACKLOG = { log: backlog('log'), tasks: backlog('tasks') };
+const age = (at: string) => `coalesce(extract(epoch from clock_timestamp() - ${at}) * 1000, 0)::float8`;
+const FIRST_WAITING_AT =
+  'coalesce((select at from outbox_log where id = w.first), (select at from events where position = w.first))';
+const BACKLOG: Record<OutboxLane, Statement> = {
+  log: {
+    name: 'backlog-log',
+    text: `
+      select w.rows, ${age(FIRST_WAITING_AT)} as oldest
+      from (select count(*)::int as rows, min(id) as first from waiting_events(0, null) id) w`,
+  },
+  tasks: { name: 'backlog-tasks', text: `select count(*)::int as rows, ${age('min(at)')} as oldest from outbox_tasks` },
+};
 
 type OutboxQueryRow =
   | { id: number; stream: string; version: number; envelope: Envelope; parts: EventParts | null }

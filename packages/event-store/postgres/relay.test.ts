@@ -64,7 +64,7 @@ async function insertWithoutCommit(stream: string): Promise<void> {
   await admin.query('begin');
   await admin.query(
     `with stored as (insert into events (stream, version, envelope) values ($1, 1, $2) returning position)
-    insert into outbox_log (id) select position from stored`,
+    insert into outbox_log (id) select position from stored where begin_append('{}')`,
     [stream, JSON.stringify(newEvent())],
   );
 }

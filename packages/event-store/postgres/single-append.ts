@@ -11,7 +11,7 @@ interface SingleAppend {
 
 /**
  * Creates a statement for the shape of one append, at about half the cost of `append_group`: scalars instead of sets, and no
- * function. It inserts an outbox row for each event, or nothing if a version does not match or a unique index objects.
+ * loop. It returns a row for each event, or writes nothing if a version does not match or a unique index objects.
  * `append_group` then finds the reason.
  *
  * Each stream gets at least one event after the expected version. The check is that this version exists and the next does
@@ -94,10 +94,10 @@ function createStatementText(counts: number[], effects: EffectFlags): string {
     : [];
   if (effects.levels) checks.push(ENOUGH);
   parts.push(
-    `locks as materialized (select pg_advisory_xact_lock_shared(1702260323, 0),
-    (select count(*) from (select pg_advisory_xact_lock(1702260324, key) from unnest(${locks}) key offset 0) as taken))`,
+    `locks as materialized (select begin_append(${locks}) as needs_rows)`,
     `ok as materialized (select from locks where ${checks.join(' and ')})`,
     `stored as (insert into events (stream, version, envelope) select row.* from ok, (values ${rows.join(', ')}) as row returning position)`,
+    'queued as (insert into outbox_log (id) select position from stored where (select needs_rows from locks))',
   );
   if (effects.inbox)
     parts.push(`handled as (insert into inbox (consumer, message_id, at)
@@ -111,5 +111,5 @@ function createStatementText(counts: number[], effects: EffectFlags): string {
   if (effects.levels)
     parts.push(`changed as (update levels l set free = l.free + coalesce(w.free, 0), held = l.held + coalesce(w.held, 0),
     spent = l.spent + coalesce(w.spent, 0), revision = l.revision + 1 from ok, wanted w where l.name = w.name)`);
-  return `with ${parts.join(',\n')}\ninsert into outbox_log (id) select position from stored`;
+  return `with ${parts.join(',\n')}\nselect from stored`;
 }

@@ -1,3 +1,4 @@
+import { readFile } from 'node:fs/promises';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import pg from 'pg';
@@ -6,7 +7,6 @@ import { TOPIC } from '../contract/harness.ts';
 import { eventStoreContract } from '../contract/event-store.contract.ts';
 import type { Outbox } from '../outbox.ts';
 import type { EventStore } from '../port.ts';
-import { migrate } from './migrate.ts';
 import { openPostgresEventStore } from './store.ts';
 
 let database: { url: string; drop(): Promise<void> };
@@ -56,10 +56,10 @@ test('a relay that stands by does not lock the lease of the one that leads', asy
 });
 
 test('a store that had events before partitions were pinned keeps its keys on four', async () => {
+  const migration = await readFile(new URL('./migrations/003_pinned-partitions.sql', import.meta.url), 'utf8');
   await admin.query(`
     drop table pinned_partitions;
-    delete from event_store_migrations where name >= '003';
     insert into events (stream, version, envelope) values ('earlier-1', 1, '{}')`);
-  await migrate(database.url);
+  await admin.query(migration.slice(0, migration.indexOf('-- Down Migration')));
   expect(await stores[0]!.pinPartitions(12)).toBe(4);
 });

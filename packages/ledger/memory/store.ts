@@ -24,8 +24,8 @@ function* rowsOf(kept: DurableState, levels: readonly string[]): Iterable<StoreR
   yield* outboxRows(kept);
 }
 
-function* outboxRows({ outbox }: DurableState): Iterable<StoreRow> {
-  for (const { row } of outbox.log.values())
-    yield { type: 'unpublished', stream: row.envelope.subject, version: row.envelope.streamversion ?? 0 };
-  for (const { row } of outbox.tasks.values()) yield { type: 'unsent', message: row.envelope };
+function* outboxRows(kept: DurableState): Iterable<StoreRow> {
+  for (const { event } of kept.waitingEvents())
+    yield { type: 'unpublished', stream: event.subject, version: event.streamversion ?? 0 };
+  for (const { row } of kept.outbox.tasks.values()) yield { type: 'unsent', message: row.envelope };
 }

@@ -4,9 +4,12 @@ import type { StoreRow, StoreSource } from '../sources.ts';
 import { snapshot, type Snapshot } from './snapshot.ts';
 
 const RESPONSES = 'select status, body, at::float8 as at from answers where status between 200 and 299';
-const EVENTS = `
+/** In a store that no process of this version has opened yet, every event that waits has a row. */
+const HAS_POSITION = `select to_regclass('relay_position') is not null as "hasPosition"`;
+const eventsQuery = (hasPosition: boolean) => `
   select e.stream, e.version, e.envelope, o.id is not null as waiting
-  from events e left join outbox_log o on o.id = e.position order by e.position`;
+  from events e left join ${hasPosition ? 'waiting_events(0, null) o(id)' : 'outbox_log o'} on o.id = e.position
+  order by e.position`;
 const TIMERS = 'select id from timers';
 /** A store that no process of this version has opened yet has none. */
 const HAS_LEVELS = `select to_regclass('levels') is not null as "hasLevels"`;
@@ -34,7 +37,9 @@ export function postgresStore(url: string): StoreSource {
 async function* read(from: Snapshot, levels: readonly string[]): AsyncIterable<StoreRow> {
   for await (const response of from.rows<{ status: number; body: unknown; at: number }>(RESPONSES))
     yield { type: 'response', ...response };
-  for await (const { stream, version, envelope, waiting } of from.rows<EventRow>(EVENTS)) {
+  let hasPosition = false;
+  for await (const row of from.rows<{ hasPosition: boolean }>(HAS_POSITION)) ({ hasPosition } = row);
+  for await (const { stream, version, envelope, waiting } of from.rows<EventRow>(eventsQuery(hasPosition))) {
     yield { type: 'event', envelope: { ...envelope, subject: stream, streamversion: version } };
     if (waiting) yield { type: 'unpublished', stream, version };
   }

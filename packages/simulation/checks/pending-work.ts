@@ -17,9 +17,11 @@ export function* pendingWork(simulation: Simulation): Generator<string> {
 }
 
 function* pendingInOutboxes({ system, durable }: Simulation): Generator<string> {
-  for (const name of system.targets.stores)
-    for (const [lane, { size }] of Object.entries(durable.of(name).store.outbox))
+  for (const name of system.targets.stores) {
+    const { store } = durable.of(name);
+    for (const [lane, size] of Object.entries({ log: store.waitingEvents().length, tasks: store.outbox.tasks.size }))
       if (size > 0) yield `${name} has ${size} rows in its outbox for ${lane}`;
+  }
 }
 
 function* pendingInQueues({ durable, clock }: Simulation): Generator<string> {

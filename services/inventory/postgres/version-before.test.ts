@@ -124,6 +124,27 @@ test('once the version before is gone, an order is one event; should it come bac
   });
 });
 
+test('the relay is told whether to make the parts of an event, also of one that has no outbox row', async () => {
+  await store.acquireLease('log', 'relay', 60_000);
+  const stock = new Stock(store, { clock, random });
+  const data = { orderId: 'g', lines: [{ productId: 'rum', quantity: 1 }] };
+  await stock.handle({ type: 'ReserveStock', data }, lineage, { consumer: 'c', messageId: 'q' });
+  await former.end();
+  await waitUntil('its connection is gone', async () => {
+    const orderId = random.id();
+    await stock.handle({ type: 'ReserveStock', data: { ...data, orderId } }, lineage, {
+      consumer: 'c',
+      messageId: orderId,
+    });
+    const last = (await store.scan('log', 0, 1_000)).at(-1);
+    return last?.lane === 'log' && last.parts === 'made';
+  });
+  former = new pg.Client({ connectionString: database.url });
+  await former.connect();
+  const rows = await store.scan('log', 0, 1_000);
+  expect(rows.find(({ envelope }) => envelope.subject === 'reservation-g')).toMatchObject({ parts: 'stored' });
+});
+
 test('units that a refund returns get no event by product, whichever client without a name is connected', async () => {
   const stock = new Stock(store, { clock, random });
   const data = { orderId: 'f', lines: [{ productId: 'tea', quantity: 4 }] };

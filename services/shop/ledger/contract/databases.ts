@@ -19,7 +19,7 @@ const names = [...storeNames, 'provider', 'order_history', 'notifications', 'bro
 const world = { clock: systemClock, random: systemRandom, wakeup: localWakeup() };
 
 /** Tables that tests change. */
-const store = ['events', 'outbox_log'];
+const store = ['events', 'outbox_log', 'relay_position'];
 const tables: Record<keyof Databases, string[]> = {
   orders: [...store, 'timers'],
   customers: store,

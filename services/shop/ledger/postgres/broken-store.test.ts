@@ -89,9 +89,9 @@ const breaks: Break[] = [
     names: 'product-tea',
   },
   {
-    what: 'an outbox row is deleted before it was published',
+    what: "the relay's position passes an event that was not published",
     in: 'payments',
-    sql: 'delete from outbox_log',
+    sql: 'update relay_position set position = 1000000',
     broken: 'log-holds-every-event',
     names: 'payment-o-late',
   },
@@ -259,7 +259,7 @@ test('a database that is not there is told by name', async () => {
 
 test('reading writes nothing', async () => {
   const counts =
-    'select (select count(*) from events) as events, (select count(*) from outbox_log) as waiting, (select count(*) from answers) as answers';
+    'select (select count(*) from events) as events, (select count(*) from waiting_events(0, null)) as waiting, (select count(*) from answers) as answers';
   await checkDatabases(written.databases);
   await execute(
     written.databases.payments,

@@ -100,7 +100,7 @@ test("an added service and the engine's events and levels break nothing, and the
   await append('orders', 'saga-o-flying', engine.SagaStepDone, { step: 'screen' });
   expect(await check(system, sources, { now: Infinity })).toMatchObject({ holds: true, orders: { placed: 4 } });
 
-  memory.of('screening').store.outbox.log.clear();
+  memory.of('screening').store.relayPosition = Infinity;
   const { invariants } = await check(system, sources, { now: Infinity });
   expect(invariants.filter((each) => !each.holds)).toMatchObject([
     { name: 'log-holds-every-event', breaches: { first: [{ subject: 'screen:o-flying' }] } },

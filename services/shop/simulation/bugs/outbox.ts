@@ -58,6 +58,17 @@ export const outboxBugs: Mutant[] = [
     ],
   },
   {
+    name: 'position-moves-to-the-newest-event',
+    description: "the relay's position moves past events that were committed while a page was published",
+    patches: [
+      {
+        file: 'packages/event-store/memory/outbox.ts',
+        find: 'durable.relayPosition = stored.position;',
+        replace: 'durable.relayPosition = durable.position;',
+      },
+    ],
+  },
+  {
     name: 'hint-trusted',
     description: 'the relay never polls: it looks for rows only after a wakeup',
     patches: [
