@@ -45,7 +45,7 @@ function rewrite(service: string, change: (event: Envelope) => Envelope[]): void
   events.splice(
     0,
     Infinity,
-    ...events.flatMap(({ position, event }) => change(event).map((each) => ({ position, event: each }))),
+    ...events.flatMap((stored) => change(stored.event).map((event) => ({ ...stored, event }))),
   );
 }
 const isAt = ({ subject, streamversion }: Envelope, stream: string, version: number) =>

@@ -89,9 +89,9 @@ const breaks: Break[] = [
     names: 'product-tea',
   },
   {
-    what: "the relay's position passes an event that was not published",
+    what: 'an event leaves the outbox before it was published',
     in: 'payments',
-    sql: 'update relay_position set position = 1000000',
+    sql: 'delete from outbox_log; update relay_position set position = 1000000',
     broken: 'log-holds-every-event',
     names: 'payment-o-late',
   },
