@@ -39,7 +39,7 @@ const DEFAULTS: RelaySettings = {
 };
 
 /**
- * Publishes outbox rows, then deletes them: each at least once, the rows of a key in their order. The log and the work
+ * Publishes outbox rows, then removes them: each at least once, the rows of a key in their order. The log and the work
  * queues have a worker each, so that an outage of one broker does not stop the other. Of several relays on one database,
  * one leads each lane at a time.
  */
