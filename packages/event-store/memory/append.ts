@@ -82,11 +82,7 @@ function check(durable: DurableState, { writes, inbox, answers }: CopiedAppend):
     );
 }
 
-function store(
-  durable: DurableState,
-  write: CopiedAppend['writes'][number],
-  now: number,
-): Version {
+function store(durable: DurableState, write: CopiedAppend['writes'][number], now: number): Version {
   const { stream, events } = write;
   const kept = durable.streams.get(stream) ?? [];
   if (events.length > 0) durable.streams.set(stream, kept);

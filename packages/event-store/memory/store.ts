@@ -70,7 +70,8 @@ function load(durable: DurableState, { stream, after, snapshotSchema }: StreamRe
 
 function listing(durable: DurableState): Pick<EventStore, 'readAll' | 'listStreams'> {
   return {
-    readAll: async (after, limit) => durable.eventsAfter(after, limit).map(({ position, event }) => ({ position, event })),
+    readAll: async (after, limit) =>
+      durable.eventsAfter(after, limit).map(({ position, event }) => ({ position, event })),
     async listStreams(prefix, after, limit) {
       return [...durable.streams]
         .filter(([stream]) => stream.startsWith(prefix) && stream > after)
