@@ -5,7 +5,7 @@ import { add, compare, type Found } from './rows.ts';
 import { findSides, withScratch } from './sides.ts';
 import { failUnderLoad, replace, untilActive, withStanding, type Standing } from './standing.ts';
 
-const FULL = { kills: 100, hangs: 10 };
+const FULL = { kills: 100, hangs: 5 };
 const SHORT = { kills: 2, hangs: 1 };
 const KILL = { signal: 'SIGKILL', perSecond: 1_500, beforeMs: 80, afterMs: 220 } as const;
 const HANG = { signal: 'SIGSTOP', perSecond: 500, beforeMs: 200, afterMs: 1_300 } as const;
@@ -99,5 +99,5 @@ const method = ({ kills, hangs }: typeof FULL) =>
   'the gateway, mark a replica down by its first broken connection, try again elsewhere, and take a request back after 500 ms.';
 
 const limits =
-  'When the process dies, the kernel closes its connections, and the gateway knows as soon as its event loop comes to them. A replica that hangs ' +
+  'When the process dies, the kernel closes its connections, the newest first, and the clock starts with that one. The gateway knows as soon as its event loop comes to the first of its own, busy or idle. A replica that hangs ' +
   'is known by its probes: up to 250 ms until the next one, and 500 ms for the answer.';

@@ -3,6 +3,8 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { openLocalIssuer, type LocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
+import { installRelease, isInHistory } from '../../compat/checkout.ts';
+import { releases } from '../../compat/releases.ts';
 import { startEnvoy } from './proxies/envoy.ts';
 import { startGateway } from './proxies/gateway.ts';
 import { startHaproxy } from './proxies/haproxy.ts';
@@ -19,6 +21,17 @@ export function findSides(say: (line: string) => void): Sides {
     if (spawnSync(command, [flag]).status === 0) sides.set(name, start);
     else say(`  ${name} is not installed, and left out`);
   return sides;
+}
+
+/** The gateway of the newest release, in a checkout of its own, if this copy has its commit. */
+export async function findReleasedGateway(say: (line: string) => void): Promise<Sides> {
+  const release = releases.at(-1);
+  if (!release || !isInHistory(release)) {
+    say('  This copy does not have the commit of the newest release, whose gateway is left out');
+    return new Map();
+  }
+  const root = await installRelease(release);
+  return new Map([[`${OURS} ${release.version} (${release.commit})`, (options) => startGateway({ ...options, root })]]);
 }
 
 export interface Scratch {

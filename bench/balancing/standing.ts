@@ -20,6 +20,7 @@ export interface StandingOptions {
   behaviour: Behaviour;
   capacity?: number;
   watched?: boolean;
+  preload?: string;
   balancing?: 'round-robin' | 'least-connections' | 'ip-hash';
 }
 

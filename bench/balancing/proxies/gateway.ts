@@ -1,12 +1,12 @@
 import { fork, type ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { findFreePorts } from '@tradewind/host/ports.ts';
 import type { Replica } from '../upstream/replica.ts';
-import { end, waitUntilServing, type Proxy, type ProxyOptions } from './proxy.ts';
+import { ask, end, nodeFlags, waitUntilServing, type Proxy, type ProxyOptions } from './proxy.ts';
 
-const MAIN = path.join(import.meta.dirname, '../../../services/gateway/main.ts');
+const ROOT = path.join(import.meta.dirname, '../../..');
+const MAIN = 'services/gateway/main.ts';
 const WATCH = path.join(import.meta.dirname, 'watch-requests.ts');
 const SERVICES = ['ORDERS', 'CUSTOMERS', 'INVENTORY', 'PAYMENTS', 'NOTIFICATIONS', 'ORDER_HISTORY'] as const;
 type ServiceVariable = `${(typeof SERVICES)[number]}_URL`;
@@ -19,6 +19,8 @@ export interface GatewayOptions extends ProxyOptions {
   others?: Partial<Record<ServiceVariable, Replica[]>>;
   /** More environment variables. */
   settings?: Record<string, string>;
+  /** The checkout whose gateway runs. Default: this one. */
+  root?: string;
 }
 
 /** The gateway as it is released. */
@@ -42,17 +44,20 @@ export async function startGateway({ replicas, others = {}, ...options }: Gatewa
       return metrics.match(/^balancer_endpoint_active\{.*service="inventory".*\} 1$/gm)?.length ?? 0;
     },
     async lastLost({ origin: replica }) {
-      child.send({ lastSentTo: replica });
-      const [message] = (await once(child, 'message')) as [{ at?: number }];
-      return message.at;
+      const { at } = (await ask(child, { lastSentTo: replica })) as { at?: number };
+      return at;
     },
+    ask: (message) => ask(child, message),
     stop: () => end(child),
   };
 }
 
 const listOrigins = (replicas: Replica[], separator: string) => replicas.map(({ origin }) => origin).join(separator);
 
-export interface GatewayProcessOptions extends Pick<ProxyOptions, 'folder' | 'balancing' | 'watched'> {
+export interface GatewayProcessOptions extends Pick<
+  GatewayOptions,
+  'folder' | 'balancing' | 'watched' | 'preload' | 'root'
+> {
   port: number;
   adminPort: number;
   /** Addresses of every service. */
@@ -63,8 +68,8 @@ export interface GatewayProcessOptions extends Pick<ProxyOptions, 'folder' | 'ba
 /** The limits for a caller are raised: one process sends all requests here. */
 export function forkGateway(options: GatewayProcessOptions): ChildProcess {
   const { port, adminPort, folder, service, balancing = 'round-robin', settings = {} } = options;
-  return fork(MAIN, {
-    execArgv: ['--max-semi-space-size=6', ...(options.watched ? ['--import', WATCH] : [])],
+  return fork(path.join(options.root ?? ROOT, MAIN), {
+    execArgv: nodeFlags(options.watched ? WATCH : options.preload),
     stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
     env: {
       PATH: process.env['PATH'],

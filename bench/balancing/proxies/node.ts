@@ -2,7 +2,10 @@ import { fork } from 'node:child_process';
 import path from 'node:path';
 import { findFreePorts } from '@tradewind/host/ports.ts';
 import { ANONYMOUS_PATH } from './gateway.ts';
-import { end, waitUntilServing, type Proxy, type ProxyOptions } from './proxy.ts';
+import { ask, end, nodeFlags, waitUntilServing, type Proxy, type ProxyOptions } from './proxy.ts';
+
+export const EXPRESS = 'Express 5 with http-proxy-middleware';
+export const BARE = 'node:http with undici alone';
 
 /** Express 5 with http-proxy-middleware, and the same checks as the gateway. */
 export const startExpress = (options: ProxyOptions): Promise<Proxy> => startNode('express', options);
@@ -11,11 +14,11 @@ export const startExpress = (options: ProxyOptions): Promise<Proxy> => startNode
 export const startBare = (options: ProxyOptions): Promise<Proxy> => startNode('bare', options);
 
 /** A proxy on Node that knows nothing of the replicas' health. */
-async function startNode(name: 'express' | 'bare', { replicas, folder }: ProxyOptions): Promise<Proxy> {
+async function startNode(name: 'express' | 'bare', { replicas, folder, preload }: ProxyOptions): Promise<Proxy> {
   const [port = 0] = await findFreePorts(1);
   const main = path.join(import.meta.dirname, '..', name, 'main.ts');
   const child = fork(main, [String(port), folder, ...replicas.map((each) => each.origin)], {
-    execArgv: ['--max-semi-space-size=6'],
+    execArgv: nodeFlags(preload),
     env: { PATH: process.env['PATH'], NODE_ENV: 'production' },
   });
   const origin = `http://127.0.0.1:${port}`;
@@ -25,6 +28,7 @@ async function startNode(name: 'express' | 'bare', { replicas, folder }: ProxyOp
     pid: child.pid ?? 0,
     active: () => Promise.resolve(replicas.length),
     lastLost: () => Promise.resolve(undefined),
+    ask: (message) => ask(child, message),
     stop: () => end(child),
   };
 }

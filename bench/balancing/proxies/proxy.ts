@@ -1,4 +1,4 @@
-import type { ChildProcess } from 'node:child_process';
+import type { ChildProcess, Serializable } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Replica } from '../upstream/replica.ts';
@@ -12,6 +12,8 @@ export interface ProxyOptions {
   /** Keeps the account for `lastLost`, which costs a little. */
   watched?: boolean;
   balancing?: 'round-robin' | 'least-connections' | 'ip-hash';
+  /** URL of a module that a proxy on Node loads first. */
+  preload?: string;
 }
 
 /** What stands before the replicas, in a process of its own. */
@@ -24,6 +26,8 @@ export interface Proxy {
   active(): Promise<number>;
   /** When a request was last sent to this replica and not answered by it, in epoch ms. Undefined where there was none. */
   lastLost(replica: Replica, since: number): Promise<number | undefined>;
+  /** Sends a message to the module that was preloaded, and resolves with its answer. */
+  ask?(message: Serializable): Promise<unknown>;
   stop(): Promise<void>;
 }
 
@@ -43,6 +47,17 @@ export async function waitUntilServing(child: ChildProcess, url: string, name: s
   }
   child.kill('SIGKILL');
   throw new Error(`${name} did not answer within ${READY_WITHIN_MS / 1_000} s`);
+}
+
+export async function ask(child: ChildProcess, message: Serializable): Promise<unknown> {
+  child.send(message);
+  const [answer] = (await once(child, 'message')) as unknown[];
+  return answer;
+}
+
+/** Every proxy on Node has the young generation that the gateway has in its image. */
+export function nodeFlags(preload: string | undefined): string[] {
+  return ['--max-semi-space-size=6', ...(preload === undefined ? [] : ['--import', preload])];
 }
 
 export async function end(child: ChildProcess): Promise<void> {
