@@ -2,7 +2,7 @@ import type { Readable } from 'node:stream';
 import { httpErrors, type HttpClient, type HttpRequest, type HttpResponse } from '@tradewind/chassis/http/client.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 import { LinkedAbort } from '@tradewind/resilience/linked-abort.ts';
-import { settle, type Call, type Outcome } from '@tradewind/resilience/policy.ts';
+import type { Call, Outcome } from '@tradewind/resilience/policy.ts';
 import type { Verdict } from '@tradewind/resilience/retry.ts';
 import type { RetryBudget } from '@tradewind/resilience/retry-budget.ts';
 import type { Attempt, AttemptEnd, Balancer } from './balancer.ts';
@@ -114,13 +114,14 @@ export class Attempts {
         resolve(new Attempted({ error }, 'never-sent'));
         abort.abort(error);
       });
-      void settle(
-        () => this.#send(attempt, call, abort.signal),
-        call,
-        (outcome) => {
+      this.#send(attempt, call, abort.signal).then(
+        (attempted) => {
           abort.unlink();
-          if (outcome.status === 'fulfilled') resolve(outcome.value);
-          else reject(outcome.reason);
+          resolve(attempted);
+        },
+        (error: Error) => {
+          abort.unlink();
+          reject(error);
         },
       );
     });

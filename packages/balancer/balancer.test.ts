@@ -263,3 +263,31 @@ test('whatever happens, somebody well gets the request where there is somebody w
     { seed: 1, numRuns: 200 },
   );
 });
+
+test('a replica that hangs up gets no request until it answers a probe, unless it is the last of its tier', () => {
+  const { balancer, doubts, chosen } = open([...endpoints(2), { origin: 'standby', tier: 1 }]);
+  const earlier = balancer.choose('');
+  balancer.observeHangUp('r0');
+  earlier?.end('answered');
+  balancer.observeHangUp('r1');
+  expect([earlier?.origin, doubts, chosen(2)]).toEqual(['r0', ['r0'], ['r1', 'r1']]);
+  balancer.observe('r0', 'probe-passed');
+  expect(chosen(4)).toContain('r0');
+});
+
+test('a replica that is ejected tells the requests that still wait there, in whatever order others have ended', () => {
+  fc.assert(
+    fc.property(fc.shuffledSubarray([0, 1, 2, 3, 4]), (ended) => {
+      const { balancer } = open(endpoints(2));
+      const told: number[] = [];
+      const attempts = [0, 1, 2, 3, 4].map((number) => {
+        const attempt = balancer.choose('', new Set(['r1']));
+        attempt?.whenStuck(() => told.push(number));
+        return attempt;
+      });
+      for (const number of ended) attempts[number]?.end('given-up');
+      balancer.observe('r0', 'unreachable');
+      expect([...told, ...ended].sort()).toEqual([0, 1, 2, 3, 4]);
+    }),
+  );
+});

@@ -8,6 +8,7 @@ import {
   type KnownEndpoint,
   type Load,
   type Stuck,
+  type Waiter,
 } from './endpoint.ts';
 import { defaultHealthPolicy, neverAway, observe, warmth, type HealthEvent, type HealthPolicy } from './health.ts';
 import { latencyMs, observeAtLeast, observeLatency, speeds, unknownLatency } from './latency.ts';
@@ -74,7 +75,7 @@ export class Balancer {
     this.#all = [...this.#endpoints.values()];
     // A single one is nobody's rival: it gets all requests, whatever was thought of it.
     if (this.#all.length === 1)
-      for (const endpoint of this.#all) Object.assign(endpoint, { health: neverAway, silent: false });
+      for (const endpoint of this.#all) Object.assign(endpoint, { health: neverAway, silent: false, hungUp: false });
   }
 
   get endpoints(): readonly EndpointStatus[] {
@@ -93,16 +94,16 @@ export class Balancer {
     endpoint.inFlight += 1;
     endpoint.requests += 1;
     const begun = this.#options.clock.elapsed();
-    let waiting: ((how: Stuck) => void) | undefined;
+    let waiter: Waiter | undefined;
     return {
       origin: endpoint.origin,
       whenStuck: (tell) => {
-        waiting = tell;
-        endpoint.waiting.add(tell);
+        waiter = { tell, place: endpoint.waiting.length };
+        endpoint.waiting.push(waiter);
       },
       end: (event) => {
         endpoint.inFlight -= 1;
-        if (waiting) endpoint.waiting.delete(waiting);
+        if (waiter) stopWaiting(endpoint, waiter);
         this.#end(endpoint, event, begun);
       },
     };
@@ -113,7 +114,7 @@ export class Balancer {
     const endpoint = this.#endpoints.get(origin);
     if (!endpoint || this.#endpoints.size === 1) return;
     const now = this.#options.clock.elapsed();
-    if (SIGNS_OF_LIFE.has(event)) this.#hear(endpoint, now);
+    if (SIGNS_OF_LIFE.has(event)) this.#hear(endpoint, event, now);
     const before = endpoint.health;
     endpoint.health = observe(before, event, now, this.#policy);
     if (endpoint.health.status === before.status) return;
@@ -148,6 +149,18 @@ export class Balancer {
     endpoint.silent = true;
     tellWaiting(endpoint, 'idle');
     if (isOver) this.observe(origin, 'probe-failed');
+  }
+
+  /**
+   * An endpoint has closed a connection without notice, which is the first sign of a process that dies. It gets no requests
+   * until it answers a probe, unless it is the last of its tier. Answers to requests prove nothing: it may have sent them before.
+   */
+  observeHangUp(origin: string): void {
+    const endpoint = this.#endpoints.get(origin);
+    if (!endpoint || !isActive(endpoint)) return;
+    if (!this.#all.some((other) => other !== endpoint && other.tier === endpoint.tier && isActive(other))) return;
+    endpoint.silent = endpoint.hungUp = true;
+    this.doubt(origin);
   }
 
   /** What an endpoint says of itself. */
@@ -185,20 +198,22 @@ export class Balancer {
       able.map(({ latency }) => latency),
       now,
     );
-    const [first, ...others] = able.map(({ origin, weight, health, inFlight, load }, at): Candidate => ({
+    const candidates = able.map(({ origin, weight, health, inFlight, load }, at): Candidate => ({
       id: origin,
       weight: weight * warmth(health, now, this.#policy) * room(load) * (speed[at] ?? 1),
       inFlight,
     }));
-    return first && this.#endpoints.get(this.#options.strategy([first, ...others], key, tried.size > 0).id);
+    if (!hasFirst(candidates)) return undefined;
+    return this.#endpoints.get(this.#options.strategy(candidates, key, tried.size > 0).id);
   }
 
   /** A sign of life: it shows who is silent meanwhile. */
-  #hear(endpoint: KnownEndpoint, now: number): void {
+  #hear(endpoint: KnownEndpoint, sign: HealthEvent, now: number): void {
+    if (sign !== 'answered') endpoint.hungUp = false;
     this.#lively.beat(now);
     endpoint.answeredAt = now;
     endpoint.heardAt = this.#lively.ms;
-    endpoint.silent = false;
+    endpoint.silent = endpoint.hungUp;
     for (const other of this.#all) {
       const { silent, inFlight, latency, heardAt } = other;
       if (silent || !seemsHung(this.#lively.ms - heardAt, { inFlight, usualMs: latencyMs(latency) })) continue;
@@ -206,6 +221,10 @@ export class Balancer {
       this.#options.onDoubt?.(other.origin);
     }
   }
+}
+
+function hasFirst<T>(list: T[]): list is [T, ...T[]] {
+  return list.length > 0;
 }
 
 function measureLatency(endpoint: KnownEndpoint, end: AttemptEnd, begun: number, now: number): void {
@@ -217,9 +236,14 @@ function measureLatency(endpoint: KnownEndpoint, end: AttemptEnd, begun: number,
 }
 
 function tellWaiting({ waiting }: KnownEndpoint, how: Stuck): void {
-  const told = [...waiting];
-  waiting.clear();
-  for (const tell of told) tell(how);
+  for (const { tell } of waiting.splice(0)) tell(how);
+}
+
+function stopWaiting({ waiting }: KnownEndpoint, waiter: Waiter): void {
+  const last = waiting[waiter.place] === waiter ? waiting.pop() : undefined;
+  if (!last || last === waiter) return;
+  last.place = waiter.place;
+  waiting[last.place] = last;
 }
 
 const nobody: ReadonlySet<string> = new Set();

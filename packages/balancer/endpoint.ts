@@ -21,7 +21,7 @@ export interface Load {
 /** What is known of an endpoint. */
 export interface EndpointStatus extends Required<Endpoint> {
   health: Health;
-  /** It answers nothing while others do: it gets no requests until it gives a sign of life. */
+  /** It answers nothing while others do, or has hung up: it gets no requests until it gives a sign of life. */
   silent: boolean;
   /** Requests of this caller that it has not answered yet. */
   inFlight: number;
@@ -34,13 +34,25 @@ export interface EndpointStatus extends Required<Endpoint> {
 /** An endpoint that does not answer a request does nothing for it, or may still be at it. */
 export type Stuck = 'idle' | 'failing';
 
+/**
+ * A request that waits at an endpoint. Waiters are kept in an array: the tables that a Set outgrows keep their entries,
+ * and with them whole requests, alive until a full garbage collection.
+ */
+export interface Waiter {
+  tell(how: Stuck): void;
+  /** Its index in `waiting`. */
+  place: number;
+}
+
 export interface KnownEndpoint extends EndpointStatus {
   /** By `LivelyTime`: its last sign of life, or the last request that came while hardly any waited. */
   heardAt: number;
   /** By `Clock.elapsed`: its last sign of life. */
   answeredAt: number;
   /** Told when it hangs or is ejected: one for each request in flight. */
-  waiting: Set<(how: Stuck) => void>;
+  waiting: Waiter[];
+  /** It closed a connection without notice, and has answered no probe since. */
+  hungUp: boolean;
   tally: Tally;
   suspicion: Suspicion | undefined;
   /** After an ejection as an outlier, one own error ejects it again until it has given so many answers without an error. */
@@ -60,7 +72,8 @@ export function newEndpoint({ origin, weight = 1, tier = 0 }: Endpoint): KnownEn
     load: undefined,
     heardAt: 0,
     answeredAt: -Infinity,
-    waiting: new Set(),
+    waiting: [],
+    hungUp: false,
     tally: noAnswers,
     suspicion: undefined,
     probation: 0,

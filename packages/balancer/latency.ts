@@ -48,7 +48,8 @@ export function speeds(latencies: readonly Latency[], now: number): number[] {
 
 /** As nearly always: a quick look, since this is asked for each request. */
 function areAlike(latencies: readonly Latency[]): boolean {
-  let [least, most] = [Infinity, -Infinity];
+  let least = Infinity;
+  let most = -Infinity;
   for (const { log, answers } of latencies) {
     if (answers < FEW) continue;
     least = Math.min(least, log);

@@ -1,5 +1,6 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { HttpClient, HttpRequest, HttpResponse } from '@tradewind/chassis/http/client.ts';
+import { LightSignal } from '@tradewind/chassis/light-signal.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
 import { AdaptiveLimit } from '@tradewind/resilience/adaptive-limit.ts';
 import { Bulkhead } from '@tradewind/resilience/bulkhead.ts';
@@ -10,7 +11,7 @@ import { compose, type Call, type Outcome, type Policy } from '@tradewind/resili
 import { RetryBudget } from '@tradewind/resilience/retry-budget.ts';
 import { Retry } from '@tradewind/resilience/retry.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
-import { Attempted, Attempts, reads } from './attempts.ts';
+import { Attempted, Attempts, reads, type AttemptsOptions } from './attempts.ts';
 import type { Balancer } from './balancer.ts';
 import type { EndpointStatus } from './endpoint.ts';
 import { isFailure, isInternalError } from './refusal.ts';
@@ -63,7 +64,7 @@ export const BREAKER = { windowMs: 2_000, minCalls: 20, failureRate: 0.95, openM
 
 /** The calls to one service: so many at a time, none while it is down, each with as many attempts as help. */
 export class ServiceCalls {
-  readonly #options: ServiceCallsOptions;
+  readonly #attemptsOptions: AttemptsOptions;
   readonly #limit: Bulkhead | AdaptiveLimit;
   readonly #breaker: CircuitBreaker;
   readonly #budget = new RetryBudget({ reserve: RESERVE });
@@ -74,9 +75,9 @@ export class ServiceCalls {
   readonly #repeats = { retry: 0, hedge: 0 };
 
   constructor(options: ServiceCallsOptions) {
-    const { clock, random, maxInFlight = Infinity, onBreaker } = options;
+    const { http, balancer, clock, random, maxInFlight = Infinity, onBreaker } = options;
     const budget = this.#budget;
-    this.#options = options;
+    this.#attemptsOptions = { http, balancer, budget, onRepeat: (reason) => (this.#repeats[reason] += 1) };
     this.#limit =
       maxInFlight === 'adaptive'
         ? new AdaptiveLimit({ clock, isFailure: hasFailed })
@@ -116,7 +117,8 @@ export class ServiceCalls {
   /** @throws as `HttpClient`, and CodedError `breaker-open` · `bulkhead-full` · `overloaded` for a call that was not made. */
   async send(request: HttpRequest): Promise<HttpResponse> {
     try {
-      const { deadline, signal, priority } = request;
+      // The signals of the attempts are of the same kind as that of the call.
+      const { deadline, signal = new LightSignal(), priority } = request;
       return await this.#admission.run((call) => this.#attempt(request, call), { deadline, signal, priority });
     } catch (error) {
       for (const reason of refusalReasons) if (policyErrors.is(error, reason)) this.#refused[reason] += 1;
@@ -124,17 +126,13 @@ export class ServiceCalls {
     }
   }
 
-  async #attempt(request: HttpRequest, call: Call): Promise<HttpResponse> {
-    const { http, balancer } = this.#options;
-    const attempts = new Attempts(request, {
-      http,
-      balancer,
-      budget: this.#budget,
-      onRepeat: (reason) => (this.#repeats[reason] += 1),
-    });
+  #attempt(request: HttpRequest, call: Call): Promise<HttpResponse> {
+    const attempts = new Attempts(request, this.#attemptsOptions);
     const next = (each: Call) => attempts.next(each);
-    const mayHedge = reads(request) && balancer.endpoints.length > 1;
-    return attempts.conclude(await this.#retry.run(mayHedge ? (each) => this.#hedge.run(next, each) : next, call));
+    const mayHedge = reads(request) && this.#attemptsOptions.balancer.endpoints.length > 1;
+    return this.#retry
+      .run(mayHedge ? (each) => this.#hedge.run(next, each) : next, call)
+      .then((last) => attempts.conclude(last));
   }
 }
 

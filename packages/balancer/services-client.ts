@@ -44,7 +44,7 @@ export function createServicesClient({
   metrics,
   tracer,
   ...options
-}: ServicesClientOptions & EndpointClients): ServicesClient {
+}: ServicesClientOptions & EndpointClients): ServicesClient & Pick<Balancer, 'observeHangUp'> {
   const traced = tracer ? traceRequests(http, tracer) : http;
   const peers = new Map<string, Peer>();
   const peerOf = (service: string): Peer | undefined => {
@@ -65,14 +65,21 @@ export function createServicesClient({
     );
   if (metrics) registerBalancerMetrics(metrics, services);
   return {
-    async send(request) {
-      const peer = peerOf(request.service);
-      if (!peer) throw httpErrors.error('http-unreachable', `nobody knows where ${request.service} listens`);
-      return peer.send(request);
+    send(request) {
+      try {
+        const peer = peerOf(request.service);
+        if (!peer) throw httpErrors.error('http-unreachable', `nobody knows where ${request.service} listens`);
+        return peer.send(request);
+      } catch (error) {
+        return Promise.reject(error as Error);
+      }
     },
     endpoints: () =>
       Object.fromEntries(Object.entries(services()).map(([service, status]) => [service, status.endpoints])),
     services,
+    observeHangUp(origin) {
+      for (const peer of peers.values()) peer.observeHangUp(origin);
+    },
     async close() {
       await Promise.all([...peers.values()].map((peer) => peer.close()));
     },
@@ -136,6 +143,10 @@ class Peer {
       openings: this.#openings,
       ...this.#calls.status,
     };
+  }
+
+  observeHangUp(origin: string): void {
+    this.#balancer.observeHangUp(origin);
   }
 
   update(endpoints: readonly Endpoint[]): this {

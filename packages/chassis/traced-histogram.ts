@@ -2,24 +2,53 @@ import { Histogram, type HistogramConfiguration, type LabelValues, type Registry
 import { isSampled } from './http/trace-context.ts';
 import { traceFields } from './log-fields.ts';
 
+const BATCH = 256;
+
+/** Observes values in batches, and at the latest when it is scraped: prom-client's work is several times faster in a row. */
+class BatchingHistogram<Label extends string> extends Histogram<Label> {
+  readonly #children: Histogram.Internal<Label>[] = [];
+  readonly #values = new Float64Array(BATCH);
+
+  constructor(configuration: HistogramConfiguration<Label>) {
+    // Given a registry for Prometheus' own format, the constructor would refuse exemplars.
+    super({ ...configuration, enableExemplars: true, registers: [] });
+    const collect = () => {
+      this.flush();
+      return configuration.collect?.call(this);
+    };
+    Object.assign(this, { collect });
+  }
+
+  observeLater(child: Histogram.Internal<Label>, value: number): void {
+    // prom-client refuses such a value, and the error belongs to this caller.
+    if (!Number.isFinite(value)) return child.observe(value);
+    this.#values[this.#children.length] = value;
+    if (this.#children.push(child) === BATCH) this.flush();
+  }
+
+  flush(): void {
+    this.#children.splice(0).forEach((child, at) => child.observe(this.#values[at] ?? 0));
+  }
+}
+
 /** A histogram that shows a recorded trace for each of its buckets, as an exemplar: to scrapers that ask for OpenMetrics. */
 export class TracedHistogram<Label extends string> {
-  readonly #histogram: Histogram<Label>;
+  readonly #histogram: BatchingHistogram<Label>;
 
   /** Services in one process may share a registry, and with it the histogram. */
   constructor(configuration: HistogramConfiguration<Label>, registry: Registry) {
     const known: unknown = registry.getSingleMetric(configuration.name);
-    if (known instanceof Histogram) {
-      this.#histogram = known as Histogram<Label>;
+    if (known instanceof BatchingHistogram) {
+      this.#histogram = known as BatchingHistogram<Label>;
       return;
     }
-    // Given a registry for Prometheus' own format, the constructor would refuse exemplars.
-    this.#histogram = new Histogram({ ...configuration, enableExemplars: true, registers: [] });
+    this.#histogram = new BatchingHistogram(configuration);
     registry.registerMetric(this.#histogram);
   }
 
   /** Shows these labels from the start. */
   zero(labels: LabelValues<Label>): void {
+    this.#histogram.flush();
     this.#histogram.zero(labels);
   }
 
@@ -28,7 +57,7 @@ export class TracedHistogram<Label extends string> {
     const child = this.#histogram.labels(labels);
     return (value, traceparent) => {
       if (isSampled(traceparent)) this.observe(labels, value, traceparent);
-      else child.observe(value);
+      else this.#histogram.observeLater(child, value);
     };
   }
 

@@ -114,7 +114,7 @@ export function gateway(
           ? logReaders.read(request, caller)
           : ask(request, caller));
       rest = answer.rest;
-      return { ...answer, headers: prefixLinks(endToEndHeaders(answer.headers), prefix.of(raw)) };
+      return toClientResponse(answer, prefix.of(raw));
     } finally {
       if (rest && !rest.closed) rest.once('close', leave);
       else leave();
@@ -244,13 +244,20 @@ function jsonResponse(body: string): RawResponse {
   return { status: 200, headers: { 'content-type': 'application/json' }, body };
 }
 
+function toClientResponse({ status, headers, body, cookies, rest }: HttpResponse, prefix: string): RawResponse {
+  const response: RawResponse = { status, headers: prefixLinks(endToEndHeaders(headers), prefix), body };
+  if (cookies) response.cookies = cookies;
+  if (rest) response.rest = rest;
+  return response;
+}
+
 /** When the client leaves, what only reads is aborted. A write goes on, so that its effect is not left half known. */
 function toServiceRequest(
   { service, idempotent, priority }: PublicRoute,
   { method, path, body, signal }: RawRequest,
-  more: Pick<HttpRequest, 'headers' | 'deadline' | 'client'>,
+  { headers, deadline, client }: Required<Pick<HttpRequest, 'headers' | 'deadline' | 'client'>>,
 ): HttpRequest {
-  const request: HttpRequest = { service, method, path, ...more, acceptsRest: true };
+  const request: HttpRequest = { service, method, path, headers, deadline, client, acceptsRest: true };
   if (priority !== undefined) request.priority = priority;
   if (idempotent) request.repeatable = true;
   if (body.length) request.body = body;

@@ -1,7 +1,7 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { CodedError } from '@tradewind/messages/errors.ts';
 import type { Call } from './policy.ts';
-import { SharedTimer, type Alarm } from './shared-timer.ts';
+import { SharedTimer, type Alarm } from '@tradewind/chassis/shared-timer.ts';
 
 export type AdmissionState = { status: 'free' | 'queueing' | 'full'; limit: number; inFlight: number; queued: number };
 

@@ -2,7 +2,7 @@ import type { Clock } from '@tradewind/chassis/clock.ts';
 import { LinkedAbort } from './linked-abort.ts';
 import { isRejected, settle, type Call, type Operation, type Outcome, type Policy } from './policy.ts';
 import { RetryBudget } from './retry-budget.ts';
-import { SharedTimer } from './shared-timer.ts';
+import { SharedTimer } from '@tradewind/chassis/shared-timer.ts';
 
 export interface HedgeOptions {
   clock: Pick<Clock, 'elapsed' | 'after'>;
@@ -74,6 +74,7 @@ export class Hedge implements Policy {
       };
       const alarm = {
         dueAt: begun + this.#delayMs,
+        place: -1,
         ring: () => {
           // A timer rings before sockets are read: where this process was busy, the answer is there in the next turn.
           const mayBeThere = !isLate;

@@ -1,37 +1,41 @@
+import { LightSignal } from '@tradewind/chassis/light-signal.ts';
+
 /** Where a signal's own LinkedAbort is found: an event listener for each link would cost more than all policies. */
 const source = Symbol('source');
 type LinkedSignal = AbortSignal & { [source]?: LinkedAbort };
 
-/** An AbortController that aborts with a signal of others, too. */
+/** An AbortController that aborts with a signal of others, too. Its signal is a LightSignal if that one is. */
 export class LinkedAbort {
   readonly signal: AbortSignal;
-  readonly #controller = new AbortController();
+  readonly #controller: AbortController;
   readonly #outer: LinkedSignal | undefined;
-  readonly #inner: LinkedAbort[] = [];
+  #inner: LinkedAbort[] | undefined;
 
   constructor(outer: AbortSignal | undefined) {
     this.#outer = outer;
+    this.#controller = outer instanceof LightSignal ? new LightSignal() : new AbortController();
     const signal: LinkedSignal = this.#controller.signal;
-    signal[source] = this;
+    if (!(signal instanceof LightSignal)) signal[source] = this;
     this.signal = signal;
     if (!this.#outer) return;
+    const owner = this.#outer[source];
     if (this.#outer.aborted) this.handleEvent();
-    else if (this.#outer[source]) this.#outer[source].#inner.push(this);
+    else if (owner) (owner.#inner ??= []).push(this);
     else this.#outer.addEventListener('abort', this);
   }
 
   abort(reason?: unknown): void {
     this.#controller.abort(reason);
-    for (const each of this.#inner.splice(0)) each.abort(reason);
+    for (const each of this.#inner?.splice(0) ?? []) each.abort(reason);
   }
 
   /** Ends the link: the outer signal may live on for long. */
   unlink(): void {
-    if (!this.#outer) return;
-    const owner = this.#outer[source];
-    if (!owner) this.#outer.removeEventListener('abort', this);
-    else if (owner.#inner.at(-1) === this) owner.#inner.pop();
-    else if (owner.#inner.includes(this)) owner.#inner.splice(owner.#inner.indexOf(this), 1);
+    const owner = this.#outer?.[source];
+    if (!owner) return this.#outer?.removeEventListener('abort', this);
+    const inner = owner.#inner ?? [];
+    if (inner.at(-1) === this) inner.pop();
+    else if (inner.includes(this)) inner.splice(inner.indexOf(this), 1);
   }
 
   handleEvent(): void {

@@ -2,7 +2,7 @@ import type { Clock } from '@tradewind/chassis/clock.ts';
 import { policyErrors } from './errors.ts';
 import { LinkedAbort } from './linked-abort.ts';
 import { settle, type Call, type Operation, type Policy } from './policy.ts';
-import { SharedTimer } from './shared-timer.ts';
+import { SharedTimer } from '@tradewind/chassis/shared-timer.ts';
 
 export interface TimeoutOptions {
   clock: Clock;

@@ -15,9 +15,13 @@ export type RateLimit = {
   resetMs: number;
 } & ({ status: 'allowed' } | { status: 'limited'; retryAfterMs: number });
 
+/** Buckets are linked in the order of their use. To keep that order in the map would rebuild its table again and again. */
 interface Bucket {
+  caller: string;
   tokens: number;
   at: number;
+  older: Bucket | undefined;
+  newer: Bucket | undefined;
 }
 
 /** A token bucket for each caller, in memory. */
@@ -25,6 +29,8 @@ export class TokenBuckets {
   readonly #rate: Rate;
   readonly #maxCallers: number;
   readonly #buckets = new Map<string, Bucket>();
+  #oldest: Bucket | undefined;
+  #newest: Bucket | undefined;
 
   /** @param maxCallers the least recently used bucket above this is dropped, so its caller starts with a full one again */
   constructor(rate: Rate, maxCallers: number) {
@@ -38,27 +44,41 @@ export class TokenBuckets {
    */
   take(caller: string, now: number): RateLimit {
     const { perSecond, burst } = this.#rate;
-    const { tokens, at } = this.#buckets.get(caller) ?? { tokens: burst, at: now };
-    const filled = Math.min(burst, tokens + (Math.max(0, now - at) * perSecond) / 1000);
+    const bucket = this.#use(caller, now);
+    const filled = Math.min(burst, bucket.tokens + (Math.max(0, now - bucket.at) * perSecond) / 1000);
     const allowed = filled >= 1;
     const left = allowed ? filled - 1 : filled;
-    this.#remember(caller, { tokens: left, at: now });
-    const state = {
-      limit: burst,
-      remaining: Math.floor(left),
-      resetMs: Math.ceil(((burst - left) * 1000) / perSecond),
-    };
-    if (allowed) return { status: 'allowed', ...state };
-    return { status: 'limited', ...state, retryAfterMs: Math.ceil(((1 - left) * 1000) / perSecond) };
+    bucket.tokens = left;
+    bucket.at = now;
+    const remaining = Math.floor(left);
+    const resetMs = Math.ceil(((burst - left) * 1000) / perSecond);
+    if (allowed) return { status: 'allowed', limit: burst, remaining, resetMs };
+    const retryAfterMs = Math.ceil(((1 - left) * 1000) / perSecond);
+    return { status: 'limited', limit: burst, remaining, resetMs, retryAfterMs };
   }
 
-  /** A map keeps the order of insertion, so its first key is the least recently used one. */
-  #remember(caller: string, bucket: Bucket): void {
-    this.#buckets.delete(caller);
-    this.#buckets.set(caller, bucket);
-    for (const oldest of this.#buckets.keys()) {
-      if (this.#buckets.size <= this.#maxCallers) return;
-      this.#buckets.delete(oldest);
+  /** Finds or makes the caller's bucket, and makes it the most recently used one. */
+  #use(caller: string, now: number): Bucket {
+    const known = this.#buckets.get(caller);
+    if (known) this.#unlink(known);
+    const bucket = known ?? { caller, tokens: this.#rate.burst, at: now, older: undefined, newer: undefined };
+    bucket.older = this.#newest;
+    bucket.newer = undefined;
+    if (this.#newest) this.#newest.newer = bucket;
+    else this.#oldest = bucket;
+    this.#newest = bucket;
+    if (!known) this.#buckets.set(caller, bucket);
+    if (this.#oldest && this.#buckets.size > this.#maxCallers) {
+      this.#buckets.delete(this.#oldest.caller);
+      this.#unlink(this.#oldest);
     }
+    return bucket;
+  }
+
+  #unlink({ older, newer }: Bucket): void {
+    if (older) older.newer = newer;
+    else this.#oldest = newer;
+    if (newer) newer.older = older;
+    else this.#newest = older;
   }
 }

@@ -52,7 +52,13 @@ async function openClient(
     if (peer) peers.set(peerVariable(service), peer);
     return peer;
   };
-  const endpointsOf = (service: string) => (peers.get(peerVariable(service)) ?? discover(service))?.endpoints;
+  const byService = new Map<string, Discovery>();
+  const find = (service: string) => {
+    const peer = peers.get(peerVariable(service)) ?? discover(service);
+    if (peer) byService.set(service, peer);
+    return peer;
+  };
+  const endpointsOf = (service: string) => (byService.get(service) ?? find(service))?.endpoints;
   const { BALANCING: strategy, SERVICE_IN_FLIGHT = MAX_SHARE * (config.IN_FLIGHT ?? Infinity) } = config;
   const maxInFlight = typeof SERVICE_IN_FLIGHT === 'number' ? Math.ceil(SERVICE_IN_FLIGHT) : SERVICE_IN_FLIGHT;
   const client = openServicesClient({ endpointsOf, strategy, maxInFlight, ...runtime });

@@ -151,6 +151,7 @@ function createComponents<M extends RunnableService>({
         host,
         port,
         clock,
+        lightSignals: true,
         keepAliveTimeoutMs: settings.KEEP_ALIVE_TIMEOUT_MS,
         ...(service && front(service)),
         ...(shared && { bind: (server) => shared.take(server) }),

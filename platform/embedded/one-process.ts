@@ -194,7 +194,7 @@ function toComponent(
     name: service.name,
     async start() {
       await service.start();
-      server = await listen(withHealth(handler, service), { ...options, clock });
+      server = await listen(withHealth(handler, service), { ...options, clock, lightSignals: true });
       origins.set(service.name, server.url);
     },
     async stop() {

@@ -12,7 +12,7 @@ export function roundRobin(): Strategy {
   const credits = new Map<string, number>();
   return (candidates, _, again = false) => {
     if (credits.size > 2 * candidates.length + GONE) credits.clear();
-    let [richest] = candidates;
+    let richest = candidates[0];
     let most = -Infinity;
     let total = 0;
     for (const candidate of candidates) {

@@ -7,8 +7,9 @@ const MAX_CONNECTIONS = 10_000;
 /** HTTP to the replicas of services, over kept connections. */
 export function openServicesClient(options: ServicesClientOptions): ServicesClient {
   const { clock } = options;
-  const http = createUndiciHttpClient({ clock, connections: MAX_CONNECTIONS });
-  const probes = createUndiciHttpClient({ clock, connections: 2 });
+  const onHangUp = (origin: string): void => client.observeHangUp(origin);
+  const http = createUndiciHttpClient({ clock, connections: MAX_CONNECTIONS, onHangUp });
+  const probes = createUndiciHttpClient({ clock, connections: 2, onHangUp });
   const client = createServicesClient({ ...options, http, probes });
   return {
     ...client,

@@ -47,29 +47,41 @@ export function createBaseHandler(
     const observe = requestCame();
     const { operation, correlationId, headers, respond } = route(raw);
     const given = readTraceContext(raw.headers, random);
-    const span = startServerSpan(tracer, raw, { route: operation?.path, ...given });
-    const trace = { ...given, traceparent: span.traceparent ?? newTraceparent(random) };
-    const answer = await respond(trace, begun).catch((error: unknown) =>
-      problemOf(error, raw, { ...trace, correlationId }),
-    );
+    const span = startServerSpan(tracer, raw, {
+      route: operation?.path,
+      traceparent: given.traceparent,
+      tracestate: given.tracestate,
+    });
+    const trace: TraceContext = { requestId: given.requestId, traceparent: span.traceparent ?? newTraceparent(random) };
+    if (given.tracestate !== undefined) trace.tracestate = given.tracestate;
+    let answer: RawResponse;
+    try {
+      answer = await respond(trace, begun);
+    } catch (error) {
+      answer = problemOf(error, raw, { ...trace, correlationId });
+    }
     span.end(answer.status);
+    const { path: template, method } = operation ?? NO_OPERATION;
     const seen = {
-      route: operation?.path ?? 'none',
-      method: operation?.method ?? 'none',
+      route: template,
+      method,
       status: answer.status,
       ms: clock.now() - begun,
+      traceparent: span.traceparent,
     };
-    observe({ ...seen, traceparent: span.traceparent });
+    observe(seen);
     if (logger.isLevelEnabled('debug'))
       logger.debug(
         { ...seen, path: splitTarget(raw.path).path, ...describeRequest({ ...trace, correlationId }) },
         'request',
       );
-    if (headers) Object.assign(answer.headers, headers);
-    const response = finalizeResponse(answer, trace, raw.method === 'HEAD');
-    return answer.cookies ? { ...response, cookies: answer.cookies } : response;
+    const response = finalizeResponse(answer, toResponseHeaders(answer.headers, headers, trace), raw.method === 'HEAD');
+    if (answer.cookies) response.cookies = answer.cookies;
+    return response;
   };
 }
+
+const NO_OPERATION = { method: 'none', path: 'none' };
 
 type RequestFields = TraceContext & Pick<RoutedRequest, 'correlationId'>;
 
@@ -81,18 +93,24 @@ function describeRequest({ correlationId, ...trace }: RequestFields): object {
   };
 }
 
+function toResponseHeaders(
+  own: RawResponse['headers'],
+  added: RoutedRequest['headers'],
+  { requestId, traceparent }: TraceContext,
+): RawResponse['headers'] {
+  const all: RawResponse['headers'] = { 'cache-control': 'no-store', 'x-content-type-options': 'nosniff' };
+  Object.assign(all, own, added);
+  all['x-request-id'] = requestId;
+  all['traceparent'] = traceparent;
+  return all;
+}
+
+/** @param all the headers of the response, which this function completes. */
 function finalizeResponse(
-  { status, headers, body, rest }: RawResponse,
-  trace: TraceContext,
+  { status, body, rest }: RawResponse,
+  all: RawResponse['headers'],
   headersOnly: boolean,
 ): RawResponse {
-  const all: Record<string, string> = {
-    'cache-control': 'no-store',
-    'x-content-type-options': 'nosniff',
-    ...headers,
-    'x-request-id': trace.requestId,
-    traceparent: trace.traceparent,
-  };
   if (status === 204 || status === 304) {
     rest?.destroy(); // there must be nothing
     if (status === 204) delete all['content-length']; // RFC 9110, 8.6
@@ -100,7 +118,10 @@ function finalizeResponse(
   }
   if (rest) return { status, headers: all, body, rest };
   const length = String(Buffer.byteLength(body));
-  if (!headersOnly) return { status, headers: { ...all, 'content-length': length }, body };
+  if (!headersOnly) {
+    all['content-length'] = length;
+    return { status, headers: all, body };
+  }
   // A service behind the gateway answers HEAD without a body, and may not know how long it would be.
   if (length !== '0') all['content-length'] ??= length;
   return { status, headers: all, body: '' };

@@ -8,17 +8,23 @@ export interface Health extends Pick<Service, 'unreadyReasons' | 'readinessDetai
   stuckReasons?(): string[];
 }
 
+const LIVE = '/health/live';
+const READY = '/health/ready';
+
 /** Adds `/health/live` and `/health/ready` (200, or 503 with the reasons) in front of a handler. */
 export function withHealth(handler: Handler, service: Health): Handler {
-  return async (request) => {
-    const reading = request.method === 'GET' || request.method === 'HEAD';
-    if (reading && request.path === '/health/live') return describeLiveness(service);
-    if (!reading || request.path !== '/health/ready') return handler(request);
+  const describe = async (path: string): Promise<RawResponse> => {
+    if (path === LIVE) return describeLiveness(service);
     const reasons = await findUnreadyReasons(() => service.unreadyReasons());
     const more = await service.readinessDetails?.();
     return reasons.length
       ? jsonResponse(503, { status: 'unready', reasons, ...more })
       : jsonResponse(200, { status: 'ready', ...more });
+  };
+  return (request) => {
+    const { method, path } = request;
+    const isProbe = (path === LIVE || path === READY) && (method === 'GET' || method === 'HEAD');
+    return isProbe ? describe(path) : handler(request);
   };
 }
 

@@ -1,3 +1,4 @@
+import { toNativeSignal } from '../light-signal.ts';
 import { authorize, decodeCaller } from './caller.ts';
 import { readIdempotencyKey } from './idempotency.ts';
 import { validate, requestInvalid } from './validation.ts';
@@ -46,9 +47,14 @@ export async function invoke(
     caller,
     deadline,
     ...trace,
-    ...(route.raw ? { raw } : readVersionCheck(route, raw.headers)),
+    ...(route.raw ? { raw: withNativeSignal(raw) } : readVersionCheck(route, raw.headers)),
     ...idempotency,
   });
+}
+
+/** A route may pass the signal on to any library. */
+function withNativeSignal(raw: RawRequest): RawRequest {
+  return raw.signal ? { ...raw, signal: toNativeSignal(raw.signal) } : raw;
 }
 
 /** In epoch ms; undefined without the header, or if it is malformed. */

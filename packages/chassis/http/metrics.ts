@@ -1,4 +1,5 @@
-import { Counter, Gauge, type Registry } from 'prom-client';
+import type { Registry } from 'prom-client';
+import { registerTallied, type Tally } from '../tallied-metrics.ts';
 import { TracedHistogram } from '../traced-histogram.ts';
 
 export interface AnsweredRequest {
@@ -20,38 +21,32 @@ const SECONDS = [0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10];
  */
 export function createRequestMetrics(registry: Registry, service: string): () => (seen: AnsweredRequest) => void {
   const observe = createAnswerMetrics(registry, service);
-  const shown: unknown = registry.getSingleMetric(IN_FLIGHT);
-  const gauge =
-    shown instanceof Gauge
-      ? shown
-      : new Gauge({
-          name: IN_FLIGHT,
-          help: 'HTTP requests that came and are not answered yet.',
-          labelNames: ['service'],
-          registers: [registry],
-        });
-  const inFlight = gauge.labels(service);
-  inFlight.set(0);
+  const help = 'HTTP requests that came and are not answered yet.';
+  const inFlight = registerTallied('gauge', { name: IN_FLIGHT, help, labelNames: ['service'] }, registry)({ service });
+  const answered = (seen: AnsweredRequest): void => {
+    inFlight.value -= 1;
+    observe(seen);
+  };
   return () => {
-    inFlight.inc();
-    return (seen) => {
-      inFlight.dec();
-      observe(seen);
-    };
+    inFlight.value += 1;
+    return answered;
   };
 }
 
+/** The series of one route, method and status. */
+interface Series {
+  method: string;
+  status: number;
+  count: Tally;
+  time(seconds: number, traceparent?: string): void;
+}
+
 function createAnswerMetrics(registry: Registry, service: string): (seen: AnsweredRequest) => void {
-  const known: unknown = registry.getSingleMetric(COUNTER);
-  const counter =
-    known instanceof Counter
-      ? known
-      : new Counter({
-          name: COUNTER,
-          help: 'HTTP requests answered.',
-          labelNames: ['service', 'route', 'method', 'status'],
-          registers: [registry],
-        });
+  const countOf = registerTallied(
+    'counter',
+    { name: COUNTER, help: 'HTTP requests answered.', labelNames: ['service', 'route', 'method', 'status'] },
+    registry,
+  );
   const histogram = new TracedHistogram(
     {
       name: DURATION,
@@ -61,19 +56,18 @@ function createAnswerMetrics(registry: Registry, service: string): (seen: Answer
     },
     registry,
   );
-  // Finding a child by its labels costs more than counting.
-  const children = new Map<string, { count: Counter.Internal; time: ReturnType<(typeof histogram)['labels']> }>();
-  return ({ route, method, status, ms, traceparent }) => {
-    const key = `${status} ${method} ${route}`;
-    let child = children.get(key);
-    if (!child) {
-      child = {
-        count: counter.labels(service, route, method, String(status)),
-        time: histogram.labels({ service, route, method }),
-      };
-      children.set(key, child);
-    }
-    child.count.inc();
-    child.time(ms / 1000, traceparent);
+  const byRoute = new Map<string, Series[]>();
+  const seriesOf = ({ route, method, status }: AnsweredRequest): Series => {
+    const known = byRoute.get(route) ?? [];
+    for (const each of known) if (each.status === status && each.method === method) return each;
+    const count = countOf({ service, route, method, status: String(status) });
+    const series = { method, status, count, time: histogram.labels({ service, route, method }) };
+    byRoute.set(route, [...known, series]);
+    return series;
+  };
+  return (seen) => {
+    const { count, time } = seriesOf(seen);
+    count.value += 1;
+    time(seen.ms / 1000, seen.traceparent);
   };
 }

@@ -39,10 +39,17 @@ export function createRouter<T extends RoutePattern>(
     const peers = byLength.get(each.segments.length) ?? [];
     byLength.set(each.segments.length, [...peers, each]);
   }
+  const literal = compiled.filter((each) => countParameters(each) === 0 && each.segments[0] === '');
+  const byPath = Map.groupBy(
+    literal.map(({ entry }) => entry),
+    ({ path }) => path,
+  );
   return (method, path) => {
+    const wanted = method === 'HEAD' ? 'GET' : method;
+    const entry = byPath.get(path)?.find((each) => each.method === wanted);
+    if (entry) return { type: 'found', entry, params: {} };
     const segments = path.split('/');
     if (segments[0] !== '') return { type: 'none' };
-    const wanted = method === 'HEAD' ? 'GET' : method;
     const match = findRoute(byLength.get(segments.length) ?? [], wanted, segments);
     return match.type === 'none' ? findRoute(tails, wanted, segments) : match;
   };
@@ -78,7 +85,7 @@ function findRoute<T extends RoutePattern>(
   segments: string[],
 ): RouteMatch<T> {
   let resource: { path: string; params: Record<string, string> } | undefined;
-  const allow = new Set<string>();
+  const methods: string[] = [];
   for (const candidate of candidates) {
     const { entry } = candidate;
     if (!resource) {
@@ -87,8 +94,9 @@ function findRoute<T extends RoutePattern>(
     }
     if (entry.path !== resource?.path) continue;
     if (entry.method === method) return { type: 'found', entry, params: resource.params };
-    allow.add(entry.method);
+    methods.push(entry.method);
   }
+  const allow = new Set(methods);
   if (allow.size) allow.add('OPTIONS');
   if (allow.has('GET')) allow.add('HEAD');
   return allow.size ? { type: 'method', allow: [...allow].sort() } : { type: 'none' };
@@ -105,17 +113,20 @@ function countParameters<T>({ names }: CompiledRoute<T>): number {
 
 function matchSegments<T>({ segments, names }: CompiledRoute<T>, actual: string[]): Record<string, string> | undefined {
   if (actual.length < segments.length) return undefined;
+  for (let index = 0; index < names.length; index += 1)
+    if (names[index] === undefined && segments[index] !== actual[index]) return undefined;
+  return readParameters(names, actual);
+}
+
+function readParameters(names: (string | undefined)[], actual: string[]): Record<string, string> | undefined {
   const params: Record<string, string> = {};
-  for (const [index, text] of actual.entries()) {
+  for (let index = 0; index < actual.length; index += 1) {
     const inTail = index >= names.length;
     const name = inTail ? names.at(-1) : names[index];
-    if (name === undefined) {
-      if (segments[index] !== text) return undefined;
-    } else {
-      const value = decodeParameter(text);
-      if (value === undefined) return undefined;
-      params[name] = inTail ? `${params[name]}/${value}` : value;
-    }
+    if (name === undefined) continue;
+    const value = decodeParameter(actual[index] ?? '');
+    if (value === undefined) return undefined;
+    params[name] = inTail ? `${params[name]}/${value}` : value;
   }
   return params;
 }

@@ -24,8 +24,8 @@ export function readTraceContext(
   random: Random,
 ): Omit<TraceContext, 'traceparent'> & Partial<TraceContext> {
   const { 'x-request-id': given = '', traceparent = '', tracestate: list } = headers;
-  const requestId = REQUEST_ID.test(given) ? given : random.id();
-  const parent = parseTraceparent(traceparent);
+  const requestId = given !== '' && REQUEST_ID.test(given) ? given : random.id();
+  const parent = traceparent === '' ? undefined : parseTraceparent(traceparent);
   if (parent === undefined) return { requestId };
   const tracestate = list && parseTracestate(list);
   return { requestId, traceparent: parent, ...(tracestate && { tracestate }) };
@@ -44,6 +44,7 @@ export function parseTraceparent(header = ''): string | undefined {
 
 /** The sampled flag, whatever other flags are set. Undefined if the text has no flags. */
 export function isSampled(traceparent = ''): boolean | undefined {
+  if (traceparent === '') return undefined;
   const flags = parseInt(traceparent.slice(FLAGS_AT, FLAGS_AT + 2), 16);
   return Number.isNaN(flags) ? undefined : (flags & SAMPLED) !== 0;
 }

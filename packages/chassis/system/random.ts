@@ -1,7 +1,10 @@
 import { randomFillSync } from 'node:crypto';
 import type { Random } from '../random.ts';
 
-const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'));
+const DIGITS = Buffer.from('0123456789abcdef');
+/** Where the digits of the counter begin in an id, and where those of each random byte do. */
+const COUNT_AT = 15;
+const TAIL_AT = [19, 21, 24, 26, 28, 30, 32, 34];
 const POOL_BYTES = 8192;
 const BYTES_PER_ID = 10;
 
@@ -16,14 +19,15 @@ export const systemRandom: Random = { next: () => Math.random(), id: uuidV7Sourc
  */
 export function uuidV7Source(now: () => number): () => string {
   const pool = Buffer.alloc(POOL_BYTES);
+  // An id that is joined from pieces would be a tree of strings, which each reader has to flatten.
+  const text = Buffer.from('00000000-0000-7000-8000-000000000000');
   let at = pool.length;
   let time = 0;
-  let stamp = '';
   let count = 0;
   const step = (to: number): void => {
     time = to;
     const hex = time.toString(16).padStart(12, '0');
-    stamp = `${hex.slice(0, 8)}-${hex.slice(8)}-7`;
+    text.write(`${hex.slice(0, 8)}-${hex.slice(8)}`, 'latin1');
   };
   const take = (): number => {
     if (at + BYTES_PER_ID > pool.length) {
@@ -43,13 +47,22 @@ export function uuidV7Source(now: () => number): () => string {
       step(time + 1);
       count = 0;
     }
-    return stamp + count.toString(16).padStart(3, '0') + formatTail(pool, from + 2);
+    text[COUNT_AT] = DIGITS[count >> 8] ?? 0;
+    writeByte(text, COUNT_AT + 1, count & 0xff);
+    writeTail(text, pool, from + 2);
+    return text.toString('latin1');
   };
 }
 
 /** Variant and 62 random bits, from the 8 bytes that begin there. */
-function formatTail(bytes: Uint8Array, from: number): string {
-  const hex = (index: number): string => HEX[bytes[from + index] ?? 0] ?? '';
-  const variant = HEX[((bytes[from] ?? 0) & 0x3f) | 0x80] ?? '';
-  return `-${variant}${hex(1)}-${hex(2)}${hex(3)}${hex(4)}${hex(5)}${hex(6)}${hex(7)}`;
+function writeTail(text: Buffer, bytes: Buffer, from: number): void {
+  for (let index = 0; index < TAIL_AT.length; index += 1) {
+    const byte = bytes[from + index] ?? 0;
+    writeByte(text, TAIL_AT[index] ?? 0, index === 0 ? (byte & 0x3f) | 0x80 : byte);
+  }
+}
+
+function writeByte(text: Buffer, at: number, byte: number): void {
+  text[at] = DIGITS[byte >> 4] ?? 0;
+  text[at + 1] = DIGITS[byte & 0xf] ?? 0;
 }

@@ -9,11 +9,11 @@ const NO_TOKEN = 'The Authorization header has no bearer token.';
  * The caller that the bearer token in `authorization` names; anonymous without that header.
  * @throws Problem `token-invalid` if the header has no bearer token, or what `verify` throws
  */
-export async function authenticate(header: string | undefined, tokens: TokenVerifier): Promise<Caller> {
-  if (header === undefined) return { role: 'anonymous' };
+export function authenticate(header: string | undefined, tokens: TokenVerifier): Promise<Caller> {
+  if (header === undefined) return Promise.resolve({ role: 'anonymous' });
   const token = /^Bearer +([\x21-\x7e]+) *$/i.exec(header)?.[1];
   if (token !== undefined) return tokens.verify(token);
-  if (/^Bearer( |$)/i.test(header)) throw new Problem('token-invalid', NO_TOKEN);
+  if (/^Bearer( |$)/i.test(header)) return Promise.reject(new Problem('token-invalid', NO_TOKEN));
   // RFC 6750 wants no error in the challenge if another scheme was used, such as Basic.
-  throw new Problem('token-invalid', NO_TOKEN, { headers: { 'www-authenticate': bearerChallenge() } });
+  return Promise.reject(new Problem('token-invalid', NO_TOKEN, { headers: { 'www-authenticate': bearerChallenge() } }));
 }

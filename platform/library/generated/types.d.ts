@@ -117,7 +117,7 @@ declare module 'tradewind/chassis/http/client.ts' {
     repeatable?: boolean;
     /** Address of the client it is sent for: a balancer may keep each client at one replica. */
     client?: string;
-    /** Aborts as soon as nobody waits for the answer: the adapter then closes the connection, and rejects. */
+    /** Aborts as soon as nobody waits for the answer: the adapter then closes the connection, and rejects. From a balancer it is a LightSignal. */
     signal?: AbortSignal;
     /** Requests of a lower priority are refused first when there are too many. Default 0. */
     priority?: number;
@@ -2059,7 +2059,7 @@ declare module 'tradewind/event-store/aggregates.ts' {
     handle(stream: string, command: CommandHandler<State, Event>): Promise<CommandResult<State, Event>>;
     /** The state of one stream, as `load` gives it. */
     loadOne(stream: string, fresh?: boolean): Promise<VersionedState<State>>;
-    /** States of `streams`, in that order: from the cache, or with `fresh` as the store holds them now. */
+    /** States of `streams`, in that order: from the cache, or as the store holds them now with `fresh`, or while the cache is often stale. */
     load(streams: string[], fresh?: boolean): Promise<VersionedState<State>[]>;
     /** The cached state, or the initial one without asking the store: for streams that nearly always begin with this append, which checks it. */
     cachedOrInitial(stream: string): VersionedState<State>;

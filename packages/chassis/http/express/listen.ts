@@ -4,6 +4,7 @@ import { errorCatalogue, type CodedError } from '@tradewind/messages/errors.ts';
 import type { Express } from 'express';
 import type { Clock } from '../../clock.ts';
 import type { Stoppable } from '../../service.ts';
+import { createEndOfTurn } from '../../system/end-of-turn.ts';
 import { isTooLarge } from '../node/body.ts';
 import { refuseTunnel, respondToClientError } from '../node/client-error.ts';
 import { exchange } from '../node/exchange.ts';
@@ -30,6 +31,8 @@ export interface ListenOptions {
   mounts?: ((app: Express) => void) | undefined;
   /** In front of the handler, but not of pages. */
   middleware?: Middleware[] | undefined;
+  /** Gives the handler a LightSignal, which is far cheaper than Node's own but not accepted by `fetch`. Default false. */
+  lightSignals?: boolean;
   /** Makes the server listen, where that is more than to ask for the port once. */
   bind?: (server: Server) => Promise<void>;
 }
@@ -67,9 +70,15 @@ const SERVER_OPTIONS = {
  */
 export async function listen(handler: Handler, options: ListenOptions): Promise<ListeningServer> {
   const { host = '127.0.0.1', bodyLimit = 100 * 1024, graceMs = 10_000 } = options;
-  const { clock, mounts, middleware = [] } = options;
+  const { clock, mounts, middleware = [], lightSignals } = options;
   let [draining, stopping] = [false, false];
-  const settings = { handler, bodyLimit, closing: () => draining || stopping };
+  const settings = {
+    handler,
+    bodyLimit,
+    lightSignals,
+    endOfTurn: createEndOfTurn(),
+    closing: () => draining || stopping,
+  };
   const pages = mounts ? [(await import('./pages.ts')).createPages(mounts)] : [];
   const answer = chain(
     [acceptHead, ...pages, ...middleware],

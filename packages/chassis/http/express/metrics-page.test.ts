@@ -53,3 +53,18 @@ test('a bucket names the last trace that was recorded of such a request', async 
   expect(exemplars).toEqual([expect.stringContaining(`le="0.02",`)]);
   expect(exemplars[0]).toMatch(new RegExp(`} 2 # {trace_id="${TRACE}"} 0.012 [0-9.]+$`));
 });
+
+test('each scrape has all requests so far, once, of each service that shares the registry', async () => {
+  const { metrics, observe } = openRegistry();
+  const seen = { route: '/orders', method: 'GET', status: 200, ms: 1_000, traceparent: undefined };
+  const answered = createRequestMetrics(metrics, 'history')();
+  const values = async (accept?: string) =>
+    (await describeMetrics(metrics, accept)).body
+      .match(/(?<=^http_\w+(flight|total|sum|count)\{.*\} )\d+$/gm)
+      ?.map(Number);
+  for (let count = 0; count < 300; count += 1) observe(seen);
+  expect(await values(PROMETHEUS)).toEqual([300, 300, 300, 0, 1]);
+  answered(seen);
+  expect(await values()).toEqual([300, 1, 300, 300, 1, 1, 0, 0]);
+  expect(await values()).toEqual([300, 1, 300, 300, 1, 1, 0, 0]);
+});

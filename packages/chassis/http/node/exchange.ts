@@ -1,7 +1,8 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { LightSignal } from '../../light-signal.ts';
 import { mapErrorToProblem } from '../map-error.ts';
 import { Problem } from '../problem.ts';
-import type { Handler, RawResponse } from '../raw.ts';
+import type { Handler, RawRequest, RawResponse } from '../raw.ts';
 import { readBody } from './body.ts';
 import { sendResponse } from './send.ts';
 
@@ -11,20 +12,26 @@ export interface ExchangeOptions {
   bodyLimit: number;
   /** Whether connections are closed after their next response. */
   closing(): boolean;
+  /** Whether the handler gets a LightSignal in the place of a signal of Node's. */
+  lightSignals?: boolean | undefined;
+  /** The handler is called when its promise resolves. */
+  endOfTurn?: () => Promise<void>;
 }
 
 /** Reads one request, and sends the handler's answer to it. */
 export async function exchange(
   request: IncomingMessage,
   response: ServerResponse,
-  { handler, bodyLimit, closing }: ExchangeOptions,
+  { handler, bodyLimit, closing, lightSignals, endOfTurn }: ExchangeOptions,
 ): Promise<void> {
   try {
     const read = readBody(request, bodyLimit);
     const body = read instanceof Promise ? await read : read;
     if (body === 'gone') return;
-    const answer =
-      body === 'too-large' ? refuseBody(bodyLimit) : await callHandler(handler, { request, response, body });
+    if (body === 'too-large') return sendResponse(response, refuseBody(bodyLimit), true);
+    const raw = toRawRequest(request, body, signalOfLeaving(response, lightSignals));
+    await endOfTurn?.();
+    const answer = await handler(raw);
     sendResponse(response, answer, closing() || answer.status === 413);
   } catch (error) {
     sendError(request, response, error);
@@ -39,25 +46,24 @@ export function sendError({ headers }: IncomingMessage, response: ServerResponse
   sendResponse(response, mapErrorToProblem(problem, {}, headers['x-request-id']?.toString()).response, true);
 }
 
-function callHandler(
-  handler: Handler,
-  { request, response, body }: { request: IncomingMessage; response: ServerResponse; body: Buffer },
-): Promise<RawResponse> {
-  const { method = 'GET', url = '/', headers } = request;
-  const left = new AbortController();
+function signalOfLeaving(response: ServerResponse, isLight = false): AbortSignal {
+  const left = isLight ? new LightSignal() : new AbortController();
   response.on('close', () => {
     if (!response.writableFinished) left.abort();
   });
+  return left.signal;
+}
+
+function toRawRequest(
+  { method = 'GET', url = '/', headers, socket }: IncomingMessage,
+  body: Buffer,
+  signal: AbortSignal,
+): RawRequest {
+  const raw: RawRequest = { method, path: url, headers: toPlainHeaders(headers), body, signal };
+  const remote = socket.remoteAddress;
   // A socket for both families reports a client of IPv4 as `::ffff:10.0.0.1`.
-  const remote = request.socket.remoteAddress?.replace(/^::ffff:(?=\d+\.)/, '');
-  return handler({
-    method,
-    path: url,
-    headers: toPlainHeaders(headers),
-    body,
-    signal: left.signal,
-    ...(remote !== undefined && { remote }),
-  });
+  if (remote !== undefined) raw.remote = remote.startsWith('::') ? remote.replace(/^::ffff:(?=\d+\.)/, '') : remote;
+  return raw;
 }
 
 function refuseBody(limit: number): RawResponse {

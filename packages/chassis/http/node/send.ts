@@ -24,12 +24,13 @@ export function sendResponse(response: ServerResponse, answer: RawResponse, last
 
 function toHeaders(response: ServerResponse, answer: RawResponse, last: boolean): Record<string, string> {
   const { headers } = answer;
-  const more: Record<string, string> = last ? { connection: 'close' } : {};
+  let all: Record<string, string> = last ? { ...headers, connection: 'close' } : headers;
   const varies = response.getHeader('vary'); // set by middleware such as CORS
-  if (typeof varies === 'string' && headers['vary'] !== undefined) more['vary'] = `${varies}, ${headers['vary']}`;
+  if (typeof varies === 'string' && headers['vary'] !== undefined)
+    all = { ...all, vary: `${varies}, ${headers['vary']}` };
   if (headers['content-length'] === undefined && response.req.method !== 'HEAD' && hasLength(answer))
-    more['content-length'] = String(Buffer.byteLength(answer.body));
-  return Object.keys(more).length ? { ...headers, ...more } : headers;
+    all = { ...all, 'content-length': String(Buffer.byteLength(answer.body)) };
+  return all;
 }
 
 function hasLength({ status, rest }: RawResponse): boolean {

@@ -1,6 +1,8 @@
-import { Agent } from 'undici';
+import { Agent, buildConnector } from 'undici';
 import type { Clock } from '../../clock.ts';
-import { httpErrors, type HttpClient, type HttpRequest } from '../client.ts';
+import { SharedTimer, type Alarm } from '../../shared-timer.ts';
+import { createEndOfTurn } from '../../system/end-of-turn.ts';
+import { httpErrors, type HttpClient, type HttpRequest, type HttpResponse } from '../client.ts';
 import { HttpExchange } from './exchange.ts';
 
 export interface UndiciOptions {
@@ -11,6 +13,8 @@ export interface UndiciOptions {
   connections?: number;
   /** Default 1 s. */
   connectTimeoutMs?: number;
+  /** A server has closed or reset a connection that this client would have kept, even one without a request. */
+  onHangUp?: (origin: string) => void;
 }
 
 /**
@@ -22,50 +26,83 @@ const IDLE_TIMEOUT_MS = 2_000;
 /** An answer that comes in pieces breaks off when its server sends nothing for so long. Event streams send comments. */
 const SILENCE_MS = 60_000;
 
+/** How a socket ends whose server has gone. undici gives other codes to the closes that it expects or causes. */
+const HANG_UPS = new Set(['UND_ERR_SOCKET', 'ECONNRESET', 'EPIPE']);
+
 /** An HTTP client with a connection pool for each origin. It sends each request once. `close` waits for requests in flight. */
 export function createUndiciHttpClient({
   resolve = (service) => service,
   clock,
   connections = 64,
   connectTimeoutMs = 1_000,
+  onHangUp,
 }: UndiciOptions): HttpClient & { close(): Promise<void> } {
   const agent = new Agent({
     connections,
     pipelining: 1,
     keepAliveTimeout: IDLE_TIMEOUT_MS,
     keepAliveMaxTimeout: IDLE_TIMEOUT_MS,
-    connect: { timeout: connectTimeoutMs },
+    connect: onHangUp ? createWatchingConnector(connectTimeoutMs, onHangUp) : { timeout: connectTimeoutMs },
     // The request's deadline is the only timeout, but for answers in pieces.
     headersTimeout: 0,
     bodyTimeout: 0,
   });
+  const timer = new SharedTimer(clock);
+  const endOfTurn = createEndOfTurn();
+  const dispatch = (request: HttpRequest): Promise<HttpResponse> => {
+    const origin = resolve(request.service);
+    if (origin === undefined)
+      throw httpErrors.error('http-unreachable', `the service ${request.service} has no address`);
+    const left = request.deadline - clock.now();
+    if (left <= 0) throw httpErrors.error('http-timeout', `the deadline passed before ${request.service} was called`);
+    if (request.signal?.aborted) throw httpErrors.error('http-aborted');
+    const alarm: Alarm = { dueAt: clock.elapsed() + left, ring: () => exchange.expire(), place: -1 };
+    const exchange = new HttpExchange(request, () => timer.cancel(alarm), endOfTurn);
+    timer.set(alarm);
+    agent.dispatch(toDispatchOptions(request, origin), exchange);
+    return exchange.answer;
+  };
   return {
     close: () => agent.close(),
-    async send(request) {
-      const origin = resolve(request.service);
-      if (origin === undefined)
-        throw httpErrors.error('http-unreachable', `the service ${request.service} has no address`);
-      const left = request.deadline - clock.now();
-      if (left <= 0) throw httpErrors.error('http-timeout', `the deadline passed before ${request.service} was called`);
-      if (request.signal?.aborted) throw httpErrors.error('http-aborted');
-      const cancel = clock.after(left, () => exchange.expire());
-      const exchange = new HttpExchange(request, cancel);
-      agent.dispatch(toDispatchOptions(request, origin), exchange);
-      return exchange.answer;
+    send(request) {
+      try {
+        return dispatch(request);
+      } catch (error) {
+        return Promise.reject(error as Error);
+      }
     },
   };
+}
+
+/** Listens to the sockets themselves: undici's event `disconnect` comes only after the requests of that turn have been sent. */
+function createWatchingConnector(timeout: number, onHangUp: (origin: string) => void): buildConnector.connector {
+  const connect = buildConnector({ timeout });
+  return (options, connected) =>
+    connect(options, (...result) => {
+      result[1]?.once('error', ({ code = '' }: NodeJS.ErrnoException) => {
+        if (HANG_UPS.has(code)) onHangUp(`${options.protocol}//${options.host}`);
+      });
+      connected(...result);
+    });
 }
 
 function toDispatchOptions(
   { method, path, headers, body, deadline, acceptsRest }: HttpRequest,
   origin: string,
 ): Agent.DispatchOptions {
+  const list = ['x-deadline', String(deadline)];
+  for (const name in headers) {
+    const value = headers[name];
+    if (value !== undefined && name !== 'x-deadline') list.push(name, value);
+  }
+  // A connection has one request at a time, so undici need not look for the next one when the headers have come.
   return {
     origin,
     path,
     method,
-    headers: { ...headers, 'x-deadline': String(deadline) },
+    headers: list,
     body: body ?? null,
-    ...(acceptsRest && { bodyTimeout: SILENCE_MS }),
+    blocking: false,
+    bodyTimeout: acceptsRest ? SILENCE_MS : 0,
   };
 }

@@ -13,6 +13,7 @@ export class HttpExchange implements Dispatcher.DispatchHandler {
   readonly #request: HttpRequest;
   /** Runs once, when the answer is there or will not come. */
   readonly #onSettled: () => void;
+  readonly #endOfTurn: () => Promise<void>;
   #chunks: Buffer[] = [];
   #size = 0;
   #status = 0;
@@ -21,10 +22,12 @@ export class HttpExchange implements Dispatcher.DispatchHandler {
   #controller: Controller | undefined;
   #rest: Readable | undefined;
   #failure: Error | undefined;
-  #resolve: (response: HttpResponse) => void = () => undefined;
-  #reject: (error: Error) => void = () => undefined;
+  #resolve!: (response: HttpResponse) => void;
+  #reject!: (error: Error) => void;
 
-  constructor(request: HttpRequest, onSettled: () => void) {
+  /** @param endOfTurn a whole answer is handed over when its promise resolves. A failure is reported at once. */
+  constructor(request: HttpRequest, onSettled: () => void, endOfTurn = () => Promise.resolve()) {
+    this.#endOfTurn = endOfTurn;
     this.#request = request;
     this.#onSettled = onSettled;
     this.answer = new Promise((resolve, reject) => {
@@ -73,7 +76,7 @@ export class HttpExchange implements Dispatcher.DispatchHandler {
 
   onResponseEnd(): void {
     if (this.#rest) this.#rest.push(null);
-    else this.#settle(() => this.#resolve(this.#response()));
+    else this.#settle(() => void this.#endOfTurn().then(() => this.#resolve(this.#response())));
   }
 
   onResponseError(_: Controller, cause: Error): void {
@@ -106,10 +109,12 @@ export class HttpExchange implements Dispatcher.DispatchHandler {
   }
 
   #response(): HttpResponse {
-    const [first, ...more] = this.#chunks;
+    const chunks = this.#chunks;
     this.#chunks = [];
-    const body = first && more.length === 0 ? first : Buffer.concat(first ? [first, ...more] : []);
-    return { status: this.#status, headers: this.#headers, body, ...(this.#cookies && { cookies: this.#cookies }) };
+    const body = (chunks.length === 1 ? chunks[0] : undefined) ?? Buffer.concat(chunks);
+    const response: HttpResponse = { status: this.#status, headers: this.#headers, body };
+    if (this.#cookies) response.cookies = this.#cookies;
+    return response;
   }
 
   #abandon(error: Error): void {

@@ -3,6 +3,7 @@ import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { waitUntil } from '../../../../test/wait-until.ts';
 import { systemClock as clock } from '../../system/clock.ts';
 import { createUndiciHttpClient } from './client.ts';
 
@@ -14,6 +15,9 @@ const answers: Record<string, (response: ServerResponse) => void> = {
   '/small': (response) => void response.end(MEGABYTE.subarray(0, 200 * 1024)),
   '/large': (response) => void response.end(MEGABYTE),
   '/events': (response) => void response.writeHead(200, { 'content-type': 'text/event-stream' }).write('data: 1\n\n'),
+  '/last': (response) => void response.writeHead(200, { connection: 'close' }).end(),
+  '/ends-by-close': ({ socket }) => void socket?.end('HTTP/1.0 200 OK\r\n\r\nall'),
+  '/then-gone': ({ socket }) => void socket?.end('HTTP/1.1 200 OK\r\ncontent-length: 0\r\n\r\n'),
   '/small-breaks': (response) => {
     response.writeHead(200, { 'content-length': '1000' }).write('half', () => response.destroy());
   },
@@ -78,4 +82,20 @@ test('nothing is read ahead of whoever reads slowly', async () => {
   }
   expect(sent).toBeLessThan(50 * MEGABYTE.length); // what the sockets' buffers hold
   rest!.destroy();
+});
+
+test('a server that closes an idle connection has hung up; one that closes as it announced has not', async () => {
+  const hangUps: string[] = [];
+  const watching = createUndiciHttpClient({ clock, onHangUp: (origin) => hangUps.push(origin) });
+  const service = `http://127.0.0.1:${port}`;
+  const ask = (path: string) =>
+    watching.send({ service, method: 'GET', path, headers: {}, deadline: clock.now() + 10_000 });
+  await ask('/last');
+  await ask('/ends-by-close');
+  await ask('/last');
+  expect(hangUps).toEqual([]);
+  await ask('/then-gone');
+  await waitUntil('the client has noticed', () => hangUps.length > 0);
+  expect(hangUps).toEqual([service]);
+  await watching.close();
 });

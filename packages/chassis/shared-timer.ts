@@ -1,0 +1,56 @@
+import type { Clock } from './clock.ts';
+
+export interface Alarm {
+  /** By `Clock.elapsed`. */
+  dueAt: number;
+  ring(): void;
+  /** Where its timer keeps it. */
+  place?: number;
+}
+
+/** A timer that nobody needs any more may outlive the last call by this. */
+const STEP_MS = 100;
+
+/** One timer of the clock for many alarms, most of which are cancelled: a timer for each call would cost more than the policies around it. */
+export class SharedTimer {
+  readonly #clock: Pick<Clock, 'elapsed' | 'after'>;
+  readonly #alarms: Alarm[] = [];
+  #wakesAt = Infinity;
+  #cancel: () => void = () => undefined;
+
+  constructor(clock: Pick<Clock, 'elapsed' | 'after'>) {
+    this.#clock = clock;
+  }
+
+  set(alarm: Alarm): void {
+    alarm.place = this.#alarms.push(alarm) - 1;
+    if (alarm.dueAt < this.#wakesAt) this.#wakeAt(alarm.dueAt);
+  }
+
+  /** @returns false if it rang, or was cancelled before */
+  cancel(alarm: Alarm): boolean {
+    const { place = -1 } = alarm;
+    if (this.#alarms[place] !== alarm) return false;
+    const last = this.#alarms.pop();
+    if (last && last !== alarm) {
+      this.#alarms[place] = last;
+      last.place = place;
+    }
+    return true;
+  }
+
+  #wakeAt(dueAt: number): void {
+    const now = this.#clock.elapsed();
+    this.#cancel();
+    this.#wakesAt = Math.min(dueAt, now + STEP_MS);
+    this.#cancel = this.#clock.after(this.#wakesAt - now, () => this.#wake());
+  }
+
+  #wake(): void {
+    this.#wakesAt = Infinity;
+    const now = this.#clock.elapsed();
+    for (const alarm of this.#alarms.filter(({ dueAt }) => dueAt <= now)) if (this.cancel(alarm)) alarm.ring();
+    const next = this.#alarms.reduce((first, { dueAt }) => Math.min(first, dueAt), Infinity);
+    if (next < this.#wakesAt) this.#wakeAt(next);
+  }
+}
