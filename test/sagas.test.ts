@@ -1,15 +1,19 @@
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { aggregate } from '@tradewind/declaration/parts/aggregate.ts';
+import { part } from '@tradewind/declaration/parts/custom.ts';
 import { worker } from '@tradewind/declaration/parts/worker.ts';
 import { post } from '@tradewind/declaration/routes/post.ts';
 import { get } from '@tradewind/declaration/routes/route.ts';
+import type { ServicePorts } from '@tradewind/declaration/runtime/create-service.ts';
 import { service } from '@tradewind/declaration/service.ts';
 import { assembleSystem, system } from '@tradewind/declaration/system.ts';
-import { storeErrors } from '@tradewind/event-store/port.ts';
+import { storeErrors, type AppendEffects, type StreamWrite } from '@tradewind/event-store/port.ts';
 import { check } from '@tradewind/ledger/check.ts';
 import { memorySources } from '@tradewind/ledger/memory/sources.ts';
+import type { Log } from '@tradewind/log/port.ts';
 import { contract } from '@tradewind/messages/contract.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
+import { topicOf } from '@tradewind/messages/names.ts';
 import { versions } from '@tradewind/messages/versions.ts';
 import { listSchema, storySchema } from '@tradewind/sagas/inspection/schemas.ts';
 import { saga, type Saga } from '@tradewind/sagas/saga.ts';
@@ -523,4 +527,166 @@ test('mistakes that types can tell are type errors', () => {
   service(trips, [saga(trips, 'trip', { input: ride, id: 'tripId' }).wait('1s')]);
   // @ts-expect-error The input has no such field.
   expect(() => saga(trips, 'trip', { input: ride, id: 'id' })).toThrow('needs an id');
+});
+
+test('a saga that runs its course leaves no inbox row, and its answers change nothing when the log is read again', async () => {
+  await startAll();
+  await book();
+  await until('ended');
+  expect(bed.memory.of('trips').store.inbox.size).toBe(0);
+  const stored = bed.stored('trips').length;
+  const { log } = api.ports;
+  for (const name of ['seats', 'bank'])
+    await log?.publish(
+      topicOf(name),
+      bed.stored(name).map((envelope) => ({ key: envelope.partitionkey, envelope })),
+    );
+  await expectLedgerToHold();
+  expect(bed.stored('trips')).toHaveLength(stored);
+});
+
+/** Notes the streams of each append of a service that has events, and the number of those. */
+function noteCommits(commits: string[], refuses?: (writes: StreamWrite[]) => boolean) {
+  const ports = ({ store }: ServicePorts) => ({
+    store: store && {
+      ...store,
+      async append(writes: StreamWrite[], effects?: AppendEffects) {
+        if (refuses?.(writes)) throw storeErrors.error('event-invalid');
+        const versions = await store.append(writes, effects);
+        if (writes.length > 0) commits.push(writes.map(({ stream, events }) => `${stream}:${events.length}`).join(' '));
+        return versions;
+      },
+    },
+  });
+  return { ports };
+}
+
+test.each([
+  ['are one commit, and each is the cause of its own event', false, ['trip-t1:1', 'trip-t1:4']],
+  ['are handled one by one if that commit is refused', true, ['trip-t1:1', 'trip-t1:1', 'trip-t1:3']],
+])('answers that come together %s', async (_, isRefused, wanted) => {
+  const commits: string[] = [];
+  const both = tripService(holding.step(bank.Screen, { done: bank.Screened, alongside: true }));
+  const options = noteCommits(commits, (writes) => isRefused && writes[0]?.events.length === 4);
+  const gate = Promise.withResolvers<void>();
+  const gated = (log: Log): Log => ({
+    ...log,
+    subscribe: (subscription, handle) => log.subscribe(subscription, (batch) => gate.promise.then(() => handle(batch))),
+  });
+  api = await bed.start(both, { ports: (real) => ({ ...options.ports(real), log: real.log && gated(real.log) }) });
+  await Promise.all([bed.start(seatService), bed.start(bankService)]);
+  await book();
+  await bed.clock.sleep(1_000);
+  gate.resolve();
+  await until('ended');
+  expect(commits).toEqual(wanted);
+  const answers = [...bed.stored('seats'), ...bed.stored('bank')].map(({ id }) => id);
+  const steps = bed.stored('trips').filter(({ type }) => type.includes('step-done'));
+  expect(steps.map(({ causationid }) => causationid).sort()).toEqual(answers.sort());
+  await expectLedgerToHold(both);
+});
+
+describe('a saga that an event of its own service starts', () => {
+  const wishes = contract('trips', {
+    commands: { Wish: ride.extend({ wishId: z.string() }) },
+    events: { Wished: ride },
+  });
+  const wishing = service(wishes, [
+    aggregate(wishes, 'wish', {
+      id: 'wishId',
+      initial: {},
+      decide: { Wish: (given) => wishes.Wished(given) },
+      evolve: {},
+    }),
+    post('/wishes', wishes.Wish),
+    saga(wishes, 'trip', { input: ride, id: 'tripId' })
+      .startOn(wishes.Wished, (given) => (given.guest === 'nobody' ? ride.parse({}) : given))
+      .step(seats.Hold, { done: seats.Held, rejected: seats.Refused })
+      .undo(seats.Release, { done: seats.Released }),
+  ]);
+  let commits: string[];
+  const ends = () => bed.stored('trips').filter(({ type }) => type.includes('saga-ended')).length;
+  const wish = (tripId: string, more = {}) =>
+    bed.request(api, 'POST /wishes', { body: { tripId, wishId: tripId, seat: tripId, guest: 'ada', ...more } });
+
+  beforeEach(async () => {
+    commits = [];
+    await Promise.all([bed.start(seatService), bed.start(bankService)]);
+    api = await bed.start(wishing, noteCommits(commits));
+    await wish('t0');
+    await bed.clock.until(() => ends() === 1);
+    commits.length = 0;
+  });
+
+  test('starts in the commit of that event while answers flow, and from the log after a silence', async () => {
+    await wish('t1');
+    await bed.clock.sleep(2_000);
+    await wish('t2');
+    await bed.clock.until(() => ends() === 3);
+    expect(commits).toEqual(['wish-t1:1 trip-t1:1', 'trip-t1:2', 'wish-t2:1', 'trip-t2:1', 'trip-t2:2']);
+    await expectLedgerToHold(wishing);
+  });
+
+  test('starts once, though another process reads that event', async () => {
+    await wish('t1');
+    await api.stop();
+    api = await bed.start(wishing, noteCommits(commits));
+    const placed = bed.stored('trips').filter(({ subject }) => subject === 'wish-t1');
+    await api.ports.log?.publish(
+      topicOf('trips'),
+      placed.map((envelope) => ({ key: 't1', envelope })),
+    );
+    await bed.clock.until(() => ends() === 2);
+    await expectLedgerToHold(wishing);
+    expect(commits.filter((each) => each.includes('trip-t1'))).toEqual(['wish-t1:1 trip-t1:1', 'trip-t1:2']);
+  });
+
+  test('never fails the request: a start that throws, or whose id is taken, is left to the log', async () => {
+    await api.ports.store?.append([{ stream: 'trip-t2', expected: 0, events: bed.stored('trips').slice(1, 2) }]);
+    const answers = [await wish('t1', { guest: 'nobody' }), await wish('t2'), await wish('t0', { wishId: 'again' })];
+    expect(answers.map(({ status }) => status < 300)).toEqual([true, true, true]);
+    expect(commits.filter((each) => each.startsWith('wish'))).toEqual(['wish-t1:1', 'wish-t2:1', 'wish-again:1']);
+  });
+
+  test('waits with that event behind a parked one of its key', async () => {
+    const future = bed
+      .stored('trips')
+      .slice(0, 1)
+      .map((each) => ({ ...each, type: `${each.type}9`, correlationid: 't1' }));
+    await api.ports.log?.publish(
+      topicOf('trips'),
+      future.map((envelope) => ({ key: 't1', envelope })),
+    );
+    await bed.clock.sleep(100);
+    await wish('t1');
+    await bed.clock.sleep(2_000);
+    expect(commits).toEqual(['wish-t1:1']);
+  });
+
+  test('starts from the log if the event is not the first of its stream', async () => {
+    await wish('t1', { wishId: 't0' });
+    await bed.clock.until(() => ends() === 2);
+    expect(commits).toEqual(['wish-t0:1', 'trip-t1:1', 'trip-t1:2']);
+  });
+});
+
+test('a dormant saga reads the log only once it is in use, and then goes on without the process that used it', async () => {
+  const outcomes = { confirmed: trips.Booked, cancelled: () => trips.Dropped({ tripId: 't1', reason: 'any' }) };
+  const sleeping = (value: boolean) =>
+    service(trips, [
+      saga(trips, 'trip', { ...outcomes, input: ride, id: 'tripId', dormant: part({ create: () => ({ value }) }) })
+        .startOn(seats.Signed, (given) => given)
+        .step(seats.Hold, { done: seats.Held }),
+    ]);
+  const seatReplica = await bed.start(seatService);
+  api = await bed.start(sleeping(true));
+  await bed.request(seatReplica, 'POST /seats/s1/signature', { body: { tripId: 't1', guest: 'ada' } });
+  await bed.clock.sleep(20_000);
+  expect(await api.ports.log?.groups()).toEqual([]);
+  await seatReplica.stop();
+  const awake = await bed.start(sleeping(false));
+  await bed.clock.until(() => bed.stored('trips').length > 0);
+  await awake.stop();
+  await bed.start(seatService);
+  await bed.clock.until(() => bed.stored('trips').some(({ type }) => type.includes('saga-ended')), 9_000);
 });

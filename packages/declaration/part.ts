@@ -86,6 +86,8 @@ export interface CreatedPart<Value = unknown> {
   unreadyReasons?(): Promise<string[]>;
   /** Further messages that the relay derives from a stored event, and publishes with it. */
   derivedEvents?: PartsOf;
+  /** Wraps the appends of all parts of the service, so that this part can commit something with them. */
+  aroundAppend?(append: EventStore['append']): EventStore['append'];
 }
 
 /**

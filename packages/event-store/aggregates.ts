@@ -75,7 +75,7 @@ export class Aggregates<State, Event> {
         [{ stream, expected: before.version, events: encode(events) }],
         effects?.(after, events),
       );
-      this.cacheAppended(before, events);
+      this.cacheCommitted(before, after);
       return { after, events };
     });
     return result === 'already-handled' ? { after: await this.loadOne(stream), events: [] } : result;
@@ -119,8 +119,12 @@ export class Aggregates<State, Event> {
 
   /** Keeps what an append of `events` made of a state. */
   cacheAppended(before: VersionedState<State>, events: Event[]): void {
+    this.cacheCommitted(before, this.evolve(before, events));
+  }
+
+  /** As `cacheAppended`, for a caller that has the new state already. */
+  cacheCommitted(before: VersionedState<State>, { stream, version, state }: VersionedState<State>): void {
     const { store, snapshotSchema: schema, snapshotEvery = 200 } = this.#options;
-    const { stream, version, state } = this.evolve(before, events);
     this.#remember({ stream, version, state });
     if (Math.floor(version / snapshotEvery) > Math.floor(before.version / snapshotEvery))
       store.saveSnapshot(stream, { version, schema, state }).catch(() => undefined);

@@ -25,6 +25,7 @@ export interface SagaDefinition {
   cancelled?(input: unknown, why: Cancellation): Decided<Named>;
   subject?: Part<SagaSubject>;
   format?: SagaFormat;
+  dormant?: Part<boolean>;
   operatorRoutes?: boolean;
 }
 

@@ -39,6 +39,8 @@ export interface SagaOptions<C extends Contract, Schema extends z.ZodType, Start
   cancelled?(input: z.output<Schema>, why: Cancellation): Cancelled;
   subject?: Part<SagaSubject>;
   format?: SagaFormat<EventIn<C>>;
+  /** For a saga behind a switch. While this part's value is true, a saga that was never in use does not read the log. */
+  dormant?: Part<boolean>;
   /** `false` leaves out the routes under `/sagas/NAME`, for a service that has its own. */
   operatorRoutes?: boolean;
 }
@@ -93,7 +95,7 @@ export class Saga<Input = unknown, Answers = unknown, Emits extends string = str
 
   constructor(definition: Draft) {
     this.name = definition.name;
-    this.uses = [...(definition.subject ? [definition.subject] : []), sagaHost];
+    this.uses = [definition.subject, definition.dormant, sagaHost].filter((part) => part !== undefined);
     this.definition = definition;
   }
 
@@ -182,7 +184,13 @@ export class Saga<Input = unknown, Answers = unknown, Emits extends string = str
     const consumer = createConsumer(context, sagas);
     const routes = definition.operatorRoutes === false ? [] : operatorRoutes(context, sagas);
     const problems = { ...consumer.problems, ...(routes.length > 0 && sagaProblems) };
-    return { value: sagas, start: consumer.start, routes: [...consumer.routes, ...routes], problems };
+    return {
+      value: sagas,
+      start: consumer.start,
+      routes: [...consumer.routes, ...routes],
+      problems,
+      aroundAppend: consumer.aroundAppend,
+    };
   }
 
   #withTrigger(trigger: Trigger): this {

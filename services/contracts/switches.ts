@@ -15,8 +15,8 @@ const shape = {
 };
 
 /**
- * Allows requests whose messages release 0.2.0 cannot read. Only routes look at these settings: every process reads and
- * handles such messages, so the services may be switched one at a time, and back.
+ * Allows requests whose messages release 0.2.0 cannot read. Every process reads and handles such messages once
+ * there are any, so the services may be switched one at a time, and back.
  */
 export const switches = settings(shape);
 export type Switches = z.output<z.ZodObject<typeof shape>>;

@@ -23,8 +23,11 @@ const credit = handler(
     uses: [accounts],
     create({ use }) {
       const all = use(accounts);
-      return (command, { lineage, inbox }) =>
-        all.change(command, { lineage: ofOrder(lineage, command.data), effects: () => ({ inbox }) });
+      return (command, { lineage, inbox }) => {
+        // Credit is used only while it is reserved, so the customer's state tells a second UseCredit.
+        const effects = () => (command.type === 'UseCredit' ? {} : { inbox });
+        return all.change(command, { lineage: ofOrder(lineage, command.data), effects });
+      };
     },
   },
 );

@@ -3,7 +3,7 @@ import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import type { CommandOf } from '@tradewind/contracts/catalogue.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
-import { exchanges, commandQueues } from '@tradewind/contracts/topology.ts';
+import { exchanges } from '@tradewind/contracts/topology.ts';
 import { loseAppendResponses, ServiceTestBed } from '../../test/service-test-bed.ts';
 import inventory from './service.ts';
 
@@ -123,15 +123,6 @@ test('who reads the log by product gets an event for each line', async () => {
     ]),
   );
   expect(new Set(parts.map(({ id }) => id)).size).toBe(4);
-});
-
-test('a command is remembered once it is handled, though it led to nothing', async () => {
-  await platform.send(stock('SellStock', 'one', { tea: 1 }));
-  await platform.waitUntilSettled();
-  expect(await names('one')).toEqual([]);
-  await expect(
-    platform.ports.store.append([], { inbox: { consumer: commandQueues.SellStock, messageId: 'one:SellStock' } }),
-  ).rejects.toMatchObject({ code: 'already-handled' });
 });
 
 test('an order that is short is refused at the first look, though others buy the product meanwhile', async () => {

@@ -79,10 +79,11 @@ export class Stock {
   }
 
   /**
-   * Handles a command of the saga once: all lines of the order or none, in one append with the inbox row of the
-   * message.
+   * Handles a command of the saga once: all lines of the order or none, in one append. A reservation never returns to
+   * an earlier state, so only a return, which is answered in any state, needs the inbox row of its message.
    */
-  async handle(command: StockCommand, lineage: Lineage, inbox: NonNullable<AppendEffects['inbox']>): Promise<void> {
+  async handle(command: StockCommand, lineage: Lineage, message: NonNullable<AppendEffects['inbox']>): Promise<void> {
+    const inbox = command.type === 'ReturnStock' ? message : undefined;
     await retryOnConflict(this.#world, async (fresh) => {
       const before = await this.#reservation(command, fresh);
       const reads = command.type === 'ReserveStock' && (fresh || this.#scarce.includesAny(command.data.lines));

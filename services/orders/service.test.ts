@@ -558,7 +558,7 @@ test('a bug that hits one order parks it after a few tries, and it is confirmed 
       change: (store) =>
         differing(store, {
           append: async (writes, act) => {
-            if (!fixed && act?.inbox && writes.some(({ stream: name }) => name === streamName.saga('o1')))
+            if (!fixed && writes[0]?.stream === streamName.saga('o1'))
               throw new TypeError('cannot read properties of undefined');
             return store.append(writes, act);
           },

@@ -60,7 +60,9 @@ export class Payments {
       const result = needsProvider('TakePayment', state)
         ? await chargeOnce(this.#provider, { orderId, amount, paymentMethod }, context.redelivered)
         : { status: 'closed' as const };
-      await this.#record({ type: 'TakePayment', data: { orderId, amount, result } }, context, { begins: true });
+      // A payment is taken or declined once, so its state tells a duplicate without an inbox row.
+      const cause = { lineage: context.lineage };
+      await this.#record({ type: 'TakePayment', data: { orderId, amount, result } }, cause, { begins: true });
     });
   }
 
@@ -101,7 +103,7 @@ export class Payments {
 
   async #record(
     command: PaymentCommand,
-    { lineage, inbox }: Omit<CommandContext, 'redelivered'>,
+    { lineage, inbox }: Pick<CommandContext, 'lineage'> & Partial<Pick<CommandContext, 'inbox'>>,
     { begins = false } = {},
   ): Promise<void> {
     await this.#payments.handle(streamName.payment(command.data.orderId), {

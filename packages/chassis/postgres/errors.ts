@@ -9,6 +9,11 @@ export function sqlstate(error: unknown): string | undefined {
   return error instanceof pg.DatabaseError ? error.code : undefined;
 }
 
+/** Whether the server refused the statement itself, so that no retry helps. */
+export function isPermanent(error: unknown): boolean {
+  return PERMANENT_ERROR_CLASSES.has(sqlstate(error)?.slice(0, 2) ?? '');
+}
+
 /**
  * Makes the function that wraps transient errors of the driver or the server in a port's own error.
  * @param code for a server that does not answer: a retry may help. Permanent errors stay as they are.
@@ -18,7 +23,7 @@ export function mapTransientErrors<Code extends string>(
   code: Code,
 ): (error: unknown) => unknown {
   return (error) => {
-    if (error instanceof CodedError || PERMANENT_ERROR_CLASSES.has(sqlstate(error)?.slice(0, 2) ?? '')) return error;
+    if (error instanceof CodedError || isPermanent(error)) return error;
     return errors.error(code, error instanceof Error ? error.message : String(error), { cause: error });
   };
 }

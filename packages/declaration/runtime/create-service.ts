@@ -143,13 +143,15 @@ function createParts(
     ports.log && needs.groups.length > 0
       ? { ...ports.log, subscribe: measureConsumers(ports.log, runtime) }
       : ports.log;
+  let append: EventStore['append'] = (writes, effects) => given(ports.store, 'the event store').append(writes, effects);
+  const store: EventStore | undefined = ports.store && { ...ports.store, append: (...all) => append(...all) };
   const context: PartContext = {
     contract,
     runtime,
     parts,
     http: ports.http,
     get store() {
-      return given(ports.store, 'the event store (store)');
+      return given(store, 'the event store (store)');
     },
     get log() {
       return given(log, 'the log (reads)');
@@ -166,5 +168,6 @@ function createParts(
     },
   };
   for (const part of parts) created.set(part, part.create(context));
+  for (const each of created.values()) append = each.aroundAppend?.(append) ?? append;
   return [...created.values()];
 }

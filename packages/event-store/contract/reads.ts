@@ -6,6 +6,21 @@ export function reads(open: OpenStore): void {
     const fixture = useStore(open);
     const state = { total: 3, lines: ['é', null] };
 
+    test('each of the reads that come together gets what it asked for, also beside one that is refused', async () => {
+      const { store } = fixture;
+      const levels = ['x', 'y'].map((name) => ({ name, expected: 0, data: name }));
+      await store.append([{ stream: 'a', expected: 0, events: newEvents(2) }], { levels });
+      const versions = async (...streams: string[]) =>
+        (await store.load(streams.map((stream) => ({ stream })))).map(({ version }) => version);
+      const found = async (...names: string[]) => (await store.findLevels(names)).map(({ data }) => data).sort();
+      const together = () => [versions('none', 'a'), versions(), versions('a'), found('x', 'y'), found('y', 'z')];
+      const wanted = [[0, 2], [], [2], ['x', 'y'], ['y']];
+      expect(await Promise.all(together())).toEqual(wanted);
+      const refused = Promise.allSettled([versions('a\0'), found('x\0')]);
+      expect(await Promise.all(together())).toEqual(wanted);
+      await refused;
+    });
+
     test('several streams are loaded at once, each from where its reader is', async () => {
       const { store } = fixture;
       await store.append([

@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import type { AppendEffects } from '../port.ts';
 import { newEvent, useStore, outcome, type OpenStore } from './harness.ts';
 
 export function timers(open: OpenStore): void {
@@ -26,6 +27,19 @@ export function timers(open: OpenStore): void {
         timers: { set: [set('a', 50, 2)], clear: ['b', 'unknown'] },
       });
       expect(await store.dueTimers(100, 10)).toEqual([set('a', 50, 2)]);
+    });
+
+    test('one is set, moved and cleared with the events of a stream, and not by an append that conflicts', async () => {
+      const { store } = fixture;
+      const append = (expected: number, change: AppendEffects['timers']) =>
+        outcome(store.append([{ stream: 's', expected, events: [newEvent()] }], { timers: change }));
+      await append(0, { set: [set('a', 10, 1)] });
+      await append(1, { set: [set('a', 20, { step: 2 })] });
+      await append(1, { set: [set('a', 30)] });
+      await append(3, { clear: ['a'] });
+      expect(await store.dueTimers(100, 10)).toEqual([set('a', 20, { step: 2 })]);
+      await append(2, { clear: ['a'] });
+      expect(await due(100)).toEqual([]);
     });
 
     test('one that is cleared and set in the same append is set', async () => {

@@ -25,6 +25,7 @@ export class SingleAppendStatements {
   build(append: PreparedAppend, now: number): SingleAppend | undefined {
     const { writes, inbox, tasks, levels } = append;
     const [response] = append.responses;
+    const [timer] = append.timers;
     const counts = writes.map((write) => write.envelopes.length);
     if (!isSupported(append)) return undefined;
     const values: unknown[] = [lockKeys(namesToLock(append))];
@@ -32,8 +33,9 @@ export class SingleAppendStatements {
     for (const { stream, expected, envelopes } of writes) values.push(stream, expected, ...envelopes);
     if (inbox) values.push(now, inbox);
     if (response) values.push(response);
+    if (timer) values.push(timer);
     if (tasks.length > 0) values.push(`[${tasks.join(',')}]`);
-    const effects = { inbox: !!inbox, response: !!response, tasks: tasks.length > 0, levels: levels.length > 0 };
+    const effects = effectsOf(append);
     return {
       statement: this.#statement(counts, effects),
       values,
@@ -42,7 +44,7 @@ export class SingleAppendStatements {
   }
 
   #statement(counts: number[], effects: EffectFlags): Statement {
-    const name = `append-${counts.join('.')}${effects.inbox ? 'm' : ''}${effects.response ? 'r' : ''}${effects.tasks ? 'o' : ''}${effects.levels ? 'l' : ''}`;
+    const name = `append-${counts.join('.')}${effects.inbox ? 'm' : ''}${effects.response ? 'r' : ''}${effects.timer ? 't' : ''}${effects.tasks ? 'o' : ''}${effects.levels ? 'l' : ''}`;
     const known = this.#statements.get(name);
     if (known) return known;
     const made = { name, text: createStatementText(counts, effects) };
@@ -54,7 +56,7 @@ export class SingleAppendStatements {
 function isSupported({ writes, responses, timers, levels }: PreparedAppend): boolean {
   const counts = writes.map((write) => (write.expected === null ? 0 : write.envelopes.length));
   const isSmall = counts.length > 0 && !counts.includes(0) && total(counts) <= MAX_EVENTS;
-  return isSmall && responses.length <= 1 && timers.length === 0 && levels.every(({ isPlain }) => isPlain);
+  return isSmall && responses.length <= 1 && timers.length <= 1 && levels.every(({ isPlain }) => isPlain);
 }
 
 function total(counts: number[]): number {
@@ -65,8 +67,14 @@ function total(counts: number[]): number {
 interface EffectFlags {
   inbox: boolean;
   response: boolean;
+  timer: boolean;
   tasks: boolean;
   levels: boolean;
+}
+
+function effectsOf({ inbox, responses, timers, tasks, levels }: PreparedAppend): EffectFlags {
+  const [response, timer] = [responses.length > 0, timers.length > 0];
+  return { inbox: !!inbox, response, timer, tasks: tasks.length > 0, levels: levels.length > 0 };
 }
 
 /** Whether there is enough, as far as this statement sees. If not any more, the table's own checks refuse the change. */
@@ -99,17 +107,28 @@ function createStatementText(counts: number[], effects: EffectFlags): string {
     `stored as (insert into events (stream, version, envelope) select row.* from ok, (values ${rows.join(', ')}) as row returning position)`,
     'queued as (insert into outbox_log (id) select position from stored where (select needs_rows from locks))',
   );
+  return `with ${[...parts, ...createEffectParts(effects, next)].join(',\n')}\nselect from stored`;
+}
+
+/** @param next numbers a parameter of that type. */
+function createEffectParts(effects: EffectFlags, next: (type: string) => string): string[] {
+  const parts: string[] = [];
   if (effects.inbox)
     parts.push(`handled as (insert into inbox (consumer, message_id, at)
     select m.consumer, m.id, m.at from ok, (select *, ${next('bigint')} as at from json_to_record(${next('json')}) as r(consumer text, id text)) m)`);
   if (effects.response)
     parts.push(`kept as (insert into answers (scope, key, fingerprint, status, headers, body, at) select r.* from ok,
     json_to_record(${next('json')}) as r(scope text, key text, fingerprint text, status int, headers json, body json, at bigint))`);
+  if (effects.timer)
+    parts.push(`timer as materialized (select t.* from ok, json_to_record(${next('json')}) as t(id text, "dueAt" bigint, data json)),
+    cleared as (delete from timers where id = (select id from timer where "dueAt" is null)),
+    timed as (insert into timers (id, due_at, data) select * from timer where "dueAt" is not null
+      on conflict (id) do update set due_at = excluded.due_at, data = excluded.data)`);
   if (effects.tasks)
     parts.push(`tasks as (insert into outbox_tasks (exchange, routing_key, envelope) select o.* from ok,
     json_to_recordset(${next('json')}) as o(exchange text, "routingKey" text, envelope json))`);
   if (effects.levels)
     parts.push(`changed as (update levels l set free = l.free + coalesce(w.free, 0), held = l.held + coalesce(w.held, 0),
     spent = l.spent + coalesce(w.spent, 0), revision = l.revision + 1 from ok, wanted w where l.name = w.name)`);
-  return `with ${parts.join(',\n')}\nselect from stored`;
+  return parts;
 }

@@ -12,7 +12,8 @@ import { trackLeadership } from './leadership.ts';
 import { migrate as migrateStore } from './migrate.ts';
 import { postgresOutbox } from './outbox.ts';
 import { traceAppend } from './trace-append.ts';
-import { findLevels, listLevels, listStreams, loadStreams, readAll, saveSnapshot } from './read.ts';
+import { listLevels, listStreams, readAll, saveSnapshot } from './read.ts';
+import { shareReads } from './shared-reads.ts';
 
 export interface PostgresEventStoreOptions {
   url: string;
@@ -85,10 +86,9 @@ export async function openPostgresEventStore(options: PostgresEventStoreOptions)
   const append: EventStore['append'] = (writes, effects = {}) => appender.append(writes, effects);
   return {
     append: tracer ? traceAppend(append, tracer, new URL(url).pathname.slice(1)) : append,
-    load: (wanted) => loadStreams(database, wanted),
+    ...shareReads(database),
     saveSnapshot: (stream, snapshot) => saveSnapshot(database, stream, snapshot),
     listStreams: (prefix, after, limit) => listStreams(database, prefix, after, limit),
-    findLevels: (names) => findLevels(database, names),
     listLevels: (prefix, after, limit) => listLevels(database, prefix, after, limit),
     readAll: (after, limit) => readAll(database, after, limit),
     dueTimers: (now, limit) => database.query<Timer>(DUE_TIMERS, [now, limit]),

@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { fold } from '@tradewind/messages/decider.ts';
+import { needsInbox } from './duplicates.ts';
 import { engine, firstInput, type Plan, type SagaEvent } from './events.ts';
 import { absent, evolve, pendingSteps, underway, type PendingStep, type SagaState } from './state.ts';
 import { transition, type SagaInput, type StepRule, type Transition } from './transition.ts';
@@ -211,6 +212,82 @@ test('whatever comes in whatever order, a saga concludes once, undoes all that m
   fc.assert(property, { numRuns: 400, seed: 31 });
   expect([...reached].sort()).toEqual(['compensating', 'compensation-failed', 'completing', 'ended', 'running']);
 });
+
+/** A message of the log. `answers` is the command that caused it, if the saga sent that. */
+interface Message {
+  input: SagaInput;
+  answers?: PendingStep;
+}
+
+/** A saga that gets messages, with inbox rows only where it needs them. */
+class Recipient {
+  state = absent;
+  readonly sent: PendingStep[] = [];
+  readonly #inbox = new Set<Message>();
+
+  take(input: SagaInput): SagaEvent[] {
+    const made = transition(input, this.state, { ruleOf });
+    this.state = made.after;
+    this.sent.push(...made.asked.filter(({ step }) => ruleOf(step).kind === 'command'));
+    return made.events;
+  }
+
+  deliver(message: Message): { events: SagaEvent[]; hasRow: boolean } {
+    const { input, answers } = message;
+    const resumed = underway(this.state)?.pending.find(({ step }) => step === answers?.step)?.resumed ?? 0;
+    const hasRow = needsInbox(input, this.state, answers?.resumed === resumed);
+    if (hasRow && this.#inbox.has(message)) return { events: [], hasRow };
+    if (hasRow) this.#inbox.add(message);
+    return { events: this.take(input), hasRow };
+  }
+}
+
+const anyHappening = fc.oneof(
+  {
+    weight: 8,
+    arbitrary: fc.record({ answer: fc.constantFrom('done', 'done', 'rejected', 'keyed'), back: fc.nat(2) }),
+  },
+  { weight: 2, arbitrary: fc.record({ foreign: fc.constantFrom('done', 'done', 'rejected'), step: anyStep }) },
+  { weight: 3, arbitrary: fc.constantFrom<Cue>('timeout', resume, resume, cancel) },
+);
+
+test('a message that is delivered again changes nothing, whenever it comes, though most leave no inbox row', () => {
+  const seen = new Set<string>();
+  const happenings = fc.array(anyHappening, { maxLength: 40, size: 'max' });
+  const property = fc.property(anyPlan, happenings, fc.nat(2), (plan, cues, startsAt) => {
+    const saga = new Recipient();
+    const delivered: Message[] = [];
+    const deliver = (message: Message) => {
+      const { status } = saga.state;
+      const { events, hasRow } = saga.deliver(message);
+      delivered.push(message);
+      if (message.answers)
+        seen.add(`${message.input.type} ${status} ${events.length > 0 ? 'in time' : 'late'} ${hasRow}`);
+    };
+    for (const [at, cue] of cues.entries()) {
+      if (at === startsAt) deliver({ input: start(plan) });
+      if (cue === 'timeout' || cue === resume) saga.take(toInput(cue, saga.state, pendingSteps(saga.state)));
+      else if ('type' in cue) deliver({ input: cue });
+      else if ('foreign' in cue) deliver({ input: toInput([cue.foreign, cue.step], saga.state, []) });
+      else for (const answers of saga.sent.slice(-1 - cue.back).slice(0, 1)) deliver(answerTo(answers, cue.answer));
+      expect(delivered.flatMap((message) => saga.deliver(message).events)).toEqual([]);
+    }
+  });
+  fc.assert(property, { numRuns: 400, seed: 35 });
+  const unstored = ['running', 'completing', 'compensating'].flatMap((status) =>
+    [`done ${status} in time`, `done ${status} late`, `rejected ${status} late`].map((each) => `${each} false`),
+  );
+  const halting = ['rejected compensating in time true', 'rejected compensation-failed late true'];
+  expect([...seen]).toEqual(expect.arrayContaining([...unstored, ...halting, 'rejected running in time false']));
+});
+
+/** A rejection that is found by its key does not say which resumption it answers. */
+function answerTo(answers: PendingStep, kind: string): Message {
+  const { step, resumed } = answers;
+  const input =
+    kind === 'done' ? ({ type: kind, step } as const) : rejected(step, kind === 'keyed' ? undefined : resumed);
+  return { input, answers };
+}
 
 const anyEvent: fc.Arbitrary<SagaEvent> = fc.oneof(
   anyPlan.map((plan) => engine.SagaStarted({ input: firstInput({}), plan })),

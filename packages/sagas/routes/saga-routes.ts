@@ -54,7 +54,9 @@ export function startRoute(saga: SagaPart, route: RouteSpec): Part<undefined, ne
         const key = requireIdempotencyKey(request);
         const { id, data } = reader.read(request, context.runtime.random);
         return responses.respondOnce(key, context.runtime.clock.now(), (keep) =>
-          accept(context, id, keep, (respond) => sagas.start(data, { cause: toLineage(id, request), check, respond })),
+          accept(context, id, keep, (respond) =>
+            sagas.startParsed(data, { cause: toLineage(id, request), check, respond }),
+          ),
         );
       },
     });

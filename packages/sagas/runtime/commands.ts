@@ -3,7 +3,7 @@ import type { EventWriter } from '@tradewind/declaration/commands/own-events.ts'
 import type { OutgoingTask } from '@tradewind/event-store/port.ts';
 import { Decoder, parseData } from '@tradewind/messages/codec.ts';
 import type { CommandStep, SagaDefinition, StepDefinition } from '../definition.ts';
-import type { PendingStep, Underway } from '../domain/state.ts';
+import { underway, type PendingStep, type SagaState, type Underway } from '../domain/state.ts';
 import { sagaErrors } from '../errors.ts';
 import { answersTo, qualifiedName } from '../needs.ts';
 
@@ -12,6 +12,13 @@ export interface CommandName extends Pick<PendingStep, 'step' | 'resumed'> {
   /** `SERVICE.SAGA`. */
   saga: string;
   id: string;
+}
+
+/** The `id` and `subject` of a command. `isOwn` if they are the engine's, and not those of a format. */
+interface Address {
+  id: string;
+  subject: string;
+  isOwn?: true;
 }
 
 /** The id of the saga comes last, since it alone may hold a colon. */
@@ -45,9 +52,22 @@ export class SagaCommands {
     return this.#decoder.decode(input).data;
   }
 
+  /** As `inputOf`, in any state; undefined if there is no such saga. */
+  inputIn(saga: SagaState): unknown {
+    const input = saga.status === 'ended' ? saga.input : underway(saga)?.input;
+    return input && this.inputOf({ input });
+  }
+
+  /** Whether this is the id of the command that a saga has sent for a step, or would send. */
+  isIdOf(commandId: string | undefined, id: string, state: SagaState, step: string): boolean {
+    const saga = underway(state);
+    if (!saga || this.#definition.steps.get(step)?.kind !== 'command') return false;
+    return commandId === this.idOf(id, saga, saga.pending.find((each) => each.step === step) ?? { step, resumed: 0 });
+  }
+
   /** Another attempt keeps the id, so that the other service handles the command once. */
   idOf(id: string, saga: Underway, pending: Pick<PendingStep, 'step' | 'resumed'>): string {
-    return this.#formatted(saga, pending)?.id ?? this.#ownId(id, pending);
+    return this.#addressOf(id, saga, pending).id;
   }
 
   /** @throws CodedError `message-invalid` if the data of a step does not fit its command */
@@ -57,22 +77,22 @@ export class SagaCommands {
       if (step.kind !== 'command') return [];
       const { send } = step;
       const data = parseData(send.definition, step.data(this.inputOf(saga), this.#answersOf(saga)));
-      const formatted = this.#formatted(saga, pending);
+      const address = this.#addressOf(id, saga, pending);
       const envelope = {
-        ...writer.message(send, data, formatted?.id ?? this.#ownId(id, pending)),
-        ...(!formatted && this.#undoAttributes(id, saga, step)),
-        subject: formatted?.subject ?? `${this.#definition.name}-${id}`,
+        ...writer.message(send, data, address.id),
+        ...(address.isOwn && this.#undoAttributes(id, saga, step)),
+        subject: address.subject,
       };
       return [{ exchange: send.exchange.name, routingKey: send.queue, envelope }];
     });
   }
 
-  #formatted(saga: Underway, { step, resumed }: Pick<PendingStep, 'step' | 'resumed'>) {
-    return this.#definition.format?.command(step, this.inputOf(saga) as never, resumed);
-  }
-
-  #ownId(id: string, { step, resumed }: Pick<PendingStep, 'step' | 'resumed'>): string {
-    return `${qualifiedName(this.#definition)}:${step}:${resumed}:${id}`;
+  #addressOf(id: string, saga: Underway, pending: Pick<PendingStep, 'step' | 'resumed'>): Address {
+    const { step, resumed } = pending;
+    const formatted = this.#definition.format?.command(step, this.inputOf(saga) as never, resumed);
+    if (formatted) return formatted;
+    const subject = `${this.#definition.name}-${id}`;
+    return { id: `${qualifiedName(this.#definition)}:${step}:${resumed}:${id}`, subject, isOwn: true };
   }
 
   #answersOf({ done }: Underway): Record<string, unknown> {

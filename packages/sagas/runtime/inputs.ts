@@ -1,6 +1,6 @@
 import { CommandAnswered, toDetail } from '@tradewind/declaration/commands/engine-events.ts';
 import { isStreamId } from '@tradewind/declaration/commands/stream-id.ts';
-import { Decoder, type WireMessage } from '@tradewind/messages/codec.ts';
+import { Decoder, wireType, type WireMessage } from '@tradewind/messages/codec.ts';
 import type { DataOf, EventType } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
@@ -18,10 +18,15 @@ export class SagaInputs {
   readonly #decoder: Decoder<EventType>;
   /** Steps that find their saga by a field of the event, by the wire type of that event. */
   readonly #keyed = new Map<string, (StepDefinition & { key: string })[]>();
+  /** Wire types, at the version that this process writes. */
+  readonly #ownStarts: Set<string>;
 
   constructor(definition: SagaDefinition) {
     this.#definition = definition;
     this.#decoder = new Decoder([CommandAnswered, ...eventsReadBy(definition)]);
+    const starts = definition.triggers.filter(({ type }) => type === 'start').map(({ event }) => event);
+    const own = starts.filter(({ service }) => service === definition.contract.service);
+    this.#ownStarts = new Set(own.map((event) => wireType(event.definition)));
     for (const step of definition.steps.values())
       if (hasKey(step))
         for (const { definition: answer } of answersTo(step))
@@ -31,6 +36,11 @@ export class SagaInputs {
   /** Decides by the type alone, of any version, so that other events cost neither decoding nor a transaction. */
   concerns(envelope: Envelope): boolean {
     return this.#decoder.find(envelope) !== undefined;
+  }
+
+  /** Whether an event of the saga's own service may start it. */
+  isOwnStart({ type }: Pick<Envelope, 'type'>): boolean {
+    return this.#ownStarts.has(type);
   }
 
   /**
@@ -96,8 +106,8 @@ export class SagaInputs {
   }
 
   #toInputs(step: StepDefinition, { type, data }: WireMessage): SagaInput[] {
-    const wireType = this.#decoder.find({ type })?.definition.type;
-    const isAmong = (events: readonly EventType[]) => events.some(({ definition }) => definition.type === wireType);
+    const known = this.#decoder.find({ type })?.definition.type;
+    const isAmong = (events: readonly EventType[]) => events.some(({ definition }) => definition.type === known);
     if (step.kind === 'command' && isAmong(step.rejected))
       return [{ type: 'rejected', step: step.name, detail: detailOf(step, this.#decoder.decode({ type, data })) }];
     return isAmong(answersTo(step)) ? [{ type: 'done', step: step.name, answer: { type, data } }] : [];

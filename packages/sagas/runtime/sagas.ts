@@ -1,35 +1,29 @@
 import { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
-import { messageFields } from '@tradewind/chassis/log-fields.ts';
-import { EventWriter } from '@tradewind/declaration/commands/own-events.ts';
 import { readStreamId } from '@tradewind/declaration/commands/stream-id.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
 import { Aggregates, type VersionedState } from '@tradewind/event-store/aggregates.ts';
-import type { AppendEffects, StoredResponse, Timer } from '@tradewind/event-store/port.ts';
+import type { AppendEffects, EventStore, StoredResponse, Timer } from '@tradewind/event-store/port.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import { parseData, wireType } from '@tradewind/messages/codec.ts';
-import type { Envelope, Lineage } from '@tradewind/messages/envelope.ts';
-import type { LoadedSubject, SagaDefinition, SagaSubject } from '../definition.ts';
-import type { Plan, SagaEvent } from '../domain/events.ts';
-import { underway, type SagaState } from '../domain/state.ts';
-import { transition, type SagaInput, type Transition } from '../domain/transition.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import type { SagaDefinition } from '../definition.ts';
+import { needsInbox } from '../domain/duplicates.ts';
+import type { Plan } from '../domain/events.ts';
+import type { SagaState } from '../domain/state.ts';
+import type { SagaInput } from '../domain/transition.ts';
 import { Journal, type JournalEntry } from '../journal.ts';
 import { qualifiedName } from '../needs.ts';
-import { announcedBy } from './announcements.ts';
+import { joinChanges, SagaChanges, type Cause, type Change, type ChangeParts } from './changes.ts';
 import { SagaCommands } from './commands.ts';
+import { EarlyStart } from './early-start.ts';
 import { SagaInputs } from './inputs.ts';
 import { SagaTimers, type TimerSettings } from './saga-timers.ts';
 import { toFailedSaga, type FailedSaga, type TimerData } from './timer.ts';
 
-/** The message or request that led to an input, and its trace. */
-export type Cause = Omit<Lineage, 'correlationid'>;
-
-interface SagasOptions extends TimerSettings {
+interface SagasOptions extends TimerSettings, Pick<ChangeParts, 'subject' | 'count'> {
   context: Pick<PartContext, 'contract' | 'runtime' | 'store'>;
-  subject: SagaSubject | undefined;
   /** The plan for a new saga. @throws CodedError `saga-not-deployed` */
   choosePlan(): Plan;
-  /** Called with events after their commit. */
-  count(events: SagaEvent[]): void;
 }
 
 export interface InputOptions {
@@ -41,47 +35,65 @@ export interface InputOptions {
 }
 
 interface Handling extends InputOptions {
+  toInput(saga: SagaState): SagaInput;
+  /** For a message of the log: its inbox row, which is written only where the saga's state cannot tell a duplicate. */
   inbox?: AppendEffects['inbox'];
+  /** For a message of the log: the id of its own cause, which may be a command of the saga. */
+  answerTo?: string;
   timer?: TimerData;
+  /** The stream nearly always begins here: the input is first decided without asking the store, and the append checks it. */
+  begins?: boolean;
 }
 
-interface Decision {
-  id: string;
-  before: VersionedState<SagaState>;
-  result: Transition;
-  subject: LoadedSubject | undefined;
+interface Prepared {
+  change: Change;
+  inbox: AppendEffects['inbox'];
+}
+
+/** Messages for one saga that wait for their turn together, and whether one commit has handled them all. */
+interface Gathering {
+  handlings: [Handling, ...Handling[]];
+  handled: Promise<boolean>;
 }
 
 /** Timers read at a time: every saga in progress has one. */
 const MAX_TIMERS = 10_000;
 
-/** Runs the sagas of one kind. Each transition is one commit: events, commands, timer, and inbox row or response. */
+/** Runs the sagas of one kind. The events, commands and timer of a transition are one commit, with its inbox row or response. */
 export class Sagas {
   readonly definition: SagaDefinition;
   readonly #options: SagasOptions;
-  readonly #journal: Journal;
   readonly #states: Aggregates<SagaState, JournalEntry>;
   readonly #commands: SagaCommands;
   readonly #inputs: SagaInputs;
   readonly #timers: SagaTimers;
+  readonly #changes: SagaChanges;
+  readonly #earlyStart: EarlyStart;
   /** Runs the inputs of a saga one after another, so that they do not conflict in the store. */
   readonly #queue = new KeyedQueue();
+  readonly #gatherings = new Map<string, Gathering>();
 
   constructor(definition: SagaDefinition, options: SagasOptions) {
     const { store, runtime } = options.context;
     this.definition = definition;
     this.#options = options;
-    this.#journal = new Journal(definition);
-    this.#commands = new SagaCommands(definition);
-    this.#inputs = new SagaInputs(definition);
-    this.#timers = new SagaTimers(definition, this.#commands, runtime.clock, options);
-    this.#states = new Aggregates({
+    const journal = new Journal(definition);
+    const commands = (this.#commands = new SagaCommands(definition));
+    const inputs = (this.#inputs = new SagaInputs(definition));
+    const timers = (this.#timers = new SagaTimers(definition, commands, runtime.clock, options));
+    const states = (this.#states = new Aggregates({
       store,
       ...runtime,
-      decider: this.#journal,
-      decode: (envelope) => this.#journal.decode(envelope),
+      decider: journal,
+      decode: (envelope) => journal.decode(envelope),
       snapshotSchema: 'saga.1',
       cacheSize: 3_000,
+    }));
+    this.#changes = new SagaChanges({ ...options, definition, journal, states, commands, timers });
+    this.#earlyStart = new EarlyStart({
+      clock: runtime.clock,
+      mayStart: (event) => inputs.isOwnStart(event),
+      prepare: (event) => this.#prepareStart(event),
     });
   }
 
@@ -89,18 +101,24 @@ export class Sagas {
    * Starts a saga, unless one has its id.
    * @throws Refusal `id-invalid` · CodedError `message-invalid` · `saga-not-deployed`
    */
-  start(input: unknown, options: InputOptions): Promise<void> {
-    return this.#start(input, options);
+  async start(input: unknown, options: InputOptions): Promise<void> {
+    return this.startParsed(this.#parse(input), options);
+  }
+
+  /** As `start`, for an input that the saga's schema has just returned. */
+  async startParsed(input: unknown, options: InputOptions): Promise<void> {
+    const { id, toInput } = this.#toStart(input);
+    return this.#handle(id, { ...options, toInput, begins: true });
   }
 
   /** Cancels a saga, unless it is confirmed or cancelled already. */
   cancel(id: string, reason: string, options: InputOptions): Promise<void> {
-    return this.#handle(id, () => ({ type: 'cancel', reason }), options);
+    return this.#handle(id, { ...options, toInput: () => ({ type: 'cancel', reason }) });
   }
 
   /** Tries the failed compensation of a saga again, if it has one. */
   resume(id: string, by: string, options: InputOptions): Promise<void> {
-    return this.#handle(id, () => ({ type: 'resume', by }), options);
+    return this.#handle(id, { ...options, toInput: () => ({ type: 'resume', by }) });
   }
 
   /** A saga as the store holds it now. */
@@ -110,8 +128,7 @@ export class Sagas {
 
   /** The input of a saga, at its current version; undefined if there is no such saga. */
   inputOf(saga: SagaState): unknown {
-    const input = saga.status === 'ended' ? saga.input : underway(saga)?.input;
-    return input && this.#commands.inputOf({ input });
+    return this.#commands.inputIn(saga);
   }
 
   /** Sagas that wait for an operator, longest first. `complete` is false if there may be more. */
@@ -126,15 +143,28 @@ export class Sagas {
     return this.#inputs.concerns(envelope);
   }
 
+  /** Makes the appends of the service also start the sagas that their events trigger, unless the event must wait. */
+  startingWith(append: EventStore['append'], mustWait: (event: Envelope) => boolean): EventStore['append'] {
+    return this.#earlyStart.around(append, mustWait);
+  }
+
   /** Handles an event from the log. It takes effect once, however often it is delivered. */
   async handleEvent(envelope: Envelope): Promise<void> {
-    const { id: messageId, traceparent } = envelope;
-    const cause = { causationid: messageId, ...(traceparent !== undefined && { traceparent }) };
+    // Another process may have started the saga with its event, so that it is worth a look.
+    const startedEarly = this.#inputs.isOwnStart(envelope) && this.#earlyStart.take(envelope);
+    if (startedEarly) return;
+    const cause = causeOf(envelope);
     const consumer = qualifiedName(this.definition);
     for (const [at, addressed] of this.#inputs.read(envelope).entries()) {
-      const handling = { cause, inbox: { consumer, messageId: at === 0 ? messageId : `${messageId}#${at}` } };
-      if ('id' in addressed) await this.#handle(addressed.id, () => addressed.input, handling);
-      else await this.#start(addressed.start, handling);
+      const inbox = { consumer, messageId: at === 0 ? envelope.id : `${envelope.id}#${at}` };
+      if ('start' in addressed) {
+        const { id, toInput } = this.#toStart(this.#parse(addressed.start));
+        await this.#handle(id, { cause, inbox, toInput, begins: startedEarly === false });
+      } else {
+        if ('step' in addressed.input) this.#earlyStart.noteAnswer(envelope);
+        const toInput = () => addressed.input;
+        await this.#handleTogether(addressed.id, { cause, inbox, toInput, answerTo: envelope.causationid });
+      }
     }
   }
 
@@ -149,95 +179,105 @@ export class Sagas {
     const timer = data as TimerData;
     const { id = timerId, traceparent } = timer;
     const cause = { causationid: `${id}:timeout`, ...(traceparent !== undefined && { traceparent }) };
-    return this.#handle(id, (saga) => this.#timers.toInput(id, saga, timer), { cause, timer });
+    return this.#handle(id, { cause, timer, toInput: (saga) => this.#timers.toInput(id, saga, timer) });
   }
 
-  async #start(given: unknown, handling: Handling): Promise<void> {
-    const { definition } = this.definition.input;
-    const input = { type: wireType(definition), data: parseData(definition, given) };
-    const id = readStreamId(input.data, this.definition.id);
-    await this.#handle(id, () => ({ type: 'start', input, plan: this.#options.choosePlan() }), handling, true);
+  #parse(given: unknown): unknown {
+    return parseData(this.definition.input.definition, given);
   }
 
-  /** @param begins the stream nearly always begins here: it is first decided without asking the store, and the append checks it. */
-  async #handle(
-    id: string,
-    toInput: (saga: SagaState) => SagaInput,
-    handling: Handling,
-    begins = false,
-  ): Promise<void> {
+  #toStart(data: unknown): { id: string; toInput(): SagaInput } {
+    const input = { type: wireType(this.definition.input.definition), data };
+    const id = readStreamId(data, this.definition.id);
+    return { id, toInput: () => ({ type: 'start', input, plan: this.#options.choosePlan() }) };
+  }
+
+  async #prepareStart(event: Envelope): Promise<Change | undefined> {
+    const [addressed, ...more] = this.#inputs.read(event);
+    if (!addressed || !('start' in addressed) || more.length > 0) return undefined;
+    const { id, toInput } = this.#toStart(this.#parse(addressed.start));
+    const before = this.#states.cachedOrInitial(this.#streamOf(id));
+    if (before.version > 0) return undefined;
+    return this.#changes.prepare(toInput(), before, { id, cause: causeOf(event), fresh: false });
+  }
+
+  async #handle(id: string, handling: Handling): Promise<void> {
+    await this.#queue.run([id], () => this.#commit(id, [handling]));
+  }
+
+  /** Messages that come for a saga before its turn share a commit. If that fails, each is handled alone, and fails alone. */
+  async #handleTogether(id: string, handling: Handling): Promise<void> {
+    const waiting = this.#gatherings.get(id);
+    waiting?.handlings.push(handling);
+    if (!(await (waiting ?? this.#gather(id, handling)).handled)) await this.#handle(id, handling);
+  }
+
+  #gather(id: string, first: Handling): Gathering {
+    const handlings: Gathering['handlings'] = [first];
+    const handled = this.#queue.run([id], () => {
+      this.#gatherings.delete(id);
+      const committing = this.#commit(id, handlings);
+      return handlings.length === 1 ? committing : committing.catch(() => false);
+    });
+    this.#gatherings.set(id, { handlings, handled });
+    return { handlings, handled };
+  }
+
+  /** @returns false if there are several inputs, and they cannot share a commit. */
+  async #commit(id: string, handlings: Gathering['handlings']): Promise<boolean> {
+    const { runtime } = this.#options.context;
+    return (await retryOnConflict(runtime, (again) => this.#attempt(id, handlings, again))) !== false;
+  }
+
+  async #attempt(id: string, handlings: Gathering['handlings'], again: boolean): Promise<boolean> {
+    const [first, ...others] = handlings;
+    const { before, isCurrent } = await this.#loadFor(id, first, again);
+    first.check?.(before.state);
+    const prepared = await this.#prepare(id, first, before, again);
+    const change = others.length === 0 ? prepared.change : await this.#join(id, prepared, others, again);
+    if (!change) return false;
+    const { inbox } = prepared;
+    const { write, ofSubject, tasks, timers, after } = change;
+    const response = first.respond?.({ stream: after.stream, version: after.version });
+    if (write.events.length === 0 && !(inbox ?? response ?? timers))
+      return isCurrent || this.#attempt(id, handlings, true);
+    await this.#options.context.store.append([write, ...ofSubject], { inbox, response, timers, tasks });
+    change.committed();
+    return true;
+  }
+
+  /** @returns undefined if an input needs an inbox row, since an append has only one. */
+  async #join(id: string, first: Prepared, others: Handling[], fresh: boolean): Promise<Change | undefined> {
+    let { change } = first;
+    for (const handling of others) {
+      const next = await this.#prepare(id, handling, change.after, fresh);
+      if (first.inbox || next.inbox) return undefined;
+      change = joinChanges(change, next.change);
+    }
+    return change;
+  }
+
+  /** A state that is not current comes from memory. An append checks it; an input that writes nothing is decided again. */
+  async #loadFor(id: string, { inbox, begins }: Handling, again: boolean) {
     const stream = this.#streamOf(id);
-    const attempt = async (again: boolean): Promise<void> => {
-      const fresh = again || !(handling.inbox || begins);
-      const before =
-        begins && !fresh ? this.#states.cachedOrInitial(stream) : await this.#states.loadOne(stream, fresh);
-      handling.check?.(before.state);
-      const input = toInput(before.state);
-      const decision = await this.#decide(id, input, before, again);
-      const { events, timer } = decision.result;
-      if (!handling.inbox && !handling.respond && events.length === 0 && !timer) return;
-      await this.#commit(decision, handling);
-      this.#timers.learn(id, input, before.state, decision.result);
-      this.#report(id, decision.result, handling.cause);
-    };
-    await this.#queue.run([id], () => retryOnConflict(this.#options.context.runtime, attempt));
+    const known = this.#states.cachedOrInitial(stream);
+    const isCurrent = again || !(begins || (inbox && known.version > 0));
+    return { before: begins && !again ? known : await this.#states.loadOne(stream, isCurrent), isCurrent };
   }
 
-  /** The subject is loaded only for a transition that confirms or cancels it. */
-  async #decide(id: string, input: SagaInput, before: VersionedState<SagaState>, fresh: boolean): Promise<Decision> {
-    const ruleOf = (step: string) => this.#commands.stepOf(step);
-    const result = transition(input, before.state, { ruleOf });
-    const subject = result.conclusion && (await this.#options.subject?.load(id, fresh));
-    const { cancelledFor } = subject ?? {};
-    if (cancelledFor === undefined) return { id, before, result, subject };
-    return { id, before, subject, result: transition(input, before.state, { ruleOf, cancelledFor }) };
-  }
-
-  async #commit(decision: Decision, { cause, inbox, respond, timer }: Handling): Promise<void> {
-    const { id, before, result, subject } = decision;
-    const { context } = this.#options;
-    const lineage = { ...cause, correlationid: id };
-    const writer = new EventWriter(context, id, lineage);
-    const entries = this.#entriesOf(decision);
-    const events = entries.map(({ message, event }) => writer.message(message, event.data));
-    const concluded = result.conclusion && subject?.conclude(result.conclusion, lineage);
-    const commands = 'pending' in result.after ? this.#commands.tasksFor(id, result.after, result.asked, writer) : [];
-    const timers = this.#timers.effectsOf(result, { id, traceparent: cause.traceparent, before: timer });
-    const response = respond?.({ stream: before.stream, version: before.version + events.length });
-    const writes = [
-      { stream: before.stream, expected: before.version, events },
-      ...(concluded ? [concluded.write] : []),
-    ];
-    await context.store.append(writes, { inbox, response, timers, tasks: [...commands, ...(concluded?.tasks ?? [])] });
-    this.#states.cacheAppended(before, entries);
-    concluded?.committed();
-  }
-
-  #entriesOf({ id, before, result }: Decision): JournalEntry[] {
-    const announced = announcedBy(this.definition, before.state, result, () => this.inputOf(result.after));
-    return [
-      ...result.events.flatMap((event) => this.#journal.write(event, id)),
-      ...announced.map((event) => this.#journal.ofContract(event)),
-    ];
-  }
-
-  #report(id: string, { events, after, timer }: Transition, { traceparent }: Cause): void {
-    this.#options.count(events);
-    if (after.status !== 'compensation-failed' || timer !== 'remind') return;
-    const { step, detail } = after;
-    this.#options.context.runtime.logger.error(
-      {
-        code: 'compensation-failed',
-        [this.definition.id]: id,
-        step,
-        detail,
-        ...messageFields({ traceparent, correlationid: id }),
-      },
-      'a compensation failed: look into it, then resume the saga',
-    );
+  async #prepare(id: string, handling: Handling, before: VersionedState<SagaState>, fresh: boolean): Promise<Prepared> {
+    const { cause, timer, inbox, answerTo } = handling;
+    const input = handling.toInput(before.state);
+    const isOwnAnswer = 'step' in input && this.#commands.isIdOf(answerTo, id, before.state, input.step);
+    const change = await this.#changes.prepare(input, before, { id, cause, timer, fresh });
+    return { change, inbox: inbox && needsInbox(input, before.state, isOwnAnswer) ? inbox : undefined };
   }
 
   #streamOf(id: string): string {
     return `${this.definition.name}-${id}`;
   }
+}
+
+function causeOf({ id, traceparent }: Envelope): Cause {
+  return { causationid: id, ...(traceparent !== undefined && { traceparent }) };
 }

@@ -8,6 +8,8 @@ type Aim = Pick<PoisonRecordFault, 'group' | 'of' | 'as'>;
 
 interface ActivePoison extends Aim {
   service: string;
+  /** Ids of the records that it has hit. */
+  records: Set<string>;
   /** Called with the machine that reads the first poisoned record. */
   onRead: ((machine: string, hit: Aim) => void) | undefined;
 }
@@ -35,7 +37,7 @@ export class PoisonRecords {
    * @returns a function that ends it, as an upgrade of the service does.
    */
   begin(service: string, { group, of, as }: Aim, onRead: ActivePoison['onRead']): () => void {
-    const poison = { service, group, of, as, onRead };
+    const poison = { service, group, of, as, onRead, records: new Set<string>() };
     this.#now.add(poison);
     if (typeof of === 'string') this.#ever.add(`${service} ${of}`);
     return () => void this.#now.delete(poison);
@@ -62,18 +64,20 @@ export class PoisonRecords {
     for (const poison of hits) {
       poison.onRead?.(machine, { group: poison.group, of: poison.of, as: poison.as });
       poison.onRead = undefined;
+      poison.records.add(envelope.id);
     }
     const isNewer = hits.some(({ as }) => as !== 'bug');
     return { ...holder, envelope: { ...envelope, type: isNewer ? `${type}${FUTURE_VERSION}` : type } };
   }
 
-  /**
-   * Whether a simulated bug currently hits a saga's stream.
-   * @param group of a saga: its service, a dot and its name.
-   */
-  hasBug(group: string, stream: string): boolean {
-    const isOf = ({ of }: Aim) => typeof of === 'string' && stream === `${group.slice(group.indexOf('.') + 1)}-${of}`;
-    return [...this.#now].some((each) => each.as === 'bug' && each.group === group && isOf(each));
+  /** Whether a bug hits a write to the stream of a saga. @param causes ids of the messages that led to the write. */
+  hasBug(stream: string, causes: string[]): boolean {
+    return [...this.#now].some(
+      ({ as, group, of, records }) =>
+        as === 'bug' &&
+        stream === `${group.slice(group.indexOf('.') + 1)}-${of}` &&
+        causes.some((id) => records.has(id)),
+    );
   }
 
   /**

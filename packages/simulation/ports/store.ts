@@ -112,7 +112,9 @@ function withCommitsTold({ trace }: Simulation, store: EventStore & Outbox, serv
  * Whether a simulated bug fails this append. It hits only a saga's consumer, since its retries and timers must go on.
  */
 function isHitByBug({ activeFaults }: Simulation, writes: StreamWrite[], { inbox }: AppendEffects = {}): boolean {
-  return inbox !== undefined && writes.some(({ stream }) => activeFaults.poisonRecords.hasBug(inbox.consumer, stream));
+  return writes.some(({ stream, events }) =>
+    activeFaults.poisonRecords.hasBug(stream, inbox ? [inbox.messageId] : events.map((each) => each.causationid)),
+  );
 }
 
 /**

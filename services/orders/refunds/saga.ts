@@ -4,6 +4,7 @@ import { inventory } from '@tradewind/contracts/inventory.ts';
 import { notifications } from '@tradewind/contracts/notifications.ts';
 import { orders } from '@tradewind/contracts/orders.ts';
 import { payments } from '@tradewind/contracts/payments.ts';
+import { switches } from '@tradewind/contracts/switches.ts';
 import { part } from '@tradewind/declaration/parts/custom.ts';
 import type { LoadedSubject, SagaSubject } from '@tradewind/sagas/definition.ts';
 import { saga } from '@tradewind/sagas/saga.ts';
@@ -32,11 +33,14 @@ const subject = part<SagaSubject>({
   },
 });
 
+const dormant = part({ uses: [switches], create: ({ use }) => ({ value: use(switches).CORRECTIONS === 'false' }) });
+
 /** Money that went back cannot be taken again. So the saga never gives up on the provider, and undoes nothing. */
 export const refundSaga = saga(orders, 'refund', {
   input: orders.RefundRequested.definition.schema,
   id: 'refundId',
   subject,
+  dormant,
 })
   .startOn(orders.RefundRequested, (refund) => refund)
   .step(payments.ReturnPayment, {

@@ -46,6 +46,17 @@ export function chargeStoreContract(adapter: string, open: () => Promise<ChargeS
       expect(await book.partRefunds('none')).toEqual([]);
     });
 
+    test('of charges that come together each gets the record of its key, also beside one that is refused', async () => {
+      const refused = book.record(newRecord('together\0')).catch(() => undefined);
+      const charges = [newRecord('together-2'), newRecord('together-1', { status: 'declined' })];
+      const again = newRecord('together-2', { reference: 'second' });
+      const record = () => Promise.all([...charges, again].map((each) => book.record(each)));
+      const [first, declined, second] = await record();
+      expect([first?.charges, declined?.charges, second]).toEqual([1, 0, first]);
+      expect(await record()).toEqual([first, declined, first]);
+      await refused;
+    });
+
     test('an entry is found as it was entered', async () => {
       const wanted = { ...newRecord('a'), charges: 1, refunds: 0, refundAllowed: false };
       expect(await book.record(newRecord('a'))).toEqual(wanted);

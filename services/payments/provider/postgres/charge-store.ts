@@ -1,7 +1,9 @@
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
+import { isPermanent } from '@tradewind/chassis/postgres/errors.ts';
 import { PostgresPool } from '@tradewind/chassis/postgres/pool.ts';
+import { Batcher } from '@tradewind/chassis/system/batcher.ts';
 import type pg from 'pg';
-import type { ChargeStore, ChargeRecord, PartRefundRecord } from '../charge-store.ts';
+import type { ChargeStore, ChargeRecord, NewChargeRecord, PartRefundRecord } from '../charge-store.ts';
 import { providerErrors } from '../port.ts';
 import { migrate } from './migrate.ts';
 
@@ -19,10 +21,18 @@ interface ChargeRow {
   at: Date;
 }
 
+/** Charges that share a statement, at most, and the least time from one such statement to the next. */
+const MAX_BATCH = 200;
+const BATCH_EVERY_MS = 10;
+
+/** In the order of keys, so that two processes do not deadlock. Of two charges with one key, the first counts. */
 const RECORD = {
   name: 'book-enter',
   text: `insert into entries (key, order_id, amount, currency, payment_method, status, reference, charges, refunds, at)
-    values ($1, $2, $3, $4, $5, $6, $7, $8, 0, to_timestamp($9::double precision / 1000))
+    select key, order_id, amount, currency, method, status, reference, (status = 'taken')::int, 0, to_timestamp(at / 1000)
+    from rows from (json_to_recordset($1) as (key text, "orderId" text, amount bigint, currency text, "paymentMethod" text,
+      status text, reference text, at float8)) with ordinality as e(key, order_id, amount, currency, method, status, reference, at, n)
+    order by key collate "C", n
     on conflict (key) do nothing returning *`,
 };
 const REFUND = {
@@ -76,22 +86,24 @@ export async function openPostgresChargeStore({
 
 class PostgresChargeStore implements ChargeStore {
   readonly #pool: PostgresPool;
+  readonly #charges = new Batcher<NewChargeRecord, ChargeRecord | undefined>({
+    send: (charges) => this.#enter(charges),
+    weigh: () => 1,
+    maxWeight: MAX_BATCH,
+    everyMs: BATCH_EVERY_MS,
+  });
 
   constructor(pool: PostgresPool) {
     this.#pool = pool;
   }
 
-  async record({
-    key,
-    orderId,
-    amount: { amount, currency },
-    paymentMethod,
-    status,
-    reference,
-    at,
-  }: Parameters<ChargeStore['record']>[0]) {
-    const values = [key, orderId, amount, currency, paymentMethod, status, reference, status === 'taken' ? 1 : 0, at];
-    const [entered] = await this.#write(RECORD, values);
+  /** Charges that come together share a statement and a commit. One that the server refuses fails alone. */
+  async record(charge: NewChargeRecord): Promise<ChargeRecord> {
+    const { key } = charge;
+    const entered = await this.#charges.add(charge).catch(async (error: Error) => {
+      if (!isPermanent(error.cause)) throw error;
+      return (await this.#enter([charge]))[0];
+    });
     const entry = entered ?? (await this.find(key));
     if (!entry) throw providerErrors.error('provider-timeout', `the entry of ${key} vanished`);
     return entry;
@@ -126,6 +138,13 @@ class PostgresChargeStore implements ChargeStore {
 
   close(): Promise<void> {
     return this.#pool.close();
+  }
+
+  /** @returns for each charge the record that its key has got, or undefined if the key had one. */
+  async #enter(charges: NewChargeRecord[]): Promise<(ChargeRecord | undefined)[]> {
+    const json = JSON.stringify(charges.map(({ amount, ...charge }) => ({ ...charge, ...amount })));
+    const entered = new Map((await this.#write(RECORD, [json])).map((entry) => [entry.key, entry]));
+    return charges.map(({ key }) => entered.get(key));
   }
 
   async #read(statement: pg.QueryConfig, values: unknown[]): Promise<ChargeRecord[]> {

@@ -8,8 +8,8 @@ export const messageBugs: Mutant[] = [
     patches: [
       {
         file: 'services/customers/service.ts',
-        find: 'effects: () => ({ inbox })',
-        replace: 'effects: () => ({})',
+        find: "command.type === 'UseCredit' ? {} : { inbox }",
+        replace: 'inbox && {}',
       },
     ],
   },

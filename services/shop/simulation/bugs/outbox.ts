@@ -10,8 +10,8 @@ export const outboxBugs: Mutant[] = [
     patches: [
       {
         file: 'packages/sagas/runtime/sagas.ts',
-        find: 'timers, tasks: [...commands, ...(concluded?.tasks ?? [])] });',
-        replace: 'timers }); await context.store.append([], { tasks: [...commands, ...(concluded?.tasks ?? [])] });',
+        find: 'timers, tasks });',
+        replace: 'timers }); await this.#options.context.store.append([], { tasks });',
       },
     ],
   },

@@ -40,7 +40,7 @@ export const sagaBugs: Mutant[] = [
     patches: [
       {
         file: 'packages/sagas/runtime/commands.ts',
-        find: 'writer.message(send, data, formatted?.id ?? this.#ownId(id, pending))',
+        find: 'writer.message(send, data, address.id)',
         replace: 'writer.message(send, data)',
       },
     ],
@@ -56,6 +56,27 @@ export const sagaBugs: Mutant[] = [
     patches: [
       { file: 'services/orders/saga/subject.ts', find: 'expected: loaded.version', replace: "expected: 'any'" },
     ],
+  },
+  {
+    name: 'duplicate-answer-counted',
+    description: 'the answer to a command counts again when it is delivered again, though the saga has left its step',
+    patches: [
+      {
+        file: domain,
+        find: "&& !isDone(saga, step) && ruleOf(step).kind === 'event');",
+        replace: '&& isDone(saga, step));',
+      },
+    ],
+  },
+  {
+    name: 'early-start-without-its-commands',
+    description: 'a saga that starts in the commit of its order stores neither its first command nor its timer',
+    patches: [{ file: 'packages/sagas/runtime/early-start.ts', find: 'withStart(effects, start)', replace: 'effects' }],
+  },
+  {
+    name: 'joined-answer-lost',
+    description: 'of two answers that share a commit, the events of only the first are stored',
+    patches: [{ file: 'packages/sagas/runtime/changes.ts', find: ', ...next.write.events]', replace: ']' }],
   },
   {
     name: 'timer-lost',

@@ -1,0 +1,32 @@
+import { Batcher } from '@tradewind/chassis/system/batcher.ts';
+import { storeErrors, type EventStore, type StreamRead } from '../port.ts';
+import type { Database } from './database.ts';
+import { findLevels, loadStreams } from './read.ts';
+
+/** Streams or levels that one statement reads, at most. A single call may ask for more. */
+const MAX_STREAMS = 50;
+const MAX_LEVELS = 1_000;
+
+/** Reads that come together share a round trip. Each is sent after it was called, so it sees all earlier commits. */
+export function shareReads(database: Database): Pick<EventStore, 'load' | 'findLevels'> {
+  return {
+    load: share(MAX_STREAMS, async (calls: StreamRead[][]) => {
+      const loaded = await loadStreams(database, calls.flat());
+      return calls.map((wanted) => loaded.splice(0, wanted.length));
+    }),
+    findLevels: share(MAX_LEVELS, async (calls: string[][]) => {
+      const levels = await findLevels(database, [...new Set(calls.flat())]);
+      return calls.map((names) => new Set(names)).map((names) => levels.filter(({ name }) => names.has(name)));
+    }),
+  };
+}
+
+/** If the server refuses a statement, each of its calls is sent by itself: only the one at fault fails. */
+function share<Wanted, Found>(maxWeight: number, send: (calls: Wanted[][]) => Promise<Found[][]>) {
+  const batcher = new Batcher({ send, weigh: (wanted: Wanted[]) => wanted.length, maxWeight });
+  return (wanted: Wanted[]): Promise<Found[]> =>
+    batcher.add(wanted).catch(async (error: unknown) => {
+      if (!storeErrors.is(error, 'event-invalid')) throw error;
+      return (await send([wanted])).flat();
+    });
+}

@@ -1,0 +1,137 @@
+import { messageFields } from '@tradewind/chassis/log-fields.ts';
+import { EventWriter } from '@tradewind/declaration/commands/own-events.ts';
+import type { PartContext } from '@tradewind/declaration/part.ts';
+import type { Aggregates, VersionedState } from '@tradewind/event-store/aggregates.ts';
+import type { AppendEffects, OutgoingTask, StreamWrite } from '@tradewind/event-store/port.ts';
+import type { Lineage } from '@tradewind/messages/envelope.ts';
+import type { SagaDefinition, SagaSubject } from '../definition.ts';
+import type { SagaEvent } from '../domain/events.ts';
+import type { SagaState } from '../domain/state.ts';
+import { transition, type SagaInput, type Transition } from '../domain/transition.ts';
+import type { Journal, JournalEntry } from '../journal.ts';
+import { announcedBy } from './announcements.ts';
+import type { SagaCommands } from './commands.ts';
+import type { SagaTimers } from './saga-timers.ts';
+import type { TimerData } from './timer.ts';
+
+/** The message or request that led to an input, and its trace. */
+export type Cause = Omit<Lineage, 'correlationid'>;
+
+/** What one transition of a saga writes, or several in a row. It is committed whole, or not at all. */
+export interface Change {
+  /** To the saga's own stream. Without events, it checks the version that the change was decided on. */
+  write: StreamWrite;
+  /** To the saga's subject, if the change decides the outcome. */
+  ofSubject: StreamWrite[];
+  tasks: OutgoingTask[];
+  timers: AppendEffects['timers'];
+  after: VersionedState<SagaState>;
+  /** Caches, counts and logs the change, after its commit. */
+  committed(): void;
+}
+
+export interface ChangeParts {
+  definition: SagaDefinition;
+  context: Pick<PartContext, 'contract' | 'runtime'>;
+  journal: Journal;
+  states: Aggregates<SagaState, JournalEntry>;
+  commands: SagaCommands;
+  timers: SagaTimers;
+  subject: SagaSubject | undefined;
+  /** Called with events after their commit. */
+  count(events: SagaEvent[]): void;
+}
+
+interface Occasion {
+  id: string;
+  cause: Cause;
+  /** Data of the timer that is due, if that is the input. */
+  timer?: TimerData | undefined;
+  /** The subject is loaded from the store, not from memory. */
+  fresh: boolean;
+}
+
+/** Turns the transitions of one kind of saga into what the store must write. It writes nothing itself. */
+export class SagaChanges {
+  readonly #parts: ChangeParts;
+
+  constructor(parts: ChangeParts) {
+    this.#parts = parts;
+  }
+
+  async prepare(input: SagaInput, before: VersionedState<SagaState>, occasion: Occasion): Promise<Change> {
+    const { context, states, commands, timers, count } = this.#parts;
+    const { id, cause } = occasion;
+    const { result, subject } = await this.#decide(input, before.state, occasion);
+    const lineage = { ...cause, correlationid: id };
+    const writer = new EventWriter(context, id, lineage);
+    const entries = this.#entriesOf(id, before.state, result);
+    const events = entries.map(({ message, event }) => writer.message(message, event.data));
+    const concluded = result.conclusion && subject?.conclude(result.conclusion, lineage);
+    const asked = 'pending' in result.after ? commands.tasksFor(id, result.after, result.asked, writer) : [];
+    const after = states.evolve(before, entries);
+    return {
+      write: { stream: before.stream, expected: before.version, events },
+      ofSubject: concluded ? [concluded.write] : [],
+      tasks: concluded ? [...asked, ...concluded.tasks] : asked,
+      timers: timers.effectsOf(result, { id, traceparent: cause.traceparent, before: occasion.timer }),
+      after,
+      committed: () => {
+        states.cacheCommitted(before, after);
+        concluded?.committed();
+        timers.learn(id, input, before.state, result);
+        count(result.events);
+        this.#reportFailure(result, occasion);
+      },
+    };
+  }
+
+  /** The subject is loaded only for a transition that confirms or cancels it. */
+  async #decide(input: SagaInput, before: SagaState, { id, fresh }: Occasion) {
+    const ruleOf = (step: string) => this.#parts.commands.stepOf(step);
+    const result = transition(input, before, { ruleOf });
+    const subject = result.conclusion && (await this.#parts.subject?.load(id, fresh));
+    const { cancelledFor } = subject ?? {};
+    if (cancelledFor === undefined) return { result, subject };
+    return { subject, result: transition(input, before, { ruleOf, cancelledFor }) };
+  }
+
+  #entriesOf(id: string, before: SagaState, result: Transition): JournalEntry[] {
+    const { definition, journal, commands } = this.#parts;
+    const announced = announcedBy(definition, before, result, () => commands.inputIn(result.after));
+    return [
+      ...result.events.flatMap((event) => journal.write(event, id)),
+      ...announced.map((event) => journal.ofContract(event)),
+    ];
+  }
+
+  #reportFailure({ after, timer }: Transition, { id, cause: { traceparent } }: Occasion): void {
+    if (after.status !== 'compensation-failed' || timer !== 'remind') return;
+    const { step, detail } = after;
+    this.#parts.context.runtime.logger.error(
+      {
+        code: 'compensation-failed',
+        [this.#parts.definition.id]: id,
+        step,
+        detail,
+        ...messageFields({ traceparent, correlationid: id }),
+      },
+      'a compensation failed: look into it, then resume the saga',
+    );
+  }
+}
+
+/** One change with the effect of two. `next` was decided on the state that `first` leaves. */
+export function joinChanges(first: Change, next: Change): Change {
+  return {
+    write: { ...first.write, events: [...first.write.events, ...next.write.events] },
+    ofSubject: [...first.ofSubject, ...next.ofSubject],
+    tasks: [...first.tasks, ...next.tasks],
+    timers: next.timers ?? first.timers,
+    after: next.after,
+    committed() {
+      first.committed();
+      next.committed();
+    },
+  };
+}

@@ -1,0 +1,32 @@
+import type { ServiceRuntime, Stoppable } from '@tradewind/chassis/service.ts';
+
+const LOOK_INTERVAL_MS = 5_000;
+
+interface Parts extends Pick<ServiceRuntime, 'clock' | 'logger'> {
+  /** Whether any process has started a saga of this kind, or has read the log for it. */
+  isInUse(): Promise<boolean>;
+  start(): Promise<Stoppable[]>;
+}
+
+/** Starts the consumer of a dormant saga as soon as the saga is in use, so that no process leaves a saga in flight alone. */
+export function startWhenInUse({ isInUse, start, clock, logger }: Parts): Stoppable {
+  const stopping = new AbortController();
+  const watch = async (): Promise<Stoppable[]> => {
+    while (!stopping.signal.aborted) {
+      try {
+        if (await isInUse()) return await start();
+      } catch (error) {
+        logger.info({ err: error }, 'a dormant saga cannot tell whether it must read the log');
+      }
+      await clock.sleep(LOOK_INTERVAL_MS, stopping.signal);
+    }
+    return [];
+  };
+  const started = watch();
+  return {
+    async stop() {
+      stopping.abort();
+      for (const each of (await started).reverse()) await each.stop();
+    },
+  };
+}
