@@ -27,7 +27,10 @@ function forbidCirclesOfWorkspaces() {
   });
 }
 
-/** The arrows of the layout: services and examples → platform → packages. test/arrows.test.ts shows that each rule fires. */
+/**
+ * The allowed directions of imports: services and examples → platform → packages. test/arrows.test.ts shows that each
+ * rule fires.
+ */
 module.exports = {
   forbidden: [
     forbid('no-circles', {}, { circular: true }),

@@ -1,7 +1,7 @@
 import js from '@eslint/js';
 import tseslint from 'typescript-eslint';
 
-/** Folders that may touch the world: each is named for what it adapts. Everything else goes through ports. */
+/** The folders that may do I/O, each named for what it adapts. Everything else goes through ports. */
 const adapters = [
   '**/postgres/**',
   '**/system/**',
@@ -76,11 +76,11 @@ export default tseslint.config(
     rules: { 'max-lines-per-function': 'off', '@typescript-eslint/no-non-null-assertion': 'off' },
   },
   {
-    files: ['platform/starter/template/*.test.ts'], // node:test awaits its tests by itself
+    files: ['platform/starter/template/*.test.ts'], // node:test awaits its tests by itself.
     rules: { '@typescript-eslint/no-floating-promises': 'off' },
   },
   {
-    files: ['**/*.tsx'], // most of a component is markup
+    files: ['**/*.tsx'], // Components may be longer, since most of one is markup.
     rules: { 'max-lines-per-function': ['error', { max: 120, skipComments: true, skipBlankLines: true }] },
   },
   {

@@ -1,6 +1,6 @@
 import base from './jest.config.js';
 
-/** Releases and today's code, each really run: `make compat-behaviour` and `make compat-rolling`. */
+/** Runs the releases and today's code, for `make compat-behaviour` and `make compat-rolling`. */
 export default {
   ...base,
   testMatch: ['<rootDir>/compat/behaviour/**/*.compat.ts'],
@@ -8,7 +8,7 @@ export default {
   globalSetup: undefined,
   globalTeardown: undefined,
   testTimeout: 600_000,
-  // A file waits for its platforms most of the time.
+  // Several workers pay off, since a file waits for its platforms most of the time.
   maxWorkers: 3,
   verbose: true,
 };

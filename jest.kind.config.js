@@ -1,12 +1,12 @@
 import base from './jest.config.js';
 
 const { ONLY: only, E2E_SHORT: short } = process.env;
-/** What needs no load, so that it takes a few minutes. */
+/** The tests of the short form, which need no load, and so take only a few minutes. */
 const SHORT = 'admitted,trace,stranger,foreign-topic-and-queue,wrong-values,operator,health,failover';
-/** Beginnings of files' names. */
+/** The prefixes of the test files to run. */
 const names = (only || (short === '1' ? SHORT : '')).split(',');
 
-/** Failures of the platform in a cluster of kind, one file after another. */
+/** Runs the failure tests of the platform in a kind cluster, one file after another. */
 export default {
   ...base,
   testMatch: names.map((name) => `<rootDir>/e2e/kind/${name}*.test.ts`),

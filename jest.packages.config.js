@@ -1,6 +1,6 @@
 import base from './jest.config.js';
 
-/** What is packed, installed elsewhere and used: `make test-packages`. */
+/** Runs the tests that pack the project, install it elsewhere and use it: `make test-packages`. */
 export default {
   ...base,
   testMatch: ['<rootDir>/test/packages/*.test.ts'],

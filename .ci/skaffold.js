@@ -10,7 +10,7 @@ if (!schemaFile.includes(config.apiVersion.replace('/', '-')))
 
 const check = new Ajv({ allErrors: true }).compile(JSON.parse(readFileSync(schemaFile, 'utf8')));
 
-/** What the schema says against a configuration, one line each. */
+/** Lists a configuration's violations of the schema, one line each. */
 function faults(candidate) {
   return check(candidate)
     ? []
@@ -19,7 +19,7 @@ function faults(candidate) {
       );
 }
 
-// A check that finds nothing in a file with a typo would find nothing in ours.
+// This checks the check: if it finds nothing in a file with a typo, it would find nothing in ours.
 const typo = structuredClone(config);
 typo.deploy.helm.releases[0].valueFiles = [];
 if (!faults(typo).some((line) => line.includes('valueFiles'))) throw new Error('the schema does not see a typo');

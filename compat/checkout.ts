@@ -6,10 +6,13 @@ import type { Release } from './releases.ts';
 
 const run = promisify(execFile);
 const ROOT = path.join(import.meta.dirname, '..');
-/** Outside of the clone: a release must not find today's node_modules, and PostgreSQL's user must be able to enter. */
+/**
+ * The folder for checked-out releases. It is outside of the clone, since a release must not find today's node_modules,
+ * and PostgreSQL's user must be able to enter.
+ */
 const CHECKOUTS = `/var/tmp/tradewind-releases-${process.getuid?.()}`;
 
-/** A shallow clone, or a folder that is no clone, does not have the commits of releases. */
+/** Whether the git history has a release's commit. A shallow clone, or a folder that is not a clone, does not. */
 export function isInHistory({ commit }: Release): boolean {
   return spawnSync('git', ['-C', ROOT, 'cat-file', '-e', `${commit}^{commit}`]).status === 0;
 }

@@ -6,12 +6,15 @@ export interface Release {
   commit: string;
 }
 
-/** Oldest first. */
+/** The listed releases, oldest first. */
 export const releases = JSON.parse(
   readFileSync(new URL('releases.json', import.meta.url), 'utf8'),
 ) as readonly Release[];
 
-/** @throws Error if releases.json does not list the version */
+/**
+ * Looks up a release.
+ * @throws Error if releases.json does not list the version
+ */
 export function findRelease(version: string): Release {
   const release = releases.find((each) => each.version === version);
   if (!release) throw new Error(`compat/releases.json lists no release ${version}.`);

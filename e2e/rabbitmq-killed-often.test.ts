@@ -47,7 +47,7 @@ class Effects {
   readonly done = new Set<string>();
   readonly seen = new Set<string>();
   readonly lastTold = new Map<string, DeliveryOutcome['type']>();
-  /** Deliveries of messages that were handled before. */
+  /** The number of deliveries of messages that were handled before. */
   again = 0;
   calm = false;
 

@@ -23,7 +23,7 @@ test(
   `${faults} faults at random, some before the platform has recovered from the last (SEED=${seed}): no order is lost, none is done twice`,
   async () => {
     if (!testBed) throw new Error('the platform did not start');
-    testBed.failed = true; // reset at the end
+    testBed.failed = true; // The flag is reset at the end, if the test passes.
     const victims = faultTargetsOf(testBed.platform);
     const plan = planFaults(
       seededRandom(seed),

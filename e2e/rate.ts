@@ -7,8 +7,8 @@ import { openComposeTestBed, type ComposeTestBed } from './harness/compose-test-
 import { FaultExperiment, findProblems } from './harness/experiment.ts';
 
 /**
- * `make e2e-rate`: finds the highest rate of orders that the compose topology keeps up with. Exit 0 it was measured, 1 the
- * ledger has a breach or it could not run.
+ * The script of `make e2e-rate`, which finds the highest rate of orders that the compose topology sustains. It exits
+ * with 1 if the ledger has a breach or it could not run.
  */
 const MEASURE_MS = 15_000;
 const WITHIN_MS = 5_000;

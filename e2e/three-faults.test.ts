@@ -6,7 +6,7 @@ import type { FaultRow } from './harness/row.ts';
 import { openComposeTestBed, type ComposeTestBed } from './harness/compose-test-bed.ts';
 
 const VICTIMS = ['kafka', 'rabbitmq', 'orders'];
-/** The short form, for every change: three faults on one platform. */
+/** This is the short form that runs for every change: three faults on one platform. */
 const { load, keep: kept } = e2eConfig(process.env);
 const rows: FaultRow[] = [];
 let testBed: ComposeTestBed | undefined;

@@ -35,7 +35,8 @@ export function createEmitter(sources: string[]): ts.Program {
     noCheck: true,
     declaration: true,
     newLine: ts.NewLineKind.LineFeed,
-    // The compiler emits nothing for a file that it reaches through node_modules.
+    // Workspaces are mapped to their folders, since the compiler emits nothing for a file that it reaches through
+    // node_modules.
     paths: Object.fromEntries([...workspaces].map(([name, folder]) => [`${name}/*`, [path.join(folder, '*')]])),
   });
 }

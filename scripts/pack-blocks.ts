@@ -35,7 +35,10 @@ function write(block: string, file: string, text: string): void {
   writeFileSync(target, text);
 }
 
-/** What belongs to no packed package, such as the shop's contracts, goes into a folder of `events`. */
+/**
+ * Returns a source file's package and path. A file of no packed package, such as the shop's contracts, goes into a
+ * folder of `events`.
+ */
 function placeOf(source: string): Place {
   const relative = path.relative(ROOT, source).replace(/\.ts$/, '.js');
   const isFacade = relative.startsWith(RELEASED);

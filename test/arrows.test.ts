@@ -6,7 +6,7 @@ import path from 'node:path';
 
 const root = path.join(import.meta.dirname, '..');
 
-/** A small repository: each workspace with those that it depends on. */
+/** A small sample repository: each workspace with those that it depends on. */
 const workspaces: Record<string, string[]> = {
   'packages/low': [],
   'packages/middle': ['low'],
@@ -19,7 +19,7 @@ const workspaces: Record<string, string[]> = {
   'services/shop': [],
 };
 
-/** A file, its one import, and the rule that forbids it. */
+/** The test cases: a file, its one import, and the rule that forbids it. */
 const imports: [file: string, specifier: string, rule?: string][] = [
   ['packages/high/fine.ts', '@tradewind/low/a.ts'],
   ['packages/low/deep/circle.test.ts', '@tradewind/high/a.ts', 'no-circles-of-workspaces'],

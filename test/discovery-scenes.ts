@@ -10,7 +10,7 @@ import { serveDns, type DnsRecords } from './small-dns-server.ts';
 // the origins that discovery has after its next lookup.
 
 export interface Scene {
-  /** As a setting names it. */
+  /** The host name, as a setting would give it. */
   host: string;
   /** The records by name, at each step. */
   steps: Record<string, DnsRecords>[];

@@ -21,7 +21,7 @@ const HOP_BY_HOP = /^(:|connection$|keep-alive$|transfer-encoding$|host$|authori
 export class GoawayProxy {
   /** A folder with `token` and `ca.crt`, as a pod has it. */
   readonly account = mkdtempSync(path.join(tmpdir(), 'account-'));
-  /** Every so many requests, the connection is sent away. */
+  /** The proxy tells the client to go away after every this many requests. */
   goAwayEvery = Infinity;
   sentAway = 0;
   connections = 0;
@@ -30,7 +30,10 @@ export class GoawayProxy {
   readonly #sockets = new Set<Socket>();
   #server: Http2SecureServer | undefined;
 
-  /** @returns its URL */
+  /**
+   * Starts the proxy.
+   * @returns its URL
+   */
   async start(upstream: string, host = '127.0.0.1'): Promise<string> {
     const place = { folder: this.account, now: Date.now() };
     const authority = await openAuthority(place);

@@ -7,7 +7,7 @@ const ROOT = path.resolve(import.meta.dirname, '..');
 const recipeOf = (folder: string) => readFileSync(path.join(ROOT, folder, 'Dockerfile'), 'utf8');
 const services = serviceNames.map((name) => `services/${name}`);
 
-/** Instructions of the last stage: of what is run. */
+/** Returns the instructions of a Dockerfile's last stage, which is the one that runs. */
 function lastStage(recipe: string): [string, string][] {
   const instructions = recipe
     .replaceAll('\\\n', '')
@@ -45,7 +45,8 @@ test.each(services)('the image of %s has every workspace that its code needs, an
 });
 
 test('no recipe is as long as another', () => {
-  // BuildKit takes a Dockerfile of the same length and time, as of a fresh checkout, for the one before: inventory's image was that of customers.
+  // The Dockerfiles must differ in length: BuildKit takes one of the same length and time, as in a fresh checkout, for
+  // the previous one.
   const lengths = services.map((folder) => recipeOf(folder).length);
   expect(new Set(lengths).size).toBe(lengths.length);
 });
@@ -60,7 +61,7 @@ test.each([...services, 'platform'])(
     expect(said('ENTRYPOINT').map((line) => JSON.parse(line) as string[])).toEqual([['node']]);
     const [command = []] = said('CMD').map((line) => JSON.parse(line) as string[]);
     expect(command.find((word) => word.endsWith('.ts'))).toMatch(new RegExp(`^${folder}/`));
-    // What it runs belongs to root, and nothing is run at its start that could write to it.
+    // The program's files belong to root, and no instruction runs at the start that could write to them.
     expect(
       stage.filter(([word, rest]) => word === 'RUN' || word === 'ADD' || word === 'VOLUME' || rest.includes('--chown')),
     ).toEqual([]);

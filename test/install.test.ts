@@ -4,7 +4,10 @@ import { cpSync, mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } f
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 
-/** A small project with our install script, whose package `node` gets its program from an install script as the real one does. */
+/**
+ * A small project with our install script. Its package `node` gets its program from an install script, as the real one
+ * does.
+ */
 let project: string;
 
 beforeAll(() => {

@@ -12,7 +12,7 @@ const root = path.resolve(import.meta.dirname, '..');
 const read = (file: string) => readFileSync(path.join(root, file), 'utf8');
 const examples = globSync('k8s/examples/*.yaml', { cwd: root });
 
-/** kubectl refuses unknown fields, so each object with known fields is closed. */
+/** Closes each object schema that has known fields, since kubectl refuses unknown ones. */
 const closeObjects = (_: string, value: unknown) =>
   value instanceof Object && 'properties' in value ? { ...value, additionalProperties: false } : value;
 const { spec: crd } = JSON.parse(read('charts/operator/crds/resilientservices.json'), closeObjects) as Definition;

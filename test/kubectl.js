@@ -31,7 +31,7 @@ function create() {
   print(given);
 }
 
-/** It has ended, unless its log is to be cut off still. */
+/** Returns the Job's pod, which has ended unless its log is still to be cut off. */
 function pod() {
   const { code, breaks } = read('play.json');
   const running = breaks !== undefined && !existsSync(path.join(folder, 'broken'));
@@ -64,7 +64,7 @@ function logs() {
   if (hangs) setInterval(() => undefined, 1_000);
 }
 
-/** The tunnel ends when it is asked to: its pod has gone. */
+/** Fakes a port-forward. The tunnel ends on request, as if its pod had gone. */
 function portForward() {
   const [local] = words.at(-1).split(':');
   const server = createServer((request, response) => {

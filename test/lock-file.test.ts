@@ -14,7 +14,10 @@ function read<Content>(file: string): Content {
   return JSON.parse(readFileSync(path.join(import.meta.dirname, '..', file), 'utf8')) as Content;
 }
 
-/** A registry may serve a package without some of its platforms; npm then leaves those out of the lock without a word. */
+/**
+ * A registry may serve a package without some of its platforms, and npm then silently leaves those out of the lock
+ * file.
+ */
 test.each([
   ['package-lock.json', 3],
   ['bench/package-lock.json', 1],
@@ -46,7 +49,10 @@ test.each(['package.json', 'bench/package.json'])('every version that %s asks fo
   expect(loose).toEqual([]);
 });
 
-/** npm runs the install script of a package only where the root's `allowScripts` says `true`; where it says `false`, what is installed works without. */
+/**
+ * npm runs a package's install script only if the root's `allowScripts` says `true`. Where it says `false`, the package
+ * must work without.
+ */
 test.each([
   ['package.json', 'package-lock.json'],
   ['bench/package.json', 'bench/package-lock.json'],

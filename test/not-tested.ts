@@ -16,7 +16,7 @@ export function titleForMissing(programOrImage: string): string {
   return MISSING + programOrImage;
 }
 
-/** What jest knows of a file that it ran. */
+/** The fields of Jest's result for one test file that are used here. */
 export interface FileResult {
   testFilePath: string;
   testResults: { ancestorTitles: string[] }[];

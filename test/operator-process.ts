@@ -7,14 +7,14 @@ import { compileCache } from './compile-cache.ts';
 
 const MAIN = path.join(import.meta.dirname, '../operator/main.ts');
 
-/** An operator on this machine, which looks after a namespace through `KUBERNETES_URL`. */
+/** An operator process on this machine, which manages a namespace through `KUBERNETES_URL`. */
 export class OperatorProcess {
   readonly name: string;
   leads = false;
   hasStarted = false;
   readonly #process: ChildProcess;
 
-  /** @param env besides its name */
+  /** @param env the process's environment variables, besides its name */
   constructor(name: string, env: Record<string, string>) {
     this.name = name;
     this.#process = spawn(process.execPath, [MAIN], {

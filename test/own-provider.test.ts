@@ -26,7 +26,7 @@ let mails: Map<string, unknown>;
 /** How many of the next mails are refused. */
 let mailFailures: number;
 
-/** The two services outside. The payment method is the state that a charge begins in. */
+/** Fakes the two external services, for payment and mail. The payment method is the state that a charge begins in. */
 function answer(url: URL, { method, headers, body }: RequestInit): [status: number, body?: unknown] {
   const sent = JSON.parse(String(body)) as { paymentMethod: string; amount: unknown };
   if (url.host === 'mail.example') return receiveMail(Object(headers)['idempotency-key'], sent);

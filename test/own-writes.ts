@@ -28,7 +28,7 @@ export async function expectOwnWritesShown(running: RunningPlatform): Promise<vo
   }
 }
 
-/** For a platform that was started with `anyOrderIds`. */
+/** Asserts that a customer may choose any order id, on a platform that was started with `anyOrderIds`. */
 export async function expectOwnOrderIdAccepted(running: RunningPlatform): Promise<void> {
   const { customerId: as, productIds } = await running.createShop();
   const lines = productIds.map((productId) => ({ productId, quantity: 1 }));

@@ -11,7 +11,7 @@ interface Manifest {
 const root = path.join(import.meta.dirname, '..');
 const manifest = (file: string) => JSON.parse(readFileSync(path.join(root, file), 'utf8')) as Manifest;
 
-/** What `npm install` of this repository or its package brings. */
+/** The files that `npm install` of this repository or its package brings. */
 let files: string[];
 beforeAll(() => {
   const listed = execFileSync('npm', ['pack', '--dry-run', '--json', '--ignore-scripts'], {
@@ -19,7 +19,8 @@ beforeAll(() => {
     encoding: 'utf8',
     stdio: ['ignore', 'pipe', 'ignore'],
   });
-  const [packed] = Object.values(JSON.parse(listed) as Record<string, { files: { path: string }[] }>); // npm 12 gives an object, older ones a list
+  // npm 12 prints an object, and older versions a list.
+  const [packed] = Object.values(JSON.parse(listed) as Record<string, { files: { path: string }[] }>);
   files = packed?.files.map((file) => file.path) ?? [];
 });
 
@@ -57,7 +58,7 @@ test('the package holds what runs and its manual, and no tests of its own', () =
 });
 
 test('it depends on what its workspaces depend on, at the same versions', () => {
-  // Node comes with a clone only.
+  // The package `node` comes only with a clone.
   const shipped = files
     .filter((file) => /^\w+\/[\w-]+\/package\.json$/.test(file) && file !== 'platform/node/package.json')
     .map(manifest);

@@ -1,6 +1,6 @@
 import type { PodState, Silence } from '../operator/probes/pod-probes.ts';
 
-/** For tests: what the operator's probes say of a pod. */
+/** Sample probe states of a pod, for the operator's tests. */
 export const unknown: PodState = { state: 'unknown' };
 export const answers: PodState = { state: 'answers' };
 

@@ -25,7 +25,8 @@ import { openRabbitTasks } from '@tradewind/tasks/rabbitmq/tasks.ts';
 import { shop } from '@tradewind/shop/loaded.ts';
 import { startFakeAmqpServer, type FakeAmqpServer } from './brokers/fake-amqp-server.ts';
 
-// Servers from 4.2.6 on want the right to configure a queue or exchange (later ones: any right) of whoever only asks whether it is there.
+// Servers from 4.2.6 on want the right to configure a queue or exchange (later ones: any right) even for a passive
+// declaration.
 
 const queues = [...Object.values(commandQueues), notificationsQueue, refundNotificationsQueue];
 const { permissions } = rabbitDefinitions(shop, () => '') as { permissions: { user: string; configure: string }[] };
@@ -51,7 +52,10 @@ afterAll(async () => {
   await server.close();
 });
 
-/** Lets a user work. @returns what he asked for, or made, that he may not configure. */
+/**
+ * Runs `work` as a user.
+ * @returns the queues and exchanges that it declared without the right to configure them.
+ */
 async function overstepped(user: string, work: (tasks: Tasks) => Promise<unknown>): Promise<string[]> {
   const url = server.url.replace('//', `//${user}:secret@`);
   const tasks = await openRabbitTasks({

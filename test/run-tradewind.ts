@@ -6,7 +6,7 @@ export interface CommandResult {
   code: number;
   out: string;
   err: string;
-  /** What was shown of long work. */ shown: string;
+  /** The progress output that the command showed. */ shown: string;
 }
 
 /** Runs the command line in this process, on the platform of `folder`, as on a terminal without colours. */

@@ -14,7 +14,7 @@ import { shop } from '@tradewind/shop/loaded.ts';
 
 const SETTLE_WITHIN_MS = 60_000;
 
-/** Body of an answer, as far as tests look at it. */
+/** The body of a response, as far as tests read it. */
 export interface Json {
   [name: string]: unknown;
 }
@@ -26,11 +26,11 @@ export interface Reply<Body = Json> {
 }
 
 export interface RequestOptions {
-  /** A customer's id, `operator` (the default), `nobody` for no token at all. */
+  /** The caller: a customer's id, `operator` (the default), or `nobody` for no token at all. */
   as?: string;
-  /** Idempotency key; a POST has one of its own unless this is null. */
+  /** The idempotency key. A POST gets a new one unless this is null. */
   key?: string | null;
-  /** Sent as JSON; a string or bytes go out as they are. */
+  /** The request body. It is sent as JSON, except that a string or bytes go out as they are. */
   body?: unknown;
   headers?: Record<string, string>;
 }
@@ -58,7 +58,7 @@ export class RunningPlatform {
   readonly #folder: string;
   readonly #agent = new Agent({ keepAlive: true });
   readonly #tokens = new Map<string, Promise<string>>();
-  /** Orders that a 202 was seen for. */
+  /** The ids of the orders that got a 202. */
   readonly acknowledged = new Set<string>();
 
   private constructor(platform: Platform, folder: string) {
@@ -66,7 +66,10 @@ export class RunningPlatform {
     this.#folder = folder;
   }
 
-  /** @param replicas of services that shall have several: then each service is a process of its own. */
+  /**
+   * Starts a platform.
+   * @param replicas the numbers of replicas; if given, each service is a process of its own.
+   */
   static async start(
     replicas?: EmbeddedOptions['replicas'],
     more: Partial<Omit<EmbeddedOptions, 'system'>> = {},
@@ -99,7 +102,7 @@ export class RunningPlatform {
     return text.split('\n').flatMap((line) => (line ? [JSON.parse(line) as Json] : []));
   }
 
-  /** Of PostgreSQL. */
+  /** The data folder of the platform's PostgreSQL. */
   get dataFolder(): string {
     return path.join(this.#folder, 'postgres');
   }
@@ -120,7 +123,7 @@ export class RunningPlatform {
     return this.rawRequest<Body>(method, target, bytesOf(body), { ...all, ...headers });
   }
 
-  /** One request as it stands: nothing is added to its path or headers. */
+  /** Sends one request exactly as given, adding nothing to its path or headers. */
   rawRequest<Body = Json>(
     method: string,
     target: string,
@@ -178,7 +181,10 @@ export class RunningPlatform {
     return { customerId, productIds };
   }
 
-  /** Asks again for a while after a 503: a breaker may still be open after the outage of an earlier test. */
+  /**
+   * Creates a resource, and retries for a while after a 503, since a breaker may still be open after an earlier test's
+   * outage.
+   */
   async #made(target: string, body: object): Promise<void> {
     const key = randomUUID();
     const ask = () => this.request('POST', target, { body, key });
@@ -202,7 +208,7 @@ export class RunningPlatform {
     return this.request<Order>('GET', `/orders/${orderId}`);
   }
 
-  /** The order once `fits`, which its saga has `ended` unless said otherwise. */
+  /** Polls an order until it `fits`; by default, until its saga has ended. */
   async waitForOrder(
     orderId: string,
     fits = (order: Order) => order.saga === 'ended',
@@ -216,14 +222,14 @@ export class RunningPlatform {
     }
   }
 
-  /** Places one and waits until its saga has ended. */
+  /** Places an order, and waits until its saga has ended. */
   async placeAndSettle(order: NewOrder): Promise<Order> {
     const { status, body, text } = await this.placeOrder(order);
     if (status !== 202) throw new Error(`placing answered ${status}: ${text}`);
     return this.waitForOrder(body.orderId);
   }
 
-  /** What the ledger says once nothing is in flight any more. */
+  /** Checks the ledger once nothing is in flight any more. */
   checkLedger(): Promise<CheckResult> {
     return waitUntilSettled(() => this.platform.checkLedger(() => this.acknowledged), {
       clock,
@@ -231,7 +237,7 @@ export class RunningPlatform {
     });
   }
 
-  /** Rows of each table of each database. */
+  /** Counts the rows of each table in each database. */
   async countRows(): Promise<Record<string, number>> {
     const counted = await Promise.all(
       Object.entries(this.databases).map(([name, url]) =>
@@ -249,13 +255,13 @@ function bytesOf(body: unknown): string | Buffer | undefined {
   return body === undefined || typeof body === 'string' || Buffer.isBuffer(body) ? body : JSON.stringify(body);
 }
 
-/** Counts, not estimates: each table is asked by the server itself. */
+/** The query for the exact row count of each table, rather than an estimate. */
 const COUNT = `select table_schema || '.' || table_name as name,
     (xpath('/row/n/text()', query_to_xml(format('select count(*) n from %I.%I', table_schema, table_name), false, true, '')))[1]::text as n
   from information_schema.tables
   where table_type = 'BASE TABLE' and table_schema not in ('pg_catalog', 'information_schema')`;
 
-/** A connection beside those of the platform. */
+/** Runs `work` on a database connection separate from the platform's. */
 export async function withClient<T>(url: string, work: (client: pg.Client) => Promise<T>): Promise<T> {
   const client = new pg.Client({ connectionString: url });
   await client.connect();

@@ -46,7 +46,7 @@ const seatService = service(seats, [
   post('/seats/{seat}/signature', seats.Sign),
 ]);
 
-/** What the bank outside has, by idempotency key, and how it behaves. */
+/** The external bank's charges by idempotency key, and its behaviour. */
 let charges: Map<string, number>;
 let outside: { afterCharge?(): unknown; refusesRefunds?: boolean };
 const bankService = service(bank, [

@@ -1,3 +1,4 @@
-// For tests of packages/ that start a server of their own. A package does not depend on platform/, even for its tests.
+// These exports are for tests of packages/ that start their own server. A package does not depend on platform/, even
+// for its tests.
 export { startPostgres } from '@tradewind/embedded/postgres/server.ts';
 export { findFreePorts } from '@tradewind/host/ports.ts';

@@ -35,13 +35,13 @@ export interface TestPorts {
 }
 export type Directed = CommandOf<keyof typeof commandQueues>;
 
-/** What differs for one replica. */
+/** The overrides for one replica. */
 export interface ReplicaOptions {
   settings?: SettingValues;
   /** Wraps the store that all replicas share. */
   store?(shared: TestPorts['store']): TestPorts['store'];
   http?: HttpClient;
-  /** In the place of the simulated adapters of the service's own ports. */
+  /** Adapters to use instead of the simulated ones for the service's own ports. */
   adapters?: [Port, unknown][];
 }
 
@@ -49,13 +49,13 @@ interface ServiceRequest {
   caller?: string;
   key?: string;
   body?: unknown;
-  /** Besides those that the other options make. */
+  /** Further headers, besides those that the other options produce. */
   headers?: Record<string, string>;
   /** Which of the replicas is asked, in the order of their starts. */
   replica?: number;
 }
 
-/** The same store, which loses its answer to every `nth` append: it is committed, and its caller hears of an outage. */
+/** Wraps a store so that every `nth` append is committed, but its caller gets an outage error. */
 export function loseAppendResponses<Store extends EventStore>(store: Store, nth: number): Store {
   let appends = 0;
   return {
@@ -74,7 +74,7 @@ export class ServiceTestBed {
   readonly clock = new VirtualClock();
   readonly random = seededRandom(7);
   readonly ports: TestPorts;
-  /** Of the replica that started last. */
+  /** The metrics of the replica that started last. */
   metrics = new Registry();
   readonly #declared: DeclaredService;
   readonly #durable = new Map<Port, unknown>();
@@ -190,7 +190,7 @@ export class ServiceTestBed {
       .map((envelope) => decodeEvent(envelope));
   }
 
-  /** A request as the gateway would pass it on; by an operator unless `caller` says otherwise. */
+  /** Sends a request as the gateway would forward it; as an operator unless `caller` says otherwise. */
   async request<Body = Record<string, unknown>>(
     method: string,
     path: string,

@@ -10,7 +10,7 @@ const { services } = JSON.parse(
 /** The services of the shop and its gateway, in the order in which they start. */
 export const serviceNames = [...services.map(({ name }) => name), 'gateway'];
 
-/** What one of them may reach. */
+/** Returns the resources that a service or the gateway may reach. */
 export function accessOfProcess(name: string): ServiceAccess {
   return services.find((each) => each.name === name) ?? { databases: {}, calls: services.map((each) => each.name) };
 }

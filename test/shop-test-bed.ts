@@ -13,7 +13,7 @@ import { Registry } from 'prom-client';
 import { SystemTestBed } from './system-test-bed.ts';
 
 interface RequestOptions {
-  /** Such as `customer:ada`; empty for a request without a token. */
+  /** The caller, such as `customer:ada`; empty for a request without a token. */
   as?: string;
   key?: string;
 }
@@ -40,7 +40,10 @@ export class ShopTestBed extends SystemTestBed {
     this.#gateway = gateway(manifestOf(system), { http: this.#http, tokens }, runtime).handler;
   }
 
-  /** @param adapters in the place of the simulated ones. */
+  /**
+   * Starts all services.
+   * @param adapters to use instead of the simulated ones.
+   */
   async open(settings: SettingValues = {}, adapters: [Port, unknown][] = []): Promise<this> {
     for (const declared of this.#system.services) {
       const { handler } = await this.start(declared, {

@@ -1,6 +1,6 @@
 import type { SignalReaders } from '@tradewind/operator/signals/signal-source.ts';
 
-/** Readers of signals, of which a test gives those that it needs. */
+/** Builds signal readers, of which a test supplies only those that it needs. */
 export function signalReaders(given: Partial<SignalReaders>): SignalReaders {
   const nobody = () => Promise.reject(new Error('the test gives no such reader'));
   return {

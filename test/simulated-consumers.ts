@@ -3,23 +3,26 @@ import { replicasForDelay } from '@tradewind/operator/plan/lag.ts';
 import { plan, type DesiredSize } from '@tradewind/operator/plan/plan.ts';
 
 interface Consumers {
-  /** Records a second, in each second. */
+  /** Returns the number of records that arrive in a given second. */
   arriving(second: number): number;
   /** Records that a replica handles a second. */
   perReplica: number;
   partitions: number;
-  /** Already waiting at the start. */
+  /** The number of records that already wait at the start. */
   backlog?: number;
   minutes?: number;
-  /** All members commit at the same moments. Default: with each look. */
+  /** The interval at which all members commit together. Default: at each reconcile. */
   commitEveryMs?: number;
 }
 
 const TARGET_MS = 5_000;
-/** New pods need a while. */
+/** The number of ticks that a new pod takes to start. */
 const START_TICKS = 30;
 
-/** Replicas and delay in seconds, ten times a second, of consumers that the operator scales from 1 to 32, and what it learned of their pace. */
+/**
+ * Simulates consumers that the operator scales from 1 to 32. It returns their replicas and delay ten times a second,
+ * and the throughput that the operator learned.
+ */
 export function simulateConsumers({
   arriving,
   perReplica,
@@ -42,7 +45,7 @@ export function simulateConsumers({
     const before = handled;
     handled = Math.min(written, handled + (Math.min(ready, partitions) * perReplica) / 10);
     const at = tick * 100;
-    // Groups commit whole records, a while after: some are always in their hands.
+    // Groups commit whole records, and with a delay, so some records are always in flight.
     if (Math.floor(at / commitEveryMs) > Math.floor((at - 100) / commitEveryMs))
       committed = Math.floor((before + handled) / 2);
     const position = {

@@ -2,9 +2,9 @@ import { ApiServerError } from '@tradewind/operator/kubernetes/api-server-error.
 import type { Lease, ObjectMeta, Pod } from '@tradewind/operator/kubernetes/objects.ts';
 
 interface Request {
-  /** The server carries it out, and answers. */
+  /** Lets the server carry the request out, and answer it. */
   arrive(): void;
-  /** The client waits no longer. The request may still arrive. */
+  /** Makes the client stop waiting. The request may still arrive. */
   giveUp(): void;
 }
 
@@ -12,11 +12,11 @@ interface Write {
   body: unknown;
 }
 
-/** One Lease and some pods, as Kubernetes' API server has them. Requests and answers take as long as a test wants. */
+/** A fake Kubernetes API server with one Lease and some pods. Requests and responses take as long as a test wants. */
 export class SlowApiServer {
   readonly pods = new Map<string, Pod>();
   lease: Lease | undefined;
-  /** Under way, in no order. */
+  /** The requests in flight, in no order. */
   readonly requests: Request[] = [];
   readonly answers: (() => void)[] = [];
   #version = 0;
@@ -75,7 +75,10 @@ export class SlowApiServer {
   }
 }
 
-/** @throws when it is not the one that the change was made for */
+/**
+ * Returns the stored object.
+ * @throws if its version is not the one that the change was made for
+ */
 function current<Kept extends { metadata: ObjectMeta }>(
   kept: Kept | undefined,
   { metadata }: { metadata: ObjectMeta },

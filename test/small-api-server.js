@@ -2,8 +2,8 @@ import { createServer } from 'node:http';
 import { once } from 'node:events';
 
 /**
- * For tests: lists, watches and Leases as Kubernetes' API server has them, and faults on demand. The real one is asked in
- * e2e/kind/operator.test.ts.
+ * A fake Kubernetes API server with lists, watches, Leases and faults on demand. e2e/kind/operator.test.ts uses the
+ * real one.
  */
 export class SmallApiServer {
   objects = new Map();
@@ -17,7 +17,7 @@ export class SmallApiServer {
   requests = [];
   #version = 1;
   #events = [];
-  /** Paths by response. */
+  /** The path of each open watch, keyed by its response. */
   #watches = new Map();
   #server = createServer((request, response) => this.#answer(request, response));
 
@@ -32,7 +32,7 @@ export class SmallApiServer {
     this.#server.close();
   }
 
-  /** Without a `kind` in `more`, it is in each collection. */
+  /** Adds or changes an object. Without a `kind` in `more`, it appears in every collection. */
   put(name, more = {}) {
     const type = this.objects.has(name) ? 'MODIFIED' : 'ADDED';
     const always = { namespace: 'shop', creationTimestamp: '2026-01-01T00:00:00Z' };
@@ -96,7 +96,10 @@ export class SmallApiServer {
     reply(response, 200, object);
   }
 
-  /** Only a strategic merge patch of conditions, which merges them by type. */
+  /**
+   * Answers a patch of a pod's status. It supports only a strategic merge patch of conditions, which merges them by
+   * type.
+   */
   async #answerPodStatus(name, request, response) {
     const { metadata, status } = JSON.parse(Buffer.concat(await request.toArray()).toString());
     const pod = this.objects.get(name);
@@ -127,7 +130,7 @@ function isIn(path, { kind }) {
   return kind === undefined || path.endsWith(`/${kind.toLowerCase().replace(/y$/, 'ie')}s`);
 }
 
-/** As RFC 7396 has it. */
+/** Applies a JSON merge patch (RFC 7396). */
 function mergePatch(target, patch) {
   if (typeof patch !== 'object' || patch === null || Array.isArray(patch)) return patch;
   const changed = Object.entries(patch).map(([name, value]) => [name, value && mergePatch(target?.[name], value)]);

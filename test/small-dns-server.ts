@@ -1,15 +1,15 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 
-/** What the server says to a question: addresses (none for an empty answer), an error, or nothing at all. */
+/** The fake DNS server's answer to a query: addresses (none for an empty answer), an error, or silence. */
 export type DnsAnswer = string[] | 'NXDOMAIN' | 'SERVFAIL' | 'REFUSED' | 'silence';
-/** IPv6 addresses are written with all eight groups. */
+/** The answers for one name. IPv6 addresses are written with all eight groups. */
 export type DnsRecords = Record<'A' | 'AAAA', DnsAnswer>;
 
 const HEADER_BYTES = 12;
 const AAAA = 28;
 const CODES = { SERVFAIL: 2, NXDOMAIN: 3, REFUSED: 5 };
-/** A response of an authority that also resolves recursively. */
+/** The header flags of an authoritative response from a server that also resolves recursively. */
 const FLAGS = 0x85_80;
 
 /** Answers questions for addresses over UDP on 127.0.0.1, port 53. A name that the zone lacks gets NXDOMAIN. */

@@ -7,7 +7,7 @@ const servers: Server[] = [];
 export const well: RequestListener = (_, response) => void response.end('well');
 export const hung: RequestListener = () => undefined;
 
-/** For tests: a pod of the Deployment `web` that is ready, and answers on a port of this machine as its `answer` says. */
+/** Starts a fake ready pod of the Deployment `web`, which answers on a local port as `answer` says. */
 export async function startPod(name: string, answer: RequestListener = well) {
   const server = createServer((request, response) => pod.answer(request, response));
   servers.push(server.listen(0, '127.0.0.1'));
@@ -15,7 +15,7 @@ export async function startPod(name: string, answer: RequestListener = well) {
   const { port } = server.address() as AddressInfo;
   const pod = {
     answer,
-    /** Ends its process, as far as others can see. */
+    /** Closes the pod's server, which looks to others like the end of its process. */
     close(): void {
       server.closeAllConnections();
       server.close();

@@ -20,7 +20,7 @@ export interface Replica {
 
 interface StartOptions {
   settings?: SettingValues;
-  /** Puts faults between the service and its ports. */
+  /** Wraps the service's ports, to inject faults. */
   ports?(real: ServicePorts): Partial<ServicePorts>;
 }
 
@@ -66,7 +66,7 @@ export class SystemTestBed {
     await Promise.all([...this.#running].map((replica) => replica.stop()));
   }
 
-  /** A request as the gateway would pass it on; by an operator unless `caller` says otherwise. */
+  /** Sends a request as the gateway would forward it; as an operator unless `caller` says otherwise. */
   async request(to: Replica, line: string, { caller = 'operator:olga', key, body }: RequestOptions = {}) {
     const [method = '', path = ''] = line.split(' ');
     const headers = {
@@ -83,7 +83,9 @@ export class SystemTestBed {
     return this.memory.of(service).store.events.map(({ event }) => event);
   }
 
-  /** The last words of their wire types, such as `held`, without the events of the engine. */
+  /**
+   * Lists a service's stored events by the last word of their wire types, such as `held`, without the engine's events.
+   */
   happened(service: string): string[] {
     const own = this.stored(service).filter(({ type }) => !type.startsWith('tradewind.engine.'));
     return own.map(({ type }) => type.split('.').at(-2) ?? '');

@@ -6,8 +6,8 @@ interface Timer {
 }
 
 /**
- * Time that passes only when nothing else is left to do: whatever waits is woken in the order of its due
- * time, at once. For tests on memory adapters; with sockets about, time would run away.
+ * A clock whose time passes only when nothing else is left to do; it then wakes the timers in order, without real
+ * waiting. It is for tests on memory adapters, since with real sockets time would run away.
  */
 export class VirtualClock implements Clock {
   #now = Date.UTC(2026, 0, 1);
@@ -56,7 +56,10 @@ export class VirtualClock implements Clock {
     }
   }
 
-  /** An immediate comes after all that promises lead to, so each task's consequences precede the next task. */
+  /**
+   * Runs each timer from an immediate, which comes after all pending promises, so each task's consequences precede the
+   * next task.
+   */
   #pump(): void {
     if (this.#pumping) return;
     this.#pumping = true;

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** Resolves when it holds; rejects, saying what was awaited, when that takes too long. */
+/** Resolves when a condition holds. If that takes too long, it rejects and says what was awaited. */
 export async function waitUntil(
   what: string,
   holds: () => boolean | Promise<boolean>,

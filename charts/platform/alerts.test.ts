@@ -32,15 +32,15 @@ const services = [
   'payments',
   'rabbitmq',
 ];
-/** Between two values of a series. */
+/** The interval between two values of a test series. */
 const INTERVAL = '2m';
-/** The same value all the time. */
+/** Builds a series that has the same value all the time. */
 const steady = (value: number) => `${value}x240`;
-/** Of a counter, in each interval. */
+/** Builds a counter that grows by this much in each interval. */
 const growing = (by: number) => `0+${by}x240`;
-/** From the tenth minute to the thirtieth it is another one. */
+/** Builds a series that has another value from the tenth minute to the thirtieth. */
 const meanwhile = (usual: number, now: number) => `${usual}x4 ${now}x9 ${usual}x240`;
-/** The same of a counter. */
+/** Builds a counter that grows at another rate from the tenth minute to the thirtieth. */
 const growingMeanwhile = (usual: number, now: number) =>
   `0+${usual}x4 ${5 * usual}+${now}x9 ${5 * usual + 10 * now}+${usual}x240`;
 
@@ -71,7 +71,7 @@ const ofVolume = (metric: string) =>
 const up = (service: string) => `up{${ofPod(service)}}`;
 const active = (service: string) => `service_active{${ofPod(service)}}`;
 
-/** An installation that nobody uses. */
+/** The series of an idle installation. */
 const idle: GivenSeries = {
   ...Object.fromEntries(services.flatMap((service) => [up(service), active(service)]).map((each) => [each, steady(1)])),
   ...Object.fromEntries(
@@ -91,7 +91,7 @@ const busy: GivenSeries = {
   ...Object.fromEntries([settled, inTime, placed, confirmed].map((each) => [each, growing(120)])),
 };
 
-/** What happens from the tenth minute to the thirtieth, and which alerts fire when. */
+/** The test cases: what happens from the tenth minute to the thirtieth, and which alerts fire when. */
 const scenarios: [what: string, series: GivenSeries, firing: Record<string, string[]>][] = [
   ['nothing happens', idle, { '0m': [], '10m': [], '2h': [] }],
   ['all goes well', busy, { '4m': [], '2h': [] }],

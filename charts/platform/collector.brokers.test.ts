@@ -10,7 +10,7 @@ import { renderManifests, valueArguments } from '../test/helm.ts';
 import { findManifest } from '../test/manifest.ts';
 
 const IMAGE = 'otel/opentelemetry-collector-contrib:0.155.0';
-/** It prints what it keeps. */
+/** Values that make the collector print the traces that it keeps. */
 const VALUES = {
   'collector.decisionSeconds': 1,
   'collector.sharePercent': 0,
@@ -26,7 +26,7 @@ interface Span {
   ms?: number;
 }
 
-/** As services send them, by OTLP. */
+/** Encodes a span in OTLP, as services send it. */
 const toOtlp = (traceId: string, { service, name, status, parent, failed, ms = 5 }: Span) => ({
   resource: { attributes: [{ key: 'service.name', value: { stringValue: service } }] },
   scopeSpans: [
@@ -85,7 +85,7 @@ describeWith('helm', () =>
           method: 'POST',
           headers: { 'content-type': 'application/json' },
           body: JSON.stringify({ resourceSpans }),
-          signal: AbortSignal.timeout(1_000), // one that is sent before the collector listens may get no answer
+          signal: AbortSignal.timeout(1_000), // A request that is sent before the collector listens may get no answer.
         }).catch(() => undefined);
       await waitUntil('the collector takes spans', async () => (await send())?.status === 200);
       const kept = async () => {

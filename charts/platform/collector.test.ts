@@ -13,7 +13,7 @@ interface Policy {
 const SENDERS = [...serviceNames, 'console'].sort();
 const ENDPOINT = 'OTEL_EXPORTER_OTLP_ENDPOINT';
 
-/** Who sends traces where. */
+/** Returns the trace endpoint of each workload. */
 const endpointsOf = (manifests: Manifest[]) =>
   Object.fromEntries(
     manifests.flatMap((manifest) => {
@@ -24,7 +24,7 @@ const endpointsOf = (manifests: Manifest[]) =>
 const all = (endpoint: string) => Object.fromEntries(SENDERS.map((name) => [name, endpoint]));
 
 const policyOf = (manifests: Manifest[], name: string) => findManifest<Policy>(manifests, 'NetworkPolicy', name).spec;
-/** Names of the pods that rules speak of, with the port. */
+/** Lists the pods that network rules refer to, each with the port. */
 const peersOf = (rules: NetworkRule[]) =>
   rules
     .flatMap(({ from, to, ports = [] }) =>

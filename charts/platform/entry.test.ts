@@ -10,7 +10,7 @@ const backend = { service: { name: 'gateway', port: { name: 'http' } } };
 const paths = [{ path: '/', pathType: 'Prefix', backend }];
 
 describeWith('helm', () => {
-  /** Who reaches the gateway's HTTP port besides its callers. */
+  /** Lists who may reach the gateway's HTTP port besides its callers. */
   const others = (manifests: Manifest[]) =>
     findManifest<{ ingress: NetworkRule[] }>(manifests, 'NetworkPolicy', 'gateway')
       .spec.ingress.slice(1)

@@ -6,7 +6,10 @@ import { NODE_IMAGE, runNodeInContainer } from '../../test/node-container.ts';
 import { renderManifests } from '../test/helm.ts';
 import { findManifest, podOf } from '../test/manifest.ts';
 
-/** A kernel that was booted with `ipv6.disable=1` refuses sockets of AF_INET6 (10) with EAFNOSUPPORT (97). */
+/**
+ * A seccomp profile that imitates a kernel booted with `ipv6.disable=1`: it refuses sockets of AF_INET6 (10) with
+ * EAFNOSUPPORT (97).
+ */
 const WITHOUT_IPV6 = {
   defaultAction: 'SCMP_ACT_ALLOW',
   syscalls: [
@@ -28,7 +31,7 @@ const WATCH = `
   })();
 `;
 
-/** Nothing listens there: both programs start without the servers that they ask. */
+/** An address at which nothing listens. Both programs start without the servers that they call. */
 const ABSENT = 'http://127.0.0.1:1';
 const GATEWAY_ASKS = ['TOKENS_JWKS', 'ORDERS', 'CUSTOMERS', 'INVENTORY', 'PAYMENTS', 'NOTIFICATIONS', 'ORDER_HISTORY'];
 const programs = {

@@ -5,7 +5,7 @@ import { podOf, type Manifest, type NetworkRule } from '../test/manifest.ts';
 
 interface Policy {
   ingress?: NetworkRule[];
-  /** Without it, nothing goes out. */ egress?: NetworkRule[];
+  /** The egress rules. Without them, nothing goes out. */ egress?: NetworkRule[];
 }
 
 const policiesOf = (manifests: Manifest[]) =>

@@ -12,7 +12,7 @@ import { mountedFiles } from '../test/mounted.ts';
 const ANSWERS_WITHIN_MS = 60_000;
 const PGDATA = '/var/lib/postgresql/data/pgdata';
 
-/** The pod's container as the chart has it, but by root first, who gives the files to the server's user. */
+/** Runs the PostgreSQL container as the chart has it, but first as root, who gives the files to the server's user. */
 class Server {
   readonly files: Record<string, string>;
   readonly #folder = mkdtempSync(path.join(tmpdir(), 'tradewind-postgres-'));
@@ -50,7 +50,7 @@ class Server {
     this.#args = [...command, ...args];
   }
 
-  /** Before its first start: leaves the volume as a command leaves it, run as the server's user with the chart's files. */
+  /** Prepares the volume before the first start, by running a command as the server's user with the chart's files. */
   async left(command: string): Promise<void> {
     this.#write();
     this.#id = await docker(
@@ -65,7 +65,7 @@ class Server {
     await docker('start', '--attach', this.#id);
   }
 
-  /** Resolves as soon as it takes connections over the network. */
+  /** Starts the server, and resolves as soon as it accepts network connections. */
   async start(): Promise<void> {
     this.#write();
     await docker('start', this.#id);
@@ -84,7 +84,7 @@ class Server {
   stop = () => docker('stop', this.#id);
   kill = () => docker('kill', this.#id);
 
-  /** As whom, and in which database; over the network, by TLS. */
+  /** Connects to a database as a role, over the network with TLS. */
   enter(
     role: string,
     database: string,

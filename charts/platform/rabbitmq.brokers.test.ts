@@ -9,12 +9,12 @@ import { renderManifests } from '../test/helm.ts';
 import { podOf, findManifest, type Manifest } from '../test/manifest.ts';
 import { mountedFiles } from '../test/mounted.ts';
 
-/** A unique local network, which leads nowhere else. */
+/** A unique local IPv6 network, which is not routed anywhere. */
 const SUBNET = `fd${randomBytes(1).toString('hex')}:${randomBytes(2).toString('hex')}::`;
 
 describeWith('helm', () => {
   const folder = mkdtempSync('/var/tmp/tradewind-rabbitmq-');
-  chmodSync(folder, 0o755); // the server's user reads it
+  chmodSync(folder, 0o755); // The server's user must be able to read the folder.
   const containers: string[] = [];
   let network: string | undefined;
   afterEach(async () => {

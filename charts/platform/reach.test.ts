@@ -24,7 +24,7 @@ interface Policy {
   egress: NetworkRule[];
 }
 
-/** Who is meant, in a word. */
+/** Names a network policy's peer in one word. */
 function named({ podSelector, namespaceSelector }: NetworkPeer): string {
   const labels = podSelector?.matchLabels ?? {};
   return (
@@ -43,7 +43,7 @@ const peersOf = (rules: NetworkRule[]) =>
     .sort();
 const policyOf = (manifests: Manifest[], name: string) => findManifest<Policy>(manifests, 'NetworkPolicy', name).spec;
 
-/** Where a service has to get to, by the table that compose's users are made of. */
+/** Lists the servers that a service must reach, from the same access table as compose's users. */
 function destinations({ databases, log, tasks, calls }: ServiceAccess): string[] {
   return [
     'anybody:53',
@@ -244,7 +244,7 @@ function passwordsOf(manifests: Manifest[]): SecretFile[] {
     .filter((item) => item.path.startsWith('passwords/'));
 }
 
-/** What the script of a node's start makes of its files. */
+/** Returns the definitions that a node's start script builds from its files. */
 function definitionsBy(
   { 'definitions.sh': script = '', 'definitions.json': definitions = '' }: Record<string, string>,
   passwords: Record<string, string>,
@@ -264,7 +264,7 @@ interface Definitions {
   users: { name: string; password_hash: string }[];
 }
 
-/** What Strimzi's Secrets hold is not known here. */
+/** Looks up a Secret's value. Those of Strimzi's Secrets are not known here. */
 function secretValue(manifests: Manifest[], from: { name: string; key: string } | undefined): string | undefined {
   const secret = manifests.find(({ kind, metadata }) => kind === 'Secret' && metadata.name === from?.name);
   return from && (secret?.stringData?.[from.key] ?? 'made-by-strimzi');

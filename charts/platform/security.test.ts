@@ -10,7 +10,7 @@ import {
   type NetworkRule,
 } from '../test/manifest.ts';
 
-/** Nothing here needs a privilege: rules that every container keeps. */
+/** The security rules that every container must keep, since nothing here needs a privilege. */
 const containerRules: Record<string, (container: Container) => boolean> = {
   'no escalation': ({ securityContext }) =>
     securityContext?.allowPrivilegeEscalation === false && !securityContext.privileged,
@@ -23,10 +23,10 @@ const containerRules: Record<string, (container: Container) => boolean> = {
   'no port of the node': ({ ports = [] }) => ports.every(({ hostPort }) => hostPort === undefined),
 };
 
-/** The operator's work is at the API server. */
+/** The operator's name. It alone needs access to the API server. */
 const OPERATOR = 'tradewind-operator';
 
-/** And every pod. */
+/** The security rules that every pod must keep. */
 const podRules: Record<string, (pod: PodSpec) => boolean> = {
   'nothing of the host': (pod) =>
     !pod.hostNetwork && !pod.hostPID && !pod.hostIPC && !(pod.volumes ?? []).some((volume) => 'hostPath' in volume),
@@ -113,7 +113,8 @@ describeWith('helm', () => {
     const toAnybody = rules
       .filter((rule) => !rule.from && !rule.to)
       .flatMap(({ ports = [] }) => ports.map(({ port }) => port));
-    expect([...new Set(toAnybody)].sort((one, other) => one - other)).toEqual([53, 443, 6443]); // names, and the Kubernetes API for Kafka's brokers
+    // The open ports are for DNS, and for the Kubernetes API that Kafka's brokers use.
+    expect([...new Set(toAnybody)].sort((one, other) => one - other)).toEqual([53, 443, 6443]);
   });
 
   test('a pod that ends has time for all of it, and nobody is cut off before', () => {

@@ -80,7 +80,7 @@ describeWith('helm', () => {
     });
   });
 
-  /** Everything that the pods of a Deployment are told out of Secrets that the charts make. */
+  /** Returns all values that a Deployment's pods get from Secrets that the charts create. */
   function toldBySecrets(manifests: Manifest[], name: string): Record<string, string> {
     const { spec } = podOf(findManifest(manifests, 'Deployment', name))!;
     const content = ({ name: secret, key }: { name: string; key: string }) =>
@@ -122,7 +122,8 @@ describeWith('helm', () => {
     }
     for (const name of ['postgres', 'rabbitmq']) {
       const annotations = (given: Manifest[]) => podOf(findManifest(given, 'StatefulSet', name))!.metadata.annotations!;
-      const other = annotations(parseManifests(runHelm('template').out)); // all made by chance anew, where there is no cluster to ask
+      // Without a cluster to ask, all passwords are generated anew.
+      const other = annotations(parseManifests(runHelm('template').out));
       const same = Object.entries(annotations(manifests))
         .filter(([key, value]) => other[key] === value)
         .map(([key]) => key);
@@ -147,7 +148,8 @@ describeWith('helm', () => {
       'ConfigMap',
       'postgres',
     ).data!;
-    expect(script.split('\n').filter((line) => /^(create|drop)/.test(line))).toEqual([]); // would fail, or harm, the second time
+    // Such statements would fail, or do harm, when the script runs a second time.
+    expect(script.split('\n').filter((line) => /^(create|drop)/.test(line))).toEqual([]);
     expect(
       start
         .split('\n')
@@ -167,7 +169,8 @@ describeWith('helm', () => {
         .filter(({ kind }) => kind === 'Job')
         .map(({ metadata }) => metadata.name);
     expect(jobs()).toEqual(expect.arrayContaining(['orders-migration', 'order-history-migration']));
-    expect(jobs('--is-upgrade')).toEqual([]); // without a cluster there is nothing: as for a service, or a database, that comes with the upgrade
+    // Without a cluster no Job is rendered, as for a service or a database that comes with the upgrade.
+    expect(jobs('--is-upgrade')).toEqual([]);
   });
 
   test('in production no image changes by itself', () => {

@@ -13,7 +13,9 @@ describeWith('helm', () => {
     for (const copy of copies) rmSync(copy, { recursive: true });
   });
 
-  /** All that an installation would make, were this the charts' version; by Secrets that are there, so that nothing is made by chance. */
+  /**
+   * Renders an installation as if this were the charts' version. It uses existing Secrets, so that nothing is random.
+   */
   function renderedAs(version: string): Manifest[] {
     const copy = mkdtempSync(path.join(tmpdir(), 'tradewind-version-'));
     copies.push(copy);
@@ -46,7 +48,10 @@ describeWith('helm', () => {
 
   const isStrimzis = ({ kind }: Manifest) => kind === 'Kafka' || kind === 'KafkaNodePool';
 
-  /** What pods and volume claims are made of. Strimzi gives its resources' labels to them, all but those of Kubernetes. */
+  /**
+   * Returns the templates of pods and volume claims. Strimzi copies its resources' labels to them, except those of
+   * Kubernetes.
+   */
   const madeOf = (manifests: Manifest[]) =>
     manifests
       .filter((each) => podOf(each) ?? isStrimzis(each))

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 
-/** Those of the services. */
+/** The dashboards about the services. */
 export const dashboards = ['orders', 'load-balancing', 'failover', 'brokers', 'read-models', 'service-levels'] as const;
 
 export interface PanelQuery {

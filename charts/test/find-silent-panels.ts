@@ -5,7 +5,7 @@ import type { ObservedPlatform } from './observed-platform.ts';
 const queries = dashboards.flatMap(readQueries);
 const WITHIN = { withinMs: 20_000, everyMs: 250 };
 
-/** Panels whose query returns no series, however long one waits. */
+/** Finds the panels whose query returns no series, however long the test waits. */
 export async function findSilentPanels({ query }: ObservedPlatform): Promise<string[]> {
   let silent = queries;
   for (

@@ -24,10 +24,10 @@ interface TargetModel {
   interval?: string;
 }
 
-/** What Grafana asks Prometheus for one query of a panel. */
+/** The range query that Grafana sends to Prometheus for one query of a panel. */
 export interface RangeQuery {
   name: string;
-  /** With its variables replaced. */
+  /** The PromQL expression, with its variables replaced. */
   expression: string;
   rangeSeconds: number;
   stepSeconds: number;
@@ -84,7 +84,7 @@ export function planQueries(dashboard: DashboardModel, dataSourceInterval: strin
   );
 }
 
-/** @param duration such as `500ms`, `15s` or `1m` */
+/** Converts a duration such as `500ms`, `15s` or `1m` to seconds. */
 export function toSeconds(duration: string): number {
   const [, count, unit = ''] = /^(\d+)(ms|s|m)$/.exec(duration) ?? [];
   const seconds = { ms: 0.001, s: 1, m: 60 }[unit];

@@ -6,9 +6,9 @@ import { oncePerRun } from '../../test/once-per-run.ts';
 import type { Manifest } from './manifest.ts';
 
 const CHARTS = path.resolve(import.meta.dirname, '..');
-/** What the charts are tried for, whatever helm itself believes. */
+/** The Kubernetes version that the charts are tested for, whatever helm's default is. */
 export const KUBERNETES = ['--kube-version', '1.34.0'];
-/** Above the chart's own values; nothing is kind. */
+/** The sets of values files that are tested on top of the chart's own. The empty set is for kind. */
 export const valuesFiles = [
   [],
   ['values-failures.yaml'],
@@ -25,7 +25,7 @@ export function chartFolder(name: 'platform' | 'service' | 'operator'): string {
   return path.join(copy, name);
 }
 
-/** Answers of helm: what it printed, or what it complained about. */
+/** Runs helm, and returns its output or its complaint. */
 export function runHelm(
   command: 'template' | 'lint',
   files: string[] = [],
@@ -64,13 +64,13 @@ export function renderText(files: string[] = [], ...more: string[]): string {
   });
 }
 
-/** As `renderText`, taken apart. */
+/** Renders an installation as `renderText` does, and parses it into manifests. */
 export function renderManifests(files: string[] = [], ...more: string[]): Manifest[] {
   const json = remember(['manifests', files, more], () => JSON.stringify(parseManifests(renderText(files, ...more))));
   return JSON.parse(json) as Manifest[];
 }
 
-/** Makes a text once for all test files: helm needs most of a second, and parsing its YAML a third of one. */
+/** Caches a rendered text for all test files: helm needs most of a second, and parsing its YAML a third of one. */
 function remember(key: unknown, make: () => string): string {
   const folder = oncePerRun(JSON.stringify(key), (empty) => writeFileSync(path.join(empty, 'text'), make()));
   return readFileSync(path.join(folder, 'text'), 'utf8');

@@ -1,4 +1,4 @@
-/** As much of Kubernetes' objects as the tests look at. */
+/** The fields of Kubernetes objects that the tests read. */
 export interface Manifest {
   apiVersion: string;
   kind: string;
@@ -67,7 +67,10 @@ export function podOf({ kind, spec }: Manifest): Pod | undefined {
   return ['Deployment', 'StatefulSet', 'Job'].includes(kind) ? (spec as { template: Pod }).template : undefined;
 }
 
-/** The one of that kind and name, whose spec is what the caller knows it to be. @throws Error when there is none */
+/**
+ * Finds the manifest of this kind and name. The caller states the type of its spec.
+ * @throws Error when there is none
+ */
 export function findManifest<Spec = Record<string, unknown>>(
   manifests: Manifest[],
   kind: string,

@@ -6,7 +6,7 @@ interface Part {
 }
 type Source = { configMap: Part } | { secret: Part };
 
-/** What Kubernetes would put into /etc/tradewind of a server: texts by their paths. */
+/** Returns the files that Kubernetes would mount in a server's /etc/tradewind, by path. */
 export function mountedFiles(manifests: Manifest[], server: 'postgres' | 'rabbitmq'): Record<string, string> {
   const { projected } = podOf(findManifest(manifests, 'StatefulSet', server))?.spec.volumes?.find(
     ({ name }) => name === 'tradewind',

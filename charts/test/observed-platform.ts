@@ -10,22 +10,22 @@ import { startPrometheus, type Prometheus } from './prometheus.ts';
 const RUN = 'observed';
 const SIZE = { products: 30, customers: 10, orders: 100_000 };
 
-/** As `REPLICAS=3` has them. */
+/** The numbers of replicas that `REPLICAS=3` gives. */
 export const REPLICAS = { orders: 3, 'order-history': 3, gateway: 2 };
 
 interface Options {
-  /** Without them, all services are one process. */
+  /** The numbers of replicas. Without them, all services run in one process. */
   replicas?: typeof REPLICAS;
-  /** Orders. */
+  /** The load, in orders a second. */
   perSecond: number;
   readsPerSecond: number;
 }
 
 /** A local platform under a steady load, watched by Prometheus. */
 export interface ObservedPlatform extends Pick<Prometheus, 'query' | 'findTraces'> {
-  /** By the console's own API, as its page does. */
+  /** Injects a fault into a replica through the console's API, as its page does. */
   control(replica: string, action: ReplicaAction): Promise<void>;
-  /** Presses the console's button. */
+  /** Runs the ledger check, as the console's button does. */
   checkLedger(): Promise<void>;
   /** Sends a request that belongs to a trace. */
   readUnder(traceId: string): Promise<void>;

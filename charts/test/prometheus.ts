@@ -6,12 +6,12 @@ import path from 'node:path';
 import { findFreePorts } from '@tradewind/host/ports.ts';
 import { waitUntil } from '../../test/wait-until.ts';
 
-/** Seconds of a rate, where a dashboard leaves that to Grafana: several scrapes. */
+/** The window of a rate in seconds, where a dashboard leaves that to Grafana. It spans several scrapes. */
 const RATE_S = 5;
 
 export interface Series {
   labels: Record<string, string>;
-  /** Epoch seconds, and the value then. */
+  /** The series' samples, each a time in epoch seconds and a value. */
   points: [at: number, value: number][];
 }
 
@@ -26,12 +26,15 @@ export interface Prometheus {
   readonly url: string;
   /** Series of a dashboard's expression now, or in the last `seconds`; those without a number are left out. */
   query(expression: string, seconds?: number): Promise<Series[]>;
-  /** Traces that a histogram has named in the last minute. */
+  /** Returns the trace ids of a histogram's exemplars from the last minute. */
   findTraces(histogram: string): Promise<string[]>;
   stop(): Promise<void>;
 }
 
-/** @param data the platform's data folder, whose configuration it takes */
+/**
+ * Starts a Prometheus.
+ * @param data the platform's data folder, whose configuration it takes
+ */
 export async function startPrometheus(data: string): Promise<Prometheus> {
   const folder = mkdtempSync(path.join(tmpdir(), 'tradewind-prometheus-'));
   const [port = 0] = await findFreePorts(1);
@@ -80,7 +83,7 @@ async function findTraces(origin: string, histogram: string): Promise<string[]> 
   return data.flatMap(({ exemplars }) => exemplars.map(({ labels }) => labels.trace_id));
 }
 
-/** `Prometheus.query`, of any Prometheus. */
+/** Runs a query as `Prometheus.query` does, against any Prometheus. */
 export async function askPrometheus(
   origin: string,
   expression: string,

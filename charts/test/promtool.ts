@@ -8,10 +8,10 @@ import { stringify } from 'yaml';
 export type GivenSeries = Record<string, string>;
 
 interface AlertTest {
-  /** Of a PrometheusRule. */
+  /** The rules, as in the spec of a PrometheusRule. */
   rules: unknown;
   series: GivenSeries;
-  /** Between two values of a series, and between two looks at the rules. */
+  /** The interval between two values of a series, and between two evaluations of the rules. */
   interval: string;
   /** Alerts that fire at a time, each as its name and severity, and no others. */
   firing: Record<string, string[]>;
@@ -31,7 +31,10 @@ export function testAlerts({ rules, series, interval, firing }: AlertTest): stri
   return runPromtool(rules, { evaluation_interval: interval, tests: [{ interval, input_series, promql_expr_test }] });
 }
 
-/** @param tests as promtool has them, without the files of rules */
+/**
+ * Runs promtool's rule tests.
+ * @param tests in promtool's format, without the rule files
+ */
 export function runPromtool(rules: unknown, tests: object): string {
   const folder = mkdtempSync(path.join(tmpdir(), 'tradewind-promtool-'));
   try {

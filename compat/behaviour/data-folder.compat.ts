@@ -10,7 +10,10 @@ import { holdAppends, sql } from './harness/sql.ts';
 import { today, versionOf, type Version } from './harness/version.ts';
 
 const NOTIFICATIONS_QUEUE = 'notifications.orders';
-/** A saga that waited too long for the new platform gives up, which is as right as a confirmation. */
+/**
+ * The accepted outcomes. A saga that waited too long for the new platform gives up, which is as right as a
+ * confirmation.
+ */
 const FULFILLED = /^(confirmed|step-timed-out)$/;
 
 type Notifications = { items: { orderId: string }[] };
@@ -20,8 +23,8 @@ const withId = (orderId: string) => ({ orderId, customerId: Shop.customerId });
 const outcomeOf = ({ status, reason }: Order) => reason ?? status;
 
 /**
- * The releases run side by side, each for a test that waits for it. With `test.concurrent`, jest would refuse every
- * dynamic import from the moment when the first of them ends.
+ * The run of each release. They run concurrently, each awaited by a test: with `test.concurrent`, jest would refuse
+ * every dynamic import once the first has ended.
  */
 const runs = new Map<Release, Promise<void>>();
 
@@ -73,14 +76,20 @@ async function writeDataFolder(version: Version) {
   }
 }
 
-/** A valid message fails until it is dead, so that a redrive has an effect to show. @returns the repair */
+/**
+ * Makes a valid message fail until it is dead, so that a redrive has a visible effect.
+ * @returns a function that repairs the cause
+ */
 async function refuseNotification(running: RunningVersion, orderId: string) {
   const url = running.databaseUrl('notifications');
   await sql(url, `alter table notifications add constraint refused check (order_id <> '${orderId}')`);
   return () => sql(url, 'alter table notifications drop constraint refused');
 }
 
-/** A real order waits behind a record that cannot be handled. @returns the parked records of each group */
+/**
+ * Parks a real order behind a record that cannot be handled.
+ * @returns the parked records of each group
+ */
 async function parkAnOrder(shop: Shop, running: RunningVersion) {
   await publishPoison(running, 'parked');
   await shop.place(withId('parked'));
@@ -93,7 +102,7 @@ async function parkAnOrder(shop: Shop, running: RunningVersion) {
 }
 
 async function waitForDeadLetters(shop: Shop, running: RunningVersion) {
-  // The wait takes many seconds, and asking the command line all that time would cost a core.
+  // The database is polled directly, since running the command line for many seconds would cost a core.
   const count = async () => (await sql(running.databaseUrl('brokers'), 'select from tasks.dead')).length;
   await waitUntil('two dead letters', async () => (await count()) >= 2, { everyMs: 500 });
   const letters = await listDeadLetters(shop);
@@ -101,7 +110,10 @@ async function waitForDeadLetters(shop: Shop, running: RunningVersion) {
   return letters;
 }
 
-/** Locks keep the participants from answering, so that no saga can end between the last look and the kill. */
+/**
+ * Kills the platform with sagas in flight. Locks keep the participants from answering, so that no saga can end before
+ * the kill.
+ */
 async function killWithSagasInFlight(shop: Shop, running: RunningVersion): Promise<void> {
   const holds = [await holdAppends(running.databaseUrl('payments'))];
   try {
@@ -158,7 +170,7 @@ async function resolveParkedRecords(shop: Shop, { parked }: Written): Promise<vo
   for (const group of GROUPS) await waitForParked(shop, group, ({ length }) => length === 0);
 }
 
-/** The ledger reads events. This reads the stock as the API shows it, which a migration may have to compute. */
+/** Asserts on the stock as the API shows it, which a migration may have to compute. The ledger reads only events. */
 async function expectStockToMatchOrders({ operator }: Shop): Promise<void> {
   const sold = 2 * (await operator.get<{ items: Order[] }>('/orders?status=confirmed')).body.items.length;
   const { body } = await operator.get(`/products/${Shop.productId}`);

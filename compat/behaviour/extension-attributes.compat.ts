@@ -11,7 +11,9 @@ import { today, versionOf } from './harness/version.ts';
 
 const EXTENSION = { tenant: 'north' };
 
-/** Stands in for the orders of a later release: each event and command that orders stores gets the attribute. */
+/**
+ * SQL that imitates a later release, by adding the attribute to each event and command that the service orders stores.
+ */
 const EXTEND_MESSAGES = `
   create function extend() returns trigger language plpgsql as $$
   begin
@@ -21,7 +23,7 @@ const EXTEND_MESSAGES = `
   create trigger extend before insert on events for each row execute function extend();
   create trigger extend before insert on outbox_tasks for each row execute function extend();`;
 
-/** A queue forgets what was handled, so a copy shows what it carried. */
+/** SQL that copies each task, since a queue deletes what was handled. */
 const COPY_TASKS = `
   create table public.queued (envelope json);
   create function public.copy_task() returns trigger language plpgsql as $$

@@ -7,7 +7,10 @@ import { say } from './harness/progress.ts';
 import { createScratch, readLogEnds, removeScratch, SCRATCH_VARIABLE } from './harness/scratch.ts';
 import { today } from './harness/version.ts';
 
-/** Runs the tests with jest, which gets the arguments. Exit 0 compatible, 1 not, 2 could not run, 130 interrupted. */
+/**
+ * Runs the behaviour tests with jest, which gets the arguments. The exit code is 0 if compatible, 1 if not, 2 if they
+ * could not run, and 130 if interrupted.
+ */
 try {
   await installReleases();
   process.exitCode = await runInScratch(process.argv.slice(2));
@@ -39,7 +42,7 @@ async function runInScratch(patterns: string[]): Promise<number> {
   }
 }
 
-/** Jest gets a process group of its own, so that one signal ends all that a failed or interrupted test has left. */
+/** Runs jest in its own process group, so that one signal ends all that a failed or interrupted test has left. */
 async function runJest(args: string[], scratch: string): Promise<number> {
   const jest = spawn(process.execPath, ['node_modules/jest/bin/jest.js', '--config=jest.compat.config.js', ...args], {
     cwd: today.root,

@@ -9,7 +9,9 @@ import { writeRecorded } from './recorded.ts';
 import { runMain } from './run-main.ts';
 import { withTree } from './tree/with-tree.ts';
 
-/** `make compat-add`: nothing is written before all of the release's surface has been read. */
+/**
+ * The script of `make compat-add`, which records a release. Nothing is written before its whole surface has been read.
+ */
 await runMain(async (say) => {
   const { VERSION: version = '', COMMIT: commit = '' } = process.env;
   const listed = withRelease(releases, { version, commit });

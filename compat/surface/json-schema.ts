@@ -1,7 +1,7 @@
 import { isObject, mapMembers, type Json, type JsonObject } from '@tradewind/evolution/json.ts';
 import { followReference } from '@tradewind/evolution/schema/variants.ts';
 
-/** Puts what each `$ref` points at in its place. A reference inside its own target becomes the schema of any value. */
+/** Replaces each `$ref` with its target. A reference inside its own target becomes the schema of any value. */
 export function inlineReferences(document: JsonObject): JsonObject {
   const inline = (value: Json | undefined, open: string[]): Json | undefined => {
     if (Array.isArray(value)) return value.map((each) => inline(each, open) ?? null);

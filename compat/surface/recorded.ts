@@ -5,7 +5,10 @@ import { kinds, type Part, type Surface } from './surface.ts';
 
 const RECORDED = path.join(import.meta.dirname, '../recorded');
 
-/** @throws Error if the release has no recorded surface */
+/**
+ * Reads a release's recorded surface.
+ * @throws Error if it has none
+ */
 export function readRecorded(version: string): Surface {
   const folder = path.join(RECORDED, version);
   if (!existsSync(folder)) throw new Error(`Release ${version} is listed but not recorded: run \`make compat-add\`.`);

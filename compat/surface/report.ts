@@ -3,11 +3,16 @@ import { describeBreak } from './compare/exceptions.ts';
 
 export interface Report {
   lines: string[];
-  /** 0 if all is kept, 1 for a break or a stale exception, 2 if something that had to be checked was not. */
+  /**
+   * The exit code: 0 if every promise is kept, 1 for a break or a stale exception, 2 if a required check did not run.
+   */
   exitCode: number;
 }
 
-/** @param strict whether a kind that lacks its program fails the check, as it does in CI */
+/**
+ * Builds the report of a check.
+ * @param strict whether a kind that lacks its program fails the check, as it does in CI
+ */
 export function report({ breaks, excepted, stale, failures, skipped }: Outcome, strict: boolean): Report {
   const unchecked = Object.entries(skipped).map(([kind, program]) => `Not checked: ${kind}. Install ${program}.`);
   const lines = [

@@ -1,4 +1,4 @@
-/** Runs a program behind a make target. It returns its exit code; what it throws is told and gives exit code 2. */
+/** Runs the main function of a make target, which returns the exit code. An error is printed, and gives exit code 2. */
 export async function runMain(main: (say: (line: string) => void) => Promise<number>): Promise<void> {
   try {
     process.exitCode = await main((line) => console.log(line));

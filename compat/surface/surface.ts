@@ -18,7 +18,10 @@ export const kinds = [
 ] as const;
 export type Kind = (typeof kinds)[number];
 
-/** What is known of one flag, variable, metric or the like. An attribute that is not named here must stay as it is. */
+/**
+ * The recorded attributes of one flag, variable, metric or the like. An attribute that is not named here must stay as
+ * it is.
+ */
 export interface Fact extends JsonObject {
   /** Set for an input that must be given: the subject that needs it, such as the command of a flag. */
   requiredBy?: string;
@@ -30,7 +33,7 @@ export interface Fact extends JsonObject {
   defaults?: string[];
   /** The JSON types that an output was seen with. The list may shrink. */
   types?: string[];
-  /** Lists that may grow. */
+  /** The lists of an item, such as a metric's labels, which may grow but not shrink. */
   labels?: string[];
   buckets?: number[];
   exits?: number[];
@@ -49,7 +52,7 @@ export interface DirectedSchema extends JsonObject {
   schema: JsonObject;
 }
 
-/** What a release promises of one kind. */
+/** A release's promises of one kind. */
 export interface Part extends JsonObject {
   facts?: Facts;
   schemas?: Record<string, DirectedSchema>;

@@ -16,7 +16,7 @@ import type { TestBed } from './test-bed.ts';
 const RETRY_WINDOW_MS = 180_000;
 /** Prefix of all names of containers, by which `containers.js` removes them. */
 const PROJECTS = 'tradewind-e2e-';
-/** Not /tmp, which may be in memory. */
+/** The root of the data folders. It is not /tmp, which may be in memory. */
 const DATA_ROOT = '/var/tmp';
 
 /** A running platform with customers and products, for tests to inject faults into. */
@@ -31,7 +31,11 @@ export interface ComposeTestBed extends TestBed {
   close(): Promise<void>;
 }
 
-/** @param name prefix for containers and data folder. @param seed decides what clients do */
+/**
+ * Starts a platform on compose for a test.
+ * @param name prefix for containers and data folder.
+ * @param seed decides what clients do
+ */
 export async function openComposeTestBed(name: string, seed = 1): Promise<ComposeTestBed> {
   mkdirSync(DATA_ROOT, { recursive: true });
   const data = mkdtempSync(path.join(DATA_ROOT, `tradewind-e2e-${name}-`));
@@ -80,7 +84,10 @@ export async function openComposeTestBed(name: string, seed = 1): Promise<Compos
   return testBed;
 }
 
-/** Where orders wait: services that are down, groups, outboxes, and queues that are not known to be empty. */
+/**
+ * Describes where orders may be waiting: services that are down, groups, outboxes, and queues that are not known to be
+ * empty.
+ */
 async function describePending(platform: ComposePlatform): Promise<string> {
   const services = platform.services
     .map(({ name, pid, restarts }) => `${name} ${pid === undefined ? 'is not running' : `died ${restarts} times`}`)
@@ -96,7 +103,10 @@ async function describePending(platform: ComposePlatform): Promise<string> {
   }
 }
 
-/** @param folder of a running platform */
+/**
+ * Returns the database URLs of a running platform.
+ * @param folder its data folder
+ */
 function databasesOf(folder: string): Announcement['databases'] {
   return (JSON.parse(readFileSync(path.join(folder, 'platform.json'), 'utf8')) as Announcement).databases;
 }

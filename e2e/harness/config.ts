@@ -3,13 +3,13 @@ import { faultModes, type FaultMode } from './faults.ts';
 
 /** Settings of a run, from environment variables. */
 export interface E2eConfig {
-  /** Orders a second. */
+  /** The load, in orders a second. */
   load: number;
-  /** In a file with several tests of a kind, only one of each. */
+  /** Whether to run the short form, with only one test of each kind in a file. */
   short: boolean;
-  /** Keep rows in e2e/results, and write docs/e2e.md. */
+  /** Whether to save the rows in e2e/results, and write docs/e2e.md. */
   keep: boolean;
-  /** Only faults of this mode, as in `ONLY=kafka-killed`. */
+  /** Runs only the faults of this mode, as in `ONLY=kafka-killed`. */
   only: FaultMode | undefined;
   /** Number and seed of random faults. */
   faults: number;

@@ -12,26 +12,26 @@ import { acknowledgedOrders, countInFlight, type LoadRun } from '@tradewind/shop
 
 const POLL_INTERVAL_MS = 100;
 const SETTLE_TIMEOUT_MS = 180_000;
-/** In a steady state, answers take at most this long, and orders of twice this time are in flight. */
+/** In a steady state, responses take at most this long, and at most the orders of twice this time are in flight. */
 const STEADY_STATE_MS = 1_000;
 
-/** What an experiment found, after its load ended and everything settled. */
+/** The findings of an experiment, after its load has ended and everything has settled. */
 export interface ExperimentResult {
   counts: AttemptCounts;
   ledger: CheckResult;
-  /** Records that the log delivered again, since the start. */
+  /** The number of records that the log delivered again, since the start. */
   delivered: number;
   anomalies: string[];
-  /** Orders that were cancelled because a service did not answer the saga in time. */
+  /** The number of orders that were cancelled because a service did not answer the saga in time. */
   givenUp: number;
-  /** How often clients sent requests again, by the error or status before. */
+  /** The number of clients' retries, by the preceding error or status. */
   resends: Readonly<Record<string, number>>;
   reads: ReadCounts;
 }
 
 /** A fault, and the recovery from it. */
 export interface FaultInjection {
-  /** Resolves when the fault is over: its target runs again, but may not answer yet. */
+  /** Injects the fault, and resolves when it is over: its target runs again, but may not answer yet. */
   inject(): Promise<void>;
   /** Resolves when the target answers again. */
   waitUntilHealthy(withinMs: number): Promise<void>;
@@ -45,20 +45,22 @@ export interface FaultTimes {
   recovered: number;
 }
 
-/** What clients noticed of a fault, in ms; docs/e2e.md explains each. */
+/** The impact of a fault on clients, in ms. docs/e2e.md explains each figure. */
 export interface ClientImpact {
   /** Duration of the fault itself. */
   lasted: number;
-  /** From the start until the target answers again. A server's health is checked every few seconds. */
+  /** The time from the fault's start until its target answers again. A server's health is checked every few seconds. */
   back: number;
-  /** Longest time without an accepted order: at the first try, at the second at the latest, at any; and without a settled one. */
+  /**
+   * The longest times without an accepted order (at the first try, by the second, at any), and without a settled one.
+   */
   placingAtOnce: number;
   placingAgain: number;
   placing: number;
   settling: number;
   /** Longest time that a client waited for a 202, retries included. */
   slowest: number;
-  /** From the start until the steady state was back. */
+  /** The time from the fault's start until the steady state was back. */
   recovered: number;
 }
 
@@ -92,12 +94,13 @@ export class FaultExperiment {
       await experiment.#warmUp(warmMs);
       return experiment;
     } catch (error) {
-      await experiment.#load.stop().catch(() => undefined); // it would disturb the next experiments
+      // A load that kept running would disturb the next experiments.
+      await experiment.#load.stop().catch(() => undefined);
       throw error;
     }
   }
 
-  /** Orders whose outcome is still open for their clients. */
+  /** The number of orders whose outcome is still open for their clients. */
   get inFlight(): number {
     return countInFlight(this.#load);
   }
@@ -111,7 +114,11 @@ export class FaultExperiment {
     return { began, ended, back: Date.now(), recovered: await this.waitForSteadyState(ended, ended + withinMs) };
   }
 
-  /** @returns when the steady state began. @throws Error when there was none until `until` */
+  /**
+   * Waits until the steady state is back.
+   * @returns when it began.
+   * @throws Error when there was none until `until`
+   */
   async waitForSteadyState(since: number, until: number): Promise<number> {
     let usualFrom: number | undefined;
     for (; Date.now() < until; await sleep(POLL_INTERVAL_MS)) {
@@ -181,7 +188,7 @@ export class FaultExperiment {
   }
 }
 
-/** Totals since the platform started. */
+/** Reads the counters that accumulate from the platform's start. */
 function countersOf(result: CheckResult): Pick<ExperimentResult, 'delivered' | 'givenUp'> {
   const {
     duplicatesDelivered,
@@ -190,7 +197,7 @@ function countersOf(result: CheckResult): Pick<ExperimentResult, 'delivered' | '
   return { delivered: duplicatesDelivered, givenUp: cancelledBecause['step-timed-out'] ?? 0 };
 }
 
-/** @returns what is wrong; empty when nothing is */
+/** Lists what is wrong in an experiment's result; empty if nothing is. */
 export function findProblems({ counts: { lost, unexpected, twice }, ledger, anomalies }: ExperimentResult): string[] {
   return [
     ...Object.entries({ lost, unexpected, twice })

@@ -6,7 +6,7 @@ import { faultModes, type FaultMode } from './faults.ts';
 export interface PlannedFault {
   victims: string[];
   how: FaultMode;
-  /** Duration, if the target is stopped. */
+  /** How long the fault lasts, if it stops its target. */
   ms: number;
   /** Time until the next fault; undefined waits for the steady state. */
   pauseMs: number | undefined;

@@ -5,17 +5,20 @@ import type { ComposeContainer } from '@tradewind/compose/servers/containers.ts'
 import { docker } from '@tradewind/compose/servers/docker.ts';
 
 export const faultModes = ['killed', 'stopped', 'restarted'] as const;
-/** `kill -9`; SIGSTOP, which keeps connections open; a graceful restart. */
+/** The kind of fault: `kill -9`; SIGSTOP, which keeps connections open; or a graceful restart. */
 export type FaultMode = (typeof faultModes)[number];
 
-/** What a fault can hit: a server, a service, or all of them. */
+/** The target of a fault: a server, a service, or all of them. */
 export interface FaultTarget {
   name: string;
-  /** Resolves when the fault is over: the target runs again, but may not answer yet. @param ms duration of `stopped` */
+  /**
+   * Injects the fault, and resolves when it is over: the target runs again, but may not answer yet.
+   * @param ms duration of `stopped`
+   */
   inject(how: FaultMode, ms: number): Promise<void>;
   /** Resolves when the target answers again. */
   waitUntilHealthy(withinMs: number): Promise<void>;
-  /** How often its supervisor restarted it. */
+  /** Returns how often the target's supervisor restarted it. */
   deaths(): number;
 }
 
@@ -58,7 +61,7 @@ function containerTarget(container: ComposeContainer): FaultTarget {
   };
 }
 
-/** A killed service is restarted by its supervisor. */
+/** Makes a service's process a fault target. If it is killed, its supervisor restarts it. */
 function processTarget(child: ServiceProcess): FaultTarget {
   const strikes: Record<FaultMode, (ms: number) => Promise<void>> = {
     async killed() {

@@ -11,7 +11,7 @@ export interface FaultUnderLoad extends FaultInjection {
   how: string;
   /** Prefix of the order ids. */
   run: string;
-  /** Orders a second. */
+  /** The load, in orders a second. */
   load: number;
   warmMs: number;
   withinMs: number;

@@ -7,7 +7,7 @@ import { openComposeTestBed, type ComposeTestBed } from './compose-test-bed.ts';
 import { injectUnderLoad } from './inject-under-load.ts';
 
 const WARM_UP_MS = 5_000;
-/** Duration of `stopped`. */
+/** How long a fault of the mode `stopped` lasts. */
 const STOPPED_MS = 20_000;
 const RECOVERED_WITHIN_MS = 240_000;
 const TEST_WITHIN_MS = 900_000;

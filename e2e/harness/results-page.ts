@@ -73,14 +73,14 @@ fails. Beside the orders, twenty reads a second go to all services, and each is 
 | orders | those that were sent, and how many requests for them failed at the first try |
 `;
 
-/** docs/e2e.md */
+/** Renders docs/e2e.md from the saved results. */
 export function renderResultsPage(results: FaultResults[]): string {
   const byTopology = Map.groupBy(results, ({ name }) => (name === 'kind' ? 'kind' : 'compose'));
   const sections = [...byTopology].map(([topology, all]) => `${SECTIONS[topology]}\n\n${tables(all)}`);
   return [INTRODUCTION, ...sections, ...singleTries(results.flatMap(({ rows }) => rows))].join('\n');
 }
 
-/** Of the faults during which there were reads. */
+/** Renders the section on reads without retries, for the faults during which there were reads. */
 function singleTries(rows: FaultRow[]): string[] {
   const lines = rows.flatMap(({ victim, how, lastRequest, reads, attempted, resends, unknown }) => {
     if (!reads) return [];
@@ -135,7 +135,7 @@ function line(row: FaultRow): string {
   return `| ${cells.join(' | ')} |`;
 }
 
-/** A row for a terminal. */
+/** Formats one fault's results for a terminal. */
 export function formatRow({
   victim,
   how,
@@ -157,7 +157,7 @@ export function formatRow({
   ].join(' ');
 }
 
-/** What clients noticed that do not try again, for a terminal. */
+/** Formats, for a terminal, what clients that never retry noticed of a fault. */
 export function formatSingleTries({ victim, how, lastRequest, reads, attempted, resends, unknown }: FaultRow): string {
   return [
     `${victim} ${how}, for clients that do not try again:`,

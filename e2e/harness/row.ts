@@ -7,25 +7,25 @@ export interface FaultRow extends AttemptCounts, ClientImpact {
   /** The target of the fault, and what happened to it. */
   victim: string;
   how: string;
-  /** Records that the log delivered more than once. */
+  /** The number of records that the log delivered more than once. */
   delivered: number;
-  /** Orders that were cancelled because a service did not answer in time. */
+  /** The number of orders that were cancelled because a service did not answer in time. */
   givenUp: number;
-  /** Processes that the fault ended, and that were restarted. */
+  /** The number of processes that the fault ended, and that were restarted. */
   deaths: number;
-  /** How often clients sent requests again, by the error or status before. */
+  /** The number of clients' retries, by the preceding error or status. */
   resends: Readonly<Record<string, number>>;
-  /** Reads that were sent once, where there were any. */
+  /** The outcomes of reads without retries, if there were any. */
   reads?: ReadCounts;
   /** Time from the failure of pods behind the gateway until the last request was sent to one of them. */
   lastRequest?: number;
 }
 
-/** `results/NAME.json` */
+/** The content of one result file, `results/NAME.json`. */
 export interface FaultResults {
   name: string;
   machine: string;
   at: string;
-  /** Orders a second. */ load: number;
+  /** The load, in orders a second. */ load: number;
   rows: FaultRow[];
 }

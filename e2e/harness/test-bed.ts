@@ -4,16 +4,19 @@ import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 
 /** A platform to experiment on, in any topology. */
 export interface TestBed {
-  /** @param run prefix of the order ids */
+  /**
+   * Creates a load of orders.
+   * @param run prefix of the order ids
+   */
   createLoad(run: string, perSecond: number): LoadRun;
   /** Checks the ledger, with all orders that were ever acknowledged here. */
   checkLedger(): Promise<CheckResult>;
   /** Reads from the stores which orders of a run exist, once it has ended. */
   findOrders(run: string): Promise<StoredOrders>;
-  /** Orders of all loads so far. */
+  /** The ids of the acknowledged orders of all loads so far. */
   acknowledged: string[];
   /** Result of the last check, if there was one. */
   lastCheck?: CheckResult;
-  /** Where orders wait, for the message of a failure. */
+  /** Describes where orders are waiting, for the message of a failure. */
   describePending(): Promise<string>;
 }

@@ -22,7 +22,11 @@ export class ServerUsers {
     this.#platform = platform;
   }
 
-  /** @param passwords default: the right ones. @throws what the adapter throws */
+  /**
+   * Opens the log as one user.
+   * @param passwords default: the right ones.
+   * @throws what the adapter throws
+   */
   async log(user: string, passwords?: Passwords): Promise<Log> {
     const access = this.#access(passwords);
     const {

@@ -9,7 +9,7 @@ const NAMESPACE = path.join(import.meta.dirname, '../../k8s/namespace.yaml');
 const EXAMPLES = path.join(import.meta.dirname, '../../k8s/examples');
 const cluster = resolveCluster('kind', process.env);
 
-/** A separate namespace: a dry run in the installed one would compare with what is there. */
+/** The dry run uses a separate namespace, since in the installed one it would be compared with the existing objects. */
 test.each([
   'values.yaml',
   'values-failures.yaml',

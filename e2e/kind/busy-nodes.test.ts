@@ -17,7 +17,10 @@ const BUSY_MS = short ? 30_000 : 600_000;
 const platform = resolveCluster('kind', process.env);
 const cluster = { ...platform, namespace: `${platform.namespace}-busy-${Date.now().toString(36)}` };
 
-/** A healthy server. Every 5 s it has 40 ms of work, like a garbage collection, and it prints each stall of its event loop. */
+/**
+ * A healthy test server. Every 5 s it has 40 ms of work, like a garbage collection, and it prints each stall of its
+ * event loop.
+ */
 const SERVER = `
   require('node:http').createServer((_, response) => response.end('well')).listen(8080);
   setInterval(() => {
@@ -32,14 +35,14 @@ const SERVER = `
   }, 100);
 `;
 
-/** Keeps each core busy, and ends by itself. */
+/** A program that keeps each core busy, and ends by itself. */
 const BURNER = `
   const { Worker } = require('node:worker_threads');
   for (let cores = require('node:os').availableParallelism(); cores > 0; cores -= 1)
     new Worker('for (const end = Date.now() + ${BUSY_MS}; Date.now() < end; );', { eval: true });
 `;
 
-/** With a request of CPU, a burner goes before pods that have none. */
+/** Builds a pod that burns CPU. It has a CPU request, so it takes precedence over pods that have none. */
 const burner = (nodeName: string, image: string) => ({
   apiVersion: 'v1',
   kind: 'Pod',

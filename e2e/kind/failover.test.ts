@@ -15,7 +15,7 @@ const PAUSED_MS = 30_000;
 const cluster = resolveCluster('kind', process.env);
 const { short } = e2eConfig(process.env);
 const times = short ? 1 : 10;
-/** A pod that has taken over more recently is given more time to answer. */
+/** A pod that took over within this time is given more time to answer. */
 const NEWCOMER_MS = 10_000;
 
 let switchOff: () => Promise<void>;
@@ -42,11 +42,11 @@ const now = async (pod: Pod) => Number(await docker('exec', pod.spec.nodeName ??
 const firewall = (does: '-I' | '-D', { spec, status: { podIP = '' } }: Pod) =>
   docker('exec', spec.nodeName ?? '', 'iptables', does, 'FORWARD', '-s', podIP, '-j', 'DROP');
 
-/** Ways to fail. Each returns how to end it. */
+/** The ways in which the active pod fails. Each returns a function that ends the failure. */
 const failures = {
   async killed(pod: Pod) {
     const at = await (await PodProcess.of(pod)).signal('KILL');
-    // A new pod in its place: the kubelet waits longer before each restart of a container.
+    // The pod is deleted and replaced, since the kubelet waits longer before each restart of a container.
     return { at, end: () => kubectl(cluster, ['delete', 'pod', pod.metadata.name, '--grace-period=1']) };
   },
   async hung(pod: Pod) {
@@ -59,7 +59,10 @@ const failures = {
   },
 };
 
-/** @returns the time from the failure of the active pod until another one answers, in ms */
+/**
+ * Measures one failover.
+ * @returns the time from the failure of the active pod until another one answers, in ms
+ */
 async function measure(how: keyof typeof failures): Promise<number> {
   if (!short) await sleep(NEWCOMER_MS);
   const active = await pair.active();
@@ -72,7 +75,7 @@ async function measure(how: keyof typeof failures): Promise<number> {
   }
 }
 
-/** The API server of kind stands still, and with it everything that is written there, while `work` goes on. */
+/** Runs `work` while kind's API server is frozen, so that nothing can be written there. */
 async function withoutApiServer(work: () => Promise<void>): Promise<void> {
   const node = await controlPlaneOf(cluster);
   const signal = (name: string) => docker('exec', node, 'pkill', `-${name}`, '-x', 'kube-apiserver');
@@ -110,7 +113,7 @@ test.each(['killed', 'hung', 'cut off'] as const)('the active pod is %s: another
   report(how, figures);
 });
 
-/** What takes longer than a minute, and what others who use the cluster would notice. */
+/** These tests take longer than a minute, or would disturb other users of the cluster. */
 (short ? describe.skip : describe)('in a cluster of its own', () => {
   test('the API server stands still meanwhile: another pod serves when it is back', async () => {
     const active = await pair.active();
@@ -141,7 +144,7 @@ test.each(['killed', 'hung', 'cut off'] as const)('the active pod is %s: another
       const [active, operator] = [await pair.active(), await PodProcess.of(leader)];
       const process = await PodProcess.of(active);
       const at = await process.signal('STOP');
-      await sleep(250 + 30 * count); // around the time when it writes
+      await sleep(250 + 30 * count); // The pause varies, to hit the moments around the operator's write.
       await operator.signal('KILL');
       const answer = await pair.untilAnswered((each) => each.at > at && each.from !== active.metadata.name);
       figures.push(answer.at - at);

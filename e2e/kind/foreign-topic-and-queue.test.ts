@@ -4,7 +4,10 @@ import { kubectl } from '@tradewind/kubernetes/kubectl.ts';
 
 const cluster = resolveCluster('kind', process.env);
 
-/** Runs in a pod of customers, as its own users, and prints how each attempt ends. None would change anything. */
+/**
+ * A script that runs in a pod of customers, with its credentials, and prints how each attempt ends. None would change
+ * anything.
+ */
 const ATTEMPTS = `
   import { readFileSync } from 'node:fs';
   import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';

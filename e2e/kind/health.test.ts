@@ -18,7 +18,7 @@ const NODE_OUT_WITHIN_MS = 3_000;
 
 const { short } = e2eConfig(process.env);
 const platform = resolveCluster('kind', process.env);
-/** Of its own, with an operator of its own. */
+/** A separate namespace, with its own operator. */
 const cluster = { ...platform, namespace: `${platform.namespace}-health-${Date.now().toString(36)}` };
 let endpoints: Endpoints;
 
@@ -35,7 +35,10 @@ afterAll(async () => {
 const whole = () => endpoints.when('all pods are ready', (pods) => pods.length === REPLICAS);
 const left = (gone: Pod[]) =>
   endpoints.when('they have left', (pods) => !gone.some(({ metadata: { name } }) => pods.includes(name)));
-/** A suspended pod is in the Service for a moment whenever the kubelet writes its status, so only other names tell. */
+/**
+ * Whether these pods have been replaced. A suspended pod is in the Service for a moment whenever the kubelet writes its
+ * status, so only new names prove it.
+ */
 const replaced = (gone: Pod[]) =>
   endpoints.when('others have come', (pods) => {
     const others = pods.filter((name) => !gone.some(({ metadata }) => metadata.name === name));
@@ -46,7 +49,7 @@ const containerOf = ({ status }: Pod) => status.containerStatuses?.[0]?.containe
 const hang = async (pod: Pod) => (await PodProcess.of(pod)).signal('STOP');
 const failed = async () => (await readCounts(cluster)).failed;
 
-/** Prints times in ms, and asserts the goal of their median where that is done. */
+/** Prints times in ms, and asserts the goal for their median, if this run asserts goals. */
 function report(what: string, times: number[], goal = Infinity): void {
   const median = times.toSorted((a, b) => a - b)[Math.floor(times.length / 2)] ?? 0;
   process.stdout.write(`${what}: ${times.join(', ')} ms, median ${median}\n`);
@@ -63,11 +66,12 @@ test('a pod that hangs leaves the traffic, another comes, and no request fails',
     await replaced([pod!]);
   }
   expect(await kubectl(cluster, ['describe', 'resilientservice', WEB])).toMatch(/TakenOut .* did not answer/);
-  await sleep(1_500); // the last requests and their second tries
+  await sleep(1_500); // The wait covers the last requests and their retries.
   const failures = (await failed()) - before;
   process.stdout.write(`${failures} requests failed twice\n`);
   report('hung pods left after', times, HUNG_OUT_WITHIN_MS);
-  if (assertsGoals) expect(failures).toBeLessThanOrEqual(5); // whose second try met the same pod
+  // A few requests fail because their retry met the same pod.
+  if (assertsGoals) expect(failures).toBeLessThanOrEqual(5);
 });
 
 test('a pod that stands still for a moment leaves the traffic and returns, and no other comes', async () => {
@@ -150,7 +154,7 @@ test('without the operator a suspended pod returns, pods serve, and a rollout fi
   await kubectl(cluster, ['wait', 'pods', '--selector', OPERATOR_PODS, '--for=delete', '--timeout=60s']);
   await stopped.signal('CONT');
   await endpoints.when('the pod is back', (pods) => pods.includes(pod!.metadata.name));
-  await sleep(2_500); // requests that met the stopped pod, and their second tries
+  await sleep(2_500); // The wait covers the requests that met the stopped pod, and their retries.
   const before = await failed();
   await kubectl(cluster, ['rollout', 'restart', `deployment/${WEB}`]);
   await kubectl(cluster, ['rollout', 'status', `deployment/${WEB}`, '--timeout=120s']);

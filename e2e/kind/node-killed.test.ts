@@ -10,9 +10,9 @@ import { assertsGoals, injectUnderKindLoad } from './harness/inject-under-load.t
 
 const { short } = e2eConfig(process.env);
 const cluster = resolveCluster('kind', process.env);
-/** Longer than Kubernetes takes to stop sending requests to the node. */
+/** How long the node is down, which is longer than Kubernetes takes to stop sending it requests. */
 const DOWN_MS = 60_000;
-/** For clients that wait a second for a connection, and retry once. */
+/** The longest tolerated outage for clients that wait a second for a connection, and retry once. */
 const OUTAGE_MS = 10_000;
 
 async function killed(node: string, how: string) {

@@ -13,7 +13,7 @@ import { DeploymentSizes } from './harness/deployment-sizes.ts';
 import { apiFaults, FaultyApiServer } from './harness/faulty-api-server.ts';
 import { applyCrd } from './harness/helm.ts';
 
-/** Two operators on this machine, a Deployment whose pods no node takes, and a signal that the test sets. */
+/** The test has two operators on this machine, a Deployment whose pods no node takes, and a signal that it sets. */
 const NAME = 'faults';
 const cluster: Cluster = { ...resolveCluster('kind', process.env), namespace: 'tradewind-faults' };
 const { short } = e2eConfig(process.env);
@@ -95,7 +95,10 @@ function start(name: string, env: Record<string, string> = {}): void {
   );
 }
 
-/** Has the signal want another size. @returns milliseconds until the Deployment has it */
+/**
+ * Sets the signal so that it asks for another size.
+ * @returns milliseconds until the Deployment has it
+ */
 async function follows(replicas: number, withinMs: number): Promise<number> {
   wanted = replicas;
   const since = Date.now();
@@ -173,7 +176,7 @@ test('an API server that sends GOAWAY costs the leader neither its Lease nor a c
     await waitUntil('it leads', () => leader() !== undefined);
     const term = await readTerm();
     proxy.goAwayEvery = 3;
-    start('stands-by'); // It gets no GOAWAY, and takes a Lease that stands still.
+    start('stands-by'); // This operator gets no GOAWAY, and takes over a Lease that is no longer renewed.
     await waitUntil('the other stands by', () => operators.every((each) => each.hasStarted));
     for (let round = 0, end = Date.now() + faultMs; Date.now() < end; round += 1) {
       await follows(3 + (round % 2), 10_000);

@@ -27,7 +27,7 @@ const resource = (spec: object, name = NAME) => ({
 const { short } = e2eConfig(process.env);
 let testBed: KindTestBed;
 let switchOff: () => Promise<void>;
-/** The resource of that name that the installation has, if it has one. */
+/** The installation's own resource of that name, if it has one. */
 let before: ResilientService | undefined;
 beforeAll(async () => {
   testBed = await openKindTestBed();
@@ -60,7 +60,7 @@ async function untilReplicas(wanted: number, withinMs: number): Promise<void> {
     if (Date.now() > end) throw new Error(`${NAME} has ${await replicas()} replicas, not ${wanted}`);
 }
 
-/** Needs a load, and a machine that carries it. */
+/** This test needs a load, and a machine that can carry it. */
 (short ? test.skip : test)(
   'a consumer that is behind gets replicas at once, and loses them when they have had nothing to do',
   async () => {

@@ -11,10 +11,10 @@ beforeAll(async () => {
 });
 
 const { short } = e2eConfig(process.env);
-/** The liveness probe takes longer to fail. */
+/** How long the pod hangs at least. The liveness probe takes longer to fail. */
 const HUNG_MS = 20_000;
 
-/** Stopped by SIGSTOP from the node, until the liveness probe fails and the kubelet restarts it. */
+/** Stops a service's pod by SIGSTOP from the node, until the liveness probe fails and the kubelet restarts it. */
 async function hang(service: string) {
   const { cluster } = testBed;
   const count = (await podsOf(cluster, service)).length;

@@ -16,7 +16,7 @@ const { short } = e2eConfig(process.env);
 const behindGateway = serviceNames.filter((name) => name !== 'gateway');
 const WATCHED_MS = 10_000;
 
-/** Its process dies at once, and the pod goes with it: the kubelet would start the process again. */
+/** Kills a service's process at once, and deletes its pod, since the kubelet would otherwise restart the process. */
 async function kill(service: string) {
   const { cluster } = testBed;
   const count = (await podsOf(cluster, service)).length;

@@ -19,7 +19,7 @@ import { usageByWorkload, usageByPod } from './harness/usage.ts';
  */
 const PAGE = path.join(import.meta.dirname, '../../docs/capacity.md');
 const WARM_MS = 20_000;
-/** Kubelets measure about every ten seconds. */
+/** The length of a measurement. Kubelets sample only about every ten seconds. */
 const MEASURE_MS = 40_000;
 const WITHIN_MS = 5_000;
 const DRAIN_MS = 300_000;
@@ -40,7 +40,9 @@ async function measureIdle({ cluster }: KindTestBed): Promise<RateMeasurement> {
   };
 }
 
-/** Waits until so many orders have settled: the slowest count for their own rate, and do not burden the next. */
+/**
+ * Waits until this many orders have settled, so that the slowest count for their own rate, and do not burden the next.
+ */
 async function drain(client: RetryingClient, orders: number): Promise<void> {
   for (const end = Date.now() + DRAIN_MS; (await countSettledOrders(client)) < orders; await sleep(1_000))
     if (Date.now() > end) throw new Error(`orders are still open ${DRAIN_MS / 1_000} s after the load`);

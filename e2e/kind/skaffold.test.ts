@@ -15,7 +15,10 @@ import { revision, rollback } from './harness/helm.ts';
 import { isReady, podsOf, untilReady, type Pod } from './harness/pods.ts';
 import { build, deploy, loadArtifacts, pipelineFor, syncFiles, type SkaffoldTarget } from './harness/skaffold.ts';
 
-/** Does what skaffold.yaml says with docker, kind, helm and kubectl, on the installed release, and rolls back at the end. */
+/**
+ * These tests carry out skaffold.yaml with docker, kind, helm and kubectl on the installed release, and roll back at
+ * the end.
+ */
 const target: SkaffoldTarget = { context: 'kind-tradewind', ...resolveCluster('kind', process.env) };
 const WITHIN_MS = 60_000;
 const TITLE = 'services/gateway/main.ts';

@@ -15,7 +15,7 @@ const servers = [...at('postgres', 5432), ...at('rabbitmq', 5671, 15671), ...at(
 const traces = [...at('collector', OTLP), ...at('console-headless', OTLP)];
 const everything = [...SERVICES.flatMap((name) => at(name, HTTP, ADMIN)), ...traces, ...servers];
 
-/** Prints, as JSON, which of its arguments accept a connection. */
+/** A script that prints, as JSON, which of its arguments accept a connection. */
 const PROBE = `
   const { connect } = require('node:net');
   const open = (target) => new Promise((resolve) => {

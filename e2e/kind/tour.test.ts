@@ -20,7 +20,10 @@ import { revision, rollback } from './harness/helm.ts';
 import { podsOf } from './harness/pods.ts';
 import { build, deploy, loadArtifacts, pipelineFor, type SkaffoldTarget } from './harness/skaffold.ts';
 
-/** Follows docs/tour.md with the values that skaffold.yaml names. A release that stood before is rolled back at the end. */
+/**
+ * These tests follow docs/tour.md with the values that skaffold.yaml names. An earlier release is rolled back to at the
+ * end.
+ */
 const target: SkaffoldTarget = { context: 'kind-tradewind', ...resolveCluster('kind', process.env) };
 const page = readFileSync(path.join(ROOT, 'docs/tour.md'), 'utf8');
 const ADDON_VALUES = new URL('../../k8s/addons/kube-prometheus-stack.yaml', import.meta.url);
@@ -36,7 +39,7 @@ beforeAll(async () => {
     '-o',
     'json',
   ]);
-  if (running.includes('restart/main.ts')) return; // skaffold dev has installed it.
+  if (running.includes('restart/main.ts')) return; // `skaffold dev` has already installed the release.
   before = (await revision(target).catch(() => undefined))?.number;
   const config = await pipelineFor(target);
   const tags = await build(config);

@@ -13,7 +13,7 @@ const REOPENED_WITHIN_MS = 20_000;
 const cluster = resolveCluster('kind', process.env);
 let page: PortForward;
 
-/** Quick where the installation has a collector already, as by values-traces.yaml. */
+/** The set-up is quick if the installation already has a collector, as with values-traces.yaml. */
 beforeAll(async () => {
   const collector = await kubectl(cluster, ['get', 'deployment', 'collector', '--ignore-not-found', '--output=name']);
   if (collector === '') await upgrade(cluster, ['global.traces.enabled=true']);
@@ -21,7 +21,10 @@ beforeAll(async () => {
 });
 afterAll(() => page.close());
 
-/** Asks again if the port-forward breaks off: after an upgrade it may lead to a pod that is about to go. */
+/**
+ * Sends a request, and retries if the port-forward breaks off: after an upgrade it may lead to a pod that is about to
+ * go.
+ */
 async function ask<Body>(path: string, init: RequestInit = {}): Promise<Body> {
   const send = async () => {
     const answer = await fetch(`${page.origin}${path}`, init);
@@ -37,7 +40,7 @@ async function ask<Body>(path: string, init: RequestInit = {}): Promise<Body> {
   }
 }
 
-/** As the console's page does, with a token of its own. */
+/** Sends a POST as the console's page does, with its own token. */
 async function post<Body>(path: string, body: object, headers: Record<string, string> = {}): Promise<Body> {
   const { token } = await ask<{ token: string }>('/console/api/session');
   const key = randomUUID();
@@ -53,7 +56,7 @@ async function post<Body>(path: string, body: object, headers: Record<string, st
   });
 }
 
-/** Services without a span, and spans whose parent is neither there nor the client's own. */
+/** Lists what a trace lacks: services without a span, and parents that are neither present nor the client's own. */
 function missingOf({ spans }: TraceView, client: string): string[] {
   const services = new Set(spans.map(({ service }) => service));
   const known = new Set([client, ...spans.map(({ spanId }) => spanId)]);

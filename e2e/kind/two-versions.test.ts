@@ -13,7 +13,7 @@ import { buildRelease, loadImages } from './harness/images.ts';
 import { isReady, podsOf } from './harness/pods.ts';
 
 const [UNITS, BUYERS] = [5, 12];
-/** For so long an old pod stays beside each new one. */
+/** A Helm value that keeps an old pod beside each new one for 12 s. */
 const OVERLAP = 'inventory.minReadySeconds=12';
 const first = findRelease('0.1.0');
 const cluster = resolveCluster('kind', process.env);
@@ -41,7 +41,10 @@ async function post(path: string, body: object): Promise<void> {
   expectStatus(await client.send({ method: 'POST', path, body, key: randomUUID() }), [200, 201, 202]);
 }
 
-/** @returns whether the order was confirmed */
+/**
+ * Orders one unit of a product.
+ * @returns whether the order was confirmed
+ */
 async function buyOne(productId: string): Promise<boolean> {
   const orderId = randomUUID();
   await post('/orders', { orderId, customerId, paymentMethod: 'card-ok', lines: [{ productId, quantity: 1 }] });
@@ -55,7 +58,10 @@ async function buyOne(productId: string): Promise<boolean> {
   return status === 'confirmed';
 }
 
-/** More buyers than there are units want a new product, all at once. @returns how many got one */
+/**
+ * Lets more buyers than there are units order a new product at once.
+ * @returns how many got one
+ */
 async function sellOut(): Promise<number> {
   const productId = randomUUID();
   await post('/products', { productId, name: 'Lantern', price: { amount: 1, currency: 'EUR' } });

@@ -3,7 +3,10 @@ import type { Finding } from './finding.ts';
 import { labelOf, servicesThat, type Parties } from './parties.ts';
 import type { MessageRecord } from './record.ts';
 
-/** Judges what has changed about one message. @param everything all messages, among which it may have a new name. */
+/**
+ * Judges the changes to one message.
+ * @param everything all messages, among which it may have a new name.
+ */
 export function judgeChanges(parties: Parties, everything: Parties[]): Finding[] {
   const { checked, before, after } = parties.owner;
   if (checked && !after) return before ? [judgeRemoval(parties, before, everything)] : judgeUnknown(parties);
@@ -40,7 +43,7 @@ function judgeRemoval(parties: Parties, before: MessageRecord, everything: Parti
   };
 }
 
-/** Other services use a message that its owner's contract does not have. */
+/** Reports a message that other services use, but that its owner's contract does not have. */
 function judgeUnknown({ message, all }: Parties): Finding[] {
   const services = all.filter(({ after }) => after).map(({ service }) => service);
   if (services.length === 0) return [];
@@ -78,7 +81,7 @@ function describeNewVersion(parties: Parties): string {
   return `The version is new.${both ? ` Old processes of ${both} cannot read it, so there is no way back once it is written.` : ''}`;
 }
 
-/** A checked reader must know every version that another repository's service already writes. */
+/** Checks that each reader knows every version that a service of another repository already writes. */
 function judgeCopies({ all, owner }: Parties): Finding[] {
   const written = Math.max(
     0,

@@ -26,7 +26,10 @@ const withNeeds = (own: Contract, needs: Needs): DeclaredService => {
   return service(own, [part]);
 };
 
-/** Bookings sends every command of rooms, and awaits every event. Reports reads the first event. */
+/**
+ * Builds a sample system in which bookings sends every command of rooms and awaits every event, and reports reads the
+ * first event.
+ */
 function hotel({ commands = { Hold: hold }, events = { Held: hold }, answers = {} }: Release = {}) {
   const rooms: Contract = contract('rooms', { commands, events });
   const [sends, reads] = [Object.values(rooms.commands), Object.values(rooms.events)];

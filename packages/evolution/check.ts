@@ -9,9 +9,11 @@ import { tryUpcasters } from './upcasters.ts';
 
 export interface Report {
   verdict: 'compatible' | 'breaking' | 'unknown';
-  /** The gravest first. */
+  /** The findings, with the most serious first. */
   findings: Finding[];
-  /** Services in the order of their deployment; those of one stage in any order. Empty if the order does not matter. */
+  /**
+   * The services in deployment order. Those of one stage can go in any order. It is empty if the order does not matter.
+   */
   stages: string[][];
   precedences: Precedence[];
 }
@@ -82,7 +84,7 @@ function noteCode({ message, owner }: Parties): Finding[] {
   );
 }
 
-/** One edit shows in both directions and beside each copy of its contract, but is reported once. */
+/** Merges duplicate findings: one edit shows in both directions and beside each copy of its contract. */
 function merge(findings: Finding[]): Finding[] {
   const merged = new Map<string, Finding>();
   for (const finding of findings) {

@@ -7,11 +7,11 @@ import { findMisfits, type Misfit } from './schema/misfits.ts';
 /** `backward`: new code reads what the recorded code wrote. `forward`: the recorded code reads what new code writes. */
 type Direction = 'backward' | 'forward';
 
-/** What is declared now, beside what is deployed. */
+/** A message as it is declared now, paired with its deployed form. */
 interface Pairing {
   before: MessageRecord;
   after: MessageRecord;
-  /** Whom a misfit in each direction breaks. A direction that is absent does not occur. */
+  /** The services that an incompatibility breaks, in each direction. An absent direction does not occur. */
   breaks: { [direction in Direction]?: string[] | undefined };
   /** Whether the contract itself is compared, and not a copy of it. A copy may leave out fields. */
   isOwn: boolean;

@@ -1,16 +1,19 @@
-/** One thing that the check has to say about a message. */
+/** One finding of the compatibility check about a message. */
 export interface Finding {
-  /** `unknown`: something has changed, and the check cannot judge it. A `note` names a limit of the check, and fails nothing. */
+  /**
+   * The severity. `unknown`: something has changed, and the check cannot judge it. A `note` names a limit of the check,
+   * and fails nothing.
+   */
   level: 'break' | 'unknown' | 'safe' | 'note';
   code: FindingCode;
-  /** Such as `rooms.Held`. */
+  /** The message's qualified name, such as `rooms.Held`. */
   message: string;
   version?: number;
-  /** A path such as `lines[].price`. Absent for the message as a whole. */
+  /** The affected field's path, such as `lines[].price`. It is absent for the message as a whole. */
   field?: string;
-  /** What happened, as a sentence. */
+  /** The change, described in a sentence. */
   detail: string;
-  /** The services that it breaks, or may break. */
+  /** The services that the change breaks, or may break. */
   services: string[];
   cure?: string;
 }
@@ -38,7 +41,7 @@ export type FindingCode =
   | 'version-edited'
   | 'code-unjudged';
 
-/** `a`, `a and b`, `a, b and c`. */
+/** Joins names as `a`, `a and b`, or `a, b and c`. */
 export function listOf(names: string[]): string {
   return names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 }

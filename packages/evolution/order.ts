@@ -9,7 +9,10 @@ export interface Precedence {
   why: string;
 }
 
-/** Whoever takes a message comes before whoever makes it: the readers of an event, but the owner of a command. */
+/**
+ * Derives the deployment order: a message's receiver goes before its sender. That is the readers of an event, but the
+ * owner of a command.
+ */
 export function precedencesOf(everything: Parties[]): Precedence[] {
   return everything.flatMap((parties) => {
     const { message, all } = parties;
@@ -41,13 +44,16 @@ function mustPrepare(reader: Party, writing: NewWriting): boolean {
   const { before, after } = reader;
   const { message, owner } = writing.parties;
   if (before?.reads) return before.versions.length < writing.version;
-  // An owner whose record lacks a command has yet to get it.
+  // If the owner's record lacks the command, the owner must be deployed with it first.
   if (message.kind === 'command') return after ? after.reads : reader === owner;
   // A reader that runs already would skip a new event for good. A new service reads the log from its beginning.
   return after !== undefined && reader.deployed && !writing.writer.before && !isOnlyAskedLater(reader, writing);
 }
 
-/** An answer to commands that the reader does not send yet cannot come before the reader is deployed. */
+/**
+ * Whether an event only answers commands that the reader does not send yet, so that it cannot come before the reader is
+ * deployed.
+ */
 function isOnlyAskedLater({ service, after }: Party, { everything }: NewWriting): boolean {
   const isSent = (type: string) =>
     everything.some(({ all }) =>

@@ -1,6 +1,6 @@
 import { keyOf, type MessageRecord, type ServiceRecord } from './record.ts';
 
-/** What one service knows of one message. */
+/** One service's view of one message, as deployed and as declared now. */
 export interface Party {
   service: string;
   /** Whether the service is among those that are checked. The others stay as they are recorded. */
@@ -16,14 +16,14 @@ export interface Parties {
   /** The newest description of the message. */
   message: MessageRecord;
   owner: Party;
-  /** The owner among them. */
+  /** All services that know the message, including its owner. */
   all: Party[];
 }
 
 export interface Releases {
   /** The services to check, as they are declared now. A service that was removed has no messages. */
   current: ServiceRecord[];
-  /** What is deployed, of these and of other services. */
+  /** The records of what is deployed, of these and of other services. */
   recorded: ServiceRecord[];
 }
 
@@ -50,7 +50,7 @@ export function partiesOf({ current, recorded }: Releases): Parties[] {
   });
 }
 
-/** An owner of which there is neither code nor a record is taken to agree with the copies of its contract. */
+/** Assumes an owner that agrees with the copies of its contract, if there is neither code nor a record of it. */
 function presumeOwner(message: MessageRecord, users: Party[]): Party {
   const asOwned = (copies: (MessageRecord | undefined)[]) => {
     const [newest] = copies.filter((each) => each !== undefined).sort((a, b) => b.versions.length - a.versions.length);

@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { isObject, type Json } from './json.ts';
 import { describeSchema, type Schema } from './schema/describe.ts';
 
-/** The runtime's own events. Their compatibility is Tradewind's concern. */
+/** The owner of the runtime's own events. Their compatibility is Tradewind's concern, so they are not recorded. */
 const ENGINE = 'engine';
 
 const messageRecord = z.object({
@@ -26,7 +26,9 @@ const messageRecord = z.object({
   versions: z.array(z.custom<Schema>((value) => isObject(value as Json), 'must be a JSON Schema')).min(1),
 });
 
-/** What one release of a service knows of messages: its own, and its copies of those that it uses. */
+/**
+ * The schema of a service's record: the messages that one release knows, its own and its copies of those that it uses.
+ */
 export const serviceRecord = z.object({ format: z.literal(1), service: z.string(), messages: z.array(messageRecord) });
 
 export type MessageRecord = z.infer<typeof messageRecord>;
@@ -66,7 +68,7 @@ export function messagesKnownTo({ contract, needs, parts }: DeclaredService): Me
   return [...new Map(all.map((each) => [keyOfMessage(each), each])).values()];
 }
 
-/** A saga stores its input and reads it again, as a service does with an event of its own. */
+/** Treats a saga's input as an event of its service, since the saga stores the input and reads it again. */
 function inputOf(service: string, { name, definition: { input } }: Saga): EventType {
   const type = `input of ${name}`;
   return Object.assign((data: unknown) => ({ type, data }), {
@@ -77,7 +79,7 @@ function inputOf(service: string, { name, definition: { input } }: Saga): EventT
   });
 }
 
-/** What identifies a message on the wire. Its name in the code does not. */
+/** Returns the key that identifies a message on the wire. Its name in the code is not part of it. */
 export function keyOf({ owner, kind, type }: Pick<MessageRecord, 'owner' | 'kind' | 'type'>): string {
   return `${owner} ${kind} ${type}`;
 }

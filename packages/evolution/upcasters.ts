@@ -22,7 +22,7 @@ export function tryUpcasters({ versions, upcasters }: MessageDefinition, kind: '
       return [{ level: 'note', code: 'upcaster-untried', version, detail }];
     }
     for (const sample of samples) {
-      // Only the newest version of a command is parsed before it is used. Everything else gets no defaults.
+      // Only the newest version of a command is parsed before it is used, so only it gets defaults.
       const getsDefaults = kind === 'command' && index === upcasters.length - 1;
       const fault = findFault(() => upcast(JSON.parse(sample) as never), to, getsDefaults);
       if (!fault) continue;
@@ -36,7 +36,7 @@ export function tryUpcasters({ versions, upcasters }: MessageDefinition, kind: '
   });
 }
 
-/** Messages as a writer would store them, the shortest first. */
+/** Generates sample messages as a writer would store them, the shortest first. */
 function samplesOf(schema: z.ZodType): string[] {
   try {
     return fc
@@ -69,7 +69,7 @@ function findFault(
   }
 }
 
-/** A field that only parsing would have filled in. */
+/** Finds a field that only parsing would have filled in. */
 function findDefaulted(
   parsed: unknown,
   given: unknown,

@@ -3,26 +3,26 @@ import type { MessageDefinition } from './define-message.ts';
 import type { Envelope, Lineage, NewEvent } from './envelope.ts';
 import { messageErrors } from './errors.ts';
 
-/** What an envelope needs besides its event or command. */
+/** The attributes that an envelope needs besides its event or command. */
 export interface EnvelopeAttributes extends Lineage {
   id: string;
   source: string;
   partitionkey: string;
-  /** Epoch milliseconds. */
+  /** The message's time, in epoch milliseconds. */
   now: number;
 }
 
 /** A message as it is stored and sent, without the rest of its envelope. */
 export type WireMessage = Pick<Envelope, 'type' | 'data'>;
 
-/** What a codec needs to know of a type of message. */
+/** The description of a message type that a codec works with. */
 export interface KnownMessage {
-  /** The name that the domain has for it. */
+  /** The message's name in the domain, such as `Held`. */
   type: string;
   definition: MessageDefinition;
 }
 
-/** Reads the envelopes of some types of messages. */
+/** Decodes the envelopes of a given set of message types. */
 export class Decoder<Known extends KnownMessage = KnownMessage> {
   readonly #byWireType: Map<string, Known>;
 
@@ -64,7 +64,10 @@ export class Decoder<Known extends KnownMessage = KnownMessage> {
   }
 }
 
-/** The data as its schema leaves it, without unknown fields. @throws CodedError `message-invalid` */
+/**
+ * Validates data against a message's schema, and returns it without unknown fields.
+ * @throws CodedError `message-invalid`
+ */
 export function parseData(definition: MessageDefinition, data: unknown, type = wireType(definition)): unknown {
   const parsed = definition.schema.safeParse(data);
   if (!parsed.success) throw messageErrors.error('message-invalid', `${type}: ${parsed.error.message}`);

@@ -12,9 +12,12 @@ export interface DetailedSpec extends Partial<Pick<Versioned, 'earlier'>> {
   summary?: string;
   /** Wire type without its version. Default: `tradewind.SERVICE.NAME`. */
   type?: string;
-  /** For a command that is broadcast or routed by pattern. It gets no queue: its consumers bind their own. */
+  /**
+   * A custom exchange, for a command that is broadcast or routed by pattern. It gets no queue: its consumers bind their
+   * own.
+   */
   exchange?: Exchange;
-  /** For such a command: how its senders form its routing key. Only documents use it. */
+  /** How senders form the routing key of a command with a custom exchange. Only the generated documents use it. */
   routingKey?: RoutingKey;
 }
 
@@ -54,7 +57,7 @@ export interface CommandType<
 > extends MessageType<Name, Data, Service> {
   readonly kind: 'command';
   readonly exchange: Exchange;
-  /** Its queue, which is also its routing key. It counts only on the exchange of commands. */
+  /** The command's queue, which is also its routing key. It applies only on the shared command exchange. */
   readonly queue: string;
   readonly routingKey?: RoutingKey | undefined;
 }
@@ -63,7 +66,7 @@ export interface CommandType<
 /** The data of a message, at its current version. */
 export type DataOf<Message extends (data: never) => Named> = ReturnType<Message>['data'];
 
-/** All that other services know of a service. */
+/** A service's commands and events, which are all that other services know of it. */
 export interface Contract<Service extends string = string> {
   readonly service: Service;
   readonly commands: Readonly<Record<string, CommandType>>;
@@ -148,12 +151,12 @@ function refuseMissingUpcaster(missingUpcaster: MissingUpcaster): never {
   throw declarationErrors.error('declaration-invalid', fault, { details: { missingUpcaster } });
 }
 
-/** The version that `contract` has refused with this error, if it was for want of an upcaster. */
+/** Returns the message version that lacks an upcaster, if that is why `contract` threw this error. */
 export function missingUpcasterOf(error: unknown): MissingUpcaster | undefined {
   return (error as { details?: { missingUpcaster?: MissingUpcaster } } | undefined)?.details?.missingUpcaster;
 }
 
-/** A date or a map would come back from a store as something else than its type says. */
+/** Checks that a schema describes only JSON. A date or a map would come back from a store with another type. */
 function checkIsJson(message: string, schema: z.ZodType): void {
   try {
     z.toJSONSchema(schema);
@@ -170,7 +173,7 @@ function isSchema(value: unknown): value is z.ZodType {
   return typeof value === 'object' && value !== null && 'safeParse' in value;
 }
 
-/** `rooms.Hold`, for messages to people. */
+/** Returns a message's qualified name, such as `rooms.Hold`, for error messages. */
 export function nameOf({ service, type }: Pick<EventType, 'service' | 'type'>): string {
   return `${service}.${type}`;
 }

@@ -4,12 +4,15 @@ export const declarationErrors = errorCatalogue('declaration', {
   'declaration-invalid': { title: 'What was declared cannot work', canRetry: false },
 });
 
-/** @param fault one line that names the subject and, where there is one, the cure. */
+/**
+ * Throws the error for an invalid declaration.
+ * @param fault one line that names the subject and, if there is one, the fix.
+ */
 export function refuseDeclaration(fault: string): never {
   throw declarationErrors.error('declaration-invalid', fault);
 }
 
-/** Names become parts of topics, queues, databases and ids, which all have limits. */
+/** Validates a declared name. Names become parts of topics, queues, databases and ids, which all have limits. */
 export function checkName(what: string, name: string, maxLength = 30): void {
   if (typeof name !== 'string' || !/^[a-z][a-z0-9]*(-[a-z0-9]+)*$/.test(name) || name.length > maxLength)
     refuseDeclaration(

@@ -4,7 +4,10 @@ import { id } from './id.ts';
 /** CloudEvents allows lower-case letters and digits in the name of an attribute. */
 const ATTRIBUTE_NAME = /^[a-z0-9]+$/;
 
-/** The types of CloudEvents as JSON has them. Null means that the attribute is not set. */
+/**
+ * The schema of an extension attribute's value: the types of CloudEvents in JSON. Null means that the attribute is not
+ * set.
+ */
 const extensionValue = z
   .union([z.string(), z.boolean(), z.int32(), z.null()])
   .meta({ description: 'An extension attribute. A reader ignores those that it does not know.' });
@@ -39,7 +42,9 @@ const knownAttributes = z.object({
   data: z.unknown().meta({ description: 'Fits the schema of its type.' }),
 });
 
-/** What every message looks like on the wire, whatever its data. It binds writers: no reader checks a message against it. */
+/**
+ * The schema of every message on the wire, whatever its data. It binds writers: no reader checks a message against it.
+ */
 export const envelopeSchema = knownAttributes
   .catchall(extensionValue)
   .refine(

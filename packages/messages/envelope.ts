@@ -10,23 +10,23 @@ export interface Lineage {
   traceparent?: string;
 }
 
-/** What a message is as a whole on a broker, by CloudEvents' structured mode: their libraries know it by this type. */
+/** The content type of a whole message on a broker, by which CloudEvents libraries recognise structured mode. */
 export const CONTENT_TYPE = 'application/cloudevents+json';
 
 /** A message: a CloudEvents 1.0 envelope with the extensions that the platform relies on. */
 export interface Envelope<Data = unknown> extends Lineage {
   specversion: '1.0';
   id: string;
-  /** The service that wrote it, such as `/tradewind/rooms`. */
+  /** The service that wrote the message, such as `/tradewind/rooms`. */
   source: string;
   /** Versioned wire type, such as `tradewind.rooms.held.v1`. */
   type: string;
   /** The stream of an event, such as `room-12`; the target of a command. */
   subject: string;
-  /** RFC 3339, UTC, milliseconds. */
+  /** When the message was created, in RFC 3339 format with UTC and milliseconds. */
   time: string;
   datacontenttype: 'application/json';
-  /** Decides the partition of the log: messages of one key keep their order. */
+  /** The key that decides the log partition. Messages of one key keep their order. */
   partitionkey: string;
   /** Position of an event in its stream, counted from 1; absent on commands. */
   streamversion?: number;

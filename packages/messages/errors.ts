@@ -1,10 +1,10 @@
-/** What a stable error code means. `canRetry`: the same call may succeed later. */
+/** The meaning of a stable error code. `canRetry` says that the same call may succeed later. */
 export interface ErrorKind {
   title: string;
   canRetry: boolean;
 }
 
-/** An error of a package or service. Only its `code` tells it from others. */
+/** An error of a package or service. Callers tell errors apart only by their `code`. */
 export class CodedError extends Error {
   override readonly name: string = 'CodedError';
   readonly code: string;

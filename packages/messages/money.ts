@@ -1,9 +1,12 @@
 import { z } from 'zod';
 
-/** The largest amount of a field, such as IDR 10 trillion. Every reader of JSON keeps it exact, and so does a sum of nine. */
+/**
+ * The largest amount of a field, such as IDR 10 trillion. It is exact in every JSON reader, and so is a sum of nine
+ * such amounts.
+ */
 export const MAX_AMOUNT = 1_000_000_000_000_000;
 
-/** Minor units, such as cents, with an ISO 4217 code. */
+/** The schema of an amount of money: minor units, such as cents, with an ISO 4217 code. */
 export const money = z
   .strictObject({
     amount: z

@@ -20,7 +20,7 @@ export function sourceOf(service: string): string {
   return `/tradewind/${service}`;
 }
 
-/** `hold-room` for `HoldRoom`. */
+/** Converts a name to kebab case, such as `HoldRoom` to `hold-room`. */
 export function kebabCase(name: string): string {
   return name
     .replaceAll(/([a-z0-9])([A-Z])/g, '$1-$2')
@@ -28,7 +28,7 @@ export function kebabCase(name: string): string {
     .toLowerCase();
 }
 
-/** `HoldRoom` for `hold-room`. */
+/** Converts a name to Pascal case, such as `hold-room` to `HoldRoom`. */
 export function pascalCase(name: string): string {
   return name.replaceAll(/(?:^|[^A-Za-z0-9]+)([A-Za-z0-9]?)/g, (_, first: string) => first.toUpperCase());
 }

@@ -1,7 +1,7 @@
 import { minorUnitDigits } from './minor-units.ts';
 import { MAX_AMOUNT, type Money } from './money.ts';
 
-/** Thousands, in countries that write a comma before decimals. */
+/** Matches a number such as `1.250`, which means thousands in countries that write a comma before decimals. */
 const GROUPED = /^[1-9]\d{0,2}\.\d{3}$/;
 
 /**

@@ -3,7 +3,7 @@ import type { z } from 'zod';
 /** The current schema of a message, and the versions before it. */
 export interface Versioned<Schema extends z.ZodType = z.ZodType> {
   schema: Schema;
-  /** Oldest first, each with the upcaster that turns its data into the next version. */
+  /** The earlier versions, oldest first, each with the upcaster that turns its data into the next version. */
   earlier: { schema: z.ZodType; upcast: (data: never) => unknown }[];
   /** Adds a version. A published version never changes. */
   next<Next extends z.ZodType>(schema: Next, upcast: (old: z.output<Schema>) => z.output<Next>): Versioned<Next>;

@@ -3,7 +3,7 @@ import { configErrors } from '@tradewind/chassis/config.ts';
 
 /** The authority that signed a server's certificate. */
 export interface CertificateAuthority {
-  /** PEM text. */
+  /** The authority's certificate, as PEM text. */
   readonly ca: string;
 }
 
@@ -20,14 +20,17 @@ export function reloadingAuthority(variable: string, file: string): CertificateA
       try {
         ca = readAuthority(variable, file);
       } catch {
-        // the last one stays
+        // The last certificate stays in use.
       }
       return ca;
     },
   };
 }
 
-/** @throws CodedError `config-invalid` */
+/**
+ * Reads a CA certificate from its file.
+ * @throws CodedError `config-invalid`
+ */
 function readAuthority(variable: string, file: string): string {
   try {
     return readFileSync(file, 'utf8');

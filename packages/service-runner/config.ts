@@ -16,7 +16,7 @@ const milliseconds = z.coerce.number('must be milliseconds').int('must be millis
 const databaseUrl = z.url({ protocol: /^postgres(ql)?$/, error: 'must be a postgres:// URL' });
 const file = z.string();
 
-/** Where another service listens. */
+/** The schema of the variable that says where another service listens. */
 export const addressesOf = (service: string) =>
   z
     .string()
@@ -139,7 +139,7 @@ export const logConfig = {
   KAFKA_PASSWORD: z.string().optional().describe('Password of that user'),
 };
 
-/** Settings of whoever creates topics. */
+/** The settings of every process that creates topics. */
 export const topicsConfig = {
   KAFKA_PARTITIONS: count
     .max(256, 'must be 256 or less')
@@ -149,7 +149,10 @@ export const topicsConfig = {
     ),
 };
 
-/** @throws CodedError `config-invalid` */
+/**
+ * Reads the number of partitions for new topics.
+ * @throws CodedError `config-invalid`
+ */
 export function readPartitions(env: Record<string, string | undefined>): number {
   return readConfig(z.object(topicsConfig), env).KAFKA_PARTITIONS;
 }
@@ -177,7 +180,7 @@ export function peerVariable(service: string): string {
 }
 
 /**
- * A setting that is required because of another.
+ * Returns a setting that another setting makes required.
  * @throws CodedError `config-invalid`
  */
 export function requireSetting<Name extends string>(

@@ -1,7 +1,7 @@
 import { hideCredentials } from '@tradewind/chassis/private-texts.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 
-/** Errors that a restart does not change: settings, credentials, a port that is taken. */
+/** The errors that a restart does not fix: settings, credentials, a port that is taken. */
 const PERMANENT_ERRORS = [
   'config-invalid',
   'issuer-key-unreadable',

@@ -1,7 +1,10 @@
 import { mapErrorToProblem } from '@tradewind/chassis/http/map-error.ts';
 import type { Handler } from '@tradewind/chassis/http/raw.ts';
 
-/** What a parent process sends on the channel to a service that it has started, such as for a button of the console. */
+/**
+ * A message by which a parent process makes a service answer with errors or stop doing so, as for a button of the
+ * console.
+ */
 export type ErrorInjection = 'answer-with-errors' | 'answer-as-usual';
 
 /** Makes a handler answer 500 for as long as the parent process asks for it. Without a parent, the handler stays as it is. */

@@ -7,7 +7,10 @@ import { requireSetting, type LogConfig } from './config.ts';
 type TlsConfig = Pick<LogConfig, 'KAFKA_CA_FILE' | 'KAFKA_TLS' | 'KAFKA_CERT_FILE' | 'KAFKA_KEY_FILE'>;
 type SaslConfig = Pick<LogConfig, 'KAFKA_MECHANISM' | 'KAFKA_USERNAME' | 'KAFKA_PASSWORD'>;
 
-/** How a process secures its connections to Kafka, and how it proves who it is. @throws CodedError `config-invalid` */
+/**
+ * Derives the TLS and SASL options for Kafka from a process's settings.
+ * @throws CodedError `config-invalid`
+ */
 export function kafkaSecurityOf(config: TlsConfig & SaslConfig): { tls?: KafkaTls; sasl?: KafkaSasl } {
   const { KAFKA_MECHANISM: mechanism, KAFKA_USERNAME: username } = config;
   const tls = tlsOf(config);

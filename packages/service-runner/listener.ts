@@ -3,11 +3,11 @@ import type { LifecycleComponent } from '@tradewind/chassis/lifecycle.ts';
 
 interface ListenerHooks {
   beforeClose?(listening: ListeningServer): Promise<void>;
-  /** The port is closed; requests in flight still get their answers. */
+  /** Called once the port is closed. Requests in flight still get their responses. */
   onClose?(): void;
 }
 
-/** A server as a part of a process. */
+/** Wraps an HTTP server as a lifecycle component of a process. */
 export function listener(
   name: string,
   open: () => Promise<ListeningServer>,

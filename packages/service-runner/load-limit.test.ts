@@ -10,7 +10,7 @@ const request = (method: string, more: Record<string, string> = {}): RawRequest 
   body: Buffer.alloc(0),
 });
 
-/** A service that answers when told to. */
+/** Creates a service that answers when the test tells it to. */
 function open(limits?: Parameters<typeof limitLoad>[2]) {
   const waiting: (() => void)[] = [];
   const begun: string[] = [];

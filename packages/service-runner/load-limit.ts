@@ -6,19 +6,22 @@ import { AdaptiveLimit } from '@tradewind/resilience/adaptive-limit.ts';
 import type { Outcome } from '@tradewind/resilience/policy.ts';
 
 /**
- * As many requests at a time as one gateway lets through, before latencies count at all. The limit does not fall to what
- * latencies suggest alone: requests that wait for a version are slow without any load.
+ * The limits of a service's adaptive concurrency. It starts at what one gateway lets through, and has a floor, since
+ * requests that wait for a version are slow without any load.
  */
 const LIMITS = { initialLimit: 1_000, minLimit: 200, queue: 1_000 };
 const DEFAULT_TIMEOUT_MS = 10_000;
 
 export interface LimitedHandler {
   handler: Handler;
-  /** What callers may know of it, so that they ease off before requests are refused. */
+  /** Returns the current load, which callers read so that they ease off before requests are refused. */
   load(): { inFlight: number; limit: number };
 }
 
-/** Wraps a service's handler so that under too many requests some are refused at once, reads first, and none is late. */
+/**
+ * Wraps a service's handler so that under overload some requests are refused at once, reads first, and the rest stay
+ * fast.
+ */
 export function limitLoad(handler: Handler, clock: Clock, limits = LIMITS): LimitedHandler {
   const limit = new AdaptiveLimit({ clock, ...limits, isFailure: isServerError });
   return {

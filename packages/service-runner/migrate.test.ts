@@ -8,7 +8,7 @@ import { compileCache } from '../../test/compile-cache.ts';
 const ROOT = path.resolve(import.meta.dirname, '../..');
 jest.setTimeout(90_000);
 
-/** Plays a service's own program, or its migration, with these variables and no others. */
+/** Runs a service's own program, or its migration, with these variables and no others. */
 function play(program: string, env: Record<string, string>): Promise<{ code: unknown; err: string }> {
   return new Promise((resolve) => {
     execFile(

@@ -5,7 +5,11 @@ import { requireSetting, type LogConfig } from './config.ts';
 import { kafkaSecurityOf } from './kafka-security.ts';
 import type { ServiceResources } from './resources.ts';
 
-/** @throws CodedError `config-invalid` · `server-refused` · `server-unreachable` · `log-credentials-refused` · `log-forbidden` */
+/**
+ * Opens the log adapter that the settings name.
+ * @throws CodedError `config-invalid` · `server-refused` · `server-unreachable` · `log-credentials-refused` ·
+ * `log-forbidden`
+ */
 export function openLog(config: LogConfig, resources: ServiceResources): Promise<Log | KafkaLog> {
   const {
     wakeup,

@@ -12,12 +12,12 @@ export interface StorageOptions {
   /** The URL of a database, by the variable that names it. */
   url(variable: string): string;
   settings: SettingValues;
-  /** All services are in this process, so the store wakes no other process. */
+  /** Set if all services are in this process, so that the store need not wake other processes. */
   embedded?: boolean;
 }
 
 /**
- * Opens what a service has for itself in every topology: its event store, its parking lot and its own ports.
+ * Opens a service's own storage in any topology: its event store, its parking lot and its own ports.
  * @throws CodedError `server-refused` · `server-unreachable`, or what an adapter throws
  */
 export async function openStorage(

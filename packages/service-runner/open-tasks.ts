@@ -5,7 +5,11 @@ import { reloadingAuthority } from './certificate-authority.ts';
 import { requireSetting, type TasksConfig } from './config.ts';
 import type { ServiceResources } from './resources.ts';
 
-/** @throws CodedError `config-invalid` · `server-refused` · `server-unreachable` · `tasks-credentials-refused` · `tasks-forbidden` */
+/**
+ * Opens the work queue adapter that the settings name.
+ * @throws CodedError `config-invalid` · `server-refused` · `server-unreachable` · `tasks-credentials-refused` ·
+ * `tasks-forbidden`
+ */
 export function openTasks(config: TasksConfig, resources: ServiceResources): Promise<Tasks> {
   const {
     wakeup,

@@ -9,10 +9,13 @@ import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { peerVariable, type PeersConfig, type ProcessConfig } from './config.ts';
 import type { ServiceResources } from './resources.ts';
 
-/** How long the start waits for addresses. Requests that come before there are any fail as for a service that is away. */
+/**
+ * How long the start waits for other services' addresses. Until there are any, requests fail as if the service were
+ * down.
+ */
 const FIND_WITHIN_MS = 2_000;
 
-/** Of all requests that a gateway handles at a time, one service gets no more than this. */
+/** The largest share of a gateway's concurrent requests that one service may take. */
 const MAX_SHARE = 0.9;
 
 /** How many requests the process itself handles at a time, if that is limited. */
@@ -20,10 +23,13 @@ interface Capacity {
   IN_FLIGHT?: number;
 }
 
-/** Where a service listens that the settings do not name. */
+/** Finds the addresses of a service that the settings do not name. */
 type Locate = (service: string) => Address[] | undefined;
 
-/** HTTP to the other services that the settings name. With `CALLERS_SECRET`, requests prove that they come from a service. */
+/**
+ * Opens the HTTP client for the other services that the settings name. With `CALLERS_SECRET`, requests prove that they
+ * come from a service.
+ */
 export async function openPeers(
   config: Pick<ProcessConfig, 'CALLERS_SECRET'> & PeersConfig & Capacity,
   resources: ServiceResources,

@@ -8,7 +8,10 @@ interface Closable {
   close(): unknown;
 }
 
-/** What a service's process opens: adapters, retried while their servers do not answer, and closed in reverse order. */
+/**
+ * Manages the adapters that a service's process opens. Opening is retried while a server does not answer, and they are
+ * closed in reverse order.
+ */
 export class ServiceResources {
   /** The service's name. */
   readonly name: string;

@@ -18,7 +18,10 @@ import { openPeers } from './peers.ts';
 import type { ServiceResources } from './resources.ts';
 import { runService, type RunOptions } from './run.ts';
 
-/** `configOf` has the variables of each port that the service needs, and no other port is opened. */
+/**
+ * The parsed settings of a declared service. `configOf` has only the variables of the ports that it needs, and no other
+ * port is opened.
+ */
 type Config = ProcessConfig & PeersConfig & LogConfig & TopicsConfig & TasksConfig & SettingValues;
 
 /** Runs a declared service as this process, as `runService` does. */

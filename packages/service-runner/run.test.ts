@@ -6,7 +6,7 @@ import { afterEach, expect, jest, test } from '@jest/globals';
 import { testDatabase } from '../../test/database.ts';
 import { compileCache } from '../../test/compile-cache.ts';
 
-/** A service with one slow route, on a database; it says where it listens. */
+/** A test service with one slow route and a database, which prints its address. */
 const PROGRAM = `
   import { openPostgresEventStore } from '@tradewind/event-store/postgres/store.ts';
   import { databaseConfig, processConfig } from './config.ts';
@@ -101,7 +101,8 @@ test('the admin port tells how the service is, and changes what it logs', async 
   });
   const changed = await fetch(`${admin}/log-levels`, { method: 'PUT', body: '{"level":"debug","seconds":60}' });
   expect(await changed.json()).toMatchObject({ services: { toy: { level: 'debug', usual: 'info' } } });
-  for (const path of ['status', 'log-levels']) expect(await answer(`${url}/${path}`)).toEqual([200, 'slow']); // the service's own
+  // On the service's port, these paths belong to the service and not to the admin handler.
+  for (const path of ['status', 'log-levels']) expect(await answer(`${url}/${path}`)).toEqual([200, 'slow']);
   await drop();
 });
 

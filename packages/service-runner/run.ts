@@ -39,19 +39,19 @@ type Schema = z.ZodObject<typeof processConfig>;
 /** What `runService` needs to run a service as a process. */
 export interface ServiceDefinition<Config extends Schema, M extends RunnableService> {
   name: string;
-  /** Its environment variables. */
+  /** The schema of the service's environment variables. */
   config: Config;
   /** Opens the adapters that the settings name, and creates the service. */
   open(config: z.infer<Config>, resources: ServiceResources): Promise<M>;
-  /** Changes the target of each request first. */
+  /** Rewrites the target of each request before anything else sees it. */
   rewrite?: (service: M) => ListenOptions['rewrite'];
-  /** Pages by Express that answer before the service does. */
+  /** Express pages that answer before the service does. */
   mounts?: (config: z.infer<Config>, service: M) => ListenOptions['mounts'];
-  /** In front of the service, but not of those pages. */
+  /** Middleware that runs before the service, but not before the mounted pages. */
   middleware?: (config: z.infer<Config>) => ListenOptions['middleware'];
 }
 
-/** What the program that starts a process may ask of it, apart from its variables. */
+/** Options that the program which starts a service can pass, apart from environment variables. */
 export type RunOptions = Pick<TracerOptions, 'collect'>;
 
 /**
@@ -95,7 +95,7 @@ export async function runService<Config extends Schema, M extends RunnableServic
   } catch (error) {
     exitWithError(definition.name, error);
   }
-  process.exit(0); // a library may still hold a timer or a socket
+  process.exit(0); // The exit is explicit, since a library may still hold a timer or a socket.
 }
 
 interface ComponentsOptions<M> {
@@ -103,11 +103,14 @@ interface ComponentsOptions<M> {
   settings: ProcessConfig;
   runtime: ServiceRuntime;
   open(resources: ServiceResources): Promise<M>;
-  /** What answers before the service does. */
+  /** Returns the rewriting, pages and middleware that come before the service. */
   front(service: M): Pick<ListenOptions, 'rewrite' | 'mounts' | 'middleware'>;
 }
 
-/** The admin port answers from start to end. The HTTP port opens once the service has started, and serves while it drains. */
+/**
+ * Creates the process's lifecycle components. The admin port answers from start to end. The HTTP port opens once the
+ * service has started, and serves while it drains.
+ */
 function createComponents<M extends RunnableService>({
   name,
   settings: { PORT: port, PORT_HOLDER_FILE: file, ...settings },
@@ -137,7 +140,8 @@ function createComponents<M extends RunnableService>({
     readinessDetails: async () =>
       state === 'up' ? { ...(limited && { load: limited.load() }), ...(await service?.readinessDetails?.()) } : {},
   };
-  // Each caller probes four times a second, and most of a probe's cost would be the question to the database.
+  // Readiness is cached for callers: each probes four times a second, and most of a probe's cost would be the database
+  // ping.
   const healthForCallers: Health = {
     ...health,
     unreadyReasons: () => readiness.unreadyReasons({ readyForMs: state === 'up' ? READY_FOR_MS : 0 }),

@@ -7,9 +7,9 @@ import { startupErrors } from './errors.ts';
 export interface StartupRetryWindow {
   clock: Clock;
   logger: Logger;
-  /** When it ends, by the clock's `elapsed`. */
+  /** When the window ends, by the clock's `elapsed`. */
   until: number;
-  /** Ends it at once. */
+  /** Aborting this signal ends the window at once. */
   signal: AbortSignal;
 }
 
@@ -27,7 +27,7 @@ const FIRST_DELAY_MS = 100;
 const MAX_DELAY_MS = 2_000;
 
 /**
- * Opens something on a server, and retries while the server does not answer.
+ * Opens a connection to a server, and retries while the server does not answer.
  * @param what is opened, for messages.
  * @throws CodedError `server-unreachable` when the retry window ends; any error that no retry would change.
  */

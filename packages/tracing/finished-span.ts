@@ -2,16 +2,16 @@
 export interface FinishedSpan {
   traceId: string;
   spanId: string;
-  /** Absent on the first span of a trace. */
+  /** The id of the parent span; absent on the first span of a trace. */
   parentId?: string;
   service: string;
   name: string;
   kind: 'internal' | 'server' | 'client' | 'producer' | 'consumer';
-  /** Epoch milliseconds, with fractions. */
+  /** When the span started, in epoch milliseconds with fractions. */
   startedAt: number;
-  /** Milliseconds, with fractions. */
+  /** The span's duration, in milliseconds with fractions. */
   duration: number;
-  /** What went wrong. */
+  /** The error that ended the span, if any. */
   error?: string;
   attributes: Record<string, string | number | boolean>;
 }

@@ -20,7 +20,7 @@ import type { FinishedSpan } from './finished-span.ts';
 export interface OpenTelemetryTracerOptions {
   service: string;
   tracer: SdkTracer;
-  /** The sampler obeys the flag of a span's parent: then nothing is made of a span that it would leave out. */
+  /** Whether the sampler follows a parent's sampled flag. If so, no span is created under an unsampled parent. */
   obeysParent: boolean;
   /** Gets each recorded span when it ends. */
   collect?: ((span: FinishedSpan) => void) | undefined;

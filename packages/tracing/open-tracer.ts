@@ -7,22 +7,22 @@ import { readTracingSettings } from './settings.ts';
 
 export interface TracerOptions {
   service: string;
-  /** Environment of the process: OpenTelemetry's variables count. */
+  /** The process's environment, from which OpenTelemetry's variables are read. */
   env: Record<string, string | undefined>;
   clock: Clock;
   logger: Pick<Logger, 'warn'>;
-  /** Shows spans that no collector got. */
+  /** The registry for the metric of spans that never reached a collector. */
   metrics?: Registry;
   /**
-   * For a platform whose services share their variables, and whose console shows their spans: it gets each one that is
-   * recorded. Unless the environment says otherwise, those of a few requests are.
+   * Receives each recorded span, for the console of a platform whose services share their variables. Unless the
+   * environment says otherwise, only a few requests are recorded.
    */
   collect?: (span: FinishedSpan) => void;
 }
 
 export interface OpenTracer {
   tracer: Tracer;
-  /** Sends what has not been sent yet. */
+  /** Flushes the spans that have not been sent yet. */
   close(): Promise<void>;
 }
 

@@ -1,21 +1,24 @@
-/** What OpenTelemetry's environment variables ask for. The SDK reads the rest of them itself. */
+/** The tracing settings derived from OpenTelemetry's environment variables. The SDK reads the rest of them itself. */
 export interface TracingSettings {
-  /** What the SDK is given to read. */
+  /** The variables that are passed to the SDK. */
   variables: Record<string, string>;
   disabled: boolean;
-  /** Spans are sent to a collector, or printed. Only if an exporter or its endpoint is set: the SDK alone would always send. */
+  /**
+   * Whether spans are sent to a collector or printed. That needs an exporter or an endpoint to be set; the SDK alone
+   * would always send.
+   */
   exports: boolean;
-  /** A sampler is chosen. */
+  /** Whether the variables choose a sampler. */
   samples: boolean;
-  /** The sampler obeys the flag of a span's parent. */
+  /** Whether the sampler follows a parent's sampled flag. */
   obeysParent: boolean;
-  /** The SDK prints what it has to say itself. */
+  /** Whether the SDK prints its own diagnostics. */
   diagnoses: boolean;
 }
 
 const DESTINATIONS = ['OTEL_TRACES_EXPORTER', 'OTEL_EXPORTER_OTLP_ENDPOINT', 'OTEL_EXPORTER_OTLP_TRACES_ENDPOINT'];
 
-/** The variables whose values are words of a fixed list. The specification wants those read in any case. */
+/** Matches the variables whose values come from a fixed list. The specification wants those read case-insensitively. */
 const CHOICES = /^OTEL_(TRACES_EXPORTER|TRACES_SAMPLER|SDK_DISABLED|EXPORTER_OTLP_(TRACES_)?(PROTOCOL|COMPRESSION))$/;
 
 /** The variables of OpenTelemetry that are set, as its SDK understands them. An empty one counts as absent. */

@@ -21,7 +21,7 @@ import { viewErrors } from '@tradewind/views/errors.ts';
 import { rebuildErrors } from '@tradewind/views/rebuild/errors.ts';
 import { shop } from './shop.ts';
 
-/** What each service answers with over HTTP, beside the general problems. */
+/** The HTTP problems of each service, besides the general ones. */
 export const problems: Record<string, ProblemKinds> = {
   'Any route': generalProblems,
   ...Object.fromEntries(
@@ -31,7 +31,7 @@ export const problems: Record<string, ProblemKinds> = {
   ),
 };
 
-/** What packages and services throw inside; the test beside this holds the list complete. */
+/** The error catalogues of all packages and services. The test beside this file checks that the list is complete. */
 export const catalogues: ErrorCatalogue<string>[] = [
   messageErrors,
   declarationErrors,

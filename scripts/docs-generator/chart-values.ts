@@ -1,4 +1,4 @@
-/** As much of the schema of a chart's values as is looked at here. */
+/** The parts of a chart's values schema that are used here. */
 export interface ValuesSchema {
   properties: Record<string, object>;
   definitions: Record<string, object>;

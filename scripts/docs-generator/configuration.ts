@@ -16,7 +16,7 @@ const SHARED = {
   'The work queue': tasksConfig,
 };
 
-/** What holds for every `…DATABASE_URL`. */
+/** The text that applies to every `…DATABASE_URL`. */
 const CONNECTIONS = `
 Of the variables that PostgreSQL's own programs read, only \`PGUSER\`, \`PGPASSWORD\` and \`PGDATABASE\` count, where the URL leaves them out.
 \`?options=-c%20search_path%3DNAME\` and the like are passed on; what a service relies on, such as \`synchronous_commit\`, is set on each connection
@@ -24,7 +24,7 @@ after that, and wins.
 
 PgBouncer in between must run with \`pool_mode = session\`: services set parameters, prepare statements, LISTEN, and hold advisory locks beyond a
 transaction. It needs no \`ignore_startup_parameters\`, unless the URL has \`options\`; those that it ignores have no effect.`;
-/** Those are OpenTelemetry's, which its SDK reads. */
+/** The text about OpenTelemetry's variables, which its SDK reads. */
 const TRACES = '\nThe variables of OpenTelemetry, such as `OTEL_EXPORTER_OTLP_ENDPOINT`, turn on [traces](tracing.md).';
 const NOTES: Record<string, string[]> = {
   'Every service': TRACES.split('\n'),

@@ -78,7 +78,8 @@ test('documents are written once, and stale ones are told by name', () => {
   expect(write(folder, wanted)).toEqual(['errors.md', 'schemas/gone.json']);
   expect(staleIn(folder, wanted)).toEqual([]);
   expect(readFileSync(path.join(folder, 'adr/0001.md'), 'utf8')).toBe('written by hand');
-  expect(staleIn(folder, new Map([['dashboards/a.json', '{}\n']]))).toEqual(['dashboards/a.json']); // and no schema
+  // Only the dashboard is stale, and no schema.
+  expect(staleIn(folder, new Map([['dashboards/a.json', '{}\n']]))).toEqual(['dashboards/a.json']);
   rmSync(folder, { recursive: true });
 });
 

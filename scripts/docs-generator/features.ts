@@ -21,7 +21,7 @@ const TASKS: Record<Exclude<keyof TasksFeatures, 'adapter'>, string> = {
   exactDepths: 'figures of queues are exact at that moment; else they lag by some seconds',
 };
 
-/** docs/features.md: what each adapter declares, and its contract suite holds it to. */
+/** Generates docs/features.md, which lists the features that each adapter declares and its contract suite checks. */
 export function featuresPage(): string {
   return [
     '# What each adapter can do',

@@ -13,7 +13,7 @@ const root = path.resolve(import.meta.dirname, '../..');
 const read = (file: string) => readFileSync(path.join(root, file), 'utf8');
 const pages = globSync('**/*.md', { cwd: root, exclude: ['**/node_modules/**', '.*/**'] }).sort();
 
-/** Without fenced code, whose brackets are no links. */
+/** Returns a page without its fenced code, whose brackets are not links. */
 const proseOf = (page: string) => read(page).replace(/^```.*?^```/gms, '');
 
 const codeSpansIn = (text: string) => [...text.matchAll(/`([^`\n]+)`/g)].map(([, code = '']) => code);
@@ -62,7 +62,7 @@ test('files that are named exist; NAME stands for any', () => {
   const isFile = /^(bench|charts|docs|e2e|k8s|packages|platform|scripts|services|test)\/[\w./-]+\.\w+$/;
   const missing = (file: string) => globSync(file.replaceAll('NAME', '*'), { cwd: root }).length === 0;
   const named = pages
-    .filter((page) => page !== 'CHANGELOG.md') // which tells of files as they were
+    .filter((page) => page !== 'CHANGELOG.md') // The changelog is skipped, since it names files as they were.
     .flatMap((page) => codeSpansIn(proseOf(page)).map((file) => ({ page, file })));
   expect(named.filter(({ file }) => isFile.test(file) && missing(file))).toEqual([]);
 });

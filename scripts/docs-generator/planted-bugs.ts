@@ -2,7 +2,7 @@ import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
 import { describeInvariants, type KeptResults } from '@tradewind/simulator/mutants/results.ts';
 import { table } from './table.ts';
 
-/** docs/planted-bugs.md: what the simulation was seen to find. */
+/** Generates docs/planted-bugs.md, which lists the bugs that the simulation has found. */
 export function plantedBugsPage(mutants: readonly Mutant[], results: KeptResults): string {
   return [
     '# Planted bugs',

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 
-/** Folders whose every file is generated, where any is. `k8s/schemas` has none, and stays as it is. */
+/** The folders in which every file is generated, if any is. `k8s/schemas` has none, and stays as it is. */
 const owned = ['schemas', 'dashboards'];
 
 /** Documents in `folder` that are missing, differ from what they should be, or should not be there; by path. */
@@ -12,7 +12,10 @@ export function staleIn(folder: string, wanted: Map<string, string>): string[] {
   return [...changed, ...leftOver(folder, wanted)].sort();
 }
 
-/** Makes the documents in `folder` what they should be. @returns those that were stale. */
+/**
+ * Brings the documents in `folder` up to date.
+ * @returns those that were stale.
+ */
 export function write(folder: string, wanted: Map<string, string>): string[] {
   const stale = staleIn(folder, wanted);
   for (const name of stale) {

@@ -5,7 +5,7 @@ export const orderId = id.meta({ description: 'Order id.' });
 export const customerId = id.meta({ description: 'Customer id.' });
 export const productId = id.meta({ description: 'Product id.' });
 
-/** No order has an id with a tilde, so a refund shares its id with nothing else. */
+/** The schema of a refund's id. It has a tilde, which no order's id has, so the two never collide. */
 export const refundId = z
   .string()
   .regex(/^[A-Za-z0-9_-][A-Za-z0-9_.-]{0,63}~[1-9][0-9]{0,8}$/)
@@ -20,7 +20,7 @@ export function splitRefundId(refund: string): { orderId: string; number: number
   return { orderId: order, number: Number(number) };
 }
 
-/** Units of one product in one order. */
+/** The schema of the number of units of one product in one order. */
 export const quantity = z.int().min(1).max(10_000);
 
 /** Most units of one product in one delivery of stock. */

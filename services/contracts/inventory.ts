@@ -10,8 +10,9 @@ const listing = z.strictObject({ productId, name: z.string().min(1).max(200), pr
 const ofProduct = z.strictObject({ productId, orderId, quantity });
 
 /**
- * Two kinds of stream. A reservation's stream (`reservation-{order}`) says what happened to an order's stock. A product's
- * stream (`product-{product}`) has its registration, changes, deliveries and write-offs.
+ * The contract of inventory, which has two kinds of stream. A reservation's stream (`reservation-{order}`) says what
+ * happened to an order's stock. A product's stream (`product-{product}`) has its registration, changes, deliveries and
+ * write-offs.
  */
 export const inventory = contract('inventory', {
   commands: {

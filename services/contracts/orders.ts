@@ -24,7 +24,7 @@ function sum(lines: { quantity: number; unitPrice: number }[]): number {
   return lines.reduce((total, each) => total + each.quantity * each.unitPrice, 0);
 }
 
-/** Version 1 has plain amounts and one currency for all; version 2 has money, and the total. */
+/** Upcasts `OrderPlaced`. Version 1 has plain amounts and one currency for all; version 2 has money, and the total. */
 function toV2(old: z.infer<typeof placedV1>): z.infer<typeof placedV2> {
   const { currency, lines, ...rest } = old;
   return {

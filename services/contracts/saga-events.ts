@@ -10,7 +10,7 @@ export const cancelReason = z.enum([
   'step-timed-out',
 ]);
 
-/** In the order in which the saga runs them. */
+/** The steps of the order saga, in the order in which it runs them. */
 export const sagaStep = z.enum(['reserve-credit', 'reserve-stock', 'take-payment', 'use-credit', 'sell-stock']);
 export const compensationStep = z.enum(['refund-payment', 'release-stock', 'release-credit']);
 const anyStep = z.union([sagaStep, compensationStep]);

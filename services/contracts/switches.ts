@@ -15,8 +15,8 @@ const shape = {
 };
 
 /**
- * Allows requests whose messages release 0.2.0 cannot read. Every process reads and handles such messages once
- * there are any, so the services may be switched one at a time, and back.
+ * The settings that allow requests whose messages release 0.2.0 cannot read. Every process reads and handles such
+ * messages once there are any, so the services may be switched one at a time, and back.
  */
 export const switches = settings(shape);
 export type Switches = z.output<z.ZodObject<typeof shape>>;
@@ -29,7 +29,11 @@ export const switchProblems: ProblemKinds = {
   },
 };
 
-/** @param what the subject of the message, such as `A refund`. @throws Problem `corrections-off` */
+/**
+ * Refuses a request unless `CORRECTIONS=true`.
+ * @param what the subject of the message, such as `A refund`.
+ * @throws Problem `corrections-off`
+ */
 export function assertCorrectionsOn({ CORRECTIONS }: Switches, what: string): void {
   if (CORRECTIONS === 'true') return;
   throw new Problem(
@@ -43,10 +47,10 @@ export function largestAmount({ LARGE_AMOUNTS }: Switches): number {
   return LARGE_AMOUNTS === 'true' ? MAX_AMOUNT : RELEASED_MAX_AMOUNT;
 }
 
-/** `money` for a request. */
+/** The schema of an amount in a request, limited to the largest that the settings allow. */
 export function requestMoney(switched: Switches) {
   const largest = largestAmount(switched);
-  // `money` itself refuses what is above every limit.
+  // Amounts above every limit pass here, since `money` itself refuses them.
   return money.refine(({ amount }) => amount <= largest || amount > MAX_AMOUNT, {
     path: ['amount'],
     error: ({ input }) => `must be at most ${describeLimit(largest, (input as Money).currency)}`,

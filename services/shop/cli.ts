@@ -1,5 +1,5 @@
 import { runCommandLine } from '@tradewind/cli/run.ts';
 import { shopEdition } from './edition.ts';
 
-// `tradewind`
+// The entry point of the command `tradewind`, with the shop as its default system.
 await runCommandLine(shopEdition);

@@ -88,7 +88,10 @@ afterAll(async () => {
 
 let written = 0;
 
-/** Several writes at a time, so that each connection there is has its turn. @returns codes of those refused. */
+/**
+ * Sends several writes at once, so that every pooled connection is used.
+ * @returns the error codes of those refused.
+ */
 async function refusals({ write }: Writer): Promise<unknown[]> {
   const outcomes = await Promise.allSettled(Array.from({ length: AT_ONCE }, () => write((written += 1))));
   return outcomes.flatMap((each) => (each.status === 'rejected' ? [(each.reason as { code?: unknown }).code] : []));
@@ -98,7 +101,8 @@ test('connections that lead to a server which became read-only are given up, and
   for (const writer of writers) expect([writer.name, await refusals(writer)]).toEqual([writer.name, []]);
   const admin = new pg.Client({ connectionString: server.url('postgres') });
   await admin.connect();
-  // Sessions that stand follow the server's configuration, new ones the role's: as after a failover behind one address.
+  // Existing sessions follow the server's configuration and new ones the role's, as after a failover behind one
+  // address.
   await admin.query('alter role tradewind set default_transaction_read_only = off');
   await admin.query('alter system set default_transaction_read_only = on');
   await admin.query('select pg_reload_conf()');
@@ -124,7 +128,7 @@ test('a standby is not ready, takes nothing, and does both once it is promoted',
   writeFileSync(path.join(quiet.folder, 'standby.signal'), '');
   server = await startPostgres({ ...quiet, port: server.port, settings: { hot_standby: 'on' } });
   for (const writer of writers) {
-    await refusals(writer); // connections that were cut
+    await refusals(writer); // These writes find the connections that were cut.
     expect([writer.name, new Set((await refusals(writer)).map((code) => /-unavailable$/.test(String(code))))]).toEqual([
       writer.name,
       new Set([true]),
@@ -136,7 +140,7 @@ test('a standby is not ready, takes nothing, and does both once it is promoted',
   await admin.query('select pg_promote()');
   await admin.end();
   for (const writer of writers) {
-    await refusals(writer); // some found the standby
+    await refusals(writer); // Some of those writes reached the standby, so another round is needed.
     expect([writer.name, await refusals(writer)]).toEqual([writer.name, []]);
     await writer.ping?.();
   }

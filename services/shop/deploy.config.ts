@@ -25,7 +25,7 @@ export default {
     notifications: 'Tells customers what became of their orders',
     'order-history': 'What became of each order, for those who ask',
   },
-  // orders takes part in every step of an order.
+  // The service orders gets more CPU, since it takes part in every step of an order.
   defaults: { orders: { resources: { requests: { cpu: '150m' } } } },
   skaffold: forDevelopment,
 } satisfies DeployOptions;

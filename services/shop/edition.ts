@@ -7,7 +7,7 @@ import { shopFile } from './file.ts';
 
 const manifest = () => JSON.parse(readFileSync(new URL('./manifest.json', import.meta.url), 'utf8')) as Manifest;
 
-/** Makes the shop the system that the command line means where no other is named. */
+/** Makes the shop the command line's default system. */
 export const shopEdition: Edition = {
   system: { name: 'tradewind-shop', file: shopFile, extension, manifest },
   commands: [demo],

@@ -1,4 +1,4 @@
-// What `import … from 'tradewind/shop'` gives. After a change, run `make docs`.
+// The exports of `tradewind/shop`. After a change, run `make docs`.
 import { fileURLToPath } from 'node:url';
 import type { SystemDefinition } from '@tradewind/declaration/system.ts';
 import shop from './system.ts';
@@ -9,8 +9,8 @@ export { providerErrors, type ProviderAdapter } from '@tradewind/payments/provid
 export { paymentsThrough } from '@tradewind/payments/service.ts';
 
 /**
- * The shop as the definition of a system of your own.
- * @param own the files of the services that take the place of the shop's, relative to your system's file.
+ * Returns the shop as the definition of a system of your own.
+ * @param own the files of the services that replace the shop's, relative to your system's file.
  */
 export function shopWith(own: { payments?: string; notifications?: string }): SystemDefinition {
   const locate = (file: unknown) => fileURLToPath(new URL(String(file), import.meta.url));

@@ -36,5 +36,5 @@ const readModel: Objective = {
   },
 };
 
-/** What the shop's clients may expect, besides answers of the gateway. */
+/** The shop's service level objectives, in addition to the gateway's availability. */
 export const shopObjectives = [settlement, readModel];

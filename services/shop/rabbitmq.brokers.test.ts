@@ -34,7 +34,10 @@ async function vhost(): Promise<Vhost> {
   return made;
 }
 
-/** As an administrator. @returns what the management API answers */
+/**
+ * Calls RabbitMQ's management API as an administrator.
+ * @returns its response
+ */
 async function ask({ url, management }: Vhost, what: 'exchanges' | 'definitions', body?: object): Promise<unknown> {
   const { username, password, pathname } = new URL(url);
   const answer = await fetch(`${management}/api/${what}${pathname}`, {
@@ -46,7 +49,7 @@ async function ask({ url, management }: Vhost, what: 'exchanges' | 'definitions'
   return body ? undefined : answer.json();
 }
 
-/** As services do. */
+/** Declares all queues and exchanges, as the services do. */
 async function declareAll({ url }: Vhost): Promise<void> {
   const tasks = await openRabbitTasks({ url, name: 'exchanges', clock, random });
   ends.push(() => tasks.close());

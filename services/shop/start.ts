@@ -2,5 +2,5 @@ import { servePlatform } from '@tradewind/embedded/serve.ts';
 import { serveUntilSignal } from '@tradewind/host/serve-until-signal.ts';
 import { shopFile } from './file.ts';
 
-// `make start`
+// The entry point of `make start`, which runs the shop in one process.
 await serveUntilSignal((terminal) => servePlatform(shopFile, process.env, terminal));

@@ -9,22 +9,28 @@ import { imageOf } from './images.ts';
 const execute = promisify(execFile);
 
 const READY_WITHIN_MS = 90_000;
-/** A port that leads nowhere. */
+/** A port on which nothing listens. */
 const proxiedByNobody = 1;
 
 /** A server in a container of ours. Its ports stay the same when it is started again. */
 export interface ServerContainer {
   id: string;
-  /** `docker kill`. @param signal default KILL */
+  /**
+   * Runs `docker kill` on the container.
+   * @param signal default KILL
+   */
   kill(signal?: string): Promise<void>;
-  /** Resolves when it answers. */
+  /** Starts the container, and resolves when the server answers. */
   start(): Promise<void>;
-  /** Killed and started; resolves when it answers. */
+  /** Kills and restarts the container, and resolves when the server answers. */
   restart(): Promise<void>;
-  /** All its processes stand still, its connections open. */
+  /** Freezes all processes of the container. Their connections stay open. */
   pause(): Promise<void>;
   unpause(): Promise<void>;
-  /** Runs a command in it. @returns what it printed. */
+  /**
+   * Runs a command in the container.
+   * @returns its output.
+   */
   exec(...command: string[]): Promise<string>;
   remove(): Promise<void>;
 }
@@ -35,7 +41,7 @@ export interface KafkaServer extends ServerContainer {
   proxied: number;
 }
 export interface RabbitServer extends ServerContainer {
-  /** As guest, an administrator. */
+  /** The server's URL for the administrator `guest`. */
   url: string;
   /** Origin of the management API. */
   management: string;
@@ -47,10 +53,10 @@ async function logs(id: string, ...options: string[]): Promise<string> {
 }
 
 /**
- * One broker, empty, without users.
+ * Starts one empty Kafka broker without users.
  * @param settings of the server, as `group.min.session.timeout.ms`.
  * @param options of `docker run`
- * @param through a port of this machine by which clients reach it that begin at `proxied`: a proxy stands there.
+ * @param through the local port of a proxy, which the broker advertises to clients that connect at `proxied`.
  */
 export async function startKafka(
   settings: Record<string, string> = {},
@@ -85,8 +91,8 @@ export async function startKafkaOnZooKeeper(): Promise<ServerContainer & { broke
 }
 
 /**
- * Settings of a Kafka to which users log in by name and password; `admin` is above all access lists, everyone else
- * needs to be in one.
+ * Returns the settings of a Kafka to which users log in by name and password. `admin` bypasses the ACLs, and everyone
+ * else needs an entry.
  */
 export function saslSettings(passwords: { admin: string } & Record<string, string>): Record<string, string> {
   const users = Object.entries(passwords)
@@ -103,8 +109,8 @@ export function saslSettings(passwords: { admin: string } & Record<string, strin
 }
 
 /**
- * The broker reaches itself, as transactions need it to, by a listener of its own: the port of this machine does not
- * exist in its container.
+ * Builds Kafka's listener settings. Transactions need the broker to reach itself, which takes its own listener, since
+ * this machine's port does not exist in the container.
  */
 function listeners(port: number, through = proxiedByNobody): Record<string, string> {
   return {
@@ -116,6 +122,7 @@ function listeners(port: number, through = proxiedByNobody): Record<string, stri
 }
 
 /**
+ * Starts one RabbitMQ server.
  * @param settings of the application `rabbit`, as `quorum_tick_interval`, in Erlang's notation.
  * @param options of `docker run`
  */
@@ -146,13 +153,16 @@ export async function startRabbit(
   return { ...server, url: `amqp://guest:guest@127.0.0.1:${port}`, management: origin };
 }
 
-/** Nodes that share their queues. */
+/** A cluster of RabbitMQ nodes that share their queues. */
 export interface RabbitCluster {
   nodes: RabbitServer[];
   remove(): Promise<void>;
 }
 
-/** @param settings of each node, as for `startRabbit`. */
+/**
+ * Starts a RabbitMQ cluster.
+ * @param settings of each node, as for `startRabbit`.
+ */
 export async function startRabbitCluster(
   size: number,
   settings: Record<string, string | number> = {},

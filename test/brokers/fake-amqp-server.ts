@@ -1,6 +1,6 @@
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 
-/** Methods of AMQP 0-9-1 that the peer knows, by class and method. */
+/** The AMQP 0-9-1 methods that the fake server knows, with their class and method ids. */
 const IDS = {
   'connection.start': [10, 10],
   'connection.start-ok': [10, 11],
@@ -34,7 +34,7 @@ const IDS = {
 type Method = keyof typeof IDS;
 
 const NOTHING = Buffer.alloc(0);
-/** What the peer says to each, with the arguments. */
+/** The fake server's reply to each method, with its arguments. */
 const ANSWERS: Partial<Record<Method, [answer: Method, args: Buffer]>> = {
   'connection.start-ok': ['connection.tune', hex('0000 00020000 0000')],
   'connection.open': ['connection.open-ok', hex('00')],
@@ -67,9 +67,9 @@ interface Declared {
 /** A server that answers the minimum, and fails at a chosen method: real servers do so too rarely for a test. */
 export interface FakeAmqpServer {
   url: string;
-  /** Methods that it received, in order, over all connections. */
+  /** The methods that the server has received, in order, over all connections. */
   readonly received: Method[];
-  /** What it does when it receives a method: `cut` ends the connection, `silent` does not answer. */
+  /** The fault for each method: `cut` ends the connection, and `silent` does not answer. */
   readonly faults: Map<Method, 'cut' | 'silent'>;
   /** Queues and exchanges that were declared, passively too, and by whom. */
   readonly declared: Declared[];
@@ -114,7 +114,7 @@ export async function startFakeAmqpServer(): Promise<FakeAmqpServer> {
     socket.on('error', () => undefined).on('close', () => sockets.delete(socket));
     let unread: Buffer = NOTHING;
     socket.once('data', (greeting: Buffer) => {
-      // the client sends nothing more before the answer
+      // The greeting can be read whole, since the client sends nothing more before the answer.
       if (greeting.toString('latin1', 0, 4) !== 'AMQP') return void socket.destroy();
       socket.write(frame(METHOD, 0, methodOf(...START)));
       socket.on('data', (data: Buffer) => {
@@ -149,14 +149,14 @@ export async function startFakeAmqpServer(): Promise<FakeAmqpServer> {
   };
 }
 
-/** Who logs in by PLAIN: after a table and the mechanism's name stand \0, user, \0 and password. */
+/** Extracts the user of a PLAIN login, which has \0, user, \0 and password after a table and the mechanism's name. */
 function userOf(args: Buffer): string {
   const table = 4 + args.readUInt32BE();
   const response = table + 1 + args.readUInt8(table) + 4;
   return args.toString('utf8', response).split('\0')[1] ?? '';
 }
 
-/** A text that begins with its length in one byte. */
+/** Reads an AMQP short string, which begins with its length in one byte. */
 function shortText(args: Buffer, at: number): string {
   return args.toString('utf8', at + 1, at + 1 + args.readUInt8(at));
 }
@@ -185,7 +185,10 @@ function nameOf(payload: Buffer): Method | undefined {
   return (Object.keys(IDS) as Method[]).find((name) => IDS[name][0] === type && IDS[name][1] === method);
 }
 
-/** @returns what does not make a frame yet. */
+/**
+ * Calls `each` for every complete frame.
+ * @returns the remaining bytes of an incomplete one.
+ */
 function read(data: Buffer, each: (type: number, channel: number, payload: Buffer) => void): Buffer {
   let rest = data;
   while (rest.length >= HEADER_BYTES) {

@@ -1,7 +1,7 @@
 import setUpPostgres from '../global-setup.js';
 import { startServers } from './servers.ts';
 
-/** What `npm test` starts, and a Kafka and a RabbitMQ in containers. */
+/** Starts the PostgreSQL of `npm test`, and a Kafka and a RabbitMQ in containers. */
 export default async function setUp() {
   globalThis.tradewindTestBrokers = await startServers();
   await setUpPostgres();

@@ -7,14 +7,17 @@ const { services } = parse(readFileSync(new URL('../../compose.yaml', import.met
   services: Record<Server, { image: string }>;
 };
 
-/** What compose.yaml runs. `${VARIABLE:-image}` is as compose reads it: another one can be tried by the environment. */
+/**
+ * Returns the image that compose.yaml runs for a server. As in compose, the variable in `${VARIABLE:-image}` can
+ * override it.
+ */
 export function imageOf(server: Server, env: NodeJS.ProcessEnv = process.env): string {
   const { image } = services[server];
   const [, variable = '', otherwise = image] = /^\$\{(\w+):-(.+)\}$/.exec(image) ?? [];
   return env[variable] || otherwise;
 }
 
-/** As `4.3.1` of `apache/kafka:4.3.1`. */
+/** Returns a server's version from its image, such as `4.3.1` for `apache/kafka:4.3.1`. */
 export function versionOf(server: Server): string {
   return /:([\d.]+)/.exec(imageOf(server))?.[1] ?? '';
 }

@@ -9,16 +9,16 @@ import type { ClientCertificate, KafkaSasl } from '@tradewind/log/kafka/broker-c
 import kafkajs from 'kafkajs';
 import { saslSettings, startKafka } from './containers.ts';
 
-/** The user who is above all access lists. */
+/** The Kafka superuser, who bypasses all ACLs. */
 export const ADMIN = { mechanism: 'plain', username: 'admin', password: 'admin-secret' } as const;
 
 /** One broker with access lists, and a listener for each way to log in. */
 export interface SecuredKafka {
-  /** PLAIN and both SCRAM mechanisms, without TLS. */
+  /** The listener for PLAIN and both SCRAM mechanisms, without TLS. */
   brokers: string[];
-  /** A client certificate alone. Its user is `CN=name`. */
+  /** The listener that needs only a client certificate. Its user is `CN=name`. */
   mutualTls: string[];
-  /** A client certificate, and PLAIN as the only mechanism. */
+  /** The listener that needs a client certificate, and PLAIN as the only mechanism. */
   mutualTlsAndPlain: string[];
   /** The authority of the broker and its clients, as PEM. */
   ca: string;
@@ -33,7 +33,11 @@ export interface SecuredKafka {
 const THREE_YEARS_MS = 3 * 365 * 86_400_000;
 const SCRAM_LOGIN = 'org.apache.kafka.common.security.scram.ScramLoginModule required;';
 
-/** @param passwords of users who log in by PLAIN. @param settings of the server, besides those of its listeners. */
+/**
+ * Starts a Kafka broker with ACLs.
+ * @param passwords of users who log in by PLAIN.
+ * @param settings of the server, besides those of its listeners.
+ */
 export async function startSecuredKafka(
   passwords: Record<string, string> = {},
   settings: Record<string, string> = {},

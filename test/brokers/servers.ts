@@ -9,7 +9,7 @@ export interface SharedServers {
 
 const VARIABLE = 'TRADEWIND_TEST_BROKERS';
 
-/** RabbitMQ refuses what a later version will no longer have, so that any test that uses it fails. */
+/** The deprecated features that RabbitMQ is told to refuse, so that any test that uses one fails. */
 const NOTHING_DEPRECATED = `#{${[
   'amqp_address_v1',
   'global_qos',
@@ -20,7 +20,9 @@ const NOTHING_DEPRECATED = `#{${[
   .map((feature) => `${feature}=>false`)
   .join()}}`;
 
-/** Old records are looked for often, so that retention can be seen; figures of queues are fresh. */
+/**
+ * Starts the shared brokers with short check intervals, so that tests see retention and fresh queue statistics quickly.
+ */
 export async function startServers(): Promise<() => Promise<void>> {
   await docker('version');
   const [kafka, rabbit] = await Promise.all([
@@ -42,7 +44,7 @@ export async function startServers(): Promise<() => Promise<void>> {
   return async () => void (await Promise.all([kafka.remove(), rabbit.remove()]));
 }
 
-/** Within a test. */
+/** Returns the addresses of the shared servers, from within a test. */
 export function sharedServers(): SharedServers {
   const text = process.env[VARIABLE];
   if (!text) throw new Error('tests of real brokers run by `make test-brokers`, which starts the servers for them');

@@ -1,18 +1,21 @@
 import { connect, createServer, type AddressInfo, type NetConnectOpts, type Socket } from 'node:net';
 
-/** A network between clients and a server, which can fail. */
+/** A TCP proxy between clients and a server, which can simulate network faults. */
 export interface TcpProxy {
   port: number;
   /** Ends all connections. */
   disconnect(): void;
-  /** Connections stay, new ones open, and nothing passes in either direction. */
+  /** Simulates a partition: connections stay and new ones open, but nothing passes in either direction. */
   partition(): void;
-  /** What was sent meanwhile arrives. */
+  /** Ends the partition, and delivers what was sent meanwhile. */
   heal(): void;
   close(): Promise<void>;
 }
 
-/** @param target where each connection leads; called as each begins. */
+/**
+ * Starts a proxy.
+ * @param target returns where a connection leads; it is called for each new one.
+ */
 export async function startTcpProxy(target: () => NetConnectOpts, port = 0): Promise<TcpProxy> {
   const sockets = new Set<Socket>();
   let partitioned = false;

@@ -1,6 +1,6 @@
 import { sharedServers } from './servers.ts';
 
-/** Part of a RabbitMQ that no other test uses. */
+/** A RabbitMQ virtual host that no other test uses. */
 export interface Vhost {
   url: string;
   management: string;
@@ -9,7 +9,10 @@ export interface Vhost {
 
 let vhosts = 0;
 
-/** @param server default the one that all tests share. */
+/**
+ * Creates a virtual host.
+ * @param server by default the one that all tests share.
+ */
 export async function createVhost(
   server: { url: string; management: string } = sharedServers().rabbit,
 ): Promise<Vhost> {

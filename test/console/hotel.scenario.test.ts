@@ -13,7 +13,7 @@ import { DESKTOP, expectPagesToFit, PHONE, tabTo, visitConsole } from './visit.t
 
 jest.setTimeout(120_000);
 
-/** Markup, and the characters that an address gives a meaning. */
+/** An id with markup, and with the characters that have a meaning in a URL. */
 const ODD_ID = '<img src=x> é?#%';
 
 let data: string;

@@ -2,11 +2,11 @@ import { once } from 'node:events';
 import { createServer, request, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-/** What becomes of an answer: it never comes, it is a proxy's error page, or it breaks off in its body. */
+/** A fault of a response: it never comes, it is a proxy's error page, or it breaks off in its body. */
 type Fault = 'lost' | 'failed' | 'cut';
 
 export interface TestProxy {
-  /** With the prefix. */
+  /** The proxy's URL, including the prefix. */
   url: string;
   /** The faults of the next requests that begin with a text such as `GET /products`, one for each. */
   faults: Map<string, Fault[]>;

@@ -4,7 +4,7 @@ import type { Browser, Page } from 'playwright-core';
 export const DESKTOP = { width: 1280, height: 900 };
 export const PHONE = { width: 390, height: 844 };
 
-/** Opens the console for `use`, and fails if the page throws, logs an error, or gets an answer that is one. */
+/** Opens the console for `use`, and fails if the page throws, logs an error, or gets an error response. */
 export async function visitConsole(
   browser: Browser,
   url: string,
@@ -20,7 +20,7 @@ export async function visitConsole(
   });
   page.on('pageerror', (error) => wrong.push(error.message));
   page.on('response', (response) => {
-    // The page finds out which saga has an id by asking each.
+    // Such a 404 is expected: the page finds out which saga has an id by asking each kind.
     const isLookup = response.status() === 404 && new URL(response.url()).pathname.startsWith('/sagas/');
     if (response.status() >= 400 && !isLookup) wrong.push(`${response.url()} ${response.status()}`);
   });
@@ -34,7 +34,7 @@ export async function visitConsole(
   }
 }
 
-/** Tabs on until the control of this name has the focus. */
+/** Presses Tab until the control of this name has the focus. */
 export async function tabTo(page: Page, role: Parameters<Page['getByRole']>[0], name: string): Promise<void> {
   const control = page.getByRole(role, { name, exact: true });
   await control.waitFor();
@@ -45,7 +45,10 @@ export async function tabTo(page: Page, role: Parameters<Page['getByRole']>[0], 
   throw new Error(`no way by keyboard to ${role} ${name}`);
 }
 
-/** No page is wider than the window, and each control has a name. @param pages a text to wait for, by address */
+/**
+ * Asserts that no page is wider than the window, and that each control has a name.
+ * @param pages a text to wait for, by address
+ */
 export async function expectPagesToFit(page: Page, pages: Record<string, string>): Promise<void> {
   for (const [address, text] of Object.entries(pages)) {
     await page.evaluate(`location.hash = ${JSON.stringify(address)}`);

@@ -4,7 +4,10 @@ import path from 'node:path';
 
 const ROOT = path.resolve(import.meta.dirname, '../..');
 
-/** The one installation that the tests share: a project of `tradewind new`, with the tarball of the working tree. */
+/**
+ * Creates the one installation that the tests share: a project of `tradewind new`, with the tarball of the working
+ * tree.
+ */
 export default function setUp() {
   const folder = mkdtempSync('/var/tmp/tradewind-installed-');
   process.once('exit', () => rmSync(folder, { recursive: true }));

@@ -21,7 +21,7 @@ export function typeErrorsWithHotel(project: InstallFolder, ...args: string[]): 
   return project.typeErrors('--strict', '--target', 'es2022', '--allowImportingTsExtensions', ...args, ...FILES);
 }
 
-/** Starts the hotel, kills it in the middle of a load, starts it again, and holds it to all that it acknowledged. */
+/** Starts the hotel, kills it under load, restarts it, and asserts that everything it acknowledged is there. */
 export async function expectHotelToSurviveKill(project: InstallFolder): Promise<void> {
   const hotel = new InstalledSystem(project, 'system.ts');
   try {

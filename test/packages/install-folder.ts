@@ -4,13 +4,13 @@ import path from 'node:path';
 
 export const ROOT = path.resolve(import.meta.dirname, '../..');
 
-/** What `global-setup.js` has installed. Tests read it, and write elsewhere. */
+/** The project that `global-setup.js` has installed. Tests read it, and write elsewhere. */
 const SHARED = String(process.env['TRADEWIND_TEST_PROJECT']);
 
 /** A project outside of this repository that packages are installed in. */
 export class InstallFolder {
   readonly #top = mkdtempSync('/var/tmp/tradewind-elsewhere-');
-  /** Where commands run, and files are written. */
+  /** The folder in which commands run and files are written. */
   folder = this.#top;
   readonly env: NodeJS.ProcessEnv = { ...process.env, NODE_OPTIONS: '' };
 
@@ -25,7 +25,10 @@ export class InstallFolder {
     return this;
   }
 
-  /** Has the installed Tradewind write a project, and goes on in that. @returns what the command printed */
+  /**
+   * Runs the installed `tradewind new`, and continues in the new project.
+   * @returns what the command printed
+   */
   createProject(name: string): string {
     const printed = this.run(path.join(SHARED, 'node_modules/.bin/tradewind'), 'new', name);
     this.enter(name);
@@ -53,7 +56,11 @@ export class InstallFolder {
     this.run('npm', 'install', '--prefer-offline', '--no-audit', '--no-fund', '--loglevel=error', ...args);
   }
 
-  /** @returns what it printed. @throws Error with that when it ends with another code than 0 */
+  /**
+   * Runs a program in the project.
+   * @returns its output.
+   * @throws Error with that output if the exit code is not 0
+   */
   run(program: string, ...args: string[]): string {
     const { status, stdout, stderr, error } = this.spawn(program, args);
     if (status !== 0)

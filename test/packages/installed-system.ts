@@ -59,7 +59,7 @@ export class InstalledSystem {
     return this.#project.run(this.#command, ...args, '--data', this.#data);
   }
 
-  /** A `GET`, or with a body a `POST`, as an operator. */
+  /** Sends a `GET`, or with a body a `POST`, as an operator. */
   async call(target: string, body?: object): Promise<{ status: number; body: unknown }> {
     const response = await fetch(this.#gateway + target, {
       headers: {

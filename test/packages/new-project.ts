@@ -19,7 +19,7 @@ export async function expectProjectToWork(project: InstallFolder): Promise<void>
   }
 }
 
-/** The project's tests as a user of Jest writes them. */
+/** Rewrites the project's tests as a user of Jest would write them. */
 export function prepareForJest(project: InstallFolder): void {
   for (const file of ['accounts.test.ts', 'transfers.test.ts', 'system.test.ts'])
     project.write(

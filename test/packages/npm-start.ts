@@ -3,7 +3,10 @@ import { once } from 'node:events';
 import { waitUntil } from '../wait-until.ts';
 import type { InstallFolder } from './install-folder.ts';
 
-/** Runs `npm start` on a free port until it serves. @returns what stops it, as Ctrl-C in its terminal does */
+/**
+ * Runs `npm start` on a free port until it serves.
+ * @returns a function that stops it, as Ctrl-C in its terminal does
+ */
 export async function npmStart(project: InstallFolder): Promise<() => Promise<void>> {
   const child = spawn('npm', ['start'], { cwd: project.folder, env: { ...project.env, PORT: '0' }, detached: true });
   const closed = once(child, 'close');

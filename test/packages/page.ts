@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { ROOT, type InstallFolder } from './install-folder.ts';
 
-/** What a page of the manual asks its reader to do. */
+/** A step that a page of the manual asks its reader to take. */
 export type Instruction =
   | { type: 'write'; file: string; text: string }
   | { type: 'edit'; file: string; before: string; after: string }

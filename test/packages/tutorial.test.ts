@@ -14,7 +14,7 @@ afterAll(async () => {
   project.remove();
 });
 
-/** Numbers, times and the widths of columns differ from run to run. */
+/** Masks the numbers, times and column widths in a line, which differ from run to run. */
 const blur = (line: string) =>
   line
     .replaceAll(/\d[\d.,:]*/g, '0')
@@ -26,7 +26,7 @@ function missingIn(output: string, shown: string[]): string[] {
   return shown.filter((line) => line.trim() !== '…' && !lines.has(blur(line)));
 }
 
-/** Which seed finds the bug, and by which faults, changes with the simulation. The broken invariant does not. */
+/** Asserts only on the broken invariant, since the seed and the faults that find the bug change with the simulation. */
 function expectBreach(command: string, shown: string[]): void {
   const { status, stdout } = project.spawn('sh', ['-c', command]);
   expect({ status, stdout }).toEqual({ status: 1, stdout: expect.stringContaining(BROKEN) });
@@ -46,7 +46,7 @@ async function run(command: string, shown: string[]): Promise<void> {
   // After the fix, it is enough to play the seed that had the breach, and some more.
   const shortened = command.replace('--seeds 200', `--seeds 5 --from ${failedSeed}`);
   const missing = () => missingIn(project.run('sh', '-c', shortened), shown);
-  // A reader types more slowly than a saga runs.
+  // The test waits here, as a reader would, who types more slowly than a saga runs.
   if (/ (GET|show) /.test(command))
     await waitUntil(command, () => missing().length === 0).catch(() => expect(missing()).toEqual([]));
   else expect({ command, missing: missing() }).toEqual({ command, missing: [] });

@@ -5,10 +5,13 @@ import type { Denied } from './labels.ts';
 import type { Pipeline } from './pipeline.ts';
 import { applied, type Profile } from './profile.ts';
 
-/** Where skaffold.yaml is, and what its paths begin at. */
+/** The folder of skaffold.yaml, to which its paths are relative. */
 export const ROOT = path.resolve(import.meta.dirname, '../..');
 
-/** skaffold.yaml with profiles applied, in order. @throws Error where skaffold would refuse one */
+/**
+ * Returns skaffold.yaml with these profiles applied, in order.
+ * @throws Error if skaffold would refuse one
+ */
 export function pipeline(...profiles: string[]): Pipeline {
   const file = parse(readFileSync(path.join(ROOT, 'skaffold.yaml'), 'utf8')) as Pipeline & { profiles: Profile[] };
   return profiles.reduce<Pipeline>(
@@ -28,7 +31,7 @@ export function profileNames(): string[] {
   );
 }
 
-/** Where skaffold.yaml forbids labels. */
+/** Returns the fields in which skaffold.yaml forbids labels. */
 export function denied(): Denied[] {
   return (parse(readFileSync(path.join(ROOT, 'skaffold.yaml'), 'utf8')) as { resourceSelector: { deny: Denied[] } })
     .resourceSelector.deny;

@@ -6,7 +6,7 @@ export interface Denied {
   labels: string[];
 }
 
-/** Of the kinds that the chart makes, those that skaffold labels by the run, wherever they have metadata. */
+/** The chart's kinds that skaffold labels with its run id, wherever they have metadata. */
 const LABELLED = new Set([
   'CronJob.batch',
   'Deployment.apps',
@@ -15,7 +15,7 @@ const LABELLED = new Set([
   'Service',
   'StatefulSet.apps',
 ]);
-/** What it leaves out by itself, unless `deny` names the kind. */
+/** The fields that skaffold leaves unlabelled by default, unless `deny` names the kind. */
 const LEFT_OUT: Denied[] = [
   { groupKind: 'Job.batch', labels: ['.spec.template.metadata.labels'] },
   { groupKind: 'StatefulSet.apps', labels: ['.spec.volumeClaimTemplates.metadata.labels'] },
@@ -29,7 +29,7 @@ export function changedLabels({ apiVersion, kind, ...fields }: Manifest, deny: D
   return denied.includes('.*') ? [] : [...new Set(labelsBelow(fields, ''))].filter((path) => !denied.includes(path));
 }
 
-/** Entries of a list have the path of the list. */
+/** Lists the paths of all labels in a value. Entries of a list have the path of the list. */
 function labelsBelow(value: unknown, path: string): string[] {
   if (Array.isArray(value)) return value.flatMap((each) => labelsBelow(each, path));
   if (typeof value !== 'object' || value === null) return [];

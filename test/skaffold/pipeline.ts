@@ -32,7 +32,7 @@ export interface PortForward {
   localPort: number;
 }
 
-/** What is done, as far as skaffold.yaml makes use of what skaffold can do. */
+/** The parts of a skaffold pipeline that our skaffold.yaml uses. */
 export interface Pipeline {
   build: { artifacts: Artifact[]; local: { push: boolean; useBuildkit: boolean } };
   deploy: {

@@ -16,7 +16,11 @@ export interface Profile {
 
 type Folder = Record<string, unknown> | unknown[];
 
-/** As skaffold does it: what the profile says goes in the place of a list or builder as a whole, and then its patches change single fields. @throws Error at a path that is not there */
+/**
+ * Applies a profile as skaffold does: it replaces a list or builder as a whole, and then its patches change single
+ * fields.
+ * @throws Error at a path that is not there
+ */
 export function applied(config: Pipeline, { build, deploy, portForward, patches = [] }: Profile): Pipeline {
   const merged = structuredClone({
     build: { ...config.build, ...build },

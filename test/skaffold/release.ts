@@ -37,7 +37,10 @@ function settings(
   ];
 }
 
-/** What a template may name, of all that skaffold gives: repository and tag, by the image's name without `/` and `-`. */
+/**
+ * Returns the template variables that our configuration may use: repository and tag, by the image's name without `/`
+ * and `-`.
+ */
 function variablesOf(tags: Tags): Map<string, string> {
   return new Map(
     [...tags].flatMap(([image, tag]) => {

@@ -218,7 +218,8 @@ describeWith('helm', () => {
       flags: config.deploy.helm.flags,
       tags: built(config),
     });
-    return given.slice(given.indexOf('--set'), -1); // without --wait, of which helm template knows nothing
+    // The last argument, --wait, is dropped, since `helm template` does not know it.
+    return given.slice(given.indexOf('--set'), -1);
   };
   const containerOf = (manifests: ReturnType<typeof renderManifests>, name: string) =>
     podOf(findManifest(manifests, 'Deployment', name))!.spec.containers[0]!;

@@ -1,19 +1,23 @@
 import path from 'node:path';
 import type { Artifact, SyncRule } from './pipeline.ts';
 
-/** A file that was saved, with what it says now, or that was deleted; its path is relative to the context of the build. */
+/** A file that was saved, with its new text, or deleted. Its path is relative to the build context. */
 export interface Change {
   file: string;
   text: string | undefined;
 }
 
-/** What a container is sent: texts by absolute path, and paths that go. */
+/** The changes that are synced to a container: texts by absolute path, and paths to remove. */
 export interface Sync {
   write: Map<string, string>;
   remove: string[];
 }
 
-/** As skaffold decides: every changed file has a rule, and all are put into the running containers; or the image is built again. @param workdir of the image */
+/**
+ * Decides as skaffold does: if every changed file has a sync rule, all are copied into the running containers;
+ * otherwise the image is rebuilt.
+ * @param workdir of the image
+ */
 export function syncOf({ sync }: Artifact, changes: Change[], workdir: string): Sync | 'rebuild' {
   const found: Sync = { write: new Map(), remove: [] };
   for (const { file, text } of changes) {
@@ -27,7 +31,7 @@ export function syncOf({ sync }: Artifact, changes: Change[], workdir: string): 
   return found;
 }
 
-/** Every rule that matches has its say. */
+/** Returns a file's destinations in the container, one for each rule that matches. */
 function placesOf(rules: SyncRule[], file: string, workdir: string): string[] {
   return rules
     .filter(({ src }) => path.posix.matchesGlob(file, src))

@@ -2,7 +2,7 @@ import { processes } from './load-balancing.ts';
 import { outbox } from './orders.ts';
 import { byProcess, called, dashboard, increase, select, type Graph } from './panels.ts';
 
-/** A step of the saga waits for the service that it is named after. */
+/** A pattern for the saga steps that wait for each service. */
 const steps = { customers: '.+-credit', inventory: '.+-stock', payments: '.+-payment' };
 const oldestSteps = Object.entries(steps).reduce(
   (expression, [service, named]) => `label_replace(${expression}, "service", "${service}", "step", "${named}")`,

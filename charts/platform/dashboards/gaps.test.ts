@@ -14,7 +14,9 @@ import { runPromtool } from '../../test/promtool.ts';
 
 const addons = readDataSourceIntervals(new URL('../../../k8s/addons/kube-prometheus-stack.yaml', import.meta.url));
 const TOUR = path.join(import.meta.dirname, '../../../k8s/values/tour.yaml');
-/** The intervals of our addons' data sources, of a stack with its default values, and of one that scrapes often. */
+/**
+ * The scrape intervals of our addons' data sources, of a stack with its default values, and of one that scrapes often.
+ */
 const dataSources = [...Object.values(addons), ...Object.values(readDataSourceIntervals()), '5s'];
 /** The series begin this many scrapes before the graph does. */
 const LEAD = 20;

@@ -29,12 +29,12 @@ const datasource = { type: 'prometheus', uid: '$datasource' };
  */
 const scrapeInterval = { name: 'scrape_interval', default: '15s' };
 
-/** By Grafana's name of each unit, how far its axis reaches at least. Grafana would draw a line at 0 on an axis up to 100. */
+/** The soft maximum of the axis for each Grafana unit. Without it, Grafana draws a line at 0 on an axis up to 100. */
 const softMax = { reqps: 1, ops: 1, short: 1, s: 0.01, percentunit: 0.01 };
 
 export interface Graph {
   title: string;
-  /** What it shows, and what to look for. */
+  /** A description of what the graph shows, and what to look for. */
   about: string;
   unit: keyof typeof softMax;
   /** Expressions by the legend of their series. */
@@ -49,7 +49,10 @@ export interface Board {
   rows: Record<string, Graph[]>;
 }
 
-/** Labels that select a metric's series, in the namespace that is chosen. Outside of Kubernetes there is none, which `.*` matches too. */
+/**
+ * Builds a selector for a metric's series in the chosen namespace. Outside of Kubernetes there is none, which `.*`
+ * matches too.
+ */
 export function select(metric: string, ...labels: string[]): string {
   return `${metric}{${['namespace=~"$namespace"', ...labels].join(', ')}}`;
 }
@@ -58,7 +61,10 @@ export function rate(metric: string, ...labels: string[]): string {
   return `rate(${select(metric, ...labels)}[$__rate_interval])`;
 }
 
-/** How often something happened in the last four scrapes, or since the last point of the graph if that is longer. */
+/**
+ * Builds a query for a counter's increase over the last four scrapes, or since the graph's last point if that is
+ * longer.
+ */
 export function increase(metric: string, ...labels: string[]): string {
   return `increase(${select(metric, ...labels)}[$__rate_interval])`;
 }
@@ -68,20 +74,20 @@ export function quantile(share: number, by: string[], histogram: string, ...labe
   return `histogram_quantile(${share}, sum by (${['le', ...by].join(', ')}) (${rate(`${histogram}_bucket`, ...labels)}))`;
 }
 
-/** What all replicas read from the same place: one of them counts, in each namespace. */
+/** Builds a query for a value that all replicas read from the same place, so that it counts once in each namespace. */
 export function shared(by: string[], metric: string, ...labels: string[]): string {
   return `sum by (${by.join(', ')}) (max by (${['namespace', ...by].join(', ')}) (${select(metric, ...labels)}))`;
 }
 
 /**
- * By the service that is called, which a metric has as its own label. Where Prometheus gives the label to the process that
- * it scrapes, it keeps the metric's own as `exported_service`.
+ * Labels a series by the called service. If Prometheus gives `service` to the scraped process, it keeps the metric's
+ * own label as `exported_service`.
  */
 export function called(expression: string): string {
   return `label_replace(${expression}, "service", "$1", "exported_service", "(.+)")`;
 }
 
-/** The pod, or where there are none, the scraped instance. */
+/** Labels a series by its pod or, where there are no pods, by the scraped instance. */
 export function byProcess(expression: string): string {
   return `label_replace(label_replace(${expression}, "process", "$1", "instance", "(.+)"), "process", "$1", "pod", "(.+)")`;
 }
@@ -151,7 +157,7 @@ function panel({ title, about, unit, queries }: Graph, width: number): Builder<P
         .legendFormat(legend)
         .range()
         .interval(`$${scrapeInterval.name}`)
-        // A point for each trace that was recorded, with a link to it.
+        // Exemplars add a point for each recorded trace, with a link to it.
         .exemplar(expression.includes('histogram_quantile')),
     ),
   );

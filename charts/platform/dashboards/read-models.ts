@@ -1,7 +1,7 @@
 import { parkedRecords } from './orders.ts';
 import { dashboard, quantile, rate, select, shared } from './panels.ts';
 
-/** 0 where nothing was observed. */
+/** Builds a query for a histogram's quantile that gives 0 where nothing was observed. */
 function quantileOrZero(share: number, histogram: string): string {
   return `(${quantile(share, [], histogram)} >= 0) or vector(0)`;
 }

@@ -70,7 +70,8 @@ describeWith('prometheus', () => {
       (await look('Gateways')).filter(({ value }) => value === 1).map(({ labels }) => labels['process'] ?? '');
     await waitUntil('one of two serves', async () => (await serving()).length === 1, WITHIN);
     const [before = ''] = await serving();
-    await platform.control(before, 'kill').catch(() => undefined); // it may die before it passes the answer on
+    // The gateway may die before it passes the response on.
+    await platform.control(before, 'kill').catch(() => undefined);
     const isTakenOver = async () => {
       const now = await serving();
       return now.length === 1 && now[0] !== before;

@@ -1,7 +1,10 @@
 import { dashboard, select } from './panels.ts';
 
 const max = (by: string[], metric: string) => `max by (${by.join(', ')}) (${select(metric)})`;
-/** The operator shows no count while there is no such pod. A Deployment that it scales gets a line at 0. */
+/**
+ * Builds a query for a count of pods. The operator exports none while there is no such pod, so a scaled Deployment gets
+ * a line at 0.
+ */
 const podCount = (metric: string) => `${max(['deployment'], metric)} or 0 * ${max(['deployment'], 'scaling_replicas')}`;
 const bySignal = ['deployment', 'signal'];
 

@@ -2,7 +2,10 @@ import { dashboard, select, type Graph } from './panels.ts';
 
 const WINDOWS = ['5m', '1h', '6h', '3d'];
 const burn = (window: string, ...labels: string[]) => select(`tradewind:error_budget_burn:rate${window}`, ...labels);
-/** Each by its own window: a short one shows what happens now, a long one what it costs. */
+/**
+ * Builds the burn rate queries of an objective, one for each window: a short one shows what happens now, a long one
+ * what it costs.
+ */
 const burnRates = (objective: string) =>
   Object.fromEntries(WINDOWS.map((window) => [window, `max(${burn(window, `objective="${objective}"`)})`]));
 const objective = select('tradewind:objective:ratio');

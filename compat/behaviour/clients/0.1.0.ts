@@ -36,7 +36,7 @@ export const client: Client = {
 
     async 'an order of an unknown product is refused'(shop) {
       const reply = await shop.tryToPlace({ lines: [{ productId: 'never-made', quantity: 1 }] });
-      // The later name of this code is one of the listed breaks.
+      // Both codes are accepted, since the later one is a listed exception.
       expectProblem(reply, 422, expect.stringMatching(/^(order-)?product-unknown$/));
     },
 

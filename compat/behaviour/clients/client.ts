@@ -1,6 +1,9 @@
 import type { Shop } from './shop.ts';
 
-/** What a user relied on, by a sentence that says it. Each check stands alone. */
+/**
+ * The checks of behaviour that users rely on, each keyed by a sentence that states it. They are independent of each
+ * other.
+ */
 export type Checks = Record<string, (shop: Shop) => Promise<void>>;
 
 /** A program that was written against a release. */

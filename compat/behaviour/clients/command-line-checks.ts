@@ -4,7 +4,7 @@ import { euros, Shop, type Order } from './shop.ts';
 
 const words = (line: string) => line.split(' ');
 
-/** What scripts of every release do with the command line. */
+/** The checks of what scripts for every release do with the command line. */
 export const commandLineChecks: Checks = {
   async 'a script registers, orders and lists, and reads the JSON'(shop) {
     const [customer, product] = await Promise.all([

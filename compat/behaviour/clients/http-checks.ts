@@ -8,7 +8,7 @@ interface Page<Item> {
   nextCursor?: string;
 }
 
-/** What clients of every release do over HTTP. */
+/** The checks of what clients of every release do over HTTP. */
 export const httpChecks: Checks = {
   async 'a confirmed order uses the credit and sells the stock that were registered'(shop) {
     const customer = header(await shop.registerCustomer('grace', 10_000), 'location');

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 /** A running platform, as far as its users can see it. */
 export interface Target {
-  /** Of the gateway. */
+  /** The gateway's origin. */
   origin: string;
   /** Runs the command line that came with the platform. */
   tradewind(...args: string[]): Promise<{ code: number; out: string; err: string }>;
@@ -24,7 +24,7 @@ interface RequestOptions {
 
 const PATIENCE_MS = 120_000;
 const POLL_MS = 100;
-/** Every release documents that a client sends the same request again after these. */
+/** The statuses after which, by every release's documentation, a client sends the same request again. */
 const TRY_AGAIN = [429, 503, 504];
 
 /** The HTTP requests of one caller. */
@@ -37,7 +37,10 @@ export class Session {
     this.#token = token;
   }
 
-  /** @param who flags of `tradewind token` */
+  /**
+   * Opens a session with a new token.
+   * @param who flags of `tradewind token`
+   */
   static async open(target: Target, ...who: string[]): Promise<Session> {
     const { code, out, err } = await target.tradewind('token', ...who);
     if (code !== 0) throw new Error(err);
@@ -73,7 +76,7 @@ export class Session {
     const response = await fetch(new URL(path, this.#origin), {
       method,
       headers: {
-        // A busy machine may reuse a connection just as the server closes it.
+        // Connections are not reused, since a busy machine may reuse one just as the server closes it.
         connection: 'close',
         ...(this.#token !== undefined && { authorization: `Bearer ${this.#token}` }),
         ...(body && { 'content-type': 'application/json' }),

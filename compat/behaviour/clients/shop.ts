@@ -89,7 +89,7 @@ export class Shop {
     }
   }
 
-  /** @returns the order once its saga has reached a state */
+  /** Polls an order until its saga has reached a state, and returns it. */
   async waitForSaga(orderId: string, state = 'ended'): Promise<Order> {
     return (await this.operator.poll<Order>(`/orders/${orderId}`, ({ saga }) => saga === state)).body;
   }

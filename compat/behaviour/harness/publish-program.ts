@@ -9,7 +9,9 @@ import type * as Queues from '@tradewind/tasks/postgres/tasks.ts';
 
 /** The one argument of this program, as JSON. */
 export interface Publication {
-  /** The version whose adapters publish. Today's adapters would migrate the database of a release. */
+  /**
+   * The root folder of the version whose adapters publish. Today's adapters would migrate the database of a release.
+   */
   root: string;
   url: string;
   topic: string;

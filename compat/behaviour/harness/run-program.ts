@@ -3,7 +3,10 @@ import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import { compileCacheFolder } from './scratch.ts';
 
-/** Settings of the caller's shell, such as TOPOLOGY or PORT, must not reach the programs under test. */
+/**
+ * Builds a clean environment, so that settings of the caller's shell, such as TOPOLOGY or PORT, do not reach the
+ * programs under test.
+ */
 export function cleanEnvironment(variables: Record<string, string>): NodeJS.ProcessEnv {
   return { PATH: process.env.PATH, NODE_COMPILE_CACHE: compileCacheFolder(), ...variables };
 }

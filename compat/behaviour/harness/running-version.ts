@@ -12,7 +12,7 @@ import { createDataFolder } from './scratch.ts';
 import { nodeOf, type Version } from './version.ts';
 
 interface StartOptions {
-  /** Default: a new one. */
+  /** The data folder. Default: a new one. */
   folder?: string;
   settings?: Record<string, string>;
 }
@@ -33,7 +33,10 @@ export class RunningVersion implements Target {
     this.#child = child;
   }
 
-  /** @throws Error with the platform's output if it does not start */
+  /**
+   * Starts a version's platform.
+   * @throws Error with the platform's output if it does not start
+   */
   static async start(version: Version, options: StartOptions = {}): Promise<RunningVersion> {
     const { folder = createDataFolder(version.name), settings } = options;
     const log = path.join(folder, 'output.log');
@@ -47,7 +50,7 @@ export class RunningVersion implements Target {
     let announced: Announcement | undefined;
     await waitUntil(`the start of ${version.name}`, () => {
       announced = readAnnouncement(folder);
-      // A killed platform leaves its announcement behind.
+      // The pid is compared, since a killed platform leaves its announcement behind.
       return announced?.pid === child.pid || hasExited(child);
     });
     if (!announced || hasExited(child)) throw new Error(`${version.name} ended: ${readFileSync(log, 'utf8')}`);

@@ -11,12 +11,12 @@ export function createScratch(): string {
   return createFolder('/var/tmp/tradewind-compat-');
 }
 
-/** A new data folder, which goes with the scratch folder of the run. */
+/** Creates a data folder, which is removed with the run's scratch folder. */
 export function createDataFolder(name: string): string {
   return createFolder(path.join(currentScratch(), `${name.replaceAll(/[^\w.]/g, '')}-`));
 }
 
-/** The programs of one run share their compiled code: most of a command's time is its start. */
+/** Returns the compile cache that the programs of one run share, since most of a command's time is its start. */
 export function compileCacheFolder(): string {
   return path.join(currentScratch(), 'compile-cache');
 }
@@ -42,7 +42,7 @@ function currentScratch(): string {
   return scratch;
 }
 
-/** PostgreSQL's own user must be able to enter the folder. */
+/** Creates a temporary folder that PostgreSQL's own user can enter. */
 function createFolder(prefix: string): string {
   const folder = mkdtempSync(prefix);
   chmodSync(folder, 0o755);

@@ -22,7 +22,7 @@ export default service(fraud, [check]);
 `,
 };
 
-/** In each existing file, a line and the line that it goes before. */
+/** The lines to insert: each with its file, and the line that it goes before. */
 const insertions = [
   ['services/shop/system.ts', "'../fraud/service.ts',", "'../orders/service.ts',"],
   ['services/orders/saga/saga.ts', "import { fraud } from '@tradewind/contracts/fraud.ts';", 'import { inventory }'],

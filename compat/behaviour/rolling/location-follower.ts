@@ -5,7 +5,7 @@ const PAUSE_MS = 500;
 
 export interface FollowedOrders {
   acknowledged: string[];
-  /** Answers that were not the order. */
+  /** The responses that did not show the order. */
   misses: string[];
 }
 

@@ -12,7 +12,7 @@ import type { Version } from '../harness/version.ts';
 import { markedAs } from './work.ts';
 
 const READY_WITHIN_MS = 180_000;
-/** As in the chart, a process that is told to stop serves on until its callers have noticed. */
+/** The drain time. As in the chart, a process that is told to stop keeps serving until its callers have noticed. */
 const DRAIN_MS = '5000';
 
 export interface MixedFleetOptions {
@@ -31,7 +31,10 @@ interface Slot {
   adminPort: number;
 }
 
-/** Each service has one process of each version, which may run or not. Callers know the addresses of all. */
+/**
+ * A fleet with one process of each version for each service, which may be running or not. Callers know the addresses of
+ * all.
+ */
 export class MixedFleet {
   readonly #processes: { version: Version; process: ServiceProcess }[];
   /** The gateways that a load balancer would send clients to. */
@@ -56,7 +59,7 @@ export class MixedFleet {
     return this.#processes.reduce((sum, { process }) => sum + process.restarts, 0);
   }
 
-  /** The gateways take turns. */
+  /** Returns the origin of the next gateway, in turn. */
   nextOrigin(): string {
     this.#requests += 1;
     return this.#gateways[this.#requests % this.#gateways.length]?.url ?? '';

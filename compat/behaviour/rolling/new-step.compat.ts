@@ -132,7 +132,7 @@ async function createFraudProcess(folder: string): Promise<ServiceProcess> {
   });
 }
 
-/** The copy's own ledger knows the new service. */
+/** Checks the ledger with the copy's own code, which knows the new service. */
 async function checkLedger(): Promise<CheckResult> {
   const reach = {
     topology: 'embedded',

@@ -29,11 +29,11 @@ import { countWork, startNotingAppends, workOf } from './work.ts';
 
 const RUN = 'rolling';
 const PATIENCE_MS = 180_000;
-/** Each of two processes side by side must do this much before the older one goes. */
+/** The work that each of two concurrent versions must do before the older one is stopped. */
 const WORK_SIDE_BY_SIDE = 20;
 /** This many orders must settle on one version alone. */
 const ORDERS_ALONE = 100;
-/** What the changelog asks for while processes of a release still run. */
+/** The settings that the changelog asks for while processes of a release still run. */
 const UPGRADE_SETTINGS: Record<string, Record<string, string>> = { '0.2.0': { ORDER_LOCATION: 'versioned' } };
 
 const perSecond = readWholeNumber(process.env, 'LOAD', { fallback: 20, low: 1, high: 10_000 });
@@ -77,7 +77,7 @@ test(`${release.name} is upgraded to today's service by service under load, and 
     await settleOrdersOn(release);
     for (const service of serviceNames) await replace(service, release, today);
     await settleOrdersOn(today);
-    // The same order as on the way up, so that each pair of services meets in both mixtures of versions.
+    // The rollback uses the upgrade's order, so that each pair of services meets in both mixtures of versions.
     for (const service of serviceNames) await replace(service, today, release);
     await settleOrdersOn(release);
   } finally {

@@ -2,7 +2,7 @@ import type { ServiceProcess } from '@tradewind/compose/fleet/service-process.ts
 import { sql } from '../harness/sql.ts';
 import type { Version } from '../harness/version.ts';
 
-/** No metric says which process handled a command, so the stores note who appends. */
+/** SQL that makes the stores record which version appends, since no metric says which process handled a command. */
 const NOTE_APPENDS = `
   create table noted_appends (version text);
   create function note_append() returns trigger language plpgsql as $$
@@ -12,7 +12,7 @@ const NOTE_APPENDS = `
   end $$;
   create trigger note_append after insert on events for each row execute function note_append();`;
 
-/** What shows that a process has worked. Without `samples` of a metric, it is the events in the service's store. */
+/** The evidence that a service's process has worked: `samples` of a metric, or else the events in its store. */
 export const workOf: Record<string, { unit: string; samples?: RegExp }> = {
   customers: { unit: 'events stored' },
   inventory: { unit: 'events stored' },
@@ -30,7 +30,7 @@ export function markedAs(version: Version, url: string): string {
   return `${url}${url.includes('?') ? '&' : '?'}options=${encodeURIComponent(`-c compat.version=${markOf(version)}`)}`;
 }
 
-/** Call it once, when the services have made their tables. */
+/** Starts recording which version appends. Call it once, after the services have created their tables. */
 export async function startNotingAppends(databaseUrl: (name: string) => string): Promise<void> {
   for (const [service, { samples }] of Object.entries(workOf))
     if (!samples) await sql(databaseUrl(service), NOTE_APPENDS);

@@ -2,7 +2,7 @@
 export interface Finding {
   id: string;
   text: string;
-  /** 1 is information, 2 a warning, 3 an error. */
+  /** The severity: 1 is information, 2 a warning, 3 an error. */
   level: number;
   operation?: string;
   path?: string;
@@ -23,7 +23,7 @@ export function isBreaking({ id, level }: Finding): boolean {
   return level > 1 || ALSO_BREAKING.some((pattern) => pattern.test(id));
 }
 
-/** The text of a finding in a schema that was wrapped as an operation, without the words of HTTP. */
+/** Rewords a finding about a schema that was wrapped as an operation, without the HTTP terms. */
 export function describeInSchema({ id, text }: Finding): string {
   if (id.startsWith('api-path-removed')) return 'is gone';
   return text

@@ -60,7 +60,10 @@ function prepare(schema: Json | undefined, direction: Direction): JsonObject {
   return direction === 'sent' ? markOpenObject(prepared) : markFreeString(prepared);
 }
 
-/** oasdiff does not notice when an object stops accepting further properties, but it notices a property that is gone. */
+/**
+ * Marks an open object with a dummy property. oasdiff does not notice when an object stops accepting further
+ * properties, but it notices one that is gone.
+ */
 function markOpenObject(schema: JsonObject): JsonObject {
   if (schema.type !== 'object' || schema.additionalProperties === false) return schema;
   const properties = isObject(schema.properties) ? schema.properties : {};
@@ -72,14 +75,17 @@ function markOpenObject(schema: JsonObject): JsonObject {
   return { ...schema, propertyNames: undefined, properties: { ...properties, [`(others named ${names})`]: {} } };
 }
 
-/** oasdiff does not notice when an enumeration becomes a free string, but it notices a value that is new. */
+/**
+ * Marks a free string with a dummy value. oasdiff does not notice when an enumeration becomes a free string, but it
+ * notices a new value.
+ */
 function markFreeString(schema: JsonObject): JsonObject {
   return schema.type === 'string' && !schema.enum && schema.const === undefined
     ? { ...schema, enum: [ANY_OTHER] }
     : schema;
 }
 
-/** oasdiff pairs the variants of two unions by their titles. A variant is named for its type and its constants. */
+/** Gives a union's variant a title from its type and constants, since oasdiff pairs variants by their titles. */
 function withTitle(variant: JsonObject): JsonObject {
   const constants = objectsIn(variant.properties).flatMap(([name, { const: value }]) =>
     value === undefined ? [] : [`${name}=${String(value)}`],

@@ -45,7 +45,10 @@ export function describeBreak({ kind, what, how }: Break): string {
   return `${kind}: ${what}: ${how}`;
 }
 
-/** @param checked the kinds that were compared; an exception of another kind cannot be stale */
+/**
+ * Removes the listed exceptions from the breaks.
+ * @param checked the kinds that were compared; an exception of another kind cannot be stale
+ */
 export function applyExceptions(found: Break[], exceptions: Exception[], checked: Kind[]): Verdict {
   const isExcepted = (each: Break) => exceptions.some((exception) => covers(exception, each));
   return {

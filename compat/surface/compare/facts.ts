@@ -13,7 +13,7 @@ const GROWING: Record<string, string> = {
 };
 const OF_THEIR_OWN = new Set(['requiredBy', 'overrides', 'choices', 'defaults', 'types']);
 
-/** Where today's facts do not contain the recorded ones. */
+/** Lists the recorded facts that today's facts do not contain. */
 export function compareFacts(recorded: Facts, today: Facts): Difference[] {
   const gone = Object.keys(recorded).filter((what) => !Object.hasOwn(today, what));
   return [
@@ -26,7 +26,10 @@ export function compareFacts(recorded: Facts, today: Facts): Difference[] {
   ];
 }
 
-/** The flags of a command that is gone, and the members of an object that is gone, need no lines of their own. */
+/**
+ * Whether a subject belongs to another, such as a flag to its command. Parts of something that is gone need no lines of
+ * their own.
+ */
 function isPartOf(subject: string, whole: string): boolean {
   return subject.startsWith(whole) && /^[ .[]/.test(subject.slice(whole.length));
 }
@@ -55,7 +58,7 @@ function compareChoices(before?: string[], now?: string[]): string[] {
   return missing(before, now).map((choice) => `no longer accepts ${choice}`);
 }
 
-/** An output that was only ever seen as null may be of any type. */
+/** Compares an output's types. One that was only ever seen as null may be of any type. */
 function compareTypes(before: string[] = [], now: string[] = []): string[] {
   if (before.every((type) => type === 'null')) return [];
   return missing(now, before).map((type) => `can be ${type} now, was ${before.join(' or ')}`);

@@ -7,7 +7,7 @@ import { compareFacts } from './facts.ts';
 /** Finds the changes between two OpenAPI documents. */
 export type Differ = (before: JsonObject, after: JsonObject) => Promise<Finding[]>;
 
-/** Where today's surface does not contain that of a release. Kinds that were not read today are left out. */
+/** Lists the ways in which today's surface falls short of a release's. Kinds that were not read today are left out. */
 export async function findBreaks(release: string, recorded: Surface, today: Surface, differ: Differ): Promise<Break[]> {
   const breaks: Break[] = [];
   for (const kind of kinds) {
@@ -32,7 +32,10 @@ async function compareSchemas({ schemas: before }: Part, { schemas: now = {} }: 
     .map((finding) => ({ what: finding.path?.slice(1) ?? '', how: plain(describeInSchema(finding)) }));
 }
 
-/** A service's document is recorded without the public operations, and an operation may have become public since. */
+/**
+ * Compares OpenAPI documents. A service's is recorded without the public operations, and an operation may have become
+ * public since.
+ */
 async function compareApis({ apis: before = {} }: Part, { apis: now = {} }: Part, differ: Differ) {
   const differences: Difference[] = [];
   for (const [service, document] of Object.entries(before)) {

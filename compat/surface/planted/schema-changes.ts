@@ -13,7 +13,7 @@ const variant = (kind: string, more: JsonObject = {}) => open({ kind: { ...text,
 const union = (...oneOf: JsonObject[]) => field({ oneOf });
 const orNull = (schema: JsonObject) => field({ anyOf: [schema, { type: 'null' }] });
 
-/** A name, the schema before and after, and the directions in which the change is a break. */
+/** The test cases: a name, the schema before and after, and the directions in which the change is a break. */
 const CHANGES: [string, JsonObject, JsonObject, string][] = [
   ['a required property is gone', open({ a: text }, 'a'), open({}), 'sent received'],
   ['an optional property is gone', closed({ a: text }), closed({}), 'sent received'],

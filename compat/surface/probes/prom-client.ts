@@ -15,7 +15,7 @@ const { Registry } = createRequire(path.resolve(process.argv[1] ?? 'package.json
 const { getMetricsAsArray } = Registry.prototype;
 const written = new Set<string>();
 
-// Each way to scrape a registry asks for this list, so the probe sees the metrics that are served.
+// Every way of scraping a registry asks for this list, so the probe sees the metrics that are served.
 Registry.prototype.getMetricsAsArray = function (this: PromClient.Registry & { _defaultLabels?: object }) {
   const metrics = getMetricsAsArray.call(this);
   for (const { name, type, labelNames, buckets } of metrics as object[] as Partial<ProbedMetric>[]) {

@@ -6,7 +6,7 @@ import { withoutProse } from '@tradewind/evolution/schema/prose.ts';
 import type { DirectedSchema, Facts, Part } from '../surface.ts';
 import type { Tree } from '../tree/tree.ts';
 
-/** What each chart accepts by its schema, and each value of its values.yaml with its default. */
+/** Reads each chart's schema, and each value of its values.yaml with its default. */
 export function readCharts(tree: Tree): Part {
   const facts: Facts = {};
   const schemas: Record<string, DirectedSchema> = {};
@@ -30,7 +30,9 @@ interface ChartFile {
   dependencies?: { name: string; alias?: string }[];
 }
 
-/** A new value under a dependency's name is no addition: it replaces the default that the dependency has. */
+/**
+ * Marks the values under a dependency's name. A new one is not an addition, since it replaces the dependency's default.
+ */
 function markOverrides(facts: Facts, chart: string, { dependencies = [] }: ChartFile): void {
   for (const { name, alias = name } of dependencies) {
     const within = `${chart} ${alias}`;
@@ -46,7 +48,9 @@ function describeValue(subject: string, value: Json | undefined): Facts {
   return Object.assign({ [subject]: {} }, ...members) as Facts;
 }
 
-/** Helm checks a user's values after it has added the chart's own, so a value with a default is not required of a user. */
+/**
+ * Drops `required` for values that have a default, since Helm validates a user's values after adding the chart's own.
+ */
 function withoutRequiredDefaults(schema: JsonObject, defaults: Json | undefined): JsonObject {
   const { properties, required } = schema;
   if (!isObject(defaults) || !isObject(properties)) return schema;

@@ -37,7 +37,7 @@ function describeCommand(command: ProbedCommand, parents: string[]): Facts {
 }
 
 function describeOption(command: string, option: ProbedOption): Fact {
-  // Where the action applies a default, only the help tells it. One word is a value; more words are prose.
+  // If the action applies a default, only the help states it. One word is a value; more words are prose.
   const told = /\(default: ([\w.-]+)\)/.exec(option.description)?.[1];
   return {
     takesValue: option.required || option.optional,

@@ -46,7 +46,7 @@ function describeVersion(subject: string, version: Version): Facts {
   return { ...facts, ...describeRules(`${subject} spec`, version.schema.openAPIV3Schema.properties.spec ?? {}) };
 }
 
-/** A new rule in CEL on a part that a release had may refuse a resource that the release took. */
+/** Records a CRD's CEL rules, since a new rule on an existing part may refuse a resource that the release accepted. */
 function describeRules(subject: string, schema: JsonObject): Facts {
   const rules = schema['x-kubernetes-validations'];
   const own = (Array.isArray(rules) ? rules : []).filter(isObject).map(({ rule }) => String(rule));

@@ -17,7 +17,10 @@ export function describeShape(subject: string, printed: string): Facts {
   return facts;
 }
 
-/** No values if the text is not JSON: then each place that a release had is gone. */
+/**
+ * Parses a command's JSON output. If it is not JSON there are no values, so each field that a release had counts as
+ * gone.
+ */
 function parseValues(printed: string): Json[] {
   for (const pieces of [[printed], printed.trimEnd().split('\n')])
     try {

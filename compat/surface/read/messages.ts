@@ -4,7 +4,10 @@ import { withoutProse } from '@tradewind/evolution/schema/prose.ts';
 import { objectsIn, type Facts, type Part } from '../surface.ts';
 import type { Tree } from '../tree/tree.ts';
 
-/** Messages go both ways: programs read today's, and today's services read what was written or sent before. */
+/**
+ * Reads the message schemas. They must stay compatible both ways: programs read today's, and today's services read
+ * older ones.
+ */
 export function readMessages(tree: Tree): Part {
   const schemas = tree.find('docs/schemas/*.json').map((file) => {
     const schema = withoutProse(JSON.parse(tree.read(file)) as JsonObject);
@@ -17,7 +20,9 @@ export function readAsyncApi(tree: Tree): Part {
   return { facts: describeAsyncApi(JSON.parse(tree.read('docs/asyncapi.json')) as JsonObject) };
 }
 
-/** Which message travels on which channel, and who sends or receives it. The payloads are the kind `messages`. */
+/**
+ * Records which message travels on which channel, and who sends or receives it. The payloads are the kind `messages`.
+ */
 function describeAsyncApi(document: JsonObject): Facts {
   const facts: Facts = {};
   for (const [name, { address, bindings, messages }] of objectsIn(document.channels)) {
@@ -39,7 +44,7 @@ function targetOf(reference: Json | undefined): string {
   return path.posix.basename(String(isObject(reference) && reference.$ref));
 }
 
-/** Each setting of the bindings under its path, so that further ones are additions. */
+/** Flattens bindings to one setting for each path, so that further ones count as additions. */
 function flatten(bindings: Json | undefined, prefix = ''): JsonObject {
   const settings = Object.entries(isObject(bindings) ? withoutProse(bindings) : {})
     .filter(([name]) => name !== 'bindingVersion')

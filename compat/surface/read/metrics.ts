@@ -4,7 +4,10 @@ import type { RunningPlatform } from '../running/platform.ts';
 import type { RunningProcess } from '../running/processes.ts';
 import type { Facts, Part } from '../surface.ts';
 
-/** prom-client's own metrics differ from one operating system to the next. Two of them stand for all. */
+/**
+ * Matches prom-client's own metrics, which differ between operating systems and are ignored. Two of them are kept, to
+ * stand for all.
+ */
 const OF_THE_LIBRARY = /^(?!process_cpu_seconds_total$|nodejs_eventloop_lag_seconds$)(process|nodejs)_/;
 
 /** The metrics that each process serves at `/metrics`, with their types, labels and buckets. */

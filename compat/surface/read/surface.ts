@@ -20,7 +20,7 @@ import { readVariables } from './variables.ts';
 
 export interface Reading {
   surface: Surface;
-  /** Why a reader failed. The other readers go on. */
+  /** The errors of readers that failed. The other readers go on. */
   failures: string[];
   /** Kinds that need a program which is not installed, with that program. */
   skipped: Partial<Record<Kind, string>>;
@@ -28,7 +28,10 @@ export interface Reading {
 
 type Read = (kind: Kind, reader: () => Part | Promise<Part>) => Promise<void>;
 
-/** Reads all that a tree promises from its own code. @param onRead is told of each kind that has been read */
+/**
+ * Reads a tree's whole public surface from its own code.
+ * @param onRead called with each kind that has been read
+ */
 export async function readSurface(tree: Tree, onRead: (kind: Kind) => void): Promise<Reading> {
   const reading: Reading = { surface: {}, failures: [], skipped: hasHelm() ? {} : { alerts: 'helm' } };
   const attempt = (what: string, work: () => Promise<void>) =>
@@ -81,7 +84,7 @@ async function readRunning(tree: Tree, read: Read): Promise<void> {
 
 async function runCommands(session: CommandSession): Promise<Facts> {
   await tourCommands(session);
-  // With more orders, the outcomes that the demo counts depend on whether a cancellation comes in time.
+  // The demo plays one order, since with more its outcomes would depend on whether a cancellation comes in time.
   await session.run('demo', '--once --orders 1 --port 0', { DATA: path.join(session.tree.scratch, 'demo') });
   return session.facts;
 }

@@ -1,27 +1,27 @@
 export interface VariableRead {
   name: string;
-  /** The default, where a literal stands beside the read. */
+  /** The variable's default, if a literal stands beside the read. */
   fallback?: string;
 }
 
 const NAME = '(?<name>[A-Z][A-Z0-9_]+)';
 const LITERAL = String.raw`(?:'(?<text>[^']+)'|(?<number>\d[\d_]*))`;
 
-/** The ways in which the project's code reads a variable. */
+/** Patterns for the ways in which the project's code reads an environment variable. */
 const READS = [
-  // env.DATA || '.tradewind', env['PORT'] ?? 9090
+  // This matches `env.DATA || '.tradewind'` and `env['PORT'] ?? 9090`.
   String.raw`\benv(?:\.|\[')${NAME}\b(?:'\])?(?: (?:\|\||\?\?) ${LITERAL})?`,
-  // readWholeNumber(env, 'PORT', { fallback: 8080 })
+  // This matches `readWholeNumber(env, 'PORT', { fallback: 8080 })`.
   String.raw`\benv, '${NAME}'(?:, \{\s*fallback: ${LITERAL})?`,
-  // number('SEEDS', 1000) or value('OTEL_SERVICE_NAME'), by a function that has the environment
+  // This matches `number('SEEDS', 1000)` and `value('OTEL_SERVICE_NAME')`, by a function that has the environment.
   String.raw`\b(?:number|value)\('${NAME}'(?:, (?<number>\d[\d_]*))?[,)]`,
-  // kafka: 'KAFKA_PORT', in a table of names
+  // This matches `kafka: 'KAFKA_PORT'` in a table of names.
   String.raw`\w: '(?<name>[A-Z][A-Z0-9]*_[A-Z0-9_]+)'`,
-  // RUN: z.string(), in a schema
+  // This matches `RUN: z.string()` in a schema.
   String.raw`^ +${NAME}: (?:z\b|\w+\s*\.(?:default|optional|describe)\()`,
-  // const { SEED, ONLY: only } = process.env
+  // This matches `const { SEED, ONLY: only } = process.env`.
   String.raw`(?<=[{,]\s*)${NAME}\b(?=[^{};]*\} = (?:process\.)?env\b)`,
-  // a substitution in compose.yaml
+  // This matches a substitution in compose.yaml.
   String.raw`\$\{${NAME}:[-?]`,
 ].map((pattern) => new RegExp(pattern, 'gm'));
 

@@ -53,7 +53,10 @@ async function readOperatorVariables(tree: Tree): Promise<Facts> {
   return facts;
 }
 
-/** Platforms, the command line and the other programs behind `make` have no schema. A variable counts if a manual names it. */
+/**
+ * Reads the variables of the programs that have no schema, such as the command line. A variable counts if a manual
+ * names it.
+ */
 function readProgramVariables(tree: Tree, ofServices: Facts): Facts {
   const manuals = ['Makefile', ...tree.find('**/*.md').filter((file) => !NO_MANUALS.test(file))];
   const documented = new Set(manuals.flatMap((file) => tree.read(file).match(/\b[A-Z][A-Z0-9_]+\b/g) ?? []));

@@ -25,9 +25,10 @@ export class CommandSession {
   }
 
   /**
+   * Runs one command, and records its result.
    * @param situation the command, and in parentheses what sets this call apart from others
    * @param rest its arguments, separated by spaces
-   * @returns what it printed; nothing if the tree does not have the command
+   * @returns its output; nothing if the tree does not have the command
    */
   async run(situation: string, rest = '', env: Record<string, string> = {}): Promise<string> {
     const [command = ''] = situation.split(' (');

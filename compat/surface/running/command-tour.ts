@@ -5,7 +5,7 @@ import type { CommandSession } from './command-session.ts';
 import { POISONED_QUEUE, publishUnknownEvent, sendUnknownCommand, whileProviderHangs } from './trouble.ts';
 
 const STATUS_ATTEMPTS = 10;
-/** The queue of one replica has a third part, which is random. */
+/** Matches the stable names of queues and groups. A replica's own queue has a third part, which is random. */
 const LASTING_NAME = /"(queue|group)": ?"([a-z-]+(?:\.[a-z-]+)?)"/g;
 const ORDER = '--customer c-1 --line p-1:2';
 const HEADER = 'placedAt,orderId,customerId,productId,quantity,unitPrice\n';
@@ -71,7 +71,7 @@ async function lookAround(session: CommandSession): Promise<void> {
   noteNames(session, await readStatus(session));
 }
 
-/** On a busy machine a process may answer too late. `status` then shows an error in its place, or calls it unready. */
+/** Runs `status` until all is ready, since on a busy machine a process may answer too late, and show as an error. */
 async function readStatus(session: CommandSession): Promise<string> {
   for (let attempt = 1; ; attempt++) {
     const printed = await session.run('status');
@@ -80,7 +80,10 @@ async function readStatus(session: CommandSession): Promise<string> {
   }
 }
 
-/** Operators give the names of queues and consumer groups to commands, and AsyncAPI does not have them all. */
+/**
+ * Records the names of queues and consumer groups, since operators pass them to commands, and AsyncAPI does not have
+ * them all.
+ */
 function noteNames(session: CommandSession, status: string): void {
   for (const [, kind, name] of status.matchAll(LASTING_NAME)) session.facts[`status lists the ${kind} ${name}`] = {};
 }

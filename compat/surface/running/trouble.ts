@@ -2,7 +2,8 @@ import { randomUUID } from 'node:crypto';
 import pg from 'pg';
 import type { RunningPlatform } from './platform.ts';
 
-// No API makes these states. The tables and functions that are used here are stored data, which every release keeps.
+// No API can produce these states, so they are made in SQL. The tables and functions used are stored data, which every
+// release keeps.
 
 export const POISONED_QUEUE = 'customers.reserve-credit';
 

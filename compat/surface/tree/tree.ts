@@ -6,11 +6,11 @@ import path from 'node:path';
 import { linkPackages } from './link-packages.ts';
 
 const NOT_COPIED = /(^|\/)(node_modules|dist)$|^(\.git|\.tradewind|\.cache|\.packages|coverage|charts\/[^/]+\/charts)$/;
-/** Ends a program that hangs. A platform runs for minutes on a busy machine. */
+/** The time after which a program counts as hung, and is ended. A platform runs for minutes on a busy machine. */
 const ENDS_WITHIN_MS = 1_200_000;
 
 export interface Ended {
-  /** Null if a signal ended the process. */
+  /** The exit code; null if a signal ended the process. */
   code: number | null;
   out: string;
   err: string;
@@ -26,7 +26,7 @@ export interface Started {
  * generated, packages packed and breaks planted here, so that the original stays as it is.
  */
 export class Tree {
-  /** The files. */
+  /** The folder with the copy's files. */
   readonly root: string;
   /** A folder for whatever else a reader writes. */
   readonly scratch: string;
@@ -42,7 +42,8 @@ export class Tree {
     for (const name of readdirSync(original))
       cpSync(path.join(original, name), this.path(name), { recursive: true, verbatimSymlinks: true, filter });
     linkPackages(original, this.root);
-    // Each make target begins with this script. Here it could install through the links, into the original.
+    // The install script is disabled, since each make target begins with it, and here it could install through the
+    // links into the original.
     writeFileSync(this.path('scripts/install'), '#!/bin/sh\n');
   }
 
@@ -59,7 +60,7 @@ export class Tree {
     return readFileSync(this.path(file), 'utf8');
   }
 
-  /** Paths from the root, in order. */
+  /** Lists the files that match a glob, as sorted paths from the root. */
   find(pattern: string): string[] {
     return globSync(pattern, { cwd: this.root, exclude: ['**/node_modules', '**/dist'] }).sort();
   }
@@ -93,7 +94,11 @@ export class Tree {
     return started;
   }
 
-  /** @returns what the program printed. @throws Error with the end of its complaint if it fails */
+  /**
+   * Runs a program in the root.
+   * @returns its output.
+   * @throws Error with the end of its error output if it fails
+   */
   async run(command: string, args: string[], env?: Record<string, string>): Promise<string> {
     const { code, out, err } = await this.start(command, args, env).ended;
     if (code === 0) return out;

@@ -6,12 +6,15 @@ const ROLE = 'tradewind.dev/role';
 const PORT = 8080;
 const ASK_EVERY_MS = 20;
 
-/** Answers with its pod's name. */
+/** A test server that answers with its pod's name. */
 const SERVER = `
   process.on('SIGTERM', () => process.exit());
   require('node:http').createServer((_, response) => response.end(process.env.HOSTNAME)).listen(${PORT});
 `;
-/** Asks without waiting for earlier answers, over a new connection each time, and prints when it was answered, and by whom. */
+/**
+ * A test client that sends requests without waiting, each on a new connection, and prints when it was answered and by
+ * whom.
+ */
 const CLIENT = `
   process.on('SIGTERM', () => process.exit());
   const ask = () => require('node:http')
@@ -24,9 +27,9 @@ const CLIENT = `
 `;
 
 interface Answer {
-  /** Epoch ms. */
+  /** When the answer came, in epoch ms. */
   at: number;
-  /** Name of the pod. */
+  /** The name of the pod that answered. */
   from: string;
 }
 
@@ -54,7 +57,7 @@ export class ActivePassive {
     await this.untilAnswered(() => true);
   }
 
-  /** Deletes everything. */
+  /** Deletes the Deployment, its Service and its client. */
   async close(): Promise<void> {
     this.#closed.abort();
     await Promise.all(this.#reading);
@@ -69,7 +72,10 @@ export class ActivePassive {
     await kubectl(this.#cluster, ['delete', 'pod', `${this.#name}-client`, '--wait=false']);
   }
 
-  /** The pod that has the label. @throws Error when there is none */
+  /**
+   * Returns the pod that has the active label.
+   * @throws Error when there is none
+   */
   async active(): Promise<Pod> {
     const selector = `app.kubernetes.io/name=${this.#name},${ROLE}=active`;
     const { items } = await kubectlJson<{ items: Pod[] }>(this.#cluster, ['get', 'pods', '--selector', selector]);
@@ -77,7 +83,10 @@ export class ActivePassive {
     return items[0];
   }
 
-  /** Resolves with the first such answer. @throws Error at the timeout */
+  /**
+   * Resolves with the first answer for which `isWanted` is true.
+   * @throws Error at the timeout
+   */
   async untilAnswered(isWanted: (answer: Answer) => boolean, withinMs = 60_000): Promise<Answer> {
     for (const end = Date.now() + withinMs; Date.now() < end; await sleep(20)) {
       const found = this.answers.find(isWanted);

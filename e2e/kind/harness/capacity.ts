@@ -1,13 +1,13 @@
 import type { Outcomes } from '@tradewind/shop/demo/outcomes.ts';
 
-/** What was measured at one rate of orders; 0 is idle. */
+/** The measurements at one rate of orders; 0 is idle. */
 export interface RateMeasurement {
   rate: number;
-  /** Orders a second. */
+  /** The orders that settled per second. */
   settled: number;
   latency: Outcomes['latency'] | undefined;
   keptUp: boolean;
-  /** By service or server, for all its pods together. */
+  /** The resource usage of each service or server, for all its pods together. */
   pods: Map<string, { pods: number; cores: number; megabytes: number }>;
 }
 
@@ -37,14 +37,17 @@ only add cost; more cores were not measured. For more orders, add cores first, a
 `;
 const SECTION = /^(?=## )/m;
 
-/** docs/capacity.md, with this section in the place of the one with its heading. */
+/** Returns docs/capacity.md with this section replacing the one that has the same heading. */
 export function capacityPage(before: string, section: string): string {
   const heading = section.slice(0, section.indexOf('\n') + 1);
   const others = before.split(SECTION).filter((each) => each.startsWith('## ') && !each.startsWith(heading));
   return `${[INTRODUCTION, ...[...others, section].sort()].map((each) => each.trimEnd()).join('\n\n')}\n`;
 }
 
-/** Of one installation: all rates, and what pods used when idle, at the first rate, and at the highest that was kept up with. */
+/**
+ * Renders the section for one installation: all rates, and the pods' usage when idle, at the first rate, and at the
+ * highest sustained one.
+ */
 export function capacitySection({
   measurements,
   machine,
@@ -96,7 +99,10 @@ function podLine(name: string, shown: RateMeasurement[]): string {
   return `| ${name} (${shown[0]?.pods.get(name)?.pods ?? 0}) | ${cells.join(' | ')} |`;
 }
 
-/** Processors are the limit when pods use most of them: Kubernetes itself and the load need some too. */
+/**
+ * Describes what limits the rate. CPU is the limit when pods use most of it, since Kubernetes itself and the load need
+ * some too.
+ */
 function describeLimit(best: RateMeasurement | undefined, processors: number): string {
   const share = coresOf(best) / processors;
   return share < SATURATED_SHARE

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { kubectlLines, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
 
-/** A size that a Deployment was set to, and when this machine was told. */
+/** A size that a Deployment was set to, and when the watch reported it. */
 export interface Size {
-  /** Epoch milliseconds. */
+  /** When the watch reported the size, in epoch milliseconds. */
   at: number;
   replicas: number;
 }
@@ -20,12 +20,15 @@ export class DeploymentSizes {
     this.#running = this.#run();
   }
 
-  /** In the order of time, the present one last. */
+  /** Returns a Deployment's sizes in order of time, the current one last. */
   of(deployment: string): readonly Size[] {
     return this.#sizes.get(deployment) ?? [];
   }
 
-  /** Resolves with the time at which it had this size, at `since` or later; undefined when that takes too long. */
+  /**
+   * Resolves with the time at which a Deployment had this size, at `since` or later; undefined when that takes too
+   * long.
+   */
   async until(
     deployment: string,
     replicas: number,

@@ -6,9 +6,9 @@ import { failPods, type PodFailure } from './last-request.ts';
 import { isReady, podsOf } from './pods.ts';
 
 export interface PodFault extends Omit<KindFault, 'inject' | 'lastRequest' | 'unfailing'>, Omit<PodFailure, 'callers'> {
-  /** How soon the last request must have been sent to them. */
+  /** How soon the last request to the failed pods must have been sent. */
   lastRequestWithinMs: number;
-  /** What else happens before the fault is over. */
+  /** Further work to do before the fault is over. */
   afterwards?(): Promise<void>;
 }
 

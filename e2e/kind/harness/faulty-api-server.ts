@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { kubectlProcess, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
 
-/** What the API server does instead of answering as it should. */
+/** The faults that the API server can be made to show. */
 export const apiFaults = ['busy', 'broken', 'forgetful', 'garbled', 'silent'] as const;
 export type ApiFault = (typeof apiFaults)[number];
 
@@ -11,7 +11,7 @@ const STATUS: Partial<Record<ApiFault, number>> = { busy: 429, broken: 500, forg
 
 /** The real API server, with faults on demand. */
 export class FaultyApiServer {
-  /** Requests that it was asked in vain. */
+  /** The number of requests that a fault has refused. */
   refused = 0;
   fault: ApiFault | undefined;
   readonly url: string;
@@ -54,7 +54,7 @@ export class FaultyApiServer {
         .writeHead(status, { 'content-type': 'application/json' })
         .end(JSON.stringify({ kind: 'Status', message: this.fault }));
     else if (this.fault === 'garbled') answer.writeHead(200, { 'content-type': 'text/html' }).end('<html>{"items": [');
-    // else it never answers
+    // With any other fault, the server never answers.
   }
 }
 

@@ -7,7 +7,11 @@ const CHART = path.join(CHARTS, 'platform');
 const RELEASE = 'tradewind';
 const WAIT = ['--wait', '--timeout', '5m'];
 
-/** @returns what it printed. @throws Error with what helm said */
+/**
+ * Runs helm.
+ * @returns its output.
+ * @throws Error with helm's message
+ */
 function helm({ context, namespace }: Cluster, args: string[]): Promise<string> {
   return new Promise((resolve, reject) => {
     execFile(
@@ -55,7 +59,10 @@ export async function template(cluster: Cluster, file: string): Promise<string> 
   return helm(cluster, ['template', RELEASE, CHART, '--validate', '--values', path.join(CHART, file)]);
 }
 
-/** @param to an earlier revision */
+/**
+ * Rolls the release back.
+ * @param to an earlier revision
+ */
 export function rollback(cluster: Cluster, to: number): Promise<string> {
   return helm(cluster, ['rollback', RELEASE, String(to), ...WAIT]);
 }

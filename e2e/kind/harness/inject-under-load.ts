@@ -11,7 +11,7 @@ const WARM_UP_MS = 8_000;
 const RECOVERY_TIMEOUT_MS = 300_000;
 const KIND_LOAD = '10';
 
-/** Orders a second: fewer than with compose, since the same cores also run a cluster. */
+/** The settings of the run. The default load is lower than with compose, since the same cores also run a cluster. */
 const { load, keep, short } = e2eConfig({ ...process.env, LOAD: process.env.LOAD || KIND_LOAD });
 
 /**
@@ -23,9 +23,9 @@ export const assertsGoals = !short;
 export interface KindFault extends FaultInjection {
   victim: string;
   how: string;
-  /** The goal is that no request fails, not even once. */
+  /** Whether the goal is that no request fails, not even once. */
   unfailing?: boolean;
-  /** Time until the last request was sent to what failed, in ms. */
+  /** Returns the time until the last request was sent to the failed pods, in ms. */
   lastRequest?(): Promise<number>;
 }
 

@@ -19,24 +19,27 @@ export interface ClientTimeouts {
   answer: number;
 }
 
-/** For clients that quickly try another pod. */
+/** The timeouts for clients that quickly try another pod. */
 const SHORT_TIMEOUTS: ClientTimeouts = { connect: 1_000, answer: 3_000 };
 
-/** Longer than the gateway's own deadline for a request. */
+/** Timeouts that are longer than the gateway's own deadline for a request. */
 export const LONG_TIMEOUTS: ClientTimeouts = { connect: 5_000, answer: 20_000 };
 
 export interface KindTestBedOptions {
   /** A node that the load must not run on, since it will fail. */
   spare?: string;
-  /** Default: `SHORT_TIMEOUTS`. */
+  /** The clients' timeouts. Default: `SHORT_TIMEOUTS`. */
   timeouts?: ClientTimeouts;
-  /** Reads a second that are sent once. Default: 20. */
+  /** The rate of reads without retries, per second. Default: 20. */
   reads?: number;
   /** The pod of the gateway that clients use. Default: any, by its Service. */
   gateway?: Pod;
 }
 
-/** @throws Error with one line for the user */
+/**
+ * Connects to the platform in the kind cluster.
+ * @throws Error with one line for the user
+ */
 export async function openKindTestBed({
   spare,
   timeouts = SHORT_TIMEOUTS,
@@ -80,7 +83,10 @@ interface ClusterLoadOptions {
   gateway: Pod | undefined;
 }
 
-/** Ends by SIGTERM from within the pod: process 1 gets only signals that it listens for, and it does for this one. */
+/**
+ * Runs a load as a Job. It is ended by SIGTERM from within the pod, which process 1 gets only because it listens for
+ * that signal.
+ */
 function clusterLoad(
   cluster: Cluster,
   { run, perSecond, reads, node, timeouts: { connect, answer }, gateway }: ClusterLoadOptions,

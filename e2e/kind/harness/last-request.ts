@@ -4,8 +4,9 @@ import type { Pod } from './pods.ts';
 import { createRequestCounts, type RequestCounts } from './request-counts.ts';
 
 /**
- * Runs in a caller's pod, since only Prometheus may reach its admin port. By bash: a second process of Node.js is too much for
- * the pod's memory. It outlives `kubectl`, so it ends by itself after so many seconds.
+ * A script that prints a caller's request counts. It runs in the caller's pod, since only Prometheus may reach its
+ * admin port, and in bash, since a second Node.js would exceed the pod's memory. It outlives `kubectl`, so it ends by
+ * itself after a given time.
  */
 const PRINT_COUNTS = String.raw`
   while ((SECONDS < $0)); do
@@ -17,17 +18,20 @@ const PRINT_COUNTS = String.raw`
     sleep 0.1
   done
 `;
-/** From the first counts until the pods fail. */
+/** The longest time from the first counts until the pods fail. */
 const STRIKE_WITHIN_MS = 20_000;
 
 export interface PodFailure {
   /** Pods that will fail. */
   pods: Pod[];
-  /** Pods that send them requests, and go on. */
+  /** The pods that send requests to the failing ones, and keep running. */
   callers: Pod[];
-  /** @returns when they failed, in epoch ms */
+  /**
+   * Makes the pods fail.
+   * @returns when they failed, in epoch ms
+   */
   strike(): Promise<number>;
-  /** How long requests are counted after that. The pods must not be back before. */
+  /** How long requests are counted after the failure. The pods must not be back before then. */
   forMs: number;
 }
 
@@ -55,7 +59,7 @@ export async function failPods(
     return Math.max(0, counts.lastAt - failedAt);
   };
   const lastRequest = measure();
-  lastRequest.catch(() => undefined); // it is awaited after the recovery
+  lastRequest.catch(() => undefined); // The promise is awaited after the recovery.
   return { lastRequest };
 }
 

@@ -59,9 +59,12 @@ export async function untilNodeReady(cluster: Cluster, name: string, withinMs: n
   throw new Error(`${name} and its pods are not ready after ${withinMs / 1_000} s`);
 }
 
-/** Each node is a container: killed, it is a machine without power; paused, one that hangs. */
+/** Faults for kind's nodes. Each is a container: killed, it is a machine without power; paused, one that hangs. */
 export const nodes = {
-  /** @returns when it was dead, in epoch ms */
+  /**
+   * Kills a node.
+   * @returns when it was dead, in epoch ms
+   */
   async kill(name: string): Promise<number> {
     await docker('kill', name);
     return Date.parse(await docker('inspect', '--format', '{{.State.FinishedAt}}', name));

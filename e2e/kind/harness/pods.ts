@@ -100,7 +100,10 @@ export class PodProcess {
     return new PodProcess(nodeName, pid);
   }
 
-  /** @returns when it was sent, in epoch ms */
+  /**
+   * Sends a signal to the process.
+   * @returns when it was sent, in epoch ms
+   */
   async signal(signal: 'KILL' | 'STOP' | 'CONT'): Promise<number> {
     return Number(await docker('exec', this.#node, 'sh', '-c', `kill -${signal} ${this.#pid} && date +%s%3N`));
   }

@@ -1,5 +1,8 @@
 export interface RequestCounts {
-  /** @param line the time in epoch ms, and the caller's `balancer_requests_total`, separated by tabs */
+  /**
+   * Records a line of counts.
+   * @param line the time in epoch ms, and the caller's `balancer_requests_total`, separated by tabs
+   */
   read(caller: string, line: string): void;
   /** When a request was last sent to one of the hosts, in epoch ms; 0 if never. */
   readonly lastAt: number;

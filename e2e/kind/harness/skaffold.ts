@@ -44,7 +44,10 @@ export async function loadArtifacts(target: SkaffoldTarget, tags: Tags): Promise
   );
 }
 
-/** What `skaffold dev` does. Where the release that stands has three brokers, they are kept, so that their data stays. */
+/**
+ * Returns the pipeline that `skaffold dev` runs. If the existing release has three brokers, they are kept, so that
+ * their data stays.
+ */
 export async function pipelineFor(target: SkaffoldTarget): Promise<Pipeline> {
   const config = pipeline();
   const replicas = ['--ignore-not-found', '--output', 'jsonpath={.spec.replicas}'];

@@ -1,7 +1,10 @@
 import { kubectl, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import { applyCrd, upgrade } from './helm.ts';
 
-/** Has the platform's release run the operator, unless it does. @returns what undoes that */
+/**
+ * Turns on the operator in the platform's release, unless it is on.
+ * @returns a function that undoes that
+ */
 export async function switchOnOperator(cluster: Cluster): Promise<() => Promise<void>> {
   const found = await kubectl(cluster, ['get', 'deployment', 'tradewind-operator', '--ignore-not-found']);
   await applyCrd(cluster);

@@ -37,7 +37,10 @@ export async function usageByPod(cluster: Cluster): Promise<Map<string, PodUsage
   return all;
 }
 
-/** By service or server, for all its pods: cores between two measurements, and megabytes at the second. */
+/**
+ * Returns the usage of each service or server, for all its pods: cores between two measurements, and megabytes at the
+ * second.
+ */
 export function usageByWorkload(
   before: Map<string, PodUsage>,
   after: Map<string, PodUsage>,
@@ -57,7 +60,9 @@ export function usageByWorkload(
   return new Map([...sums].sort(([a], [b]) => a.localeCompare(b)));
 }
 
-/** `orders` for `orders-848c5d5dc6-28ffw`, `kafka-brokers` for `kafka-brokers-0`. */
+/**
+ * Derives a workload from a pod's name: `orders` for `orders-848c5d5dc6-28ffw`, `kafka-brokers` for `kafka-brokers-0`.
+ */
 export function workloadOf(pod: string): string {
   return pod.replace(/-[0-9a-f]{8,10}-[a-z0-9]{5}$|-\d+$/, '');
 }

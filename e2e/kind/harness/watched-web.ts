@@ -8,7 +8,7 @@ interface WatchedWeb {
   replicas: number;
   /** `spec.health` of the ResilientService. */
   health: object;
-  /** Fields of the server's container that differ. */
+  /** Overrides for the server's container. */
   container?: object;
 }
 

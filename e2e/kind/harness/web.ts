@@ -10,8 +10,8 @@ const labels = { 'app.kubernetes.io/name': WEB, 'app.kubernetes.io/component': '
 const SERVER = `require('node:http').createServer((_, response) => response.end('well')).listen(8080)`;
 
 /**
- * Sends requests, each over a connection of its own, and tries one that failed once more. It prints how many there were, how
- * many had to be tried again, and how many failed even so.
+ * A test client that sends requests, each on its own connection, and retries a failed one once. It prints how many it
+ * sent, how many it retried, and how many still failed.
  */
 const ASK = `
   const http = require('node:http');
@@ -33,7 +33,7 @@ export interface Counts {
   failed: number;
 }
 
-/** A container of a program of Node.js. */
+/** Builds a container that runs a Node.js program. */
 const container = (image: string, name: string, program: string) => ({
   name,
   image,
@@ -51,7 +51,8 @@ export async function startWeb(cluster: Cluster, image: string, replicas: number
   const server = {
     ...container(image, WEB, SERVER),
     livenessProbe: { httpGet },
-    readinessProbe: { httpGet, periodSeconds: 1, failureThreshold: 20 }, // so that it is the operator who takes pods out
+    // The threshold is high, so that the operator, and not the kubelet, takes pods out.
+    readinessProbe: { httpGet, periodSeconds: 1, failureThreshold: 20 },
     lifecycle: { preStop: { sleep: { seconds: 1 } } },
     ...changes,
   };
@@ -78,7 +79,7 @@ export async function startWeb(cluster: Cluster, image: string, replicas: number
     await kubectl(cluster, ['rollout', 'status', `deployment/${name}`, '--timeout=120s']);
 }
 
-/** Of pods that are spread over the nodes. */
+/** Builds a Deployment whose pods are spread over the nodes. */
 function deployment(
   matchLabels: typeof labels,
   { replicas, container }: { replicas: number; container: { name: string } },
@@ -108,7 +109,7 @@ export async function readCounts(cluster: Cluster): Promise<Counts> {
   return JSON.parse(await kubectl(cluster, ['logs', `deployment/${CLIENT}`, '--tail=1'])) as Counts;
 }
 
-/** The node that its client is on. */
+/** Returns the node on which the web server's client runs. */
 export async function clientNode(cluster: Cluster): Promise<string | undefined> {
   return (await readyPodOf(cluster, CLIENT)).spec.nodeName;
 }
@@ -121,7 +122,7 @@ export async function webPods(cluster: Cluster): Promise<Pod[]> {
   return items.filter((pod) => isReady(pod) && pod.metadata.deletionTimestamp === undefined);
 }
 
-/** The ready pods that the Service leads to, as its clients learn of them. */
+/** Watches the ready endpoints of the Service, as its clients learn of them. */
 export class Endpoints {
   readonly #over = new AbortController();
   readonly #seen: { at: number; pods: string[] }[] = [];
@@ -131,14 +132,18 @@ export class Endpoints {
     this.#running = this.#follow(cluster, service);
   }
 
-  /** @returns when it was so, in epoch ms. @throws Error when it takes too long */
+  /**
+   * Waits until the endpoints meet a condition.
+   * @returns when they did, in epoch ms.
+   * @throws Error when it takes too long
+   */
   async when(what: string, holds: (pods: string[]) => boolean): Promise<number> {
     const now = () => this.#seen.at(-1);
     await waitUntil(what, () => holds(now()?.pods ?? []), { everyMs: 20 });
     return now()?.at ?? 0;
   }
 
-  /** The fewest that there were since then. */
+  /** Returns the smallest number of endpoints since a given time. */
   fewestSince(time: number): number {
     return Math.min(...this.#seen.filter(({ at }) => at >= time).map(({ pods }) => pods.length));
   }
@@ -160,7 +165,7 @@ export class Endpoints {
       names,
     ];
     while (!this.#over.signal.aborted)
-      // the API server ends a watch now and then
+      // The watch is reopened, since the API server ends one now and then.
       for await (const line of kubectlLines(cluster, watch, this.#over.signal))
         this.#seen.push({ at: Date.now(), pods: line.split(' ').filter(Boolean) });
   }

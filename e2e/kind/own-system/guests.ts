@@ -30,7 +30,9 @@ export interface LoadResult {
   acknowledged: string[];
 }
 
-/** Guests add a room and book it for as long as `act` takes. No request is sent twice, and one card in five has expired. */
+/**
+ * Runs `act` while guests keep adding rooms and booking them. No request is retried, and one card in five has expired.
+ */
 export async function underLoad<Result>(
   call: Call,
   act: () => Promise<Result>,

@@ -9,7 +9,8 @@ import { callerOf } from './guests.ts';
 import { UsersProject } from './project.ts';
 import { scenes, untilAnswered } from './scenes.ts';
 
-// `make e2e-own-system`: the hotel, installed from the tarball outside of the checkout, on the kind cluster CLUSTER.
+// The script of `make e2e-own-system`: it installs the hotel from the tarball outside of the checkout, and deploys it
+// to the kind cluster CLUSTER.
 const ROOT = path.resolve(import.meta.dirname, '../../..');
 const chosen = Object.entries(scenes).filter(
   ([name]) => !process.env.ONLY || process.env.ONLY.split(',').includes(name),

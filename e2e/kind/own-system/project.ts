@@ -39,7 +39,11 @@ export class UsersProject {
     return JSON.parse(await this.tradewind('deploy', '--json')) as { images: string[]; rolled: string[] };
   }
 
-  /** @returns what it printed. @throws Error with that when it ends with another code than 0 */
+  /**
+   * Runs a program in the project.
+   * @returns its output.
+   * @throws Error with that output if the exit code is not 0
+   */
   async run(program: string, ...args: string[]): Promise<string> {
     const child = spawn(program, args, { cwd: this.#folder, env: this.#env, stdio: ['ignore', 'pipe', 'inherit'] });
     const [printed, [code]] = await Promise.all([text(child.stdout), once(child, 'close') as Promise<[number]>]);

@@ -73,7 +73,7 @@ export const scenes: Record<string, (stage: Stage) => Promise<string>> = {
   async 'six-pods'({ cluster, hotel, call }) {
     hotel.write('deploy/values.yaml', `${hotel.read('deploy/values.yaml')}bookings: { replicas: 6 }\n`);
     assert.deepEqual((await hotel.deploy()).images, []);
-    await sleep(20_000); // The group shares out its partitions.
+    await sleep(20_000); // The wait lets the consumer group rebalance its partitions.
     const pods = await podsOf(cluster, 'bookings');
     const read = () => Promise.all(pods.map((pod) => readSagaMetrics(cluster, pod)));
     const before = await read();
@@ -124,7 +124,7 @@ export async function untilAnswered(call: Call, path: string, wanted: RegExp): P
   }
 }
 
-/** What the saga's consumer group does in a pod. */
+/** Reads the partitions and the saga count of the saga's consumer in a pod. */
 async function readSagaMetrics(cluster: Cluster, pod: Pod): Promise<{ partitions: number; sagas: number }> {
   const admin = await openPortForward(cluster, `pod/${pod.metadata.name}`, 9090);
   const metrics = await fetch(`${admin.origin}/metrics`)

@@ -85,7 +85,7 @@ function text(schema: Schema): fc.Arbitrary<string> {
   );
 }
 
-/** Every order of magnitude is equally likely, so that small and large numbers both occur. */
+/** Generates a number. Every order of magnitude is equally likely, so that small and large numbers both occur. */
 function number(schema: Schema): fc.Arbitrary<number> {
   const low = Number(schema.minimum ?? schema.exclusiveMinimum ?? Number.MIN_SAFE_INTEGER);
   const high = Number(schema.maximum ?? schema.exclusiveMaximum ?? Number.MAX_SAFE_INTEGER);

@@ -1,6 +1,8 @@
 import type { Schema } from './describe.ts';
 
-/** What a writer may write and a reader refuses, such as `numbers above 10`; or why that cannot be told. */
+/**
+ * Values that a writer may write and a reader refuses, such as `numbers above 10`; or why that cannot be determined.
+ */
 export type Excess = { allows: string } | { unknown: string };
 
 /** Compares the limits of two single alternatives of the type `number`. */
@@ -65,7 +67,10 @@ export function textExcess(writer: Schema, reader: Schema): Excess[] {
   ];
 }
 
-/** A regular expression with flags has the same `pattern` as one without, but may match more. */
+/**
+ * Whether a writer's strings all match a reader's pattern. A regular expression with flags has the same `pattern` as
+ * one without, but may match more.
+ */
 function keepsTo(writer: Schema, pattern: string, reader: Schema): boolean {
   const flagged = (writer['x-formats'] ?? []).filter((each) => each.includes(` /${pattern}/`));
   return patternsOf(writer).includes(pattern) && flagged.every((each) => reader['x-formats']?.includes(each));

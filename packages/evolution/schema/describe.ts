@@ -11,7 +11,7 @@ export interface Schema extends JsonObject {
   allOf?: Schema[];
   properties?: Record<string, Schema>;
   required?: string[];
-  /** Absent: a parser drops other fields. */
+  /** The schema of fields that are not listed. If it is absent, a parser drops them. */
   additionalProperties?: Schema | boolean;
   propertyNames?: Schema;
   prefixItems?: Schema[];
@@ -64,7 +64,7 @@ function mark(node: Schema, keyword: 'x-formats' | 'x-code' | 'x-defaults', valu
   if (values.length > 0) node[keyword] = [...new Set([...(node[keyword] ?? []), ...values])].sort();
 }
 
-/** A format such as `z.url()` is its own first check. */
+/** Lists a zod schema's checks. A format such as `z.url()` is its own first check. */
 function checksOf(definition: Definition): Definition[] {
   const checks = (definition.checks ?? []) as z.core.$ZodCheck[];
   return [...(definition.check ? [definition] : []), ...checks.map(({ _zod }) => ({ ..._zod.def }))];
@@ -103,10 +103,10 @@ function defaultsOf({ _zod }: z.core.$ZodObject, { required = [] }: Schema): str
     .map(([name]) => name);
 }
 
-/** A text in quotes, or a character that a formatter changes. */
+/** Matches a quoted string, or a character that a code formatter may change. */
 const LAYOUT = /(["'`])((?:\\.|(?!\1)[^\\])*)\1|[\s,;]/g;
 
-/** Leaves out what a formatter changes, but nothing within a text. */
+/** Hashes a function's source, ignoring formatting outside of strings. */
 function digest(source: unknown): string {
   return createHash('sha256').update(String(source).replaceAll(LAYOUT, '$2')).digest('hex').slice(0, 8);
 }

@@ -139,7 +139,7 @@ const LEAVES: z.ZodType[][] = [
   ],
 ];
 
-/** Builds a schema from a list of choices, so that one changed choice gives a schema nearby. */
+/** Builds a schema from a list of choices, so that one changed choice gives a similar schema. */
 function build(choices: number[]): z.ZodType {
   let next = 0;
   const pick = <T>(among: T[]): T => among[choices[next++ % choices.length]! % among.length]!;
@@ -195,7 +195,7 @@ function withDefault(schema: z.ZodType): z.ZodType {
 /** Values at the limits of the leaves, which do not depend on the generator. */
 const EDGES = ['', 'a', 'ab', 'AB', 'ßß', 'abc', -2, 0, 0.5, 1, 2, 3, 3.5, 4, 5, true, false, null];
 
-/** What a writer with this schema puts on the wire. */
+/** Generates the values that a writer with this schema puts on the wire. */
 function writtenBy(schema: z.ZodType, numRuns: number): unknown[] {
   return [...fc.sample(candidatesOf(schema), { seed: 1, numRuns }), ...EDGES].flatMap((candidate) => {
     const { success, data } = schema.safeParse(candidate);

@@ -14,8 +14,8 @@ export type Misfit = { field: string } &
   );
 
 /**
- * Finds out whether the reader takes everything that the writer's parser puts out. It errs only on the safe side: an empty
- * list, or one of ignored fields, is a proof.
+ * Lists the ways in which a writer's output may not fit a reader. It errs only on the safe side: an empty list, or one
+ * of ignored fields, proves compatibility.
  * @param parses whether the reader parses, and so fills in defaults. Readers of events and upcasters do not.
  */
 export function findMisfits(writer: Schema, reader: Schema, { parses }: { parses: boolean }): Misfit[] {
@@ -69,7 +69,7 @@ class Comparison {
     return left === right && !`${json}${left}`.includes('"$ref":"#"');
   }
 
-  /** Each alternative of the writer must fit one of the reader's. */
+  /** Compares unions: each alternative of the writer must fit one of the reader's. */
   #compareVariants(writer: Schema, reader: Schema, field: string): Misfit[] {
     const written = variantsOf(writer);
     if (written) return written.flatMap((each) => this.compare(each, reader, field));
@@ -124,7 +124,7 @@ class Comparison {
     return [...known, ...further, ...(rest ? this.#compareFurther(names, rest, reader, join(field, '*')) : [])];
   }
 
-  /** Fields of the writer that the reader does not list. */
+  /** Compares the writer's fields that the reader does not list. */
   #compareFurther(names: Schema, values: Node, reader: Schema, field: string): Misfit[] {
     const { additionalProperties: rest, propertyNames = true } = reader;
     if (!rest) return [{ field, kind: rest === false ? 'refused' : 'ignored' }];
@@ -146,7 +146,7 @@ function unknownKeywordOf(schema: Schema): string | undefined {
   return Object.keys(schema).find((keyword) => !KNOWN_KEYWORD.test(keyword) && !understood.includes(keyword));
 }
 
-/** A record whose keys are an enumeration lists them only as required. */
+/** Lists an object schema's fields. A record whose keys are an enumeration lists them only as required. */
 function fieldsOf({ properties = {}, required = [], additionalProperties = true }: Schema): Map<string, Node> {
   return new Map([
     ...required.map((name): [string, Node] => [name, additionalProperties]),
@@ -164,7 +164,7 @@ function nameOf(schema: Schema): string {
   return 'const' in schema ? JSON.stringify(schema.const) : (TYPE_NAMES[typeOf(schema)] ?? typeOf(schema));
 }
 
-/** Any harm weighs more than all ignored fields, and a certain one more than all doubts. */
+/** Ranks a list of misfits: any harm weighs more than all ignored fields, and a certain one more than all doubts. */
 function weightOf(misfits: Misfit[]): number {
   return misfits.reduce((sum, { kind }) => sum + (kind === 'ignored' ? 1 : kind === 'unknown' ? 1e4 : 1e8), 0);
 }

@@ -6,7 +6,7 @@ const NAMED = new Set(['properties', 'patternProperties', 'definitions', '$defs'
 /** Keywords whose value is data, not a schema. */
 const DATA = new Set(['default', 'const', 'enum']);
 
-/** A schema or a document without the texts for people, which may change freely. */
+/** Strips the descriptions and titles from a schema or a document, since they may change freely. */
 export function withoutProse(document: JsonObject): JsonObject {
   return Object.fromEntries(
     Object.entries(document)

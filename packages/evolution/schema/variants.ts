@@ -11,7 +11,10 @@ export function resolve(schema: Schema | boolean, document: Schema): Schema {
   return resolve({ ...target, ...siblings, ...(code.length > 0 && { 'x-code': code }) }, document);
 }
 
-/** @throws Error if the reference points at nothing in the document. */
+/**
+ * Resolves a `$ref` within a document.
+ * @throws Error if it points at nothing.
+ */
 export function followReference(document: Json, reference: string): Schema {
   const steps = reference.split('/').slice(1);
   const target = steps.reduce<Json | undefined>(

@@ -13,7 +13,7 @@ export interface KafkaSubscribeOptions extends SubscribeOptions {
 }
 
 interface AssignedPartitionsOptions extends KafkaGroupRuntime {
-  /** Prefix of the names of its own connections. */
+  /** The name prefix of this member's own connections. */
   channel: string;
   session: GroupSession;
   subscription: KafkaSubscribeOptions;
@@ -31,7 +31,10 @@ export class AssignedPartitions {
   readonly #prefetcher: Prefetcher;
   readonly #context: PartitionConsumerContext;
   readonly #consumers = new Map<string, PartitionConsumer>();
-  /** Lost to other members. They stay among the consumers until their batch has ended, so that no second one runs concurrently. */
+  /**
+   * The consumers whose partitions were lost to other members. They stay listed until their batch has ended, so that no
+   * second one runs concurrently.
+   */
   readonly #gone = new WeakSet<PartitionConsumer>();
   #epoch = 0;
   #stopping = false;
@@ -61,14 +64,14 @@ export class AssignedPartitions {
     };
   }
 
-  /** Partitions that it consumes. */
+  /** Returns the partitions that this member is consuming. */
   active(): TopicPartition[] {
     return [...this.#consumers.values()]
       .filter((each) => !each.stopping)
       .map(({ lease: { topic, partition } }) => ({ topic, partition }));
   }
 
-  /** Partitions that no other member may have yet. */
+  /** Returns the partitions that this member has not released yet. */
   owned(): TopicPartition[] {
     return [...this.#consumers.values()].filter((each) => !this.#gone.has(each)).map((each) => each.lease);
   }
@@ -91,7 +94,7 @@ export class AssignedPartitions {
       );
   }
 
-  /** Other members have them all. */
+  /** Gives up all partitions, because other members have them now. */
   loseAll(): void {
     for (const consumer of this.#consumers.values()) {
       consumer.loseLease();
@@ -116,7 +119,7 @@ export class AssignedPartitions {
     const consumer = new PartitionConsumer({ lease, position: known?.next ?? begin }, this.#context);
     this.#consumers.set(partitionName(lease), consumer);
     this.#prefetcher.add(lease, consumer);
-    // So that any later member of the group starts there too.
+    // The start offset is committed, so that any later member of the group starts there too.
     if (!known)
       this.#commits.add({ lease, next: begin }).catch((err: unknown) => {
         logger?.warn({ err, ...lease }, 'start offset not committed yet');

@@ -62,7 +62,7 @@ function targetOwners(
   return share;
 }
 
-/** Topics start with different members: otherwise one member would get the only partition of every small topic. */
+/** Rotates the members for each topic. Otherwise one member would get the only partition of every small topic. */
 function rotateMembers(topic: string, members: string[]): string[] {
   const sorted = [...members].sort();
   const first = sorted.length > 0 ? (murmur2(Buffer.from(topic)) & 0xffff) % sorted.length : 0;

@@ -7,21 +7,21 @@ import type { KafkaErrorCode } from './error-codes.ts';
  * retries.
  */
 export interface BrokerConnection {
-  /** False once the connection is lost. */
+  /** Whether the connection is still open. */
   readonly open: boolean;
   close(): void;
 
-  /** Whether the broker knows a request. */
+  /** Whether the broker supports the request with this API key. */
   supports(apiKey: number): boolean;
-  /** Sends a request that not both libraries can encode. */
+  /** Sends a request that we encode ourselves, because one of the two libraries cannot. */
   send<Decoded>(request: EncodedRequest<Decoded>): Promise<Decoded>;
 
-  /** An empty list asks for all topics. */
+  /** Fetches the metadata of these topics. An empty list asks for all. */
   metadata(topics: string[]): Promise<ClusterMetadata>;
   createTopics(topics: NewTopic[]): Promise<{ name: string; error: KafkaErrorCode; message: string | null }[]>;
-  /** Settings of a topic, as text. */
+  /** Fetches settings of a topic, as text. */
   describeTopicConfig(topic: string, names: string[]): Promise<BrokerResponse & { values: Map<string, string | null> }>;
-  /** Sets these; others stay. */
+  /** Changes these settings of a topic, and leaves the others as they are. */
   alterTopicConfig(topic: string, values: [name: string, value: string][]): Promise<BrokerResponse>;
 
   initProducerId(): Promise<BrokerResponse & ProducerIdentity>;
@@ -47,19 +47,25 @@ export interface BrokerConnection {
     group: string,
     wanted: TopicPartition[],
   ): Promise<BrokerResponse & { positions: (CommittedOffset & BrokerResponse)[] }>;
-  /** Groups this broker coordinates. */
+  /** Lists the consumer groups that this broker coordinates. */
   listGroups(): Promise<BrokerResponse & { groups: string[] }>;
 }
 
 export interface EncodedRequest<Decoded> {
   apiKey: number;
   apiVersion: number;
-  /** All that follows the client id. */
+  /** The request's bytes after the client id. */
   body: Buffer;
-  /** @param data all that follows the correlation id. */
+  /**
+   * Decodes the response.
+   * @param data its bytes after the correlation id.
+   */
   decode(data: Buffer): Decoded;
 }
-/** `read-committed` ends before the oldest open transaction, and leaves aborted records out. Default: `read-uncommitted`. */
+/**
+ * The isolation level of a read. `read-committed` ends before the oldest open transaction, and leaves aborted records
+ * out. Default: `read-uncommitted`.
+ */
 export type Isolation = 'read-uncommitted' | 'read-committed';
 export interface BrokerResponse {
   error: KafkaErrorCode;
@@ -70,7 +76,7 @@ export interface BrokerNode {
   port: number;
 }
 export interface ClusterMetadata {
-  /** Broker that creates topics. Only a cluster on ZooKeeper insists on it. */
+  /** The id of the controller, the broker that creates topics. Only a cluster on ZooKeeper insists on it. */
   controller: number;
   nodes: BrokerNode[];
   topics: {
@@ -82,7 +88,7 @@ export interface ClusterMetadata {
 export interface NewTopic {
   name: string;
   partitions: number;
-  /** -1: the broker's default. */
+  /** The number of replicas; -1 for the broker's default. */
   replicationFactor: number;
   config: [name: string, value: string][];
 }
@@ -92,7 +98,7 @@ export interface ProducerIdentity {
 }
 export interface ProduceRequest {
   producer: ProducerIdentity;
-  /** Of each record. */
+  /** The headers to add to each record. */
   headers: Record<string, string>;
   timeoutMs: number;
   batches: ProduceBatch[];
@@ -108,11 +114,11 @@ export interface FetchRequest {
   wanted: (TopicPartition & { from: number; maxBytes: number })[];
 }
 export interface FetchedPartition extends TopicPartition, BrokerResponse {
-  /** The partition's next offset to be given. */
+  /** The partition's end: the offset that its next record will get. */
   end: number;
-  /** They may begin before what was asked for: batches come whole. */
+  /** The fetched records. They may begin before the requested offset, since batches come whole. */
   records: RawKafkaRecord[];
-  /** Where to fetch next: behind all that came, control records included. Undefined where nothing came. */
+  /** The offset to fetch next, after all that came, control records included. It is undefined if nothing came. */
   next: number | undefined;
 }
 export interface RawKafkaRecord {
@@ -120,7 +126,7 @@ export interface RawKafkaRecord {
   at: number;
   key: Buffer | null;
   value: Buffer | null;
-  /** Why it cannot be read; it stands for its whole batch then. */
+  /** Why the record cannot be read. It then stands for its whole batch. */
   fault?: string;
 }
 export interface MemberIdentity {
@@ -140,7 +146,7 @@ export interface JoinResponse extends BrokerResponse {
   generation: number;
   member: string;
   leader: string;
-  /** Only the leader is told. */
+  /** The group's members with their subscriptions. Only the group's leader gets them. */
   members: { member: string; subscription: Buffer }[];
 }
 export interface CommittedOffset extends TopicPartition {
@@ -170,7 +176,7 @@ export interface ClientCertificate {
   key: string;
 }
 
-/** Both are read at each connection, so they may be renewed. */
+/** The TLS options for Kafka. Both are read at each connection, so they may be renewed. */
 export interface KafkaTls {
   /** The authority that signs the brokers' certificates, as PEM. Default: those that Node.js trusts. */
   readonly ca?: string | undefined;
@@ -190,10 +196,10 @@ export interface BrokerConnectionOptions {
   sasl?: KafkaSasl;
 }
 
-/** A paused broker may accept a connection and never answer. */
+/** The timeout for connecting, since a paused broker may accept a connection and never answer. */
 export const CONNECT_TIMEOUT_MS = 5_000;
 
-/** Options of Node's TLS. */
+/** Builds the options for Node's TLS module. */
 export function tlsOptions({ ca, clientCertificate }: KafkaTls): { ca?: string[] } & Partial<ClientCertificate> {
   return { ...(ca !== undefined && { ca: [ca] }), ...clientCertificate?.() };
 }
@@ -201,7 +207,10 @@ export function tlsOptions({ ca, clientCertificate }: KafkaTls): { ca?: string[]
 /** Opens a connection, authenticated. @throws BrokerConnectionError */
 export type ConnectToBroker = (address: BrokerAddress, options: BrokerConnectionOptions) => Promise<BrokerConnection>;
 
-/** `disconnected`: no response, so the request may or may not have been executed. `unsupported`: the broker's version is too old. */
+/**
+ * A failure of a broker connection. `disconnected`: no response came, so the request may or may not have been executed.
+ * `unsupported`: the broker's version is too old.
+ */
 export class BrokerConnectionError extends Error {
   override readonly name: string = 'BrokerConnectionError';
   readonly kind: 'disconnected' | 'credentials-refused' | 'unsupported';
@@ -211,7 +220,7 @@ export class BrokerConnectionError extends Error {
   }
 }
 
-/** Requests list partitions by topic. */
+/** Groups partitions by topic, as Kafka's requests list them. */
 export function groupPartitionsByTopic<Wanted extends TopicPartition>(
   wanted: Wanted[],
 ): [topic: string, partitions: Wanted[]][] {

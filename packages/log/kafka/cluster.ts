@@ -11,11 +11,11 @@ import {
 } from './broker-connection.ts';
 import type { ConnectionPool } from './connection-pool.ts';
 
-/** Connection for requests that a broker answers at once. */
+/** The connection channel for requests that a broker answers at once. */
 const DEFAULT_CHANNEL = 'main';
 const FIRST_DELAY_MS = 20;
 const MAX_DELAY_MS = 500;
-/** Not every broker knows a new topic at once. */
+/** How often a topic is looked up before it counts as unknown, since not every broker knows a new topic at once. */
 const MAX_TOPIC_LOOKUPS = 3;
 /** How long a cached number of partitions counts as recent. */
 const RECENT_MS = 5_000;
@@ -24,11 +24,11 @@ interface ClusterOptions {
   clock: Clock;
   connections: ConnectionPool;
   bootstrap: BrokerAddress[];
-  /** A call is tried again for this long. */
+  /** How long a failing call is retried. */
   tryMs: number;
 }
 
-/** Cached topology of the cluster (leaders of partitions, coordinators of groups), and requests sent by it. */
+/** Caches the cluster's partition leaders and group coordinators, and routes requests to them. */
 export class KafkaCluster {
   readonly connections: ConnectionPool;
   readonly #options: ClusterOptions;
@@ -43,7 +43,10 @@ export class KafkaCluster {
     this.connections = options.connections;
   }
 
-  /** @throws CodedError `topic-unknown` · `log-forbidden` · `log-unavailable` */
+  /**
+   * Returns a topic's number of partitions.
+   * @throws CodedError `topic-unknown` · `log-forbidden` · `log-unavailable`
+   */
   async partitionCount(topic: string): Promise<number> {
     return this.#topics.get(topic)?.size ?? this.retry(async () => (await this.#topic(topic)).size);
   }
@@ -55,7 +58,10 @@ export class KafkaCluster {
     return this.partitionCount(topic);
   }
 
-  /** @throws CodedError `topic-unknown` */
+  /**
+   * Checks that a partition exists.
+   * @throws CodedError `topic-unknown`
+   */
   async requirePartition({ topic, partition }: TopicPartition): Promise<void> {
     if (!(partition >= 0 && partition < (await this.partitionCount(topic))))
       throw logErrors.error('topic-unknown', `topic ${topic} has no partition ${partition}`);
@@ -180,7 +186,7 @@ export class KafkaCluster {
     }
   }
 
-  /** Concurrent calls share the response. */
+  /** Fetches a topic's metadata. Concurrent calls share the response. */
   async #ask(name: string): Promise<void> {
     const asking =
       this.#asking.get(name) ??
@@ -201,7 +207,7 @@ export class KafkaCluster {
     }
   }
 
-  /** Keeps one object for each broker: callers group requests by it. */
+  /** Returns the one cached object for a broker, since callers group requests by its identity. */
   #same(node: BrokerNode): BrokerNode {
     const known = this.#brokers.get(node.id);
     return known?.host === node.host && known.port === node.port ? known : node;

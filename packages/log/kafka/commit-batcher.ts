@@ -42,7 +42,10 @@ export function createCommitBatcher(
   return new Batcher({ send, weigh: () => 1, maxWeight: 10_000 });
 }
 
-/** @throws CodedError when it is not known whether the position was committed. */
+/**
+ * Returns whether a position was committed.
+ * @throws CodedError when that is not known.
+ */
 export function requireCommitResult(outcome: CommitResult): boolean {
   if (typeof outcome === 'boolean') return outcome;
   throw toLogError(outcome);

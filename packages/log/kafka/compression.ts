@@ -1,7 +1,9 @@
 import { gunzipSync, zstdDecompressSync } from 'node:zlib';
 import { lz4Decompress, snappyDecompress } from '@platformatic/wasm-utils';
 
-/** Far above our own batches. A small batch must not decompress to all of the memory. */
+/**
+ * The limit on a batch's decompressed size, far above our own batches, so that a small batch cannot exhaust the memory.
+ */
 const maxOutputLength = 256 * 1024 * 1024;
 
 /** Decompression by codec number in a batch's attributes. */
@@ -14,7 +16,7 @@ const CODECS: Record<number, (data: Buffer) => Buffer> = {
 };
 const CODEC_BITS = 0b111;
 
-/** Records of a batch, compressed by their publisher, or by a broker whose topic has a codec of its own. */
+/** Decompresses the records of a batch, which their publisher or a broker may have compressed. */
 export function decompress(attributes: number, data: Buffer): Buffer {
   const codec = CODECS[attributes & CODEC_BITS];
   if (!codec) throw new Error(`no codec has the number ${attributes & CODEC_BITS}`);
@@ -22,10 +24,13 @@ export function decompress(attributes: number, data: Buffer): Buffer {
 }
 
 const XERIAL = Buffer.from('\x82SNAPPY\0', 'latin1');
-/** The magic bytes and two version numbers. */
+/** The size of xerial's Snappy header: the magic bytes and two version numbers. */
 const XERIAL_HEADER_BYTES = 16;
 
-/** Kafka's Java code writes Snappy in xerial's framing: blocks, each after its length. Other clients write it plain. */
+/**
+ * Decompresses Snappy. Kafka's Java code uses xerial's framing, with a length before each block; other clients write it
+ * plain.
+ */
 function unpackSnappy(data: Buffer): Buffer {
   if (!data.subarray(0, XERIAL.length).equals(XERIAL)) return snappyDecompress(data);
   const blocks: Buffer[] = [];

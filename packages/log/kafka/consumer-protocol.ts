@@ -2,10 +2,13 @@ import type { TopicPartition } from '../group/store.ts';
 import { groupPartitionsByTopic } from './broker-connection.ts';
 import { ProtocolReader } from './protocol-reader.ts';
 
-/** What a member tells the group's leader, in Kafka's own format (ConsumerProtocolSubscription, version 1), which its tools can read. */
+/**
+ * A member's subscription as it is sent to the group's leader, in the format that Kafka's tools can read
+ * (ConsumerProtocolSubscription, version 1).
+ */
 export interface MemberSubscription {
   topics: string[];
-  /** Partitions that it has not released. */
+  /** The partitions that the member has not released. */
   owned: TopicPartition[];
 }
 
@@ -35,7 +38,7 @@ export function encodeAssignment(assigned: TopicPartition[]): Buffer {
   return Buffer.concat([int16(VERSION), partitions(assigned), bytes(undefined)]);
 }
 
-/** An empty buffer means no partitions. */
+/** Decodes a member's assigned partitions. An empty buffer means none. */
 export function decodeAssignment(data: Buffer): TopicPartition[] {
   if (data.length === 0) return [];
   const reader = new ProtocolReader(data);

@@ -43,7 +43,7 @@ const ERROR_NAMES = {
   90: 'PRODUCER_FENCED',
 } as const;
 
-/** `OTHER`: any other code, which is retried. */
+/** The name of a Kafka error code. `OTHER` stands for any code not listed, and is retried. */
 export type KafkaErrorCode = (typeof ERROR_NAMES)[keyof typeof ERROR_NAMES] | 'OTHER';
 
 export function errorCodeOf(error: number): KafkaErrorCode {

@@ -3,7 +3,7 @@ import { logErrors } from '../port.ts';
 import type { KafkaErrorCode } from './error-codes.ts';
 import { BrokerConnectionError } from './broker-connection.ts';
 
-/** A broker answered with an error. */
+/** An error code in a broker's response. */
 export class BrokerError extends Error {
   override readonly name: string = 'BrokerError';
   readonly code: KafkaErrorCode;
@@ -50,7 +50,7 @@ export function isRetriable(error: unknown): boolean {
   return error instanceof CodedError && error.canRetry;
 }
 
-/** The port's error for an error of a client or broker. */
+/** Maps an error of a client or broker to the log port's error. */
 export function toLogError(error: unknown): unknown {
   if (error instanceof BrokerConnectionError)
     return logErrors.error(CONNECTION_ERRORS[error.kind], error.message, { cause: error });
@@ -59,7 +59,10 @@ export function toLogError(error: unknown): unknown {
   return code === 'as it is' ? error : logErrors.error(code, error.message, { cause: error });
 }
 
-/** @throws BrokerError if the response has an error code. */
+/**
+ * Returns a broker's response if it succeeded.
+ * @throws BrokerError if it has an error code.
+ */
 export function requireSuccess<Answered extends { error: KafkaErrorCode }>(answer: Answered, about: string): Answered {
   if (answer.error !== 'NONE') throw new BrokerError(answer.error, about);
   return answer;

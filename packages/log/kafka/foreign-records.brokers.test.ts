@@ -17,7 +17,7 @@ const SECOND_MS = 1_000;
 const kafka = () => new kafkajs.Kafka({ brokers: sharedServers().kafka, logLevel: kafkajs.logLevel.NOTHING });
 const upTo = (count: number) => Array.from({ length: count }, (_, n) => n);
 
-/** Creates a topic of one partition as an operator does, whose broker packs all it gets. */
+/** Creates a topic with one partition, as an operator would, whose broker compresses everything with this codec. */
 async function createPacked(topic: string, codec: string): Promise<void> {
   const admin = kafka().admin();
   await admin.connect();
@@ -83,7 +83,7 @@ describe.each(['kafkajs', 'platformatic'] as const)('what others write to a topi
   test('a group whose topic ends on the marker of a transaction is not behind, and does not ask without a pause', async () => {
     let requests = 0;
     const after: Clock['after'] = (ms, task) => {
-      if (ms > SECOND_MS) requests += 1; // the limit of one request
+      if (ms > SECOND_MS) requests += 1; // A timer this long is the timeout of one request.
       return systemClock.after(ms, task);
     };
     const [log, topic] = [await open({ ...systemClock, after }), named('marked')];

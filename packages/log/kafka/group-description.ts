@@ -4,10 +4,13 @@ import { decodeAssignment, decodeSubscribedTopics } from './consumer-protocol.ts
 import { errorCodeOf } from './error-codes.ts';
 import { ProtocolReader } from './protocol-reader.ts';
 
-/** What the members of a consumer group read. Kafka tells it reliably only while the group is stable. */
+/**
+ * The topics and partitions that a consumer group's members read. Kafka reports them reliably only while the group is
+ * stable.
+ */
 export type GroupMembership =
   | { state: 'stable'; topics: string[]; assigned: TopicPartition[] }
-  /** The group has no members, is rebalancing, or is no group of consumers. */
+  /** The group has no members, is rebalancing, or is not a group of consumers. */
   | { state: 'unsettled' }
   /** The group does not exist in the protocol that was asked for. */
   | { state: 'absent' };
@@ -19,7 +22,7 @@ const CONSUMER_GROUP_DESCRIBE = 69;
 const UUID_BYTES = 16;
 const NO_TAGS = 0;
 
-/** DescribeGroups, version 1, for groups of the classic protocol. */
+/** Builds a DescribeGroups request, version 1, for groups of the classic protocol. */
 export function describeClassicGroup(group: string): EncodedRequest<Description> {
   const name = Buffer.from(group);
   const head = Buffer.alloc(6);
@@ -30,39 +33,40 @@ export function describeClassicGroup(group: string): EncodedRequest<Description>
 
 function decodeClassicGroup(data: Buffer): Description {
   const reader = new ProtocolReader(data);
-  reader.take(8); // throttling, and the number of groups
+  reader.take(8); // Skip the throttle time and the number of groups.
   const error = errorCodeOf(reader.int16());
   const [, state, protocolType] = [reader.string(), reader.string(), reader.string(), reader.string()];
   if (state === 'Dead') return { error, membership: { state: 'absent' } };
   if (state !== 'Stable' || protocolType !== 'consumer') return { error, membership: { state: 'unsettled' } };
   const members = reader.array(() => {
-    for (let field = 0; field < 3; field += 1) reader.string(); // member id, client id and host
+    for (let field = 0; field < 3; field += 1) reader.string(); // Skip the member id, client id and host.
     const topics = decodeSubscribedTopics(reader.bytes() ?? Buffer.alloc(0));
     return { topics, assigned: decodeAssignment(reader.bytes() ?? Buffer.alloc(0)) };
   });
   return { error, membership: stable(members) };
 }
 
-/** ConsumerGroupDescribe, version 0, for groups of the consumer protocol of Kafka 4 (KIP-848). */
+/** Builds a ConsumerGroupDescribe request, version 0, for groups of Kafka 4's consumer protocol (KIP-848). */
 export function describeConsumerGroup(group: string): EncodedRequest<Description> {
   const name = Buffer.from(group);
-  // Tagged fields of the header, a list of one name, no authorized operations, tagged fields of the request.
+  // The body is the header's tagged fields, a list of one name, no authorized operations, and the request's tagged
+  // fields.
   const body = Buffer.from([NO_TAGS, 2, ...unsignedVarint(name.length + 1), ...name, 0, NO_TAGS]);
   return { apiKey: CONSUMER_GROUP_DESCRIBE, apiVersion: 0, body, decode: decodeConsumerGroup };
 }
 
 function decodeConsumerGroup(data: Buffer): Description {
   const reader = new ProtocolReader(data);
-  reader.skipTaggedFields(); // of the header
-  reader.int32(); // throttling
-  reader.unsignedVarint(); // number of groups
+  reader.skipTaggedFields(); // Skip the header's tagged fields.
+  reader.int32(); // Skip the throttle time.
+  reader.unsignedVarint(); // Skip the number of groups.
   const error = errorCodeOf(reader.int16());
   if (error === 'GROUP_ID_NOT_FOUND' || error === 'UNSUPPORTED_VERSION')
     return { error: 'NONE', membership: { state: 'absent' } };
   const [, , state] = [reader.compactString(), reader.compactString(), reader.compactString()];
   if (state !== 'Stable') return { error, membership: { state: 'unsettled' } };
-  reader.take(8); // epochs of the group and its assignment
-  reader.compactString(); // assignor
+  reader.take(8); // Skip the epochs of the group and its assignment.
+  reader.compactString(); // Skip the assignor's name.
   return { error, membership: stable(reader.compactArray(() => decodeConsumer(reader))) };
 }
 
@@ -72,13 +76,13 @@ interface Member {
 }
 
 function decodeConsumer(reader: ProtocolReader): Member {
-  for (let field = 0; field < 3; field += 1) reader.compactString(); // member id, instance id and rack
-  reader.int32(); // epoch
-  for (let field = 0; field < 2; field += 1) reader.compactString(); // client id and host
+  for (let field = 0; field < 3; field += 1) reader.compactString(); // Skip the member id, instance id and rack.
+  reader.int32(); // Skip the member's epoch.
+  for (let field = 0; field < 2; field += 1) reader.compactString(); // Skip the client id and host.
   const topics = reader.compactArray(() => reader.compactString());
-  reader.compactString(); // A subscription by pattern shows in the assignment.
+  reader.compactString(); // Skip the subscription's pattern, whose topics show in the assignment.
   const assigned = decodeCompactAssignment(reader);
-  decodeCompactAssignment(reader); // the target, which a stable group has reached
+  decodeCompactAssignment(reader); // Skip the target assignment, which a stable group has reached.
   reader.skipTaggedFields();
   return { topics, assigned };
 }

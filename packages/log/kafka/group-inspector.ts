@@ -12,17 +12,23 @@ export interface ReadableRange {
   stable: number;
 }
 
-/** So many records lie before the offset `to`. Transaction markers, aborted records and compacted offsets are no records. */
+/**
+ * The number of real records before the offset `to`. Transaction markers, aborted records and compacted offsets do not
+ * count.
+ */
 export interface RecordCount {
   to: number;
   records: number;
 }
 
 const COUNT_CHANNEL = 'count';
-/** Each further page is larger: most counts end with the first batch, but an aborted transaction may be long. */
+/**
+ * The sizes of successive fetches while counting. They grow, since most counts end with the first batch, but an aborted
+ * transaction may be long.
+ */
 const PAGE_BYTES = [16_000, 250_000, ...Array<number>(8).fill(1_000_000)];
 
-/** Looks at the consumer groups of any program from outside. It joins no group and commits nothing. */
+/** Inspects the consumer groups of any program from outside. It joins no group and commits nothing. */
 export class GroupInspector {
   readonly #cluster: KafkaCluster;
 
@@ -30,7 +36,10 @@ export class GroupInspector {
     this.#cluster = cluster;
   }
 
-  /** Needs the right `Describe` on the group. @throws CodedError `log-forbidden` · `log-unavailable` */
+  /**
+   * Describes what a group's members read. It needs the right `Describe` on the group.
+   * @throws CodedError `log-forbidden` · `log-unavailable`
+   */
   membership(group: string): Promise<GroupMembership> {
     return this.#cluster.retry(async () => {
       const classic = await this.#describe(group, describeClassicGroup(group));
@@ -39,8 +48,7 @@ export class GroupInspector {
   }
 
   /**
-   * Needs the right `Describe` on the topics.
-   * @returns the ranges by partition name.
+   * Returns the readable range of each partition, by partition name. It needs the right `Describe` on the topics.
    * @throws CodedError `topic-unknown` · `log-forbidden` · `log-unavailable`
    */
   readableRanges(wanted: TopicPartition[]): Promise<Map<string, ReadableRange>> {

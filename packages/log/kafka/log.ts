@@ -35,7 +35,7 @@ export interface KafkaLogOptions {
   /** The client library. Default `kafkajs`. */
   client?: 'kafkajs' | 'platformatic';
   clientId: string;
-  /** Absent: no TLS. */
+  /** The TLS options. Without them, TLS is not used. */
   tls?: KafkaTls;
   sasl?: KafkaSasl;
   clock: Clock;
@@ -51,7 +51,7 @@ export interface KafkaLogOptions {
   deliveryMs?: number;
   /** How long any other call is retried. Default 5 s. */
   tryMs?: number;
-  /** For topics that it creates. Default -1: the broker's default. */
+  /** The replication factor of topics that this log creates. Default -1: the broker's default. */
   replicationFactor?: number;
   watch?: WatchConnections | undefined;
 }
@@ -60,7 +60,10 @@ export interface KafkaLog extends Log {
   readonly inspector: GroupInspector;
 }
 
-/** A log on Kafka. @throws CodedError `log-unavailable` when no broker answers · `log-credentials-refused` */
+/**
+ * Opens a log on Kafka.
+ * @throws CodedError `log-unavailable` when no broker answers · `log-credentials-refused`
+ */
 export async function openKafkaLog(options: KafkaLogOptions): Promise<KafkaLog> {
   const {
     brokers,
@@ -120,7 +123,7 @@ export async function openKafkaLog(options: KafkaLogOptions): Promise<KafkaLog> 
   };
 }
 
-/** Loads only the library in use. */
+/** Loads only the client library that is in use. */
 async function loadClient(client: 'kafkajs' | 'platformatic'): Promise<ConnectToBroker> {
   return client === 'kafkajs'
     ? (await import('./kafkajs/broker-connection.ts')).connectKafkajs

@@ -15,7 +15,7 @@ const REFUSED_REJOIN_DELAY_MS = 5_000;
 /** Kafka starts no rebalance when partitions are added, so the leader of a group looks for them this often. */
 const RECOUNT_EVERY_MS = 10_000;
 const IDLE_HANDOVER_MS = 50;
-/** A broker assigns the id of a new member at once. */
+/** How long a leaving member waits to learn its id. A broker assigns that id at once. */
 const MEMBER_ID_TIMEOUT_MS = 1_000;
 
 /**
@@ -76,7 +76,7 @@ export class KafkaGroupMember implements Subscription {
   async #stop(): Promise<void> {
     const { cluster, clock } = this.#runtime;
     const ended = this.#assigned.stop();
-    // Idle partitions need not wait for the running batches.
+    // A rejoin is triggered early, so that idle partitions need not wait for the running batches.
     const cancel = clock.after(IDLE_HANDOVER_MS, () => this.#rejoin.raise());
     await ended;
     cancel();
@@ -93,7 +93,7 @@ export class KafkaGroupMember implements Subscription {
     cluster.connections.closeChannels(this.#channel);
   }
 
-  /** Joins, and joins again at each rebalance. */
+  /** Joins the group, and joins again at each rebalance. */
   async #run(): Promise<void> {
     const { logger } = this.#runtime;
     for (let failures = 0; !this.#left;) {
@@ -119,7 +119,7 @@ export class KafkaGroupMember implements Subscription {
     while (!(await this.#rejoin.wait(RECOUNT_EVERY_MS))) void this.#rejoinIfResized();
   }
 
-  /** Never rejects: a count that fails is made again later. */
+  /** Rejoins if a topic has more partitions than were assigned. It never rejects: a failed count is repeated later. */
   async #rejoinIfResized(): Promise<void> {
     for (const [topic, shared] of this.#shared) {
       const now = await this.#runtime.cluster.recentPartitionCount(topic).catch(() => shared);
@@ -148,7 +148,10 @@ export class KafkaGroupMember implements Subscription {
     }
   }
 
-  /** @returns false if the next rebalance has begun already. */
+  /**
+   * Completes a rebalance by SyncGroup.
+   * @returns false if the next rebalance has begun already.
+   */
   async #sync(joined: JoinResponse): Promise<boolean> {
     const { cluster, clock, rebalanceMs } = this.#runtime;
     const group = this.#group;
@@ -172,7 +175,7 @@ export class KafkaGroupMember implements Subscription {
     return true;
   }
 
-  /** The leader of the group assigns the partitions. */
+  /** Assigns the partitions to all members, as the group's leader. */
   async #share(members: JoinResponse['members']): Promise<{ member: string; assignment: Buffer }[]> {
     const readers = members.map(({ member, subscription }) => ({ member, ...decodeSubscription(subscription) }));
     const partitions = new Map<string, number>();
@@ -185,13 +188,13 @@ export class KafkaGroupMember implements Subscription {
     }));
   }
 
-  /** The group has removed this member: others have its partitions. */
+  /** Gives up all partitions after the group has removed this member. */
   #lose(): void {
     this.#session.reset();
     this.#assigned.loseAll();
   }
 
-  /** Errors of heartbeats and commits. A join that is running gets its own. */
+  /** Handles an error of a heartbeat or a commit. A join that is running gets its own. */
   #handleError(error: KafkaErrorCode): void {
     if (error === 'NONE' || this.#joining) return;
     if (MEMBERSHIP_LOST_CODES.has(error)) this.#lose();

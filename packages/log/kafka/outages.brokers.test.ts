@@ -178,7 +178,7 @@ async function after<Result>(ms: number, task: () => Promise<Result>): Promise<R
   return task();
 }
 
-/** As many calls, one begun after another without waiting for it. */
+/** Publishes each message in its own call, without waiting for the previous call. */
 async function publishOneByOne(log: Log, topic: string, sent: Message[]): Promise<Position[]> {
   const calls: Promise<Position[]>[] = [];
   for (const each of sent) {
@@ -190,7 +190,9 @@ async function publishOneByOne(log: Log, topic: string, sent: Message[]): Promis
   return (await Promise.all(calls)).flat();
 }
 
-/** Duplicates are allowed; a loss, a wrong position or another order of first occurrences is not. */
+/**
+ * Asserts that every message is in the log at its position and in order of first occurrence. Duplicates are allowed.
+ */
 async function expectEach(log: Log, topic: string, sent: Message[], positions: Position[]): Promise<void> {
   const records = await readTopic(log, topic);
   const byPosition = new Map(records.map((record) => [`${record.partition}/${record.offset}`, record.envelope]));

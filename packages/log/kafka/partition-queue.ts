@@ -13,13 +13,15 @@ export interface PendingPublish {
 
 export interface QueuedRecord extends EncodedRecord {
   call: PendingPublish;
-  /** Index among the call's messages. */
+  /** The record's index among the messages of its call. */
   at: number;
-  /** When it was queued. */
+  /** When the record was queued. */
   since: number;
 }
 
-/** Within the broker's default limit for a batch (1 MiB), also if one message of the largest size is alone in it. */
+/**
+ * The largest batch. It stays within the broker's default limit (1 MiB), even for a single message of the largest size.
+ */
 const MAX_BATCH_BYTES = 950_000;
 const MAX_BATCH_RECORDS = 5_000;
 const SEQUENCE_MODULUS = 2 ** 31;
@@ -31,7 +33,7 @@ const SEQUENCE_MODULUS = 2 ** 31;
 export class PartitionQueue implements TopicPartition {
   readonly topic: string;
   readonly partition: number;
-  /** In flight, or about to be sent again. */
+  /** The batch that is in flight, or about to be sent again. */
   batch: QueuedRecord[] = [];
   producer: ProducerIdentity | undefined;
   /** Whether the batch is in flight, or waits for a retry. */
@@ -74,7 +76,7 @@ export class PartitionQueue implements TopicPartition {
     return { topic: this.topic, partition: this.partition, sequence: this.#sequence, records: this.batch };
   }
 
-  /** Sequence numbers start at 0 for each producer id. */
+  /** Switches to a producer id, and restarts the sequence numbers at 0. */
   setProducer(producer: ProducerIdentity): void {
     this.producer = producer;
     this.#sequence = 0;
@@ -92,14 +94,14 @@ export class PartitionQueue implements TopicPartition {
     }
   }
 
-  /** Puts half of a batch back that was too large. */
+  /** Returns half of a batch that was too large to the queue. */
   splitBatch(): void {
     const later = this.batch.splice(Math.ceil(this.batch.length / 2));
     this.#waiting = [...later, ...this.#waiting.slice(this.#first)];
     this.#first = 0;
   }
 
-  /** The batch was refused permanently. What is queued behind it does not depend on it. */
+  /** Rejects the batch after a permanent refusal. The records queued behind it do not depend on it. */
   rejectBatch(error: unknown): void {
     const { batch } = this;
     this.batch = [];
@@ -107,7 +109,10 @@ export class PartitionQueue implements TopicPartition {
     for (const { call } of batch) call.reject(error);
   }
 
-  /** It is unknown whether the batch was written. Rejects the queue too: nothing may overtake what the caller publishes again. */
+  /**
+   * Rejects the batch and the whole queue when it is unknown whether the batch was written, so that nothing overtakes
+   * what the caller publishes again.
+   */
   rejectAll(error: unknown): void {
     this.batch = [...this.batch, ...this.#waiting.slice(this.#first)];
     this.#waiting = [];

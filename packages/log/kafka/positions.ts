@@ -5,14 +5,14 @@ import type { KafkaErrorCode } from './error-codes.ts';
 import { requireSuccess } from './failure.ts';
 import { EARLIEST, groupPartitionsByTopic, LATEST, type CommittedOffset, type Isolation } from './broker-connection.ts';
 
-/** The group has members, or is about to get some. */
+/** The error codes that mean that a group has members, or is about to get some. */
 const GROUP_ACTIVE_CODES: ReadonlySet<KafkaErrorCode> = new Set<KafkaErrorCode>([
   'UNKNOWN_MEMBER_ID',
   'ILLEGAL_GENERATION',
   'REBALANCE_IN_PROGRESS',
 ]);
 
-/** Offsets at a time, by partition name. Does not retry. */
+/** Looks up the offsets at a given time, by partition name. It does not retry. */
 export async function listOffsets(
   cluster: KafkaCluster,
   wanted: TopicPartition[],
@@ -62,7 +62,7 @@ export async function commitWithoutMembers(
   return true;
 }
 
-/** Forgets the group's coordinator if this broker is not it. */
+/** Checks a coordinator's response, and forgets the group's coordinator if this broker is no longer it. */
 export function requireGroupSuccess<Answered extends { error: KafkaErrorCode }>(
   cluster: KafkaCluster,
   group: string,
@@ -124,7 +124,7 @@ export function kafkaPositions(cluster: KafkaCluster): Pick<Log, 'ends' | 'lag' 
   };
 }
 
-/** A group's offsets may outlive their topic for a while. */
+/** Drops the offsets of deleted topics, which a group may keep for a while. */
 async function withoutDeletedTopics(cluster: KafkaCluster, offsets: CommittedOffset[]): Promise<CommittedOffset[]> {
   const topics = groupPartitionsByTopic(offsets).map(async ([topic, own]) => {
     try {

@@ -14,7 +14,7 @@ interface PrefetcherOptions {
   cluster: KafkaCluster;
   clock: Clock;
   logger?: Logger;
-  /** Prefix of the names of its own connections. */
+  /** The name prefix of the prefetcher's own connections. */
   channel: string;
   /** Largest batch, in records. */
   batch: number;
@@ -22,14 +22,23 @@ interface PrefetcherOptions {
   gatherMs: number;
 }
 
-/** Long polling: a broker responds when there are records, or after this time. */
+/** The longest time that a broker holds a fetch while there are no records (long polling). */
 const FETCH_WAIT_MS = 2_000;
 const FETCH_TIMEOUT_MS = 5_500;
-/** Concurrent fetches: a partition that becomes ready need not wait for the fetch of the others. */
+/**
+ * The most concurrent fetches at one broker, so that a partition that becomes ready need not wait for the others'
+ * fetch.
+ */
 const MAX_FETCHES_PER_BROKER = 3;
-/** The last possible fetch is short, so that a partition that becomes ready after it does not wait long. */
+/**
+ * The wait of the last fetch that is allowed. It is short, so that a partition that becomes ready after it does not
+ * wait long.
+ */
 const LAST_FETCH_WAIT_MS = 50;
-/** So often, a fetch takes over the partitions of the others: else those that once came apart would each cost a request for ever. */
+/**
+ * At this interval one fetch takes over the partitions of the others. Otherwise partitions that once drifted apart
+ * would each cost a request for ever.
+ */
 const MERGE_EVERY_MS = 5_000;
 const PARTITION_BYTES = 1_000_000;
 const FETCH_BYTES = 8_000_000;
@@ -43,9 +52,9 @@ interface PartitionBuffer extends TopicPartition {
   next?: number;
   waiting: LogRecord[];
   fetching: boolean;
-  /** The fetch in flight whose answer counts for it. */
+  /** The fetch in flight whose response counts for this partition. */
   awaits?: { broker: number } | undefined;
-  /** Its failure was logged since the last success. */
+  /** Whether a failure of this partition was logged since its last success. */
   failing?: boolean;
 }
 
@@ -90,7 +99,7 @@ export class Prefetcher {
     this.#cancelGathering();
   }
 
-  /** Call it when a partition can take a batch, or has new records. */
+  /** Schedules a fetch. Call it when a partition can take a batch, or has new records. */
   schedule(): void {
     if (this.#scheduled || this.#stopped) return;
     this.#scheduled = true;
@@ -155,7 +164,7 @@ export class Prefetcher {
     this.#busy.set(node.id, busy);
     const free = Array.from({ length: MAX_FETCHES_PER_BROKER }, (_, n) => n).find((n) => !busy.has(n));
     if (free === undefined) {
-      // The next fetch that ends schedules them again.
+      // The next fetch that ends schedules these partitions again.
       for (const buffer of ready) buffer.fetching = false;
       return;
     }
@@ -219,7 +228,10 @@ export class Prefetcher {
     buffer.failing = false;
   }
 
-  /** The group's position is outside of the log: retention has passed it, or the log has lost its end. Resumes at the nearest end. */
+  /**
+   * Resumes at the nearest end of the log when the group's position is outside of it: retention has passed it, or the
+   * log has lost its end.
+   */
   async #reset(buffer: PartitionBuffer): Promise<void> {
     const { cluster, logger } = this.#options;
     try {

@@ -26,13 +26,13 @@ export class ProtocolReader {
     return this.#data.readInt32BE(this.#at - 4);
   }
 
-  /** Offsets and times: a number holds them exactly. */
+  /** Reads a 64-bit integer as a number, which holds offsets and times exactly. */
   int64(): number {
     this.#at += 8;
     return Number(this.#data.readBigInt64BE(this.#at - 8));
   }
 
-  /** An integer of variable length, in zigzag notation. */
+  /** Reads a variable-length integer in zigzag encoding. */
   varint(): number {
     const value = this.unsignedVarint();
     return value % 2 === 0 ? value / 2 : -(value + 1) / 2;
@@ -48,7 +48,7 @@ export class ProtocolReader {
     }
   }
 
-  /** A string of the protocol's flexible versions. Null is read as empty. */
+  /** Reads a compact string of the protocol's flexible versions. Null is read as empty. */
   compactString(): string {
     return this.take(Math.max(0, this.unsignedVarint() - 1)).toString('utf8');
   }
@@ -59,7 +59,7 @@ export class ProtocolReader {
 
   skipTaggedFields(): void {
     for (let left = this.unsignedVarint(); left > 0; left -= 1) {
-      this.unsignedVarint(); // tag
+      this.unsignedVarint(); // Skip the field's tag.
       this.take(this.unsignedVarint());
     }
   }

@@ -27,14 +27,14 @@ const REQUEST_TIMEOUT_MS = 10_000;
 const FIRST_DELAY_MS = 20;
 const MAX_DELAY_MS = 1_000;
 
-/** The broker has no state for this producer: nothing was written. */
+/** The error codes that mean that the broker has no state for this producer, and wrote nothing. */
 const UNKNOWN_PRODUCER_CODES: ReadonlySet<KafkaErrorCode> = new Set<KafkaErrorCode>([
   'OUT_OF_ORDER_SEQUENCE_NUMBER',
   'UNKNOWN_PRODUCER_ID',
   'INVALID_PRODUCER_EPOCH',
   'INVALID_PRODUCER_ID_MAPPING',
   'PRODUCER_FENCED',
-  // The batch was written, at an offset that the broker no longer knows. Written again, it has one.
+  // The batch was written, at an offset that the broker no longer knows. Writing it again gives it one.
   'DUPLICATE_SEQUENCE_NUMBER',
 ]);
 const TOO_LARGE_CODES: ReadonlySet<KafkaErrorCode> = new Set<KafkaErrorCode>([
@@ -62,7 +62,10 @@ export class KafkaPublisher {
     this.#options = options;
   }
 
-  /** @throws CodedError */
+  /**
+   * Publishes messages, and returns their positions.
+   * @throws CodedError
+   */
   async publish(topic: string, messages: Message[], options: PublishOptions = {}): Promise<Position[]> {
     const known = this.#queues.get(topic);
     const all = known && known.length >= (options.partitions ?? 0) ? known : await this.#open(topic, options);
@@ -75,7 +78,10 @@ export class KafkaPublisher {
     );
   }
 
-  /** Without a number in `options` the queues stay as they were first made, so a running publisher never moves a key by itself. */
+  /**
+   * Returns a topic's partition queues. Without a number in `options` they stay as first made, so a running publisher
+   * never moves a key by itself.
+   */
   async #open(topic: string, options: PublishOptions): Promise<PartitionQueue[]> {
     const { cluster } = this.#options;
     const length = await (options.partitions ? cluster.recentPartitionCount(topic) : cluster.partitionCount(topic));
@@ -128,7 +134,7 @@ export class KafkaPublisher {
     await Promise.all(parcels.map((parcel) => this.#deliver(parcel)));
   }
 
-  /** One request for each broker and producer id. */
+  /** Groups the ready batches into one request for each broker and producer id. */
   async #parcels(queues: PartitionQueue[]): Promise<PendingProduce[]> {
     const parcels: PendingProduce[] = [];
     await Promise.all(
@@ -153,7 +159,7 @@ export class KafkaPublisher {
     return this.#producer;
   }
 
-  /** Partitions that need a producer id at the same time share one. */
+  /** Requests a producer id. Partitions that need one at the same time share it. */
   #ask(): Promise<ProducerIdentity> {
     this.#asking ??= this.#options.cluster
       .callAnyBroker((connection) => connection.initProducerId())
@@ -218,8 +224,8 @@ export class KafkaPublisher {
   }
 
   /**
-   * The partition must never use this producer id again. Its sequence numbers would start at 0, and the broker would take new
-   * batches for the old ones with those numbers.
+   * Retires a partition's producer id for good. If it were reused, its sequence numbers would start at 0, and the
+   * broker would take new batches for the old ones with those numbers.
    */
   #retire(queue: PartitionQueue): void {
     if (this.#producer === queue.producer) this.#producer = undefined;
@@ -230,7 +236,8 @@ export class KafkaPublisher {
     const { clock, deliveryMs, logger } = this.#options;
     const { topic, partition, failures } = queue;
     if (!isRetriable(error)) {
-      if (failures > 0) this.#retire(queue); // sent before, it may have been written after all: then its sequence is used
+      // A batch that was sent before may have been written after all, which would have used up its sequence numbers.
+      if (failures > 0) this.#retire(queue);
       queue.rejectBatch(toLogError(error));
       return this.#again(queue, 0);
     }
@@ -263,7 +270,10 @@ export class KafkaPublisher {
   }
 }
 
-/** The topic existed at the first publish, so a broker that does not know it has probably just started. */
+/**
+ * Treats an unknown topic as an outage: it existed at the first publish, so a broker that does not know it has probably
+ * just started.
+ */
 function missingTopicAsOutage(error: unknown): unknown {
   if (!logErrors.is(error, 'topic-unknown')) return error;
   return logErrors.error('log-unavailable', error instanceof Error ? error.message : '', { cause: error });

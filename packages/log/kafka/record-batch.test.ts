@@ -4,7 +4,7 @@ import { decodeRecordBatches } from './record-batch.ts';
 
 const PACKED = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const;
 
-/** A batch as a publisher writes it, given its first offset as a broker does. */
+/** Encodes a record batch as a publisher would, with the first offset that a broker would give it. */
 function batch(first: number, values: string[], compression: (typeof PACKED)[number] = 'none'): Buffer {
   const messages = values.map((value) => ({
     topic: 't',

@@ -3,21 +3,21 @@ import type { RawKafkaRecord } from './broker-connection.ts';
 import { decompress } from './compression.ts';
 import { ProtocolReader } from './protocol-reader.ts';
 
-/** Bits of a batch's attributes. */
+/** The flag bits of a record batch's attributes. */
 const LOG_APPEND_TIME = 0b1000;
 const TRANSACTIONAL = 0b10000;
 const CONTROL = 0b100000;
-/** The batch format since Kafka 0.11. */
+/** The version of the batch format since Kafka 0.11. */
 const MAGIC = 2;
-/** First offset and length, which the length itself does not include. */
+/** The size of a batch's first offset and length fields, which the length itself does not include. */
 const PREFIX_BYTES = 12;
-/** Between the length and the data that the checksum covers. */
+/** The number of bytes between the length field and the data that the checksum covers. */
 const BEFORE_CHECKSUM_BYTES = 9;
 
-/** Where the attributes and the producer's id stand, counted from the end of the prefix. */
+/** The byte positions of a batch's attributes and producer id, counted from the end of the prefix. */
 const [ATTRIBUTES_AT, PRODUCER_AT] = [9, 31];
 
-/** Brokers list these only for a fetch of committed records. */
+/** An aborted transaction. Brokers list these only for a fetch of committed records. */
 export interface AbortedTransaction {
   producer: number;
   first: number;
@@ -67,7 +67,7 @@ function isAborted(unfinished: Set<AbortedTransaction>, last: number, batch: Buf
 
 function decodeBatch(first: number, data: Buffer): { last: number; records: RawKafkaRecord[] } {
   const reader = new ProtocolReader(data);
-  reader.int32(); // epoch of the leader
+  reader.int32(); // Skip the partition leader's epoch.
   const magic = reader.int8();
   if (magic !== MAGIC) return unreadable(first, `its format ${magic} is older than Kafka 0.11`);
   const checksum = reader.int32() >>> 0;
@@ -76,7 +76,7 @@ function decodeBatch(first: number, data: Buffer): { last: number; records: RawK
   if (crc32c(data.subarray(BEFORE_CHECKSUM_BYTES)) !== checksum) return unreadable(last, 'its checksum is wrong');
   if (attributes & CONTROL) return { last, records: [] };
   const [begin, latest] = [reader.int64(), reader.int64()];
-  reader.take(14); // producer, its epoch and its sequence
+  reader.take(14); // Skip the producer's id, epoch and sequence.
   const count = reader.int32();
   if (count === 0) return { last, records: [] };
   try {
@@ -96,7 +96,7 @@ interface BatchTimes {
 
 function decodeRecord(batch: ProtocolReader, { first, begin, appended }: BatchTimes): RawKafkaRecord {
   const reader = new ProtocolReader(batch.take(batch.varint()));
-  reader.int8(); // attributes, unused
+  reader.int8(); // Skip the record's attributes, which are unused.
   const at = begin + reader.varint();
   const offset = first + reader.varint();
   const key = reader.bytes(reader.varint()) ?? null;

@@ -4,20 +4,23 @@ import { logErrors, MAX_MESSAGE_BYTES, type LogRecord, type Message } from '../p
 import { unreadableRecord } from '../unreadable.ts';
 import type { RawKafkaRecord } from './broker-connection.ts';
 
-/** Required by the Kafka binding of CloudEvents in structured mode. */
+/** The record headers that the Kafka binding of CloudEvents requires in structured mode. */
 export const RECORD_HEADERS = { 'content-type': CONTENT_TYPE };
 
 /** Upper bound for the bytes of a record besides its key and value. */
 const RECORD_OVERHEAD = 80;
 
-/** The key as UTF-8 and the envelope as JSON. */
+/** A Kafka record with the key as UTF-8 and the envelope as JSON. */
 export interface EncodedRecord {
   key: Buffer;
   value: Buffer;
   bytes: number;
 }
 
-/** @throws CodedError `message-too-large` */
+/**
+ * Encodes a message as a Kafka record.
+ * @throws CodedError `message-too-large`
+ */
 export function encodeRecord({ key, envelope }: Message): EncodedRecord {
   const [keyBytes, value] = [Buffer.from(key), Buffer.from(JSON.stringify(envelope))];
   const bytes = keyBytes.length + value.length;
@@ -29,7 +32,9 @@ export function encodeRecord({ key, envelope }: Message): EncodedRecord {
   return { key: keyBytes, value, bytes: bytes + RECORD_OVERHEAD };
 }
 
-/** The record, or an unreadable one in its place: any client may write anything to a topic. */
+/**
+ * Decodes a Kafka record, or returns an unreadable one in its place, since any client may write anything to a topic.
+ */
 export function decodeRecord(
   { topic, partition }: TopicPartition,
   { offset, at, key, value, fault }: RawKafkaRecord,
@@ -48,7 +53,7 @@ export function decodeRecord(
   }
 }
 
-/** Checks only the type, which every consumer reads first. Consumers validate the data themselves. */
+/** Whether a value looks like an envelope. Only the type is checked, since consumers validate the data themselves. */
 function isEnvelope(value: unknown): value is Envelope {
   return typeof value === 'object' && value !== null && 'type' in value && typeof value.type === 'string';
 }

@@ -6,7 +6,7 @@ import type { KafkaErrorCode } from './error-codes.ts';
 import { toLogError, requireSuccess } from './failure.ts';
 import type { MemberIdentity } from './broker-connection.ts';
 
-/** Shared by the members of one log. */
+/** The dependencies and settings that all group members of one log share. */
 export interface KafkaGroupRuntime {
   cluster: KafkaCluster;
   clock: Clock;
@@ -19,10 +19,10 @@ export interface KafkaGroupRuntime {
 
 const MAX_HEARTBEAT_INTERVAL_MS = 1_000;
 const LEAVE_RETRY_DELAY_MS = 250;
-/** The group's coordinator may have moved. */
+/** The most attempts to leave a group, since its coordinator may have moved. */
 const MAX_LEAVE_ATTEMPTS = 3;
 
-/** The group has removed this member, or has moved on to another generation. */
+/** The error codes that mean that the group has removed this member, or has moved on to another generation. */
 export const MEMBERSHIP_LOST_CODES: ReadonlySet<KafkaErrorCode> = new Set<KafkaErrorCode>([
   'UNKNOWN_MEMBER_ID',
   'ILLEGAL_GENERATION',
@@ -45,7 +45,10 @@ export class GroupSession {
     this.#identity = { group, member: '', generation: -1 };
   }
 
-  /** Without a member id it has not joined. With an id but no generation it has yet to join by that id. */
+  /**
+   * The member's id and generation. Without an id it has not joined; with an id but no generation, it has yet to join
+   * by that id.
+   */
   get identity(): Readonly<MemberIdentity> {
     return this.#identity;
   }
@@ -62,12 +65,12 @@ export class GroupSession {
     this.#identity = { group: this.#identity.group, member, generation };
   }
 
-  /** The member has its assignment for this generation, requested at `sent`. */
+  /** Starts the member's lease on its assignment for this generation, counted from when it was requested (`sent`). */
   startLease(sent: number): void {
     this.#leasedUntil = sent + this.#runtime.sessionMs;
   }
 
-  /** The group has no such member any more. */
+  /** Forgets the member's identity after the group has removed it. */
   reset(): void {
     this.setIdentity('');
     this.#leasedUntil = 0;
@@ -116,7 +119,7 @@ export class GroupSession {
     this.#heartbeatDue.raise();
   }
 
-  /** So that the group need not wait for the session timeout. */
+  /** Leaves the group explicitly, so that it need not wait for the session timeout. */
   async leave(): Promise<void> {
     const { cluster, clock, logger } = this.#runtime;
     const asked = this.#identity;

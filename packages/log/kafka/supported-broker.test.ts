@@ -4,7 +4,7 @@ import { requireSupportedBroker } from './supported-broker.ts';
 const address = { host: 'kafka', port: 9092 };
 const [PRODUCE, FETCH, METADATA, FIND_COORDINATOR] = [0, 1, 3, 10];
 
-/** As brokers of these releases answer. */
+/** Each row has the API versions that a broker of that release reports. */
 test.each([
   [
     '2.8',

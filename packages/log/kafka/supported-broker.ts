@@ -3,7 +3,10 @@ import { BrokerConnectionError, type BrokerAddress } from './broker-connection.t
 /** API keys that distinguish releases. */
 const [PRODUCE, FETCH, METADATA, OFFSET_FETCH, FIND_COORDINATOR, LIST_GROUPS] = [0, 1, 3, 9, 10, 16];
 
-/** Brokers report no release, only the versions of each request that they support. Each row is new in that release; newest first. */
+/**
+ * The request versions that identify older Kafka releases, newest first. Brokers report no release, only the versions
+ * that they support.
+ */
 const OLDER_RELEASES: [release: string, key: number, version: number][] = [
   ['2.8', PRODUCE, 9],
   ['2.7', FETCH, 12],
@@ -13,7 +16,7 @@ const OLDER_RELEASES: [release: string, key: number, version: number][] = [
 ];
 
 /**
- * Version 4 of FindCoordinator is new in Kafka 3.0.
+ * Refuses a broker older than Kafka 3.0, which introduced version 4 of FindCoordinator.
  * @param versions the newest supported version of each request, by API key.
  * @throws BrokerConnectionError `unsupported`
  */

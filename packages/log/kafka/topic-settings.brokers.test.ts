@@ -5,7 +5,7 @@ import { startKafka, type KafkaServer } from '../../../test/brokers/containers.t
 import { KafkaLogs } from '../contract/kafka-logs.ts';
 import { messageNumber, messages, readTopic } from '../contract/harness.ts';
 
-/** Each of them loses records, or refuses them, where a topic does not say otherwise. */
+/** Broker defaults that would lose or refuse records unless a topic overrides them. */
 const HARMFUL = {
   'log.retention.ms': '1000',
   'log.retention.bytes': '1',

@@ -2,11 +2,14 @@ import type { TopicSpec } from '../port.ts';
 
 export type Setting = [name: string, value: string];
 
-/** Kafka deletes whole segments, once their newest record has expired. So segments must span much less than the retention. */
+/**
+ * The number of segments in a retention period. Kafka deletes only whole expired segments, so each must span much less
+ * than the retention.
+ */
 const SEGMENTS_PER_RETENTION = 4;
 const MAX_SEGMENT_MS = 7 * 24 * 3_600_000;
 
-/** Kafka's default, which our largest batch and message fit. */
+/** Kafka's default limit for a batch, which our largest batch and message fit. */
 const MAX_BATCH_BYTES = 1_048_588;
 
 /** Settings that the guarantees of the log depend on, whatever the defaults of the broker are. */
@@ -16,7 +19,7 @@ export function topicSettings({ retentionMs }: Pick<TopicSpec, 'retentionMs'>): 
     // A size limit deletes the oldest records; compaction deletes all but the last record of a key.
     ['retention.bytes', '-1'],
     ['cleanup.policy', 'delete'],
-    // Timestamps of publishers depend on their clocks.
+    // The broker sets the timestamps, since those of publishers depend on their clocks.
     ['message.timestamp.type', 'LogAppendTime'],
     ['max.message.bytes', String(MAX_BATCH_BYTES)],
     // A replica that lacks acknowledged records must not become the leader.
@@ -25,7 +28,7 @@ export function topicSettings({ retentionMs }: Pick<TopicSpec, 'retentionMs'>): 
   ];
 }
 
-/** `-1` keeps all. */
+/** Returns a topic's retention settings. `-1` keeps all records. */
 function retentionSettings(retentionMs: number | undefined): Setting[] {
   if (retentionMs === undefined) return [['retention.ms', '-1']];
   return [

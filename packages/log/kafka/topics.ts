@@ -24,7 +24,10 @@ export async function ensureTopics(options: EnsureTopicsOptions, specs: TopicSpe
   }
 }
 
-/** @returns whether it was missing. */
+/**
+ * Creates a topic unless it exists.
+ * @returns whether it was missing.
+ */
 async function createIfMissing({ cluster, replicationFactor }: EnsureTopicsOptions, spec: TopicSpec): Promise<boolean> {
   const { name, partitions } = spec;
   if (await topicExists(cluster, name)) return false;
@@ -55,7 +58,9 @@ async function countLedPartitions(cluster: KafkaCluster, name: string): Promise<
   return partitions;
 }
 
-/** A user without the right to read or to change settings can still use the topic. */
+/**
+ * Corrects the settings of an existing topic. A user without the right to read or change them can still use the topic.
+ */
 async function correctSettings({ cluster, logger }: EnsureTopicsOptions, spec: TopicSpec): Promise<void> {
   const { name } = spec;
   let differing: Setting[] = [];
@@ -77,10 +82,10 @@ async function correctSettings({ cluster, logger }: EnsureTopicsOptions, spec: T
     })
     .catch((error: unknown) => {
       if (logErrors.is(error, 'log-unavailable')) throw error;
-      return error; // no right to, or a policy of the cluster
+      return error; // The user lacks the right, or a policy of the cluster forbids the change.
     });
   const settings = Object.fromEntries(differing);
-  // It was in use before: to refuse it now would end a platform that runs.
+  // The topic was in use before, so this only logs: refusing it would stop a running platform.
   if (refused) logger?.error({ err: refused, topic: name, settings }, 'the topic may lose records until these are set');
   else logger?.warn({ topic: name, settings }, 'settings of the topic corrected');
 }

@@ -6,7 +6,7 @@ import { versionOf } from '../../../test/brokers/images.ts';
 import { messageNumber, messages, readTopic } from '../contract/harness.ts';
 import { openKafkaLog } from './log.ts';
 
-/** Kafka 4 knows no ZooKeeper: `make test-brokers KAFKA_IMAGE=apache/kafka:3.9.1`. */
+/** These tests need Kafka 3, since Kafka 4 has no ZooKeeper: `make test-brokers KAFKA_IMAGE=apache/kafka:3.9.1`. */
 const testOnKafka3 = Number(versionOf('kafka').split('.')[0]) < 4 ? test : test.skip;
 
 testOnKafka3('on a cluster with ZooKeeper topics are created and used, whichever broker is asked first', async () => {

@@ -1,18 +1,18 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 
-/** The process that holds a port, as it says itself in a file. */
+/** The process that holds a shared port, as it describes itself in a file. */
 export interface Holder {
   pid: number;
   /** When the process started, since the system reuses process ids. */
   startedAt: string;
-  /** Tells this process from all others of this machine. */
+  /** A name that is unique to this process on this machine. */
   name: string;
-  /** Loopback port at which it sends back what it gets, to show that it does not hang. */
+  /** A loopback port on which the process echoes data, to show that it does not hang. */
   pulsePort: number;
 }
 
-/** Undefined while nobody has held the port. */
+/** Reads the holder file; undefined if no process has held the port yet. */
 export function readHolder(file: string): Holder | undefined {
   try {
     const { pid, startedAt, pulsePort } = JSON.parse(readFileSync(file, 'utf8')) as Partial<Holder>;
@@ -23,18 +23,19 @@ export function readHolder(file: string): Holder | undefined {
   }
 }
 
-/** Says that this process holds the port. */
+/** Records in the file that this process holds the port. */
 export function writeHolder(file: string, pulsePort: number): void {
   const holder: Omit<Holder, 'name'> = { pid: process.pid, startedAt: findStartTime(process.pid), pulsePort };
   const unfinished = `${file}.${process.pid}`;
-  rmSync(file, { force: true }); // if this one cannot be named, the one before must not be
+  // The old file is removed first, so that it does not name the previous holder if writing the new one fails.
+  rmSync(file, { force: true });
   writeFileSync(unfinished, JSON.stringify(holder), { mode: 0o600 });
   renameSync(unfinished, file);
 }
 
 /**
- * Ends a process that holds a port, for certain only that one.
- * @returns false where it is gone, or its id now belongs to another.
+ * Kills the process that holds a port, after checking that the pid is still its own.
+ * @returns false if it is gone, or its pid now belongs to another process.
  */
 export function killHolder({ pid, startedAt }: Holder): boolean {
   if (pid === process.pid || findStartTime(pid) !== startedAt) return false;
@@ -45,7 +46,10 @@ export function killHolder({ pid, startedAt }: Holder): boolean {
   }
 }
 
-/** Milliseconds that a process was ready to run and got no CPU, since its start; 0 on systems that do not tell. */
+/**
+ * Returns how long a process has been runnable without getting a CPU, in ms since its start; 0 on systems that do not
+ * report it.
+ */
 export function readStarvedMs(pid: number): number {
   try {
     return Number(readFileSync(`/proc/${pid}/schedstat`, 'utf8').split(' ')[1]) / 1e6 || 0;
@@ -54,7 +58,7 @@ export function readStarvedMs(pid: number): number {
   }
 }
 
-/** In the system's own words; empty for a process that does not exist. */
+/** Returns a process's start time in the system's own format; empty for a process that does not exist. */
 function findStartTime(pid: number): string {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
@@ -64,7 +68,7 @@ function findStartTime(pid: number): string {
   }
 }
 
-/** For systems without /proc. */
+/** Finds a process's start time on systems without /proc. */
 function askForStartTime(pid: number): string {
   try {
     const env = { PATH: '/bin:/usr/bin', LC_ALL: 'C', TZ: 'UTC' };

@@ -1,23 +1,23 @@
-/** How long a process that waits for a port has heard nothing of the one that holds it. */
+/** How long a standby process has heard nothing from the process that holds the port. */
 export interface Silence {
-  /** Who holds the port; undefined while nobody says so. */
+  /** The name of the port's holder; undefined while no process has claimed it. */
   holder: string | undefined;
   ms: number;
 }
 
-/** What the waiting process saw since it last looked. */
+/** One observation of the holder by a standby process. */
 export interface Look {
   holder: string | undefined;
   answered: boolean;
-  /** Since the last look, by the clock of the waiting process. */
+  /** The time since the last observation, on the standby's clock. */
   passedMs: number;
-  /** How much of that the holder was ready to run and got no CPU. */
+  /** How much of that time the holder was runnable but got no CPU. */
   starvedMs: number;
 }
 
 export interface PatiencePolicy {
   lookEveryMs: number;
-  /** A holder that was silent for so long hangs. */
+  /** A holder that has been silent for this long counts as hung. */
   hungAfterMs: number;
 }
 
@@ -26,8 +26,8 @@ export const defaultPatiencePolicy: PatiencePolicy = { lookEveryMs: 50, hungAfte
 export const nothingHeard: Silence = { holder: undefined, ms: 0 };
 
 /**
- * Adds a look to the silence. A busy machine is no reason to take over: what does not count is the time in which the holder
- * waited for a CPU, and the time in which the waiting process itself stood still, since answers may wait there unread.
+ * Updates the holder's silence with an observation. A busy machine is no reason to take over, so two times do not
+ * count: when the holder waited for a CPU, and when the standby itself stalled and may have left answers unread.
  */
 export function listenOn(
   silence: Silence,

@@ -1,7 +1,7 @@
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { once } from 'node:events';
 
-/** Sends back what it gets, on a free loopback port: by that others see that this process does not hang. */
+/** Starts an echo server on a free loopback port, by which other processes see that this one does not hang. */
 export async function servePulse(): Promise<{ port: number; close(): void }> {
   const sockets = new Set<Socket>();
   const server: Server = createServer((socket) => {
@@ -19,7 +19,7 @@ export async function servePulse(): Promise<{ port: number; close(): void }> {
   };
 }
 
-/** A connection to such a port. It breaks within a millisecond when the other process dies. */
+/** A connection to another process's echo port. It breaks within a millisecond when that process dies. */
 export class Pulse {
   readonly #socket: Socket;
   readonly #lost = new AbortController();
@@ -39,12 +39,15 @@ export class Pulse {
     return !this.#socket.destroyed;
   }
 
-  /** Whether the other process answered here at all: then `lost` tells of its death. */
+  /** Whether the other process has ever answered on this connection. Only then does `lost` mean that it died. */
   get isFelt(): boolean {
     return this.#heard && this.isOpen;
   }
 
-  /** Asks, unless an answer is due already. @returns whether there was one since the last time. */
+  /**
+   * Sends a ping, unless one is outstanding.
+   * @returns whether an answer came since the last call.
+   */
   feel(): boolean {
     const answered = this.#answered;
     this.#answered = false;

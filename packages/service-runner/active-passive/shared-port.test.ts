@@ -13,7 +13,7 @@ import { compileCache } from '../../../test/compile-cache.ts';
 
 jest.setTimeout(60_000);
 
-/** Any server of Node's: it answers with its process id, and finishes what it has begun after SIGTERM. */
+/** A plain Node.js server that answers with its process id, and finishes its requests after SIGTERM. */
 const PROGRAM = `
   import { createServer } from 'node:http';
   import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
@@ -104,7 +104,7 @@ test('a process that cannot say that it holds the port serves all the same, and 
   const first = await play();
   await serves(first);
   const second = await play();
-  mkdirSync(`${file()}.${second.pid}`); // where it writes
+  mkdirSync(`${file()}.${second.pid}`); // A folder in the place of its temporary file makes the write fail.
   first.kill('SIGTERM');
   await serves(second);
   expect(readHolder(file())).toBeUndefined();

@@ -7,22 +7,23 @@ import { killHolder, readHolder, readStarvedMs, writeHolder, type Holder } from 
 import { defaultPatiencePolicy as policy, isHung, listenOn, nothingHeard, type Look } from './patience.ts';
 import { Pulse, servePulse } from './pulse.ts';
 
-/** Between two attempts while the port is likely to become free, and how long that is likely. */
+/** The retry interval while the port is likely to become free, and how long that phase lasts. */
 const HURRY_MS = 5;
 const HURRY_FOR_MS = 2_000;
 
 export interface SharedPortOptions {
   port: number;
   host: string;
-  /** Says who holds the port; the same for all who want it. */
+  /** The file that names the port's holder. All processes that want the port use the same. */
   file: string;
   clock: Clock;
   logger: Logger;
 }
 
 /**
- * A port that several processes of one machine want, and one has: the others stand by. Nobody stands in front of them, since the
- * system gives a port to one process only. The first to notice that the port is free takes it. A holder that hangs is killed.
+ * A port that one of several processes on a machine holds, while the others stand by. No proxy is needed, since the
+ * system gives a port to only one process. The first to notice that the port is free takes it, and a holder that hangs
+ * is killed.
  */
 export class SharedPort {
   readonly #options: SharedPortOptions;
@@ -58,14 +59,17 @@ export class SharedPort {
     }
   }
 
-  /** Ends the wait. After `server.close()` it tells the others at once that the port is free. */
+  /** Stops waiting for the port. Called after `server.close()`, it tells the standbys at once that the port is free. */
   leave(): void {
     this.#left.abort();
     this.#pulse?.close();
     this.#closeOwnPulse();
   }
 
-  /** On a full disk it is better to serve without anybody who notices a hang than not to serve. */
+  /**
+   * Writes the holder file. If that fails, as on a full disk, serving without hang detection is better than not
+   * serving.
+   */
   #announce(pulsePort: number): void {
     const { file, logger, port } = this.#options;
     try {
@@ -77,7 +81,7 @@ export class SharedPort {
   }
 
   async #look(): Promise<void> {
-    await nextTurn(); // reads an answer that waits
+    await nextTurn(); // One turn of the event loop reads any answer that is waiting.
     const holder = readHolder(this.#options.file);
     const answered = this.#feel(holder);
     this.#silence = listenOn(this.#silence, { holder: holder?.name, answered, ...this.#measure(holder) }, policy);
@@ -93,7 +97,7 @@ export class SharedPort {
     return this.#pulse?.feel() ?? false;
   }
 
-  /** What has passed since the last look. */
+  /** Measures the time since the last observation, and how much of it the holder was starved of CPU. */
   #measure(holder: Holder | undefined): Pick<Look, 'passedMs' | 'starvedMs'> {
     const now = this.#options.clock.elapsed();
     const starvedMs = holder ? readStarvedMs(holder.pid) : 0;
@@ -104,12 +108,12 @@ export class SharedPort {
 
   #fence(holder: Holder): void {
     this.#silence = nothingHeard;
-    if (!killHolder(holder)) return; // it is gone, and a program that knows nothing of this has the port
+    if (!killHolder(holder)) return; // If the named holder is gone, an unrelated program has the port.
     this.#heardAt = this.#lookedAt;
     this.#options.logger.warn({ pid: holder.pid }, 'the process that held the port hung, and was killed');
   }
 
-  /** Until the next look, or until the holder dies. */
+  /** Waits until the next observation, or until the holder dies. */
   #rest(): Promise<void> {
     const felt = this.#pulse?.isFelt ? this.#pulse : undefined;
     const hurry = !felt && this.#lookedAt - this.#heardAt < HURRY_FOR_MS;
@@ -117,7 +121,10 @@ export class SharedPort {
   }
 }
 
-/** @returns false while another process has the port. */
+/**
+ * Tries to listen on the port.
+ * @returns false while another process has it.
+ */
 function listenIfFree(server: Server, { port, host }: SharedPortOptions): Promise<boolean> {
   return new Promise((resolve, reject) => {
     const refused = (error: NodeJS.ErrnoException): void => {

@@ -2,7 +2,8 @@ import type { LifecycleComponent } from '@tradewind/chassis/lifecycle.ts';
 import type { SharedPort } from './shared-port.ts';
 
 /**
- * Starts a component that listens on a shared port in the background, since it may have to wait for as long as another process lives.
+ * Starts a component that listens on a shared port in the background, since it may have to wait for as long as another
+ * process lives.
  * @param fail called if it cannot listen at all
  */
 export function standBy(

@@ -9,7 +9,7 @@ const PERMANENT_SQLSTATES = ['28', '3D', '42501'];
 const TLS_ERRORS = /CERT|SIGNED|VERIFY|^ERR_TLS|ENOENT|EACCES/;
 
 /**
- * Checks that this URL leads into a database.
+ * Checks that a connection to this database URL succeeds.
  * @throws CodedError `server-refused` · `server-unreachable` (canRetry)
  */
 export async function checkDatabase(url: string): Promise<void> {
@@ -30,7 +30,7 @@ export async function checkDatabase(url: string): Promise<void> {
   }
 }
 
-/** The URL in words, without its password. */
+/** Describes a database URL for messages, without its password. */
 function describeDatabase(url: string): string {
   const { username, host, pathname } = new URL(url);
   return `database ${pathname.slice(1)} at ${host} as ${username}`;

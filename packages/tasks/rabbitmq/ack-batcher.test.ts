@@ -9,7 +9,7 @@ const delivery = (deliveryTag: number): ConsumeMessage => ({
   fields: { deliveryTag, redelivered: false, exchange: '', routingKey: '', consumerTag: '' },
 });
 
-/** A channel as the server keeps it: it closes over a delivery that is not outstanding. */
+/** A fake channel that, like the server, closes when a delivery is acknowledged that is not outstanding. */
 function channel(deliveries: number) {
   const outstanding = new Set(Array.from({ length: deliveries }, (_, n) => n + 1));
   const settled = { acked: [] as number[], nacked: [] as number[], frames: 0 };

@@ -8,7 +8,7 @@ export class AckBatcher {
   readonly #channel: Pick<Channel, 'ack' | 'nack'>;
   /** All deliveries up to this tag are settled. */
   #through = 0;
-  /** Beyond it: those that are settled, and those that are to be. */
+  /** The deliveries beyond that tag that are settled, and those that are about to be. */
   readonly #settled = new Set<number>();
   readonly #pending = new Map<number, ConsumeMessage>();
   #isOpen = true;
@@ -48,12 +48,15 @@ export class AckBatcher {
     this.#pending.clear();
   }
 
-  /** Settles nothing any more. */
+  /** Stops settling deliveries. */
   close(): void {
     this.#isOpen = false;
   }
 
-  /** @returns the last delivery up to which all others are settled, or about to be. */
+  /**
+   * Advances the settled range.
+   * @returns the last delivery up to which all others are settled, or about to be.
+   */
   #advance(): ConsumeMessage | undefined {
     let last: ConsumeMessage | undefined;
     for (let tag = this.#through + 1; ; tag += 1) {

@@ -4,7 +4,7 @@ import { Writable } from 'node:stream';
 import { setImmediate as turn } from 'node:timers/promises';
 import { coalesceWrites } from './coalesce-writes.ts';
 
-/** Keeps what each write to what is below it held. */
+/** A writable stream that records the chunks of each write. */
 class Wire extends Writable {
   readonly written: string[][] = [];
 

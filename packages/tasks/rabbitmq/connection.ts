@@ -19,11 +19,11 @@ export interface ConnectionOptions {
   random: Random;
   logger?: Logger;
   /**
-   * In seconds. A silent server is left after one and a half timeouts, a silent client is dead for the server after two
-   * to three.
+   * The heartbeat timeout in seconds. The client leaves a silent server after one and a half timeouts; the server drops
+   * a silent client after two to three.
    */
   heartbeatS: number;
-  /** Of one request, in ms. */
+  /** The timeout of one request, in ms. */
   timeoutMs: number;
 }
 
@@ -43,7 +43,10 @@ export class RabbitConnection {
     this.#options = options;
   }
 
-  /** @throws CodedError `tasks-unavailable` · `tasks-credentials-refused` · `tasks-forbidden` */
+  /**
+   * Opens the connection.
+   * @throws CodedError `tasks-unavailable` · `tasks-credentials-refused` · `tasks-forbidden`
+   */
   async open(): Promise<void> {
     try {
       await this.#connect();
@@ -60,7 +63,7 @@ export class RabbitConnection {
     return this.#opened(this.#up.createChannel());
   }
 
-  /** As `channel`. */
+  /** Opens a channel as `channel` does, with publisher confirms. */
   async confirmChannel(): Promise<ConfirmChannel> {
     return this.#opened(this.#up.createConfirmChannel());
   }
@@ -69,7 +72,7 @@ export class RabbitConnection {
     return this.#model !== undefined;
   }
 
-  /** How often it was lost so far. */
+  /** How often the connection was lost so far. */
   get losses(): number {
     return this.#losses;
   }
@@ -114,11 +117,11 @@ export class RabbitConnection {
     return this.#model;
   }
 
-  /** Closes a channel that opens only after the timeout. */
+  /** Waits for a channel to open, and closes one that opens only after the timeout. */
   async #opened<Opened extends Channel>(opening: Promise<Opened>): Promise<Opened> {
     let late = false;
     const listened = opening.then((channel) => {
-      channel.on('error', () => undefined); // without a listener it would end the process
+      channel.on('error', () => undefined); // An error event without a listener would end the process.
       if (late) closeWithoutWaiting(channel);
       return channel;
     });
@@ -219,12 +222,12 @@ export class RabbitConnection {
   }
 }
 
-/** If the connection is lost before the server answers, the driver's promise never settles. */
+/** Closes a channel without waiting, since the driver's promise never settles if the connection is lost first. */
 function closeWithoutWaiting(channel: Channel): void {
   channel.close().catch(() => undefined);
 }
 
-/** The driver has no public name for it. */
+/** Returns a connection's socket, which the driver does not expose publicly. */
 function socketOf({ connection }: ChannelModel): Socket {
   const { stream } = connection as { stream?: unknown };
   if (!(stream instanceof Socket)) throw new Error('amqplib has no socket at connection.stream any more');

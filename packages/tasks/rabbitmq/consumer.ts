@@ -23,7 +23,7 @@ export interface ConsumerOptions {
   clock: Clock;
   random: Random;
   logger?: Logger;
-  /** Of one request, in ms. */
+  /** The timeout of one request, in ms. */
   timeoutMs: number;
 }
 
@@ -34,7 +34,7 @@ interface ConsumerSpec {
   handle(delivery: Delivery): Promise<DeliveryOutcome>;
 }
 
-/** The server holds deliveries for a channel. When it closes, others get them. */
+/** A consumer's channel. The server holds deliveries for it, and gives them to others when it closes. */
 interface ConsumerChannel {
   channel: Channel;
   acks: AckBatcher;
@@ -48,11 +48,11 @@ interface ChannelDelivery extends InFlightDelivery {
   decoded: DecodedDelivery;
 }
 
-/** The largest that AMQP can say. */
+/** The largest prefetch count that AMQP can express. */
 const MAX_PREFETCH = 65_535;
 /**
- * A server cancels the consumers of a queue before it has deleted the queue, and does not say why. A client that asks
- * for the queue meanwhile loses its connection (541).
+ * How long to wait after the server cancels a consumer. It does so before it has deleted the queue, without a reason,
+ * and a client that asks for the queue meanwhile loses its connection (541).
  */
 const QUEUE_DELETION_MS = 500;
 
@@ -63,7 +63,7 @@ export class QueueConsumer {
   readonly #worker: DeliveryWorker<ChannelDelivery>;
   readonly #moving = new Set<Promise<void>>();
   readonly #leaving = new AbortController();
-  /** Deliveries whose slots are still taken by those of a lost channel. */
+  /** New deliveries that wait because their slots are still taken by deliveries of a lost channel. */
   #waiting: ChannelDelivery[] = [];
   #current: ConsumerChannel | undefined;
   #stopping: Promise<void> | undefined;
@@ -82,7 +82,7 @@ export class QueueConsumer {
     return this.#spec.queue;
   }
 
-  /** Deliveries that the server holds for this consumer. */
+  /** The number of deliveries that the server holds for this consumer. */
   get unsettled(): number {
     return (
       [...this.#worker.inFlight].filter(({ source }) => source.acks.isOpen).length +
@@ -91,7 +91,10 @@ export class QueueConsumer {
     );
   }
 
-  /** @throws CodedError `queue-unknown` */
+  /**
+   * Starts consuming.
+   * @throws CodedError `queue-unknown`
+   */
   async start(): Promise<void> {
     try {
       await this.#open();
@@ -117,16 +120,16 @@ export class QueueConsumer {
       acks.nack(message, true);
     await idle;
     await this.#settledWithinTimeout(Promise.all(this.#moving));
-    // The answer to the close says that the server has read all settlements before it.
+    // The response to the close confirms that the server has read all settlements before it.
     if (source?.acks.isOpen) await this.#leave(source);
   }
 
-  /** From now on the server gives the unsettled deliveries to others. */
+  /** Closes a channel, after which the server gives its unsettled deliveries to others. */
   async #leave(source: ConsumerChannel): Promise<void> {
     source.acks.flush();
     this.#release(source);
     await this.#settledWithinTimeout(source.channel.close());
-    this.#closed(source); // the answer may never come
+    this.#closed(source); // The channel counts as closed now, since the response may never come.
   }
 
   async #open(): Promise<void> {
@@ -148,15 +151,15 @@ export class QueueConsumer {
         )
       ).consumerTag;
     } catch (error) {
-      void this.#leave(source); // the server may have a consumer all the same
+      void this.#leave(source); // The server may have registered the consumer despite the error.
       throw error;
     }
     this.#current = source;
     if (this.#stopping) await this.#leave(source);
-    else if (!source.acks.isOpen) this.#closed(source); // closed before it was in use
+    else if (!source.acks.isOpen) this.#closed(source); // The channel was closed before it was in use.
   }
 
-  /** Others get its deliveries. */
+  /** Forgets a channel's deliveries, which the server gives to other consumers. */
   #release(source: ConsumerChannel): void {
     source.acks.close();
     this.#waiting = this.#waiting.filter((item) => item.source !== source);
@@ -264,7 +267,10 @@ export class QueueConsumer {
     void moving.then(() => this.#moving.delete(moving));
   }
 
-  /** Again and again, for as long as the original is ours: it stays where it is until the copy is safe. */
+  /**
+   * Copies a message to its retry or dead-letter queue, retrying for as long as this consumer holds the original, which
+   * stays until the copy is safe.
+   */
   async #move(item: ChannelDelivery, settlement: Exclude<Settlement, { type: 'done' }>): Promise<void> {
     const { mover, clock, random, logger } = this.#options;
     for (let failed = 0; item.source.acks.isOpen; failed += 1) {

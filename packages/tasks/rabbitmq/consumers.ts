@@ -25,7 +25,7 @@ export class RabbitConsumers {
     return { stop: () => (stopping ??= this.#stop(consumer)) };
   }
 
-  /** Deliveries of a queue that this client has. */
+  /** Counts the unsettled deliveries that this client has from a queue. */
   unsettled(queue: string): number {
     return [...this.#running].filter((each) => each.queue === queue).reduce((sum, each) => sum + each.unsettled, 0);
   }
@@ -53,8 +53,8 @@ export class RabbitConsumers {
   }
 
   /**
-   * Tries until the connection is lost again: the server may keep the queues of the old connection until it misses its
-   * heartbeats.
+   * Declares the temporary queues again, retrying until the connection is lost again: the server may keep the old
+   * connection's queues until it misses its heartbeats.
    */
   async #redeclareTemporary(): Promise<void> {
     const { connection, topologies, clock, logger } = this.#options;

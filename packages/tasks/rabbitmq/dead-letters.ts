@@ -13,11 +13,11 @@ interface Options {
   connection: RabbitConnection;
   mover: Mover;
   clock: Clock;
-  /** Of one request, in ms. */
+  /** The timeout of one request, in ms. */
   timeoutMs: number;
 }
 
-/** What was read, and how many dead letters left the queue meanwhile. */
+/** The result of reading dead letters, and how many of them left the queue meanwhile. */
 interface BrowseResult<Result> {
   result: Result;
   removed: number;
@@ -36,15 +36,15 @@ const MAX_TRIES = 20;
 const NEXT_TRY_MS = 25;
 
 /**
- * Reads dead letters by taking them and giving them back, so one caller after another: nobody else sees them meanwhile.
- * This needs only the right to read. To count them by a passive declaration, some servers want the right to create and
- * delete the queue.
+ * Reads dead letters by taking them and giving them back. Callers take turns, since the messages are invisible
+ * meanwhile. This needs only the right to read, whereas for a passive declaration some servers want the right to create
+ * and delete the queue.
  */
 export class DeadLetterQueues {
   readonly #options: Options;
   /**
-   * How many each queue should have. The server puts them back when the channel closes, a moment later, but in their
-   * order: a nack would reverse it.
+   * The number of dead letters that each queue should have. The server returns them in order shortly after the channel
+   * closes; a nack would reverse it.
    */
   readonly #expected = new Map<string, number>();
   #last: Promise<unknown> = Promise.resolve();
@@ -62,7 +62,10 @@ export class DeadLetterQueues {
     });
   }
 
-  /** Acknowledges each when its copy is in the queue: it may be duplicated, but never lost. */
+  /**
+   * Moves dead letters back to their queue. Each is acknowledged once its copy is stored, so it may be duplicated but
+   * never lost.
+   */
   async redrive(queue: string, ids: string[] | undefined): Promise<number> {
     const chosen = ids && new Set(ids);
     return this.#browse(queue, async (browse) => {
@@ -98,13 +101,13 @@ export class DeadLetterQueues {
       this.#expected.set(queue, browse.total - removed);
       return result;
     } finally {
-      await this.#close(browse.channel); // whatever the answer, the work is done
+      await this.#close(browse.channel); // The work is done, whatever the response to the close.
     }
   }
 
   /**
-   * Waits for those that are still on their way back, unless somebody else seems to have taken them. What it took too
-   * early goes back after them: in the order of their return they stay.
+   * Begins reading a queue's dead letters. It waits for those still being returned from an earlier read, unless another
+   * client seems to have taken them. Any that it took too early go back after them, and stay in that order.
    */
   async #begin(queue: string): Promise<Browse> {
     for (let tries = 1; ; tries += 1) {
@@ -123,7 +126,7 @@ export class DeadLetterQueues {
     }
   }
 
-  /** Those that were there at the beginning; later ones stay. */
+  /** Yields the dead letters that were there at the beginning. Later ones stay in the queue. */
   async *#messages({ channel, total, first }: Browse, queue: string): AsyncGenerator<GetMessage> {
     let message = first;
     for (let taken = 1; message; taken += 1) {

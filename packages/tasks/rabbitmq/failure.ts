@@ -1,7 +1,7 @@
 import { CodedError } from '@tradewind/messages/errors.ts';
 import { tasksErrors } from '../port.ts';
 
-/** What the server said when it closed a channel or refused a connection. */
+/** The error with which the server closed a channel or refused a connection. */
 export interface Refusal {
   code?: number;
   message: string;
@@ -51,7 +51,10 @@ export interface Inequivalence {
   current: string;
 }
 
-/** The server cuts off long refusals, perhaps before the value that it has. */
+/**
+ * Parses which argument differs from a refused declaration. The server cuts off long refusals, perhaps before its own
+ * value.
+ */
 export function inequivalenceOf(error: unknown): Inequivalence | undefined {
   const { code, message } = refusalOf(error);
   const argument = code === 406 ? /inequivalent arg '([^']+)'/.exec(message)?.[1] : undefined;

@@ -2,9 +2,9 @@ import type { Options } from 'amqplib';
 import type { RetryPolicy } from '../port.ts';
 
 /**
- * What the server has for a queue Q: Q itself, Q.dead, a Q.retry.N for each length of delay that its policy has or that
- * was ever needed, and the exchange Q.moves, by which messages go from one to another. All names begin with the
- * queue's, so that one permission covers them all.
+ * The names of the server's objects for a queue Q: Q itself, Q.dead, a Q.retry.N for each length of delay that its
+ * policy has or that was ever needed, and the exchange Q.moves, by which messages go from one to another. All names
+ * begin with the queue's, so that one permission covers them all.
  */
 export const deadQueue = (queue: string): string => `${queue}.dead`;
 export const movesExchange = (queue: string): string => `${queue}.moves`;
@@ -55,8 +55,8 @@ export function moveTarget(queue: string, key: MoveKey, temporary: boolean): { e
 }
 
 /**
- * The policy as an argument that servers compare: the routing key for dead letters. It is short, since a refusal quotes
- * it twice within 255 bytes.
+ * Encodes a retry policy as the dead-letter routing key, an argument that servers compare on declaration. It is short,
+ * since a refusal quotes it twice within 255 bytes.
  */
 export function encodeRetryPolicy({ attempts, delayMs, factor, maxDelayMs }: RetryPolicy): string {
   return [attempts, delayMs, factor, maxDelayMs].join('/');
@@ -77,7 +77,7 @@ export function decodeRetryPolicy(code: string): RetryPolicy | undefined {
     : { attempts, delayMs, factor, maxDelayMs };
 }
 
-/** Of every exchange. Definitions that a server loads must say the same, or declaring the exchange fails after them. */
+/** The options of every exchange. Definitions that a server loads must match them, or declaring the exchange fails. */
 export const exchangeOptions = { durable: true, autoDelete: false, internal: false } satisfies Options.AssertExchange;
 
 /**
@@ -87,7 +87,7 @@ export const exchangeOptions = { durable: true, autoDelete: false, internal: fal
  */
 export const DELIVERY_LIMIT = 50;
 
-/** A dead-lettered message leaves its queue only when the next one has it. */
+/** The queue arguments for at-least-once dead-lettering: a message leaves its queue only when the next one has it. */
 const AT_LEAST_ONCE = {
   'x-dead-letter-strategy': 'at-least-once',
   'x-overflow': 'reject-publish',
@@ -102,7 +102,10 @@ export function queueOptions(queue: string, policy: RetryPolicy, temporary: bool
   return temporary ? exclusiveQueue(deadLettering) : quorumQueue({ ...deadLettering, ...AT_LEAST_ONCE });
 }
 
-/** Without a delivery limit: dead letters are read any number of times. */
+/**
+ * Returns the options of a dead-letter queue. It has no delivery limit, since dead letters are read any number of
+ * times.
+ */
 export function deadQueueOptions(temporary: boolean): Options.AssertQueue {
   return temporary ? exclusiveQueue({}) : quorumQueue({ 'x-delivery-limit': -1, 'x-overflow': 'reject-publish' });
 }

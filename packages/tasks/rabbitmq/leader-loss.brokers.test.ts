@@ -38,7 +38,7 @@ test('while a queue has no leader its depth is unknown, not zero, and redrive fa
     queues: [{ name: 'jobs' }],
     bindings: [{ exchange: 'jobs', queue: 'jobs', pattern: 'key' }],
   };
-  await (await connectTo(0)).declare(topology); // a queue's leader is on the node where it was declared
+  await (await connectTo(0)).declare(topology); // A queue's leader is on the node where the queue was declared.
   const declaring = await connectTo(1);
   await declaring.declare(topology);
   await declaring.publish([0, 1, 2].map((id) => task('jobs', 'key', id)));

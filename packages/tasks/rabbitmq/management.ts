@@ -9,17 +9,17 @@ export interface ListedQueue {
   name: string;
   arguments: Record<string, unknown>;
   /**
-   * As of the queue's last tick: every 5 s, unless the server is set otherwise. Absent while the queue has no leader:
-   * nobody can count then.
+   * The message counts at the queue's last statistics tick, every 5 s by default. They are absent while the queue has
+   * no leader.
    */
   messages?: { ready: number; unacknowledged: number };
 }
 
-/** The fields of an answer that matter here. */
+/** The fields of the API's response that are used here. */
 interface QueueEntry {
   name: string;
   arguments: Record<string, unknown>;
-  /** Of a quorum queue: the node of its leader, which may be down, and the nodes that run a member. */
+  /** For a quorum queue, the node of its leader, which may be down, and the nodes that run a member. */
   leader?: string;
   online?: string[];
   messages_ready?: number;
@@ -33,17 +33,23 @@ export class ManagementApi {
   readonly #server: RabbitServerAddress;
   readonly #timeoutMs: number;
 
-  /** @param origin as `https://host:15671` @throws TypeError when it is no URL */
+  /**
+   * @param origin the API's origin, such as `https://host:15671`
+   * @throws TypeError when it is not a URL
+   */
   constructor(origin: string, server: RabbitServerAddress, timeoutMs: number) {
     this.#origin = new URL(origin);
     this.#server = server;
     this.#timeoutMs = timeoutMs;
   }
 
-  /** @throws CodedError `tasks-unavailable` · `tasks-credentials-refused` · `tasks-forbidden` */
+  /**
+   * Lists all queues with their counts.
+   * @throws CodedError `tasks-unavailable` · `tasks-credentials-refused` · `tasks-forbidden`
+   */
   async listQueues(): Promise<ListedQueue[]> {
-    // Without the statistics, which a server may not collect. Totals come from the queues themselves, and only of those
-    // that have a leader: the other list names them all.
+    // Both lists avoid the statistics, which a server may not collect. Totals come only from queues that have a leader,
+    // so the other list names them all.
     const [all, counted] = await Promise.all([
       this.#list('disable_stats=true'),
       this.#list('disable_stats=true&enable_queue_totals=true'),
@@ -60,7 +66,7 @@ export class ManagementApi {
   }
 
   /**
-   * Of one queue, as `listQueues` counts.
+   * Counts the messages of one queue, as `listQueues` does.
    * @throws CodedError as `listQueues` · `queue-unknown`
    */
   async countMessages(queue: string): Promise<ListedQueue['messages']> {

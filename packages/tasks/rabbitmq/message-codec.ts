@@ -3,21 +3,21 @@ import { CONTENT_TYPE, type Envelope } from '@tradewind/messages/envelope.ts';
 import { encodeTask } from '../message.ts';
 import { MAX_TASK_BYTES, type DeadLetter, type Delivery, type Task } from '../port.ts';
 
-/** Of messages that were moved: where they were first published, and what has happened to them since. */
+/** The headers of a moved message: where it was first published, and what has happened to it since. */
 interface Headers {
   exchange?: string;
   'routing-key'?: string;
   attempt?: number;
-  /** All retries, the uncounted ones too. */
+  /** The number of retries, including the uncounted ones. */
   retries?: number;
   redelivered?: boolean;
-  /** Why it was moved the last time, and the first. */
+  /** Why the message was moved the last time, and the first time. */
   reason?: string;
   'first-reason'?: string;
-  /** Of a dead letter: its id, and when it died, in epoch ms. */
+  /** A dead letter's id, and when it was dead-lettered, in epoch ms. */
   letter?: string;
   'died-at'?: number;
-  /** Set by the server, on messages that it dead-letters. */
+  /** The history that the server adds to messages that it dead-letters. */
   'x-death'?: Death[];
   /** Set by the server since 4.3: how often it delivered the message before. */
   'x-acquired-count'?: number;
@@ -47,10 +47,15 @@ export interface DecodedDelivery {
 
 const PROPERTIES = { persistent: true, contentType: CONTENT_TYPE };
 
-/** Up to here an envelope is within the limit whatever its exchange and routing key, so that it needs no counting. */
+/**
+ * An envelope up to this size is within the limit whatever its exchange and routing key, so it needs no exact count.
+ */
 const ALWAYS_FITS_BYTES = MAX_TASK_BYTES - 10_000;
 
-/** @throws CodedError `message-too-large` */
+/**
+ * Encodes a task as an AMQP message.
+ * @throws CodedError `message-too-large`
+ */
 export function encodeOutgoing({ exchange, routingKey, envelope }: Task): OutgoingMessage {
   const content = Buffer.from(JSON.stringify(envelope));
   // The limit is the same for all adapters: that of the encoded task.
@@ -74,7 +79,7 @@ export function decodeDelivery(queue: string, message: Message): DecodedDelivery
   };
 }
 
-/** Headers of a message that moves. */
+/** Builds the headers for a message that is moved to another queue. */
 export function moveHeaders(
   { delivery, firstReason }: DecodedDelivery,
   reason: string,
@@ -95,12 +100,12 @@ export function deadLetterHeaders(letter: string, at: number): Headers {
   return { letter, 'died-at': at };
 }
 
-/** Properties of a message that moves. */
+/** Builds the properties for a message that is moved to another queue. */
 export function moveOptions({ properties: { messageId } }: Message, headers: Headers): OutgoingMessage['options'] {
   return { ...PROPERTIES, mandatory: true, messageId: String(messageId ?? ''), headers };
 }
 
-/** A message that the server dead-lettered has only the server's own headers. */
+/** Decodes a dead letter. One that the server dead-lettered has only the server's own headers. */
 export function decodeDeadLetter(message: Message): DeadLetter {
   const headers = headersOf(message);
   const death = headers['x-death']?.[0];
@@ -141,14 +146,20 @@ function originalAddress(
   };
 }
 
-/** @throws Error for anything but an envelope */
+/**
+ * Decodes a message's body.
+ * @throws Error for anything but an envelope
+ */
 function decodeEnvelope({ content }: Message): Envelope {
   const parsed: unknown = JSON.parse(content.toString());
   if (typeof (parsed as Envelope | null)?.id !== 'string') throw new Error('the message is no envelope');
   return parsed as Envelope;
 }
 
-/** Other programs may publish anything: it must be possible to list and remove it. */
+/**
+ * Decodes a message's body, with a placeholder for one that is not an envelope. Other programs may publish anything,
+ * and it must be possible to list and remove it.
+ */
 function decodeAnyEnvelope(message: Message): Envelope {
   try {
     return decodeEnvelope(message);

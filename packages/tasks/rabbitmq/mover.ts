@@ -50,7 +50,7 @@ export class Mover {
     };
     const moved = [{ ...this.#targetOf(queue, `${bucket}`), content: message.content, options }];
     if ((await this.#send(moved)).length === 0) return;
-    // Somebody deleted the retry queue, or the server lost it with its disk.
+    // The retry queue was deleted, or the server lost it with its disk.
     await topologies.createRetryQueue(queue, bucket);
     await this.#sendAll(moved);
   }

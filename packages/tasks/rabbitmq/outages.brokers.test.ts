@@ -58,7 +58,7 @@ async function proxyTo(url: string) {
   return proxy;
 }
 
-/** A plain client, as another program would be. */
+/** Opens a plain AMQP client, as another program would use. */
 async function plain(url: string) {
   const connection = await connect(url);
   ends.push(() => connection.close());
@@ -105,7 +105,8 @@ test('while handlers of a cut connection still run, the prefetch holds; their de
   const consumer = await client.consume(name, { prefetch: 2 }, held.handle);
   await until('two are in hand', () => held.state.inFlight === 2);
   proxy.disconnect();
-  await expectDepth({ ready: 4, unsettled: 2 }); // given to the new connection, and waiting for the handlers of the old
+  // Two messages were delivered to the new connection, and wait for the handlers of the old one.
+  await expectDepth({ ready: 4, unsettled: 2 });
   expect(held.seen).toHaveLength(2);
   held.open();
   await until('all came', () => held.seen.length === 8);
@@ -209,8 +210,7 @@ test('when somebody deletes a queue, its client declares it again with its bindi
   const channel = await plain(url);
   for (let deleted = 1; deleted <= 5; deleted += 1) {
     await channel.deleteQueue(name);
-    // A connection that is lost meanwhile, as a server does that is asked for a queue that it is just deleting, is seen
-    // here.
+    // This also detects a lost connection, which a server causes if it is asked for a queue that it is just deleting.
     await until('it is back', async () => (await findDepth(tasks, name)) !== undefined);
     await until('it consumes', async () => {
       await tasks.publish([task(exchange, 'key', `later ${deleted}`)]).catch(() => undefined);

@@ -4,15 +4,15 @@ import { ChannelClosed, type ConfirmedSender } from './sender.ts';
 import type { TopologyClient } from './topology-client.ts';
 import { encodeOutgoing, type OutgoingMessage } from './message-codec.ts';
 
-/** Of a call whose channel the server closed over another call's message. */
+/** The most resends of a call whose channel the server closed because of another call's message. */
 const MAX_RESENDS = 3;
 
 interface Options {
-  /** For exchanges that have accepted a message of this client. */
+  /** The sender for exchanges that have accepted a message of this client. */
   sender: ConfirmedSender;
   /**
-   * For the others, one call at a time: over a message that it refuses, the server closes the channel with all messages
-   * in flight.
+   * The sender for other exchanges, one call at a time: when the server refuses a message, it closes the channel with
+   * all messages in flight.
    */
   serialSender: ConfirmedSender;
   topologies: TopologyClient;
@@ -62,7 +62,8 @@ export class RabbitPublisher {
   }
 
   /**
-   * @throws CodedError unless the server closed the channel over another call's message: then this call may send again.
+   * Rethrows a publish error, unless the server closed the channel because of another call's message: then this call
+   * may send again.
    */
   #throwUnlessForeign(error: unknown, messages: OutgoingMessage[]): void {
     if (!(error instanceof ChannelClosed)) throw asTasksError(error);

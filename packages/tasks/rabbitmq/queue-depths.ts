@@ -6,14 +6,14 @@ import type { TopologyClient } from './topology-client.ts';
 
 interface Options {
   topologies: TopologyClient;
-  /** Used side by side. */
+  /** The channels on which queues are counted, concurrently. */
   requestChannels: readonly RequestChannel[];
   management?: ManagementApi;
-  /** Deliveries of a queue that this client has. */
+  /** Counts the unsettled deliveries that this client has from a queue. */
   unsettled(queue: string): number;
 }
 
-/** `null`: the queue is there, and has no leader that could count. Undefined: there is no such queue. */
+/** A queue's message count: `null` if the queue has no leader that could count, and undefined if it does not exist. */
 type Count = number | null | undefined;
 
 /**
@@ -61,7 +61,7 @@ function isTaskQueue({ name, arguments: { 'x-dead-letter-exchange': exchange } }
   return exchange === movesExchange(name);
 }
 
-/** Unknown when one of them is. */
+/** Adds up counts. The sum is unknown if any of them is. */
 function sum(counts: Count[]): number | null {
   return counts.reduce<number | null>(
     (total, count) => (total === null || count === null ? null : total + (count ?? 0)),

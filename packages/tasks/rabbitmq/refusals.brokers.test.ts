@@ -35,7 +35,7 @@ function broker(settings: Partial<RabbitTasksOptions> = {}): Promise<TasksTestBe
   }));
 }
 
-/** A user with regular expressions for what it may configure, write and read. */
+/** Creates a user with regular expressions for what it may configure, write and read. */
 async function user(name: string, ...permissions: [configure: string, write: string, read: string]): Promise<string> {
   await server.exec('rabbitmqctl', '-q', 'add_user', name, 'a secret/of:its@own');
   await server.exec('rabbitmqctl', '-q', 'set_permissions', name, ...permissions);

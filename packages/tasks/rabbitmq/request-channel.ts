@@ -25,7 +25,7 @@ export class RequestChannel {
     this.#options = options;
   }
 
-  /** Rejects as the driver does. */
+  /** Sends one request, and rejects with the driver's error. */
   run<Result>(request: (channel: Channel) => Promise<Result>): Promise<Result> {
     const result = this.#last.then(() => this.#attempt(request));
     this.#last = result.catch(() => undefined);
@@ -33,8 +33,8 @@ export class RequestChannel {
   }
 
   /**
-   * The answer; undefined when the server has no such queue or exchange; `locked` when it belongs to another
-   * connection.
+   * Sends a request about a queue or exchange. It returns undefined if that does not exist, and `locked` if it belongs
+   * to another connection.
    */
   async find<Result>(request: (channel: Channel) => Promise<Result>): Promise<Result | 'locked' | undefined> {
     try {

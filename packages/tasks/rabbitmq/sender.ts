@@ -5,7 +5,7 @@ import type { RabbitConnection } from './connection.ts';
 import { asTasksError, refusalOf, unavailableError, type Refusal } from './failure.ts';
 import type { OutgoingMessage } from './message-codec.ts';
 
-/** The server closed the channel, over one of the messages in flight. */
+/** The error for a channel that the server closed because of one of the messages in flight. */
 export class ChannelClosed extends Error {
   readonly refusal: Refusal;
   constructor(refusal: Refusal, cause: unknown) {
@@ -58,7 +58,7 @@ export class ConfirmedSender {
       let failure: unknown;
       const cancel = this.#options.clock.after(this.#options.timeoutMs, () => {
         this.#abandon(channel);
-        // When the caller sends them again, the server's returns are about the new ones.
+        // The messages are forgotten, so that if the caller resends them, the server's returns match the new ones.
         for (const each of sent) this.#mandatory.delete(each);
         reject(this.#timeoutError());
       });
@@ -79,7 +79,7 @@ export class ConfirmedSender {
         try {
           channel.publish(exchange, routingKey, content, options, (error: unknown) => confirmed(each, error));
         } catch (error) {
-          this.#forget(channel); // closed, perhaps before it had listeners
+          this.#forget(channel); // The channel is closed, perhaps since before it had listeners.
           confirmed(each, error);
         }
       }
@@ -140,8 +140,8 @@ export class ConfirmedSender {
   }
 
   /**
-   * The server may never answer on a channel again, while its connection lives: this happens to a channel that
-   * publishes to a queue just as a server that was killed recovers it. The next messages go by another channel.
+   * Abandons a channel, so that the next messages use another. The server may never answer on a channel again while its
+   * connection lives, as when it publishes to a queue that a restarted server is just recovering.
    */
   #abandon(channel: ConfirmChannel): void {
     if (this.#options.connection.blocked !== undefined) return;
@@ -149,7 +149,10 @@ export class ConfirmedSender {
     channel.close().catch(() => undefined);
   }
 
-  /** The server returns a message before it confirms it, and in the order of sending. */
+  /**
+   * Matches a returned message to its send. The server returns a message before it confirms it, and in the order of
+   * sending.
+   */
   #returned({ fields: { exchange, routingKey }, properties: { messageId } }: Message): void {
     for (const each of this.#mandatory) {
       const { message, returned } = each;

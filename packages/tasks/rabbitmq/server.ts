@@ -9,7 +9,10 @@ export interface RabbitServerAddress {
   tls?: { readonly ca?: string };
 }
 
-/** @throws TypeError for what is no amqp(s) URL */
+/**
+ * Parses a RabbitMQ URL.
+ * @throws TypeError if it is not an amqp(s) URL
+ */
 export function parseServerUrl(url: string, tls?: RabbitServerAddress['tls']): RabbitServerAddress {
   const { protocol, hostname, port, username, password, pathname } = new URL(url);
   if (protocol !== 'amqp:' && protocol !== 'amqps:')

@@ -38,16 +38,22 @@ export interface RabbitTasksOptions {
    * 5.
    */
   heartbeatS?: number;
-  /** Of a request, a confirmation, and of waiting while the server accepts no messages, in ms. Default 10 s. */
+  /**
+   * The timeout of a request, of a confirmation, and of waiting while the server accepts no messages, in ms. Default 10
+   * s.
+   */
   timeoutMs?: number;
   watch?: WatchConnections | undefined;
 }
 
 const DEFAULTS = { heartbeatS: 5, timeoutMs: 10_000 };
-/** Channels by which `depths` asks queues. */
+/** The number of channels on which `depths` counts queues. */
 const REQUEST_CHANNELS = 4;
 
-/** @throws CodedError `tasks-unavailable` · `tasks-credentials-refused` · `tasks-forbidden` (the virtual host) */
+/**
+ * Opens the work queues on RabbitMQ.
+ * @throws CodedError `tasks-unavailable` · `tasks-credentials-refused` · `tasks-forbidden` (the virtual host)
+ */
 export async function openRabbitTasks(options: RabbitTasksOptions): Promise<Tasks> {
   const {
     url,
@@ -63,7 +69,8 @@ export async function openRabbitTasks(options: RabbitTasksOptions): Promise<Task
   const server = parseServerUrl(url, tls);
   const management = origin === undefined ? undefined : new ManagementApi(origin, server, timeoutMs);
   const shared = { clock, random, timeoutMs, ...(logger && { logger }) };
-  // A server that is short of memory or disk stops reading from connections that publish. Settlements need another.
+  // Publishing has its own connection: a server that is short of memory or disk stops reading from it, and settlements
+  // must go on.
   const publishing = new RabbitConnection({ server, name: `${name} (publishing)`, heartbeatS, ...shared });
   const consuming = new RabbitConnection({ server, name, heartbeatS, ...shared });
   const opened = await Promise.allSettled([publishing.open(), consuming.open()]);

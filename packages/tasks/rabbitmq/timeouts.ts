@@ -15,7 +15,7 @@ export async function settledWithin(clock: Clock, ms: number, promise: Promise<u
 }
 
 /**
- * Some of the driver's promises never settle when the connection is lost.
+ * Adds a timeout to a promise of the driver, some of which never settle when the connection is lost.
  * @throws CodedError `tasks-unavailable` after `ms`
  */
 export async function withTimeout<Answer>(clock: Clock, ms: number, answer: Promise<Answer>): Promise<Answer> {
@@ -23,6 +23,6 @@ export async function withTimeout<Answer>(clock: Clock, ms: number, answer: Prom
   const silent = new Promise<never>((_, reject) => {
     cancel = clock.after(ms, () => reject(unavailableError(`no answer within ${ms} ms`)));
   });
-  answer.catch(() => undefined); // it may reject later
+  answer.catch(() => undefined); // The promise may still reject after the timeout.
   return Promise.race([answer, silent]).finally(() => cancel());
 }

@@ -29,7 +29,7 @@ export interface QueueSettings {
 }
 
 const POLICY_ARGUMENT = 'x-dead-letter-routing-key';
-/** Stands for the owner of an exclusive queue, whom servers name by another error. */
+/** A pseudo-argument for the owner of an exclusive queue, whose difference servers report by another error. */
 const OWNER = 'owner';
 
 /** Declares topologies, and remembers what this client declared or asked for. */
@@ -57,8 +57,8 @@ export class TopologyClient {
   }
 
   /**
-   * Checks first, then creates: a refused topology leaves nothing behind, unless another client declares at the same
-   * time.
+   * Declares a topology. It checks first, so a refused topology leaves nothing behind, unless another client declares
+   * at the same time.
    */
   async declare(topology: Topology): Promise<void> {
     await this.#check(topology);
@@ -105,14 +105,20 @@ export class TopologyClient {
     return queue;
   }
 
-  /** @throws CodedError `queue-unknown`, for a temporary queue of another client too */
+  /**
+   * Checks that a queue exists.
+   * @throws CodedError `queue-unknown`, for a temporary queue of another client too
+   */
   async assertQueueExists(name: string): Promise<void> {
     const found = await this.#requests.find((channel) => channel.checkQueue(name));
     if (found === undefined) throw queueUnknownError(name);
     if (found === 'locked') throw queueUnknownError(name, 'is temporary and belongs to another process');
   }
 
-  /** The kind, or `unknown` when nobody has asked yet. @throws CodedError `exchange-unknown` */
+  /**
+   * Checks that an exchange exists, and returns its kind, or `unknown` if that has not been asked yet.
+   * @throws CodedError `exchange-unknown`
+   */
   async findExchange(name: string): Promise<ExchangeKind | 'unknown'> {
     const known = this.#kinds.get(name);
     if (known) return known;
@@ -122,7 +128,7 @@ export class TopologyClient {
     return 'unknown';
   }
 
-  /** Asks the server by declaring a direct exchange: the refusal names the kind that it has. */
+  /** Finds an exchange's kind by declaring it as direct: the refusal names the kind that it has. */
   async findExchangeKind(name: string): Promise<ExchangeKind> {
     const known = this.#kinds.get(name);
     if (known && known !== 'unknown') return known;
@@ -132,7 +138,7 @@ export class TopologyClient {
     return kind;
   }
 
-  /** Somebody may have deleted it, or declared it with another kind. */
+  /** Drops an exchange's cached kind, since it may have been deleted or declared with another kind. */
   forgetExchange(name: string): void {
     this.#kinds.delete(name);
   }
@@ -186,7 +192,7 @@ export class TopologyClient {
       await this.#ask((channel) => channel.bindQueue(queue, exchange, pattern));
   }
 
-  /** Creates first what messages move to: when the queue exists, so does all the rest. */
+  /** Creates a queue after its retry and dead-letter queues, so that when the queue exists, so does all the rest. */
   async #createQueue(spec: QueueSpec): Promise<void> {
     const { name, temporary = false } = spec;
     const [dead, moves] = [deadQueue(name), movesExchange(name)];
@@ -199,12 +205,15 @@ export class TopologyClient {
     await this.#declareQueue(spec);
     if (temporary) return;
     await this.#ask((channel) => channel.bindQueue(name, moves, 'due'));
-    // Now, not when a retry needs them: a server that is killed soon after it created a queue may lose it, with its
-    // messages.
+    // Retry queues are created now, not when needed: a server that is killed soon after it created a queue may lose it,
+    // with its messages.
     for (const bucket of bucketsForPolicy(retryPolicyOf(spec))) await this.createRetryQueue(name, bucket);
   }
 
-  /** @throws CodedError `topology-differs` */
+  /**
+   * Declares one exchange.
+   * @throws CodedError `topology-differs`
+   */
   async #declareExchange({ name, kind }: Topology['exchanges'][number]): Promise<void> {
     const difference = await this.#difference((channel) => channel.assertExchange(name, kind, exchangeOptions));
     if (difference?.argument === 'type')
@@ -213,7 +222,10 @@ export class TopologyClient {
       throw topologyDiffersError(`exchange ${name} differs in ${difference.argument}: it has ${difference.current}`);
   }
 
-  /** @throws CodedError `topology-differs` */
+  /**
+   * Declares one queue.
+   * @throws CodedError `topology-differs`
+   */
   async #declareQueue(spec: QueueSpec): Promise<void> {
     const { name, temporary = false } = spec;
     const options = queueOptions(name, retryPolicyOf(spec), temporary);
@@ -234,7 +246,10 @@ export class TopologyClient {
     return found === 'locked' ? 'temporary and belongs to another process' : 'lasting, not temporary';
   }
 
-  /** Declares the queue, which exists, with the default policy: a refusal names the policy that it has. */
+  /**
+   * Finds an existing queue's retry policy by declaring it with the default one: a refusal names the policy that it
+   * has.
+   */
   async #askPolicy(name: string): Promise<RetryPolicy> {
     const difference = await this.#difference((channel) =>
       channel.assertQueue(name, queueOptions(name, DEFAULT_RETRY, false)),
@@ -245,7 +260,10 @@ export class TopologyClient {
     return policy;
   }
 
-  /** Declares, and returns how what exists differs: in an argument, or by belonging to another connection. */
+  /**
+   * Runs a declaration, and returns how the existing object differs: in an argument, or by belonging to another
+   * connection.
+   */
   async #difference(declare: (channel: Channel) => Promise<unknown>): Promise<Inequivalence | undefined> {
     try {
       await this.#requests.run(declare);

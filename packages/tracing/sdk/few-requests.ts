@@ -2,10 +2,15 @@ import type { Tracer } from '@opentelemetry/api';
 import { ParentBasedSampler, SamplingDecision, TracerProvider, type Sampler } from '@opentelemetry/sdk-trace';
 import type { Clock } from '@tradewind/chassis/clock.ts';
 
-/** Enough for whoever tries things out. Under load it costs nothing, and leaves a console's store time to forget. */
+/**
+ * The default sampling rate: enough for trying things out, negligible under load, and slow enough that traces stay in
+ * the console for a while.
+ */
 const FEW = { atOnce: 10, everyMs: 3_000 };
 
-/** Records whatever a caller asks for by `traceparent`, and a few of the other requests that are not mere reads. */
+/**
+ * Records every trace that a caller samples by `traceparent`, and a few of the other requests that are not mere reads.
+ */
 export function traceFewRequests(clock: Pick<Clock, 'elapsed'>): { tracer: Tracer; close(): Promise<void> } {
   const root = new FewSampler({ ...FEW, clock });
   const provider = new TracerProvider({ sampler: new ParentBasedSampler({ root }) });
@@ -13,9 +18,9 @@ export function traceFewRequests(clock: Pick<Clock, 'elapsed'>): { tracer: Trace
 }
 
 interface FewSamplerOptions {
-  /** Most traces that begin at once. */
+  /** The most traces that may begin in a burst. */
   atOnce: number;
-  /** Then one more may begin each time that this has passed. */
+  /** After a burst, one more trace may begin in each interval of this length. */
   everyMs: number;
   clock: Pick<Clock, 'elapsed'>;
 }

@@ -13,7 +13,7 @@ interface Received {
   }[];
 }
 
-/** A collector that takes JSON. */
+/** A fake collector that accepts OTLP as JSON. */
 let collector: Server;
 const received: Received['resourceSpans'] = [];
 let last: IncomingMessage;

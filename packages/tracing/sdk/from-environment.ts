@@ -19,12 +19,12 @@ import { summarizeProblems } from './summarize-problems.ts';
 
 interface SdkOptions {
   service: string;
-  /** Other services have the same variables, so none of them can name this one. */
+  /** Whether other services share these variables, so that they cannot set this service's name. */
   shared: boolean;
   settings: TracingSettings;
   clock: Clock;
   logger: Pick<Logger, 'warn'>;
-  /** Shows spans that are lost. */
+  /** The registry for the metric of lost spans. */
   metrics: Registry | undefined;
 }
 
@@ -37,7 +37,7 @@ export function startSdk({ service, shared, settings, clock, logger, metrics }: 
   close(): Promise<void>;
 } {
   const name = { 'service.name': service };
-  diag.disable(); // the SDK of another service may have set it
+  diag.disable(); // The SDK of another service in this process may have set the global diagnostic logger.
   const sdk = startWith(settings.variables, {
     ...(!settings.diagnoses && { logLevel: 'warn' }),
     baseResource: defaultResource().merge(resourceFromAttributes(name)),
@@ -49,7 +49,7 @@ export function startSdk({ service, shared, settings, clock, logger, metrics }: 
     logRecordProcessors: [],
   });
   const tracer = trace.getTracer('tradewind');
-  // The SDK registers itself for the whole process, which may have several.
+  // The SDK registers its tracer globally, which is undone here, since the process may run several services.
   trace.disable();
   context.disable();
   globalMetrics.disable();
@@ -66,7 +66,7 @@ export function startSdk({ service, shared, settings, clock, logger, metrics }: 
   };
 }
 
-/** Starts the SDK with these variables in the place of the process's own, and so that it measures itself. */
+/** Starts the SDK with these variables instead of the process's own, and with its self-monitoring turned on. */
 function startWith(
   variables: Record<string, string>,
   options: Parameters<typeof startNodeSdk>[0],

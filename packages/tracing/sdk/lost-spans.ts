@@ -9,7 +9,7 @@ import { Counter, type Registry } from 'prom-client';
 
 const PROCESSED = 'otel.sdk.processor.span.processed';
 
-/** Shows in `registry` what the SDK says of spans that never reached a collector. */
+/** Exposes in `registry` the SDK's count of spans that never reached a collector. */
 export function countLostSpans(registry: Registry): { metricReaders: IMetricReader[]; views: ViewOptions[] } {
   const reader = new ScrapeReader();
   new Counter({
@@ -28,7 +28,7 @@ export function countLostSpans(registry: Registry): { metricReaders: IMetricRead
   };
 }
 
-/** Reads the SDK's metrics when somebody asks for them. */
+/** Reads the SDK's metrics at each scrape. */
 class ScrapeReader extends MetricReader {
   #closed = false;
 

@@ -1,15 +1,18 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 
-/** How long a problem that comes again is only counted. */
+/** For this long after a problem is logged, repeats of it are only counted. */
 const QUIET_MS = 60_000;
 
 interface Problem {
   problem: string;
-  /** How often it came since it was last told. */
+  /** How often the problem occurred since it was last logged. */
   times?: number;
 }
 
-/** Tells each problem of the SDK at once, and at most once a minute: a collector that is away causes some each second. */
+/**
+ * Logs each problem of the SDK at once, and then at most once a minute, since a collector that is down causes some each
+ * second.
+ */
 export function summarizeProblems(
   clock: Pick<Clock, 'elapsed'>,
   tell: (problem: Problem) => void,
@@ -29,7 +32,7 @@ export function summarizeProblems(
   };
 }
 
-/** The SDK gives errors as the JSON of their fields. */
+/** Extracts a message from what the SDK logs. It gives errors as the JSON of their fields. */
 function textOf(said: unknown): string {
   if (said instanceof Error) return said.message;
   try {

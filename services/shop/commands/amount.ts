@@ -3,7 +3,7 @@ import { formatMoney } from '@tradewind/messages/format-money.ts';
 import { MAX_AMOUNT, type Money } from '@tradewind/messages/money.ts';
 import { parseMoney } from '@tradewind/messages/parse-money.ts';
 
-/** Of amounts on the command line. */
+/** The default currency of amounts on the command line. */
 export const DEFAULT_CURRENCY = 'EUR';
 
 export function currencyOption(): Option {
@@ -15,7 +15,10 @@ export function parseCurrency(text: string): string {
   return text;
 }
 
-/** @throws UserError when the text is no amount of that currency. */
+/**
+ * Parses an amount from the command line.
+ * @throws UserError when the text is not an amount in that currency.
+ */
 export function parseAmount(text: string, currency: string): Money {
   const money = parseMoney(text, currency);
   if (money) return money;
@@ -25,7 +28,10 @@ export function parseAmount(text: string, currency: string): Money {
   );
 }
 
-/** `EUR 1,250.00`: not for what is read back. */
+/**
+ * Formats an amount with thousands separators, such as `EUR 1,250.00`. The result is for display, and cannot be parsed
+ * back.
+ */
 export function formatGroupedMoney(value: Money): string {
   return formatMoney(value).replace(/\d+/, (whole) => whole.replace(/\B(?=(\d{3})+$)/g, ','));
 }

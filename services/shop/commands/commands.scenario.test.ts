@@ -423,7 +423,8 @@ test('the end of the log is printed, and followed until Ctrl-C', async () => {
 });
 
 test('status says what is ready and how much is where, in colour on a terminal that has it', async () => {
-  await until(async () => (await tradewind('status')).code === 0); // a busy machine may answer the gateway's question too late
+  // The status is polled, since on a busy machine a service may answer the gateway's probe too late.
+  await until(async () => (await tradewind('status')).code === 0);
   const plain = await tradewind('status');
   expect(plain).toEqual(done(expect.stringMatching(/^SERVICE +STATE\n(\S+ +ready\n)+/m)));
   expect(plain.out).not.toContain('\u001b');
@@ -454,7 +455,7 @@ test('status says what is ready and how much is where, in colour on a terminal t
   );
 });
 
-/** Runs a command on the same platform, which tells it other addresses. */
+/** Runs a command on the same platform, with some addresses in its announcement replaced. */
 async function tradewindTold(changed: Partial<Announcement>, ...args: string[]): Promise<CommandResult> {
   const folder = mkdtempSync(path.join(tmpdir(), 'tradewind-cli-'));
   const announced = readAnnouncement(running.platform.folder);

@@ -28,7 +28,7 @@ interface Customer {
   version: number;
 }
 
-/** `tradewind customers …` */
+/** `tradewind customers`: registers and shows customers, and changes their credit limits. */
 export function customers(program: Command, context: CommandContext): void {
   const parent = addCommandGroup(program, 'customers', {
     summary: 'register customers, read them, change their credit',

@@ -33,7 +33,7 @@ interface Product {
   received: number;
 }
 
-/** `tradewind products …` */
+/** `tradewind products`: registers, shows and changes products and their stock. */
 export function products(program: Command, context: CommandContext): void {
   const parent = addCommandGroup(program, 'products', {
     summary: 'register, read and change products; receive stock and write it off',

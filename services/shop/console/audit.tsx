@@ -12,7 +12,7 @@ interface AuditEntry {
   version: number;
 }
 
-/** Everything that happened to one order, as it happened; from `version` on, where the page itself made that version. */
+/** Shows an order's audit trail. If the page itself made `version`, it waits for at least that version. */
 export function Audit({ orderId, version }: { orderId: string; version: string | null }) {
   const path = `/orders/${encodeURIComponent(orderId)}`;
   const { value, error } = usePolled(async () => {

@@ -5,7 +5,10 @@ export interface Money {
   currency: string;
 }
 
-/** As the reader's language writes it, with the digits of ISO 4217: browsers have others for some currencies. */
+/**
+ * Formats an amount in the reader's language, with the decimals of ISO 4217, since browsers have others for some
+ * currencies.
+ */
 export function formatMoney({ amount, currency }: Money): string {
   const digits = minorUnitDigits(currency);
   return new Intl.NumberFormat(undefined, {

@@ -12,7 +12,7 @@ interface Notification {
   at: string;
 }
 
-/** What customers were told, newest first. */
+/** The page that lists customers' notifications, newest first. */
 export function NotificationsPage({ query }: PageProps) {
   const { customer, cursor } = Object.fromEntries(query);
   const { value, error } = usePage<Notification>('/notifications', { customerId: customer && toId(customer), cursor });

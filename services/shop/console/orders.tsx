@@ -18,7 +18,7 @@ import { OrderState, type Order } from './order.tsx';
 import { usePage } from './paging.ts';
 import { OrderCounts, Throughput } from './progress.tsx';
 
-/** All orders, or one. */
+/** The page that shows all orders, or one. */
 export function OrdersPage({ rest: [orderId], query }: PageProps) {
   if (orderId !== undefined) return <Audit key={orderId} orderId={orderId} version={query.get('version')} />;
   return (

@@ -23,7 +23,7 @@ const CUSTOMERS: Catalogue<Customer> = { path: '/customers', idOf: ({ customerId
 
 interface ProductProps {
   chosen: Product | undefined;
-  /** The ids in the order's lines. A product that none has is proposed first. */
+  /** The product ids in the order's lines. A product that is not among them is proposed first. */
   taken: (string | undefined)[];
   choose(product: Product | undefined): void;
 }
@@ -32,7 +32,8 @@ interface ProductProps {
 function useChoice({ chosen, taken, choose }: ProductProps, search: Search<Product> | undefined, text: string) {
   const { matches = [] } = search ?? {};
   const proposed = matches.find(({ productId }) => !taken.includes(productId)) ?? matches[0];
-  // What the user chose stays. A proposal follows the search, which may yet find the product with this very id.
+  // The user's own choice is kept. A mere proposal follows the search, which may yet find the product with this exact
+  // id.
   const isOwnChoice = useRef(false);
   const isFinal = search !== undefined && search.state !== 'searching';
   useLayoutEffect(() => {
@@ -50,7 +51,7 @@ function useChoice({ chosen, taken, choose }: ProductProps, search: Search<Produ
   return { offered, pick };
 }
 
-/** A search, and the list of what it finds. */
+/** A product search field, with the list of its results. */
 export function ProductPicker(props: ProductProps) {
   const { chosen, choose } = props;
   const [text, setText] = useState('');
@@ -68,7 +69,8 @@ export function ProductPicker(props: ProductProps) {
           value={text}
           aria-describedby={hint}
           onInput={({ currentTarget }) => (choose(undefined), setText(currentTarget.value))}
-          // Enter would place the order, with a product that the user has not seen yet.
+          // Enter moves to the list, since it would otherwise place the order with a product that the user has not seen
+          // yet.
           onKeyDown={(event) => event.key === 'Enter' && (event.preventDefault(), list.current?.focus())}
         />
       </label>
@@ -98,7 +100,10 @@ export function ProductPicker(props: ProductProps) {
   );
 }
 
-/** A field for an id, which works while customers cannot be read, and the customers whose name or id has its text. */
+/**
+ * A field for a customer's id, with the customers whose name or id matches. It also works while customers cannot be
+ * read.
+ */
 export function CustomerPicker({ text, setText }: { text: string; setText(text: string): void }) {
   const { search, error } = useSearch(CUSTOMERS, text);
   const exact = search?.matches.find(({ customerId }) => customerId === toId(text));

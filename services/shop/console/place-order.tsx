@@ -97,7 +97,10 @@ function Quantity({ value, change }: { value: string; change(text: string): void
   );
 }
 
-/** An order without a certain answer stays open: it is sent again as it was, under its key, and so is placed once. */
+/**
+ * A hook that places an order. After an unknown outcome it resends the same request with the same key, so the order is
+ * placed once.
+ */
 function usePlacing() {
   const [open, setOpen] = useState<{ key: string; body: NewOrder }>();
   const [problem, setProblem] = useState<string>();

@@ -1,7 +1,7 @@
 import { useMemo, useRef } from 'preact/hooks';
 import { Chart, formatCount, Panel, useCounts, type Tone } from 'tradewind/console';
 
-/** Orders in each state of the saga, in the order they pass through. */
+/** Shows the number of orders in each state of the saga, in the order they pass through. */
 export function OrderCounts() {
   const counts = useCounts()?.counts;
   const { orders = {}, sagas = {} } = counts ?? {};
@@ -28,7 +28,7 @@ export function OrderCounts() {
   );
 }
 
-/** Orders settled each second and sagas in flight, over the last five minutes. */
+/** Charts the orders settled each second and the sagas in flight, over the last five minutes. */
 export function Throughput() {
   const status = useCounts();
   const before = useRef<{ at: number; settled: number }>(null);

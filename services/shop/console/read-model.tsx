@@ -10,7 +10,7 @@ interface HistoryRebuild extends Omit<Rebuild, 'comparison' | 'generations'> {
   generations: { name: string; orders: number; records: number }[];
 }
 
-/** The generations of order-history, which is written by hand and is no declared view. */
+/** The page for the generations of order-history, which is hand-written and not a declared view. */
 export function ReadModelPage() {
   return (
     <>

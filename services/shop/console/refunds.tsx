@@ -16,7 +16,7 @@ interface OrderRefunds {
 
 const TONES: Record<string, Tone> = { refunded: 'good', rejected: 'bad' };
 
-/** The refunds of an order, if it has any. The order itself stays confirmed. */
+/** Shows the refunds of an order, if it has any. The order itself stays confirmed. */
 export function Refunds({ orderId, total }: { orderId: string; total: Money }) {
   const path = `/orders/${encodeURIComponent(orderId)}/refunds`;
   const { value, error } = usePolled(() => call<OrderRefunds>('GET', path), 2_000);

@@ -12,14 +12,14 @@ export interface Catalogue<Item> {
 }
 
 export interface Search<Item> {
-  /** The one whose id is the text comes first. */
+  /** The matching items. One whose id equals the text comes first. */
   matches: Item[];
-  /** How many were looked at. */
+  /** The number of items that were examined. */
   seen: number;
   state: 'searching' | 'whole' | 'more';
 }
 
-/** A search shows its progress after so many pages. */
+/** A search shows its progress after this many pages. */
 const PAGES_A_ROUND = 5;
 const TYPING_MS = 150;
 
@@ -70,7 +70,7 @@ function createSearch<Item extends { name: string }>({ path, idOf, most }: Catal
   };
 }
 
-/** Without case and accents. */
+/** Normalises a text for searching, without case and accents. */
 function fold(text: string): string {
   return text
     .normalize('NFKD')

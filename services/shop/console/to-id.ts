@@ -1,4 +1,7 @@
-/** The id that `readableId` shows as this text: `_..231001` for `#1001`. An id is returned as it is. */
+/**
+ * Encodes typed text as an id, the inverse of `readableId`: `#1001` becomes `_..231001`. A valid id is returned as it
+ * is.
+ */
 export function toId(typed: string): string {
   const text = typed.trim().normalize('NFC');
   if (/^[\w.-]*$/.test(text)) return text;

@@ -21,7 +21,7 @@ interface Options {
   namespace?: string;
 }
 
-/** `tradewind demo`: what `make demo` does. */
+/** `tradewind demo`: plays the demo's orders, as `make demo` does. */
 export function demo(program: Command, context: CommandContext): void {
   addCommand(program, 'demo', {
     summary: 'play orders through a whole platform and check the ledger',
@@ -51,7 +51,8 @@ export function demo(program: Command, context: CommandContext): void {
     .action(async (_: object, command: Command) => {
       const given = command.optsWithGlobals<Options>();
       const told = once(context.interrupted(), 'abort');
-      const [{ runDemo }, { formatReport }] = await Promise.all([import('./run.ts'), import('./report.ts')]); // they take a while: not for a line of help
+      // These modules are slow to load, so they are imported lazily to keep `--help` fast.
+      const [{ runDemo }, { formatReport }] = await Promise.all([import('./run.ts'), import('./report.ts')]);
       context.exit(
         await runDemo(environment(context.env, given), {
           say: given.json ? context.err : context.out,

@@ -46,7 +46,7 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** What `use` of a service's own connection to the log rejects with; `ok` when it does not. */
+/** Runs `use` on a user's own connection to Kafka, and returns its error, or `ok`. */
 async function onKafka(
   user: 'customers' | 'ledger',
   use: (log: Log) => Promise<unknown>,

@@ -1,7 +1,7 @@
 import type { RetryingClient } from '@tradewind/client/client.ts';
 import { expectStatus } from './register.ts';
 
-/** Orders that the platform has settled in all, confirmed or cancelled, with their saga ended. */
+/** Counts all orders that are confirmed or cancelled, and whose saga has ended. */
 export async function countSettledOrders(client: RetryingClient): Promise<number> {
   const reply = await client.send({ method: 'GET', path: '/history/counts' });
   expectStatus(reply, [200]);

@@ -17,7 +17,7 @@ const PRODUCTS = 1_000;
 const CUSTOMERS = 500;
 const WINDOW = 80;
 const SETTLE_WITHIN_MS = 120_000;
-/** Read models may be a moment behind the sagas. */
+/** How long the ledger may take to settle, since read models can be a moment behind the sagas. */
 const LEDGER_SETTLES_WITHIN_MS = 60_000;
 
 export interface DemoOptions {
@@ -25,13 +25,16 @@ export interface DemoOptions {
   orders: number;
   seed: number;
   say(line: string): void;
-  /** Where it shows how far it is. */
+  /** The stream on which the demo shows its progress. */
   screen: Screen;
   /** Whether the services are this process and its children, so that their memory can be measured. */
   measuresMemory: boolean;
 }
 
-/** Plays the workload against a running platform. @returns what became of it, and what the ledger says. */
+/**
+ * Plays the workload against a running platform.
+ * @returns its outcomes, and the ledger's verdict.
+ */
 export async function playDemo({
   platform,
   orders,

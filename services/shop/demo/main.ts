@@ -4,10 +4,10 @@ import { waitForClosedOutput } from '@tradewind/host/closed-output.ts';
 import { formatReport } from './report.ts';
 import { runDemo } from './run.ts';
 
-/** `make demo`: exit codes as of `runDemo`, and 2 where it could not run. */
+/** The script of `make demo`. Its exit codes are those of `runDemo`, and 2 if it could not run. */
 const { env, stdout } = process;
 const say = (line: string) => void stdout.write(`${line}\n`);
-// Registered first: a signal at any moment must not leave PostgreSQL behind.
+// The signal handlers are registered first, so that a signal at any moment does not leave PostgreSQL running.
 const told = Promise.race([waitForSignal(), waitForClosedOutput(stdout, process.stderr)]);
 
 try {
@@ -17,7 +17,8 @@ try {
     screen: stdout,
     stopRequested: told,
   });
-  if (process.exitCode === 130) process.exit(); // the demo's clients would go on asking
+  // After an interrupt the process exits at once, since the demo's clients would keep retrying.
+  if (process.exitCode === 130) process.exit();
 } catch (error) {
   process.stderr.write(`tradewind: ${errorMessage(error)}\n`);
   process.exitCode = 2;

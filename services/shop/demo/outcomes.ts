@@ -12,9 +12,9 @@ export interface OrderView {
 
 /** Outcomes of the orders of a run, as the API reports them. */
 export interface Outcomes {
-  /** By `confirmed`, `cancelled: credit-rejected`, … */
+  /** The number of orders by outcome, such as `confirmed` or `cancelled: credit-rejected`. */
   byKind: Map<string, number>;
-  /** Placed → settled, in ms. */
+  /** Percentiles of the time from placing an order until it is settled, in ms. */
   latency: { p50: number; p95: number; p99: number; max: number };
   /** Orders settled a second, from the first placed to the last settled. */
   perSecond: number;

@@ -7,19 +7,19 @@ export interface PlayOptions {
   client: RetryingClient;
   /** Name of this run: part of its order ids and keys. */
   run: string;
-  /** Orders placed and not settled, at most; the generator waits above that. */
+  /** The most orders that are placed and not settled. Above that, the generator waits. */
   window: number;
-  /** Orders of this run whose saga has ended. */
+  /** Counts this run's orders whose saga has ended. */
   settled(): Promise<number>;
-  /** Told of each 202. */
+  /** Called for each order that is acknowledged with a 202. */
   acknowledged(orderId: string): void;
   progress(state: { placed: number; settled: number }): void;
 }
 
-/** What the client side saw. */
+/** The statistics of a run, as its clients saw it. */
 export interface PlayStatistics {
   acknowledged: number;
-  /** Requests sent a second time on purpose, and answered with the same order. */
+  /** The number of requests that were sent twice on purpose, and answered with the same order. */
   duplicates: number;
   cancelled: number;
   cancelledTooLate: number;

@@ -1,9 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 
-/**
- * Memory of this process and all its descendants, as the kernel shares it out (PSS), in MB.
- * Undefined where there is no /proc.
- */
+/** Measures the proportional memory (PSS) of this process and all its descendants, in MB; undefined without /proc. */
 export function processTreeMemory(): { megabytes: number; processes: number } | undefined {
   try {
     const parents = new Map(

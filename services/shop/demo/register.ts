@@ -5,7 +5,11 @@ import type { Customer, Product, Workload } from './workload.ts';
 const WIDTH = 48;
 const CURRENCY = 'EUR';
 
-/** @param run name of this run: stock is delivered once a run. @param progress told how many are done, of how many. */
+/**
+ * Registers a workload's products and customers.
+ * @param run name of this run: stock is delivered once in each.
+ * @param progress called with how many are done, of how many.
+ */
 export async function registerWorkload(
   client: RetryingClient,
   { products, customers }: Workload,
@@ -40,7 +44,7 @@ async function registerProduct(
   await receiveStock(client, productId, stock, `${run}-opening`);
 }
 
-/** A delivery: `quantity` units of a product, once per `reference`. */
+/** Delivers `quantity` units of a product, once for each `reference`. */
 export async function receiveStock(
   client: RetryingClient,
   productId: string,
@@ -58,7 +62,10 @@ export async function receiveStock(
   );
 }
 
-/** A customer of an earlier run has spent some credit: the limit grows by it, so that every run begins alike. */
+/**
+ * Registers a customer. If an earlier run has spent some of their credit, the limit is raised by that, so that every
+ * run begins alike.
+ */
 async function registerCustomer(
   client: RetryingClient,
   { customerId, name, creditLimit }: Customer,

@@ -10,11 +10,11 @@ export interface DemoReport {
   verdict: CheckResult;
   brokers: { log: string; tasks: string };
   memory?: { megabytes: number; processes: number };
-  /** Wall seconds of the load. */
+  /** The duration of the load, in seconds of wall time. */
   seconds: number;
 }
 
-/** The report of a run, for people, without a line break at the end. */
+/** Formats the report of a demo run as text, without a final line break. */
 export function formatReport({ run, outcomes, played, verdict, brokers, memory, seconds }: DemoReport): string {
   const { latency, byKind, perSecond } = outcomes;
   const line = (name: string, value: string) => `  ${name.padEnd(35)} ${value}`;

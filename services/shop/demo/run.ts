@@ -7,10 +7,10 @@ import { shop } from '../loaded.ts';
 import { playDemo } from './demo.ts';
 import type { DemoReport } from './report.ts';
 
-/** What the demo needs of its caller. */
+/** The output and the stop signal that the demo gets from its caller. */
 export interface DemoRuntime {
   say(line: string): void;
-  /** Given the report of the run. */
+  /** Called with the report of the run. */
   onReport(report: DemoReport): void;
   screen: Screen;
   /** Resolves when the demo shall end. */
@@ -20,9 +20,11 @@ export interface DemoRuntime {
 const STOPPED = Symbol('told');
 
 /**
- * Starts or reaches the platform that the environment names, plays the workload, and leaves the console up unless ONCE is set.
- * @returns 0 the ledger holds, 1 a breach, 130 it was told to end before it knew: its clients may still be asking then.
- * @throws Error in one line where it cannot run.
+ * Starts or connects to the platform that the environment names, plays the workload, and leaves the console up unless
+ * ONCE is set.
+ * @returns 0 if the ledger holds, 1 for a breach, and 130 if it was interrupted, in which case its clients may still be
+ * retrying.
+ * @throws Error in one line if it cannot run.
  */
 export async function runDemo(
   env: NodeJS.ProcessEnv,
@@ -55,7 +57,7 @@ export async function runDemo(
   }
 }
 
-/** Topologies other than the usual one are loaded when they are wanted. */
+/** Opens the platform of a topology. The modules of all but the default one are loaded lazily. */
 async function openPlatform(topology: string, env: NodeJS.ProcessEnv, say: DemoRuntime['say']): Promise<Platform> {
   switch (topology) {
     case 'embedded':

@@ -20,24 +20,24 @@ export interface Customer {
   creditLimit: number;
 }
 
-/** One thing the generator does, `gapMs` after the one before. */
+/** One action of the load generator, `gapMs` after the previous one. */
 export type WorkloadStep =
   | { type: 'place'; gapMs: number; order: OrderToPlace }
   | { type: 'restock'; gapMs: number; productId: string; quantity: number; delivery: number };
 
 export interface OrderToPlace {
-  /** Counted from 1. */
+  /** The order's number in the run, counted from 1. */
   number: number;
   customerId: string;
   paymentMethod: string;
   lines: { productId: string; quantity: number }[];
-  /** The client sends the same request once more: at the same time, or when it has its answer. */
+  /** Whether the client sends the same request again: at the same time, or after it has its answer. */
   duplicate: 'none' | 'at-once' | 'later';
-  /** The customer changes their mind this long after the 202. */
+  /** The customer cancels the order this long after the 202. */
   cancelAfterMs?: number;
 }
 
-/** A whole run, decided by its seed: who and what there is, and what happens. */
+/** A demo run's products, customers and steps, all determined by its seed. */
 export interface Workload {
   products: Product[];
   customers: Customer[];
@@ -91,7 +91,7 @@ function product(random: Random, index: number): Product {
   };
 }
 
-/** One in twelve is short of credit. */
+/** Generates a customer. One in twelve is short of credit. */
 function customer(random: Random, index: number): Customer {
   const name = `${FIRST[index % 10] ?? ''} ${LAST[Math.floor(index / 10) % 10] ?? ''}`;
   const creditLimit = index % 12 === 11 ? uniform(random, 100_000, 300_000) : 50_000_000;
@@ -110,7 +110,7 @@ function* steps(random: Random, size: WorkloadSize, products: Product[]): Genera
   }
 }
 
-/** What sold most since the last delivery comes in again. */
+/** Generates deliveries for the products that have sold most since the last delivery. */
 function* restock(demand: Map<string, number>, products: Product[], delivery: number): Generator<WorkloadStep> {
   const stock = new Map(products.map((each) => [each.productId, each.stock]));
   const short = [...demand]
@@ -141,7 +141,7 @@ function orderToPlace(random: Random, number: number, { size, c }: { size: Workl
   return order;
 }
 
-/** TPC-C takes about a twelfth of the range, as a power of two less one. */
+/** Returns the constant A of TPC-C's NURand: about a twelfth of the range, as a power of two less one. */
 function maskFor(range: number): number {
   return 2 ** Math.max(1, Math.round(Math.log2(range / 12))) - 1;
 }

@@ -2,7 +2,10 @@ import type { SkaffoldArtifact, SkaffoldConfig, SkaffoldProfile } from '@tradewi
 
 const VALUES_FILES = '/deploy/helm/releases/0/valuesFiles';
 
-/** Every image is made of all of these, as far as skaffold can tell: without a rule for a changed file it would be built again. */
+/**
+ * The files that skaffold syncs into running pods. It takes every image to depend on all of them, and would rebuild for
+ * a changed file without a rule.
+ */
 const sync = {
   manual: [
     'packages/**/*.ts',
@@ -46,9 +49,11 @@ export function forDevelopment(config: SkaffoldConfig): object {
     deploy: { ...deploy, helm: { ...deploy.helm, hooks, releases } },
     portForward: [...portForward, ...monitoring],
     profiles: [
-      // Three brokers, three nodes of RabbitMQ and two of each service, in the place of the tour's values.
+      // This profile has three brokers, three RabbitMQ nodes and two replicas of each service, instead of the tour's
+      // values.
       { name: 'failures', patches: [{ path: `${VALUES_FILES}/1`, value: 'charts/platform/values-failures.yaml' }] },
-      // The images of `make images` under the values of `make up`: nothing can be written, and a change is a new image.
+      // This profile runs the images of `make images` with the values of `make up`. They are read-only, so each change
+      // is a new image.
       {
         name: 'production',
         build: { artifacts: build.artifacts },

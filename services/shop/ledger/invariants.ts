@@ -3,5 +3,5 @@ import { reservationsMatch } from './invariants/reservations.ts';
 import { stockAddsUp } from './invariants/stock.ts';
 import { orderAudit } from './order-audit.ts';
 
-/** What the shop's system lists as its `invariants`. */
+/** The invariants that the shop's system declares. */
 export const shopInvariants = [orderAudit, creditAddsUp, stockAddsUp, reservationsMatch];

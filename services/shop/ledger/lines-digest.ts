@@ -1,6 +1,6 @@
 import { hashOfText } from '@tradewind/ledger/hash.ts';
 
-/** 2^39 - 7, a prime. A weight times 10,000 units is still an exact number. */
+/** The digest's modulus, the prime 2^39 - 7. A weight times 10,000 units is still an exact number. */
 const MODULUS = 549_755_813_881;
 
 /**
@@ -17,7 +17,7 @@ export function addDigests(a: number, b: number): number {
   return (a + b) % MODULUS;
 }
 
-/** 39 bits of a product's id. */
+/** Hashes a product's id to a weight of 39 bits. */
 function productWeight(productId: string): number {
   const low = hashOfText(productId, 0x811c9dc5);
   const high = hashOfText(productId, 0x01000193) >>> 25;

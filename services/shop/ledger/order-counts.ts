@@ -7,7 +7,7 @@ export interface OrderCounts {
   confirmed: number;
   cancelled: number;
   cancelledBecause: Partial<Record<EventOf<'OrderCancelled'>['data']['reason'], number>>;
-  /** Their saga has not ended. */
+  /** The number of orders whose saga has not ended. */
   inFlight: number;
   /** How many of these wait for an operator, since a compensation failed permanently. */
   parked: number;

@@ -2,7 +2,7 @@ import type { DomainEvent } from '@tradewind/contracts/catalogue.ts';
 import type { Money } from '@tradewind/messages/money.ts';
 import { digestLines, addDigests } from './lines-digest.ts';
 
-/** What customers, inventory and payments did for an order: sums of money, digests of lines. */
+/** The effects of customers, inventory and payments for one order, as sums of money and digests of lines. */
 export type OrderEffects = ReturnType<typeof noEffects>;
 
 export function noEffects() {
@@ -10,7 +10,7 @@ export function noEffects() {
     creditReserved: 0,
     creditReleased: 0,
     creditUsed: 0,
-    /** Credit was reserved while a reservation was open, for whichever customer. */
+    /** Whether credit was reserved while a reservation was open, for whichever customer. */
     reservedTwice: false,
     stockReserved: 0,
     stockReleased: 0,
@@ -19,7 +19,7 @@ export function noEffects() {
     payments: 0,
     paid: 0,
     refunded: 0,
-    /** An amount was in another currency than the order. */
+    /** Whether an amount was in another currency than the order. */
     foreign: false,
   };
 }

@@ -6,9 +6,12 @@ import type { Money } from '@tradewind/messages/money.ts';
 import { digestLines } from './lines-digest.ts';
 import { noEffects, type OrderEffects } from './order-effects.ts';
 
-/** All that the ledger knows of one order. The store of orders is read first, so an order that ended there is final everywhere. */
+/**
+ * Everything that the ledger knows of one order. The store of orders is read first, so an order that ended there is
+ * final everywhere.
+ */
 export interface LedgerOrder {
-  /** How often each happened; more than once is a breach. */
+  /** How often each of these events occurred; more than once is a breach. */
   placed: number;
   confirmed: number;
   cancelled: number;
@@ -18,16 +21,16 @@ export interface LedgerOrder {
   outcome?: 'confirmed' | 'cancelled';
   reason?: EventOf<'OrderCancelled'>['data']['reason'];
   total: Money;
-  /** Products and quantities, see `digestLines`. */
+  /** The digest of the order's products and quantities, from `digestLines`. */
   lines: number;
   effects: OrderEffects;
-  /** Minor units that refunds have given back since it was confirmed. */
+  /** The minor units that refunds have given back since the order was confirmed. */
   returned?: number;
-  /** What the payment provider's book has. */
+  /** The payment provider's records for the order. */
   book?: { charges: number; charged: number; refunded: number; foreign: boolean };
   /** The fold of the order's own stream in the log, with the place of its last record. */
   logged?: { version: number; status: string; total: number; partition: number; offset: number };
-  /** What order-history has: how many rows, and whether it has parked a record of the order. */
+  /** The number of the order's rows in order-history, and whether that has parked a record of the order. */
   historyRows?: number;
   historyParked?: true;
   /** How often the customer was told each outcome, and whether a notification is in an outbox or a dead letter. */
@@ -36,7 +39,7 @@ export interface LedgerOrder {
   notificationWaits?: true;
 }
 
-/** The part of a finding that counts. */
+/** The counting fields of a finding. */
 export type Tally = Pick<Finding, 'breaches' | 'judged' | 'of' | 'inFlight'>;
 
 /** The orders that the store of orders knows. */
@@ -73,7 +76,7 @@ export class LedgerOrders {
 
   /**
    * Checks orders one by one.
-   * @param findProblem what is wrong with an order, if anything
+   * @param findProblem returns what is wrong with an order, if anything
    * @param outcome checks only orders that ended this way
    */
   check(findProblem: (order: LedgerOrder) => string | undefined, outcome?: LedgerOrder['outcome']): Tally {

@@ -7,7 +7,7 @@ export interface Units {
 
 export const NO_UNITS: Units = { received: 0, available: 0, reserved: 0, sold: 0 };
 
-/** What each event of inventory does with one unit. */
+/** The effect of each inventory event on the counts, for one unit. */
 const moves = {
   StockReceived: { ...NO_UNITS, received: 1, available: 1 },
   StockWrittenOff: { ...NO_UNITS, available: -1 },

@@ -4,7 +4,7 @@ import type { LedgerRefunds } from './invariants/refunds.ts';
 import type { LedgerOrders } from './orders.ts';
 import type { ShopReaders } from './sources/readers.ts';
 
-/** What an invariant gets that reads one of the shop's own sources, after the stores and the log. */
+/** The context of an invariant that reads one of the shop's own sources, after the stores and the log. */
 export interface Reading extends ShopReaders {
   orders: LedgerOrders;
   effects: EffectsHaveOrders;

@@ -2,7 +2,7 @@ import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { formatCount, formatParked } from '@tradewind/ledger/format.ts';
 import type { OrderCounts } from './order-counts.ts';
 
-/** What the ledger finds in the shop. The keys of the shop's records are orders. */
+/** The result of a ledger check of the shop, whose record keys are orders. */
 export interface ShopCheckResult extends CheckResult {
   orders: OrderCounts;
   /** The totals of confirmed orders, in minor units by currency. */
@@ -10,7 +10,10 @@ export interface ShopCheckResult extends CheckResult {
   parkedRecords: (CheckResult['parkedRecords'][number] & { orders: number })[];
 }
 
-/** @throws Error if the system that was checked lacks the shop's invariants. */
+/**
+ * Narrows a check's result to the shop's.
+ * @throws Error if the system that was checked lacks the shop's invariants.
+ */
 export function asShopResult(result: CheckResult): ShopCheckResult {
   if (!('orders' in result)) throw new Error('the ledger of another system than the shop counts no orders');
   return result as ShopCheckResult;

@@ -7,7 +7,7 @@ import { waitUntilSettled } from '@tradewind/ledger/wait.ts';
 
 const checkRun = (run: SampleRun) => checkShop(sampleSources(run), { now: SAMPLE_TIME });
 
-/** A clock that can run something while others sleep. */
+/** Creates a fake clock that calls `meanwhile` during each sleep. */
 function clockWith(meanwhile: (now: number) => void): Clock & { slept: number } {
   const clock = {
     slept: 0,

@@ -1,7 +1,7 @@
-/** What a client knows of an order that it tried to place. */
+/** A client's record of an order that it tried to place. */
 export interface Attempt {
   orderId: string;
-  /** Epoch ms of the first request, and of the 202. */
+  /** The times of the first request and of the 202, in epoch ms. */
   at: number;
   acknowledgedAt?: number;
   /** How often the request was sent until it got this answer. */
@@ -10,7 +10,7 @@ export interface Attempt {
   outcome: 'waiting' | 'acknowledged' | 'refused' | 'unknown';
 }
 
-/** What the stores hold of a run's orders. */
+/** The orders of a run that the stores hold. */
 export interface StoredOrders {
   /** How often each order was placed. */
   placed: Map<string, number>;
@@ -18,7 +18,7 @@ export interface StoredOrders {
   charged: Map<string, number>;
 }
 
-/** For `decodeStoredOrders` in another process. */
+/** Serialises stored orders for `decodeStoredOrders` in another process. */
 export function encodeStoredOrders({ placed, charged }: StoredOrders): string {
   return JSON.stringify({ placed: [...placed], charged: [...charged] });
 }
@@ -34,13 +34,13 @@ export interface AttemptCounts {
   acknowledged: number;
   refused: number;
   unknown: number;
-  /** Acknowledged, but not stored. */
+  /** The number of orders that were acknowledged, but are not stored. */
   lost: number;
-  /** Stored, but never attempted. */
+  /** The number of orders that are stored, but were never attempted. */
   unexpected: number;
   /** How often orders were placed or charged again. */
   twice: number;
-  /** Orders that are unknown to their client, but stored. */
+  /** The number of orders that are stored although their client never learned the outcome. */
   found: number;
 }
 

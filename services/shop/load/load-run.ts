@@ -10,18 +10,21 @@ export interface LoadRun {
   /** Number of orders that settled since the start, and the times at which it grew. */
   readonly settled: number;
   readonly settledAt: readonly number[];
-  /** Errors that must not happen. The clients went on. */
+  /** Errors that must never happen. The clients continued after them. */
   readonly anomalies: readonly string[];
-  /** How often requests were sent again, by the error or status before. */
+  /** The number of retries, by the preceding error or status. */
   readonly resends: Readonly<Record<string, number>>;
-  /** What became of reads that were sent once. */
+  /** The outcomes of the reads, which are never retried. */
   readonly reads: ReadCounts;
   start(): Promise<void>;
   /** Sends no more orders. Resolves when the last was answered, or its client has given up. */
   stop(): Promise<void>;
 }
 
-/** A load whose clients run in this process. @param options `readsPerSecond`: of clients that never try again */
+/**
+ * Creates a load whose clients run in this process.
+ * @param options `readsPerSecond` is the rate of clients that never retry
+ */
 export function createLocalLoad({
   readsPerSecond = 0,
   ...options
@@ -52,7 +55,7 @@ export function createLocalLoad({
   };
 }
 
-/** One of each service that answers reads. */
+/** Returns one path to read from each service that answers reads. */
 function readPaths({ customers: [customer] }: Workload): string[] {
   const paths = ['/sagas', '/orders?limit=1', '/products?limit=1', '/notifications?limit=1'];
   return customer ? [...paths, `/customers/${customer.customerId}`] : paths;

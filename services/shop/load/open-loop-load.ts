@@ -14,7 +14,7 @@ export interface LoadOptions {
   /** Prefix of the order ids. */
   run: string;
   perSecond: number;
-  /** How long patient clients wait out an outage, in ms. */
+  /** How long patient clients keep retrying during an outage, in ms. */
   persist: number;
   /** Connection settings: one client for each, used in turn. Default: one client that keeps its connections. */
   transports?: Partial<Transport>[];
@@ -23,7 +23,7 @@ export interface LoadOptions {
 /** Sends orders at a steady rate, whether earlier ones were answered or not. */
 export class OpenLoopLoad {
   readonly attempts: Attempt[] = [];
-  /** Errors that must not happen. The clients went on. */
+  /** Errors that must never happen. The clients continued after them. */
   readonly anomalies: string[] = [];
   readonly #options: LoadOptions;
   readonly #patient: RetryingClient[];
@@ -41,7 +41,7 @@ export class OpenLoopLoad {
     this.#impatient = new RetryingClient({ origin, token, retryWindowMs: 0 });
   }
 
-  /** How often requests were sent again, by the error or status before. */
+  /** The number of retries, by the preceding error or status. */
   get resends(): Record<string, number> {
     const all: Record<string, number> = {};
     for (const client of this.#patient)
@@ -145,7 +145,7 @@ export class OpenLoopLoad {
   }
 }
 
-/** Without a clear rejection, the outcome of the order is unknown. */
+/** Classifies a client's reply. Without a clear rejection, the outcome of the order is unknown. */
 function outcomeOf(reply: ClientReply | undefined): Attempt['outcome'] {
   if (reply?.status === 202) return 'acknowledged';
   return !reply || reply.status >= 500 || reply.status === 429 ? 'unknown' : 'refused';

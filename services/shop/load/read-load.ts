@@ -1,19 +1,19 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describeCause, RetryingClient, type ClientOptions } from '@tradewind/client/client.ts';
 
-/** What became of reads that were sent once. */
+/** The outcomes of reads that are never retried. */
 export interface ReadCounts {
   sent: number;
   /** Longest time until an answer or a failure, in ms. */
   slowest: number;
-  /** How many failed, by path and by the status or error. */
+  /** The number of failed reads, by path and by status or error. */
   failed: Record<string, number>;
 }
 
 interface ReadLoadOptions extends Pick<ClientOptions, 'origin' | 'token'> {
-  /** They take turns. */
+  /** The paths to read, in turn. */
   paths: string[];
-  /** 0 for none. */
+  /** The rate of reads; 0 for none. */
   perSecond: number;
 }
 

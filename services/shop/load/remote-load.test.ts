@@ -14,7 +14,7 @@ const reads = { sent: 9, slowest: 30, failed: { 'GET /: 503': 2 } };
 const ended: LoadEvent = { type: 'ended', anomalies: ['odd'], resends: { ECONNRESET: 3 }, reads };
 const numbered = (sayings: LoadEvent[]) => sayings.map((saying, at) => JSON.stringify({ n: at + 1, ...saying }));
 
-/** Prints some lines at once, and the others when it is told to end. */
+/** A fake load process that prints some lines at once, and the others when it is told to end. */
 function saying(first: string[], then: string[]): RemoteLoadProcess {
   const told = Promise.withResolvers<void>();
   return {

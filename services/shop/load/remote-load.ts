@@ -5,9 +5,13 @@ import { parseLoadMessage, type LoadMessage } from './load-messages.ts';
 
 /** A process that runs a load elsewhere. */
 export interface RemoteLoadProcess {
-  /** Runs it to its end. @param line called with each line of output. @returns the exit code */
+  /**
+   * Runs the process to its end.
+   * @param line called with each line of output.
+   * @returns the exit code
+   */
   run(line: (text: string) => void): Promise<number>;
-  /** Tells it to end. */
+  /** Tells the process to end. */
   end(): Promise<void>;
 }
 

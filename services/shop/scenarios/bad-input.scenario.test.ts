@@ -7,10 +7,10 @@ import { SignJWT } from 'jose';
 import { RunningPlatform, type RequestOptions, type Reply } from '../../../test/running-platform.ts';
 import { tokenIdentity } from '@tradewind/access/token-identity.ts';
 
-/** Method, target, what else is sent, and the status and code of the problem that answers it. */
+/** A test case: method, target, the rest of the request, and the status and code of the expected problem. */
 type Case = [method: string, target: string, asked: RequestOptions, status: number, code: string];
 
-/** Answers that belong to no operation, and so stand in no document of one. */
+/** The problem codes that occur before routing, and so are in no operation's documentation. */
 const BEFORE_ANY_ROUTE = ['route-unknown', 'method-not-allowed', 'headers-too-large'];
 
 let running: RunningPlatform;
@@ -59,10 +59,10 @@ const order = (change: object = {}) => ({
   ...change,
 });
 const line = (change: object) => order({ lines: [{ productId: productIds[0], quantity: 1, ...change }] });
-/** JSON that `JSON.stringify` does not write. */
+/** Builds a body with raw JSON that `JSON.stringify` would not write. */
 const verbatim = (lines: string) => JSON.stringify(order({ lines: 'HERE' })).replace('"HERE"', lines);
 
-/** Sends each, and sees that each is refused as a documented problem. */
+/** Sends each case, and asserts that it is refused with a documented problem. */
 async function refused(cases: Case[]): Promise<void> {
   const replies = await Promise.all(cases.map(([method, target, asked]) => running.request(method, target, asked)));
   const seen = replies.map((reply, at) => [...cases[at]!.slice(0, 3), reply.status, reply.body?.['code']]);
@@ -458,7 +458,7 @@ test("whoever finds a service's own port is nobody there, whatever they call the
     '401 token-missing',
     '404',
     ...Array.from({ length: 5 }, () => '404 route-unknown'),
-  ]); // customers, the gateway, the admin port, all others
+  ]); // The counts are for customers, the gateway, the admin port, and all others.
   expect(
     (await running.request<{ creditLimit: { amount: number } }>('GET', `/customers/${customerId}`)).body.creditLimit
       .amount,

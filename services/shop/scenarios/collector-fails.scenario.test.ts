@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { RunningPlatform } from '../../../test/running-platform.ts';
 
-/** Spans that wait for the collector, of each service: a few orders fill this. */
+/** The size of each service's queue of spans for the collector, which a few orders fill. */
 const QUEUE = 64;
 const environment = process.env;
 
@@ -35,7 +35,7 @@ afterAll(async () => {
   collector.close();
 });
 
-/** Spans of all services that no collector got, by reason. */
+/** Counts the spans of all services that no collector got, by reason. */
 async function lost(): Promise<Record<string, number>> {
   const { text } = await running.request('GET', '/metrics');
   const found: Record<string, number> = {};

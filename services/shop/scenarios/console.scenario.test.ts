@@ -18,7 +18,7 @@ import { runTradewind } from '../../../test/run-tradewind.ts';
 import { RunningPlatform } from '../../../test/running-platform.ts';
 
 const IMAGES = path.resolve(import.meta.dirname, '../../../docs/images');
-/** Pictures for the documentation, of a platform under load: SCREENSHOTS=1. */
+/** With SCREENSHOTS=1, the test takes the documentation's pictures of a platform under load. */
 const pictures = process.env['SCREENSHOTS'] === '1';
 const orders = pictures ? 5_000 : 30;
 
@@ -117,7 +117,7 @@ async function placesAnOrder(): Promise<void> {
   expect(await running.checkLedger()).toMatchObject({ holds: true, inFlight: 0 });
 }
 
-/** Where the order's time went, in every service. */
+/** Asserts that the order's trace shows its time in every service. */
 async function showsTrace(trail: Locator): Promise<void> {
   const services = trail.getByRole('list', { name: 'Services' }).getByRole('listitem');
   await services.filter({ hasText: 'notifications' }).waitFor();
@@ -365,7 +365,7 @@ async function lastRebuild(): Promise<{ state: string; startedAt?: string }> {
   return (await client.send({ method: 'GET', path: '/history/rebuild' })).body as { state: string; startedAt?: string };
 }
 
-/** Orders of the demo's generator, until it is told that it is over. */
+/** Places the demo generator's orders until `over` returns true. */
 async function playing(over: () => boolean): Promise<void> {
   const steps = function* () {
     for (const step of plan.steps()) {
@@ -394,7 +394,7 @@ async function photograph(page: Page): Promise<void> {
   await page.getByRole('link', { name: 'Map', exact: true }).click();
   await page.mouse.move(0, 0);
   await page.setViewportSize({ width: 1280, height: 1000 });
-  await sleep(32_000); // the chart is to show something
+  await sleep(32_000); // The wait lets the chart fill with data.
   await shoot('console.png');
   await page.emulateMedia({ colorScheme: 'dark' });
   await page.setViewportSize({ width: 1280, height: 780 });

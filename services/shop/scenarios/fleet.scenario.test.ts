@@ -25,13 +25,13 @@ let folder: string;
 let drops: (() => Promise<void>)[];
 const said: string[] = [];
 
-/** What a collector got: the path and type of each request, and its body. */
+/** The requests that the fake collector received, with path, type and body. */
 const exported: { how: string; body: Buffer }[] = [];
 const collector = createServer((request, response) => {
   const how = `${request.url} ${request.headers['content-type']}`;
   void buffer(request)
     .then((body) => exported.push({ how, body }))
-    .catch(() => undefined) // A process that is killed breaks off.
+    .catch(() => undefined) // A request breaks off when its process is killed.
     .finally(() => response.end());
 });
 
@@ -76,7 +76,7 @@ const post = async (target: string, body: object) => {
 };
 const named = (name: string) => fleet.services.find((each) => each.name === name)!;
 
-/** A verdict with nothing in flight, or the last one there was time for. */
+/** Waits for a ledger verdict with nothing in flight, or returns the last one there was time for. */
 async function settled(acknowledged: Set<string>) {
   for (let attempt = 1; ; attempt += 1) {
     const verdict = await fleet.checkLedger(() => acknowledged);

@@ -23,7 +23,7 @@ afterEach(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** The platform as a user starts it, in a process group of its own. */
+/** Starts the platform as a user does, in its own process group. */
 function start(stderr: 'ignore' | 'pipe' | number = 'ignore'): void {
   platform = spawn(process.execPath, [MAIN], {
     detached: true,
@@ -84,7 +84,7 @@ test.each<[string, () => void]>([
       platform.stderr?.destroy();
       process.kill(serverPid(), 'SIGKILL');
     },
-  ], // it says so that PostgreSQL died
+  ], // The platform reports there that PostgreSQL died.
 ])(
   'where %s it ends in good order, and PostgreSQL with it',
   async (_, happen) => {

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { runTradewind } from '../../../test/run-tradewind.ts';
 import { RunningPlatform, withClient, type Json } from '../../../test/running-platform.ts';
 
-/** In every text that is somebody's or secret, so that one search finds them all. */
+/** A marker in every private or secret text, so that one search finds any leak. */
 const MARK = 'markwell7731';
 const name = `Zoë "${MARK}" Ångström`;
 const paymentMethod = `card-${MARK}`;
@@ -39,7 +39,7 @@ const order = (orderId: string) => ({
   lines: [{ productId: productIds[0]!, quantity: 1 }],
 });
 
-/** From now on the database refuses new events, and quotes what it was given. */
+/** Makes the database refuse new events from now on, with an error that quotes the data. */
 async function refuseEvents(database: string, quoted: string): Promise<void> {
   await withClient(running.databases[database] ?? '', (client) =>
     client.query(`create function refuse() returns trigger language plpgsql as $$ begin

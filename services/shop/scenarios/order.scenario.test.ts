@@ -65,7 +65,7 @@ test('a scrape has no series of its own for a customer or an order', async () =>
   const ids = (await Promise.all(Array.from({ length: 40 }, buy))).flat();
   const after = await scrape();
   expect(ids.filter((id) => after.includes(id))).toEqual([]);
-  expect(count(after)).toBeLessThan(before + 40); // an answer with a new status adds some
+  expect(count(after)).toBeLessThan(before + 40); // A response with a new status adds some series.
   expect(count(after)).toBeLessThan(2_000);
 });
 
@@ -264,7 +264,7 @@ test('a refund that is refused parks the saga; once the provider is mended, resu
   const { customerId, productIds } = await running.createShop({ stock: 4, price: 50, credit: 500 });
   const provider = running.databases['provider'] ?? '';
   const { orderId } = await withClient(provider, async (client) => {
-    // The provider takes its time to enter the charge: the customer's change of mind comes between.
+    // A lock delays the provider's charge, so that the customer's cancellation comes in between.
     await client.query('begin');
     await client.query('lock table entries in exclusive mode');
     const { body } = await running.placeOrder({

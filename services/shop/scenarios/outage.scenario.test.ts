@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { RunningPlatform, type Reply } from '../../../test/running-platform.ts';
 
-/** Each request must be answered by then, whatever happens: the gateway's deadline, and time to say so. */
+/** Every request must be answered within this time: the gateway's deadline, and a second to report it. */
 const DEADLINE_MS = 11_000;
 const WRITERS = 6;
 const PAUSE_MS = 60;
@@ -28,7 +28,7 @@ interface Answer {
   ms: number;
 }
 
-/** Clients that place orders, each again under its key until it is accepted, and clients that read. */
+/** Clients that place orders, retrying each with its key until it is accepted, and clients that read. */
 class Load {
   readonly answers: Answer[] = [];
   readonly #clients: Promise<void>[];
@@ -53,7 +53,7 @@ class Load {
     );
   }
 
-  /** Resolves once so many more orders were accepted. */
+  /** Resolves once this many more orders were accepted. */
   async accepted(more: number): Promise<void> {
     const goal = running.acknowledged.size + more;
     for (const until = Date.now() + 20_000; running.acknowledged.size < goal; await sleep(10))

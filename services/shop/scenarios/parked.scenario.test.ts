@@ -75,7 +75,7 @@ test('orders with events that nobody can handle wait, the others flow, and once 
   const others = await Promise.all(Array.from({ length: 40 }, () => running.placeAndSettle(order)));
   expect(new Set(others.map(({ status }) => status))).toEqual(new Set(['confirmed']));
   await until(async () => (await json<Row[]>('parked', 'list')).length === 8);
-  // The view lacks the order, so the list does; a read of the order shows what orders has.
+  // The view lacks the order, and so does the list, while a read of the order gets it from the service orders.
   expect((await running.request('GET', '/orders?limit=100')).text).not.toContain('o-future');
   expect(await running.order('o-future')).toMatchObject({ status: 200, body: { status: 'placed', version: 1 } });
   expect((await running.request('GET', '/health/ready')).status).toBe(200);

@@ -121,7 +121,7 @@ test('one gateway serves; when it is killed or hangs the other takes its port, a
   );
   for (const action of ['kill', 'hang'] as const) {
     const before = await serving();
-    await control(before, action).catch(() => undefined); // it may die before it passes the answer on
+    await control(before, action).catch(() => undefined); // The gateway may die before it passes the response on.
     await waitUntil('the other one serves', async () =>
       (await gateways()).some(({ name, serves }) => serves && name !== before),
     );

@@ -28,7 +28,7 @@ test('an order is one trace, from the gateway through every service to the notif
   expect(roots).toEqual([expect.objectContaining({ service: 'gateway', name: 'POST /orders' })]);
   expect(roots[0]).not.toHaveProperty('parentId');
 
-  /** From the root down, as `service name`. */
+  /** Returns a span's ancestors from the root down, each as `service name`. */
   const pathTo = (service: string, name: string): string[] => {
     const path: string[] = [];
     for (let span = spans.find((each) => each.service === service && each.name === name); span;) {

@@ -67,6 +67,7 @@ test('an added service runs and crashes like the others, and its port keeps its 
   ];
   const outcome = await runSimulation({ ...plan, replicas: { ...plan.replicas, loyalty: 1 }, faults }, system);
   expect(outcome).toMatchObject({ breaches: [], faults: { crash: 1, poison: 1 } });
-  expect(seen).toMatchObject({ opened: 3, closed: 0 }); // the manifest is read from one adapter that never runs
+  // One extra adapter is opened to read the manifest, and never runs.
+  expect(seen).toMatchObject({ opened: 3, closed: 0 });
   expect([...seen.books].map(({ size }) => size)).toEqual([0, outcome.counts['orders accepted']]);
 });

@@ -20,7 +20,10 @@ import { faultyReadModel } from './ports/read-model.ts';
 import { SimulatedUsers } from './users.ts';
 import { drawCatalogue, drawPoisonedOrders, drawSteps, type Catalogue, type WorkloadStep } from './workload.ts';
 
-/** The shop needs more than a workload: its provider calls back, and its read model is written by hand. */
+/**
+ * The shop's simulation driver. A workload is not enough, since its provider calls back, and its read model is
+ * hand-written.
+ */
 const driver: Driver<WorkloadStep> = {
   kind: 'driver',
   settings: { CORRECTIONS: 'true', LARGE_AMOUNTS: 'true' },

@@ -9,7 +9,10 @@ import { runCommand } from '@tradewind/simulator/run-command.ts';
 import { shopFile as file } from '../file.ts';
 import { mutants } from './bugs/list.ts';
 
-/** `make simulate`: exit 0 no breach, 1 a breach or a planted bug that no seed found, 2 it could not run. */
+/**
+ * The script of `make simulate`. It exits with 0 for no breach, 1 for a breach or a planted bug that no seed found, and
+ * 2 if it could not run.
+ */
 const { SEED, MUTANTS, ORDER, TRACE, ONLY, KEEP, SCENARIO } = process.env;
 const say = (line: string) => void process.stdout.write(`${line}\n`);
 /** The reader (`head`) has closed the pipe before the result. */

@@ -39,7 +39,7 @@ export class SimulatedRefunds {
     }
   }
 
-  /** The store of orders has one refund for each key that was accepted, and no other. */
+  /** Checks that the store of orders has one refund for each key that was accepted, and no other. */
   *findBreaches({ durable }: Simulation): Iterable<Breach> {
     const stored = durable
       .of('orders')

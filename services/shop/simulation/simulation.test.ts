@@ -14,7 +14,7 @@ const { createPlan, run: runSimulation } = platformScenario(toSimulated(shop, dr
 
 const FIXED = [1, 2, 3, 4, 5, 6, 7, 8];
 const OF_THE_DAY = 8;
-/** Other seeds each day. A failure names the seed that replays it. */
+/** The first seed, which changes each day. A failure names the seed that replays it. */
 const today = Math.floor(Date.now() / 86_400_000) * 1_000;
 const daily = Array.from({ length: OF_THE_DAY }, (_, n) => today + n);
 process.stderr.write(

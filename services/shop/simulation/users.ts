@@ -6,14 +6,17 @@ import type { Catalogue, PlannedOrder, WorkloadStep } from './workload.ts';
 const OPERATOR = 'operator:olga';
 const CURRENCY = 'EUR';
 
-/** An operator places the orders: customers may choose only UUIDs, and traces are easier to read with short ids. */
+/**
+ * A request to place an order. An operator sends it, since customers may choose only UUIDs, and short ids make traces
+ * easier to read.
+ */
 type PlaceOrderRequest = GatewayRequest & { body: { orderId: string } };
 
-/** Customers and operators: what they do, what the platform answered, and whether that came true. */
+/** Simulates customers and operators, records what the platform answered them, and checks that it came true. */
 export class SimulatedUsers {
   /** Orders that were answered with 202. */
   readonly acknowledged = new Set<string>();
-  /** What the platform answered to cancellations, by order. */
+  /** The platform's answer to each cancellation, by order. */
   readonly cancelled = new Map<string, 'cancelled' | 'too-late'>();
   /** Units that the platform confirmed as received, by product. */
   readonly delivered = new Map<string, number>();
@@ -21,7 +24,10 @@ export class SimulatedUsers {
   readonly writtenOff = new Map<string, number>();
   /** Orders of which a read could not be checked with the orders service. */
   readonly uncheckedOrders = new Set<string>();
-  /** Every price that a product was given. An order may get the one before, until orders has heard of a change. */
+  /**
+   * Every price that each product was given. An order may get the previous one until the service orders has heard of a
+   * change.
+   */
   readonly #prices = new Map<string, number[]>();
   readonly refunds: SimulatedRefunds;
   readonly #clients: Clients;
@@ -77,7 +83,7 @@ export class SimulatedUsers {
     });
   }
 
-  /** An operator resumes a saga whose compensation failed. */
+  /** Resumes a saga whose compensation failed, as an operator would. */
   async resume(orderId: string): Promise<void> {
     const reply = await this.#client.send({ method: 'POST', path: `/sagas/${orderId}/resume`, as: OPERATOR, body: {} });
     this.#clients.expectStatus(reply, [202, 409], `resuming ${orderId}`);
@@ -124,7 +130,7 @@ export class SimulatedUsers {
     return reply;
   }
 
-  /** An order costs the sum of its lines, each at a price that its product has had. */
+  /** Checks that an order costs the sum of its lines, each at a price that its product has had. */
   #checkTotal({ orderId, lines }: PlannedOrder, { body, text }: GatewayReply): void {
     const costs = lines.reduce(
       (sums, { productId, quantity }) =>
@@ -135,7 +141,9 @@ export class SimulatedUsers {
       this.#reportBreach('orders-cost-their-lines', orderId, `${costs.join(' or ')} expected, got ${text}`);
   }
 
-  /** Another customer can neither read nor cancel the order, and a key belongs to the caller who used it. */
+  /**
+   * Checks that another customer can neither read nor cancel the order, and a key belongs to the caller who used it.
+   */
   async #checkStrangerRefused(request: PlaceOrderRequest, as: string, version: number): Promise<void> {
     const path = `/orders/${request.body.orderId}`;
     await this.#readOwnWrite(request.body.orderId, version, OPERATOR);
@@ -166,7 +174,7 @@ export class SimulatedUsers {
     );
   }
 
-  /** A read that asks for a version gets it, or is told to retry; it never gets an older view. */
+  /** Checks that a read which asks for a version gets it or is told to retry, and never gets an older view. */
   async #readOwnWrite(orderId: string, version: number, as: string): Promise<void> {
     const reply = await this.#client.send({ method: 'GET', path: `/orders/${orderId}?minVersion=${version}`, as });
     if (reply.status !== 200 || Number(reply.body['version']) < version)
@@ -205,7 +213,7 @@ export class SimulatedUsers {
     this.#clients.expectStatus(reply, [200, 409, 422], `the limit of ${customerId}`);
   }
 
-  /** Only the status is checked: while faults happen, the content may be of any moment. */
+  /** Sends a query, and checks only its status, since during faults the content may be of any moment. */
   async #query({ path, as, text }: Omit<Extract<WorkloadStep, { type: 'query' }>, 'type' | 'at'>): Promise<void> {
     const reply = await this.#client.sendOnce({ method: 'GET', path, as, ...(text && { accept: 'text/plain' }) });
     if (!reply) return;

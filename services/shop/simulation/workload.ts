@@ -8,7 +8,7 @@ export interface Catalogue {
   customers: { customerId: string; creditLimit: number; revolving: boolean }[];
 }
 
-/** What a user does, at an instant in ms after the set-up. */
+/** A user's action, at a time in ms after the set-up. */
 export type WorkloadStep =
   | { type: 'place'; at: number; order: PlannedOrder }
   | { type: 'restock'; at: number; productId: string; quantity: number; delivery: number }
@@ -27,7 +27,7 @@ export interface PlannedOrder {
   again: 'never' | 'at-once' | 'later' | 'other';
   /** The customer cancels the order this long after the 202. */
   cancelAfterMs?: number;
-  /** The customer reads the order right after the 202. */
+  /** Whether the customer reads the order right after the 202. */
   readsBack: boolean;
   /** Another customer, who tries to read the order and to cancel it. */
   stranger?: string;
@@ -36,7 +36,9 @@ export interface PlannedOrder {
 
 /** An operator refunds the order, beginning `afterMs` after the 202. */
 export interface PlannedRefund {
-  /** `two-at-once` asks for all of it under two keys, and `twice` for one unit under one key. */
+  /**
+   * How the order is refunded. `two-at-once` asks for all of it under two keys, and `twice` for one unit under one key.
+   */
   how: 'whole' | 'part-then-rest' | 'two-at-once' | 'twice' | 'too-much';
   restock: boolean;
   afterMs: number;
@@ -135,7 +137,7 @@ const POISONED_EVENT_TYPES = {
   ],
 } as const;
 
-/** For orders that are placed at that time; every other seed has none. */
+/** Draws poison records that are aimed at orders being placed at that time. Every other seed has none. */
 export function drawPoisonedOrders(random: Random, steps: WorkloadStep[]): Fault[] {
   const placed = steps.filter((step) => step.type === 'place');
   return Array.from({ length: chance(random, 0.5) ? 0 : between(random, 1, 3) }, () => {

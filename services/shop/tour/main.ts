@@ -9,7 +9,10 @@ import { resolveCluster } from '@tradewind/kubernetes/kubectl/cluster.ts';
 import { steps, type Step } from './steps.ts';
 import { Traffic } from './traffic.ts';
 
-/** `make tour`. Exit codes: those of `tradewind ledger check`, 2 when it could not run, and 130 after Ctrl-C. */
+/**
+ * The script of `make tour`. Its exit codes are those of `tradewind ledger check`, 2 if it could not run, and 130 after
+ * Ctrl-C.
+ */
 const interrupted = new AbortController();
 const { signal } = interrupted;
 void waitForSignal().then(() => interrupted.abort());
@@ -24,7 +27,7 @@ try {
 } catch (error) {
   progress.end();
   if (!signal.aborted) process.stderr.write(`tour: ${errorMessage(error)}\n`);
-  process.exit(signal.aborted ? 130 : 2); // The clients of a load would go on.
+  process.exit(signal.aborted ? 130 : 2); // The process exits at once, since a load's clients would keep running.
 }
 
 async function requireOperator(cluster: Cluster, { needs }: Step): Promise<void> {

@@ -22,7 +22,7 @@ export async function replicasOf(cluster: Cluster, service: string): Promise<Rep
     .map(({ addresses: [address], nodeName, targetRef }) => ({ pod: targetRef.name, address, node: nodeName }));
 }
 
-/** The number of pods that a Deployment is set to. */
+/** Returns a Deployment's desired number of replicas. */
 export async function sizeOf(cluster: Cluster, deployment: string): Promise<number> {
   return Number(await kubectl(cluster, ['get', 'deployment', deployment, '--output', 'jsonpath={.spec.replicas}']));
 }

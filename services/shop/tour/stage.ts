@@ -5,7 +5,7 @@ import type { Traffic } from './traffic.ts';
 
 const LOOK_EVERY_MS = 2_000;
 
-/** What a step of the tour works with. */
+/** The cluster, traffic and output that a step of the tour works with. */
 export interface Stage {
   cluster: Cluster;
   traffic: Traffic;
@@ -14,7 +14,7 @@ export interface Stage {
   signal: AbortSignal;
 }
 
-/** One look at the cluster, in a few words. `isDone` ends the watch early. */
+/** One observation of the cluster, in a few words. `isDone` ends the watch early. */
 interface Observation {
   text: string;
   isDone?: boolean;

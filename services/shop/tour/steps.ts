@@ -6,17 +6,20 @@ import { watch, type Stage } from './stage.ts';
 /** k8s/values/tour.yaml gives the first service three replicas, and lets the operator scale the second. */
 const REPLICATED = 'customers';
 const SCALED = 'orders';
-/** Two cores carry this beside the whole cluster. */
+/** The steady load per second, which two cores can carry beside the whole cluster. */
 const STEADY = { orders: 1, reads: 15 };
-/** Orders a second. Each wave doubles the last, until this machine falls behind. */
+/** The rates of successive waves, in orders a second. Each doubles the last, until this machine falls behind. */
 const WAVES = [25, 50, 100, 200, 400, 800];
 
 export interface Step {
-  /** Where to look in Grafana. */
+  /** The Grafana dashboards that show this step. */
   dashboards: { title: string; uid: string }[];
   /** The ResilientService that the step relies on. */
   needs: string;
-  /** @throws Error in one line when the cluster does not do what the step shows. */
+  /**
+   * Runs the step.
+   * @throws Error in one line when the cluster does not do what the step shows.
+   */
   play(stage: Stage): Promise<void>;
 }
 
@@ -86,7 +89,7 @@ async function sendBurst(stage: Stage): Promise<void> {
   await watch(stage, { title: 'calming down', seconds: 300 }, calm);
 }
 
-/** Grafana names replicas by their addresses, so each is printed with its pod. */
+/** Prints each replica's address with its pod, since Grafana names replicas by their addresses. */
 async function listReplicas({ cluster, progress }: Stage): Promise<Replica[]> {
   const replicas = await replicasOf(cluster, REPLICATED);
   progress.say(`Replicas of ${REPLICATED}:`);

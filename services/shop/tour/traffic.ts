@@ -7,7 +7,7 @@ import { createLongWorkload } from '../load/long-workload.ts';
 
 const PERSIST_MS = 120_000;
 
-/** Requests a second. */
+/** The rates of orders and of reads, per second. */
 export interface Rates {
   orders: number;
   reads: number;

@@ -12,7 +12,7 @@ const spa = contract('spa', {
   events: { Asked: request, Heated: visit, Cooled: visit, Stuck: visit, Massaged: visit, Busy: visit },
 });
 
-/** Each fault lasts until `POST /mend`. */
+/** Whether the faults have been ended by `POST /mend`. */
 let mended = false;
 const fails = ({ fault }: z.infer<typeof request>, where: typeof fault) => !mended && fault === where;
 

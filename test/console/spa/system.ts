@@ -1,7 +1,7 @@
 import { system } from 'tradewind';
 import hotel from '../../../examples/hotel/system.ts';
 
-/** The hotel, with a service in which things go wrong, and a page of its own. */
+/** The hotel, extended by a service in which things go wrong, and by a console page of its own. */
 export default system('hotel', {
   ...hotel,
   services: [...hotel.services.map((file) => `../../../examples/hotel/${String(file)}`), './spa.ts'],

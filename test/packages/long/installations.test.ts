@@ -18,7 +18,7 @@ beforeEach(() => {
 });
 afterEach(() => project.remove());
 
-/** Puts the programs of these folders first, and forgets what the npm that runs the tests has set. */
+/** Puts these folders first on the PATH, and clears the variables that the npm running the tests has set. */
 function useTools(...folders: string[]): void {
   for (const name of Object.keys(project.env))
     if (/^npm_(?!config_(registry|cache|cafile)$)/.test(name)) Reflect.deleteProperty(project.env, name);
@@ -46,7 +46,7 @@ test('by npx from a tarball, with npm 10 on Node.js 20, Jest too', async () => {
 
 test('by npx from a git URL, with npm 12', async () => {
   useTools('new');
-  // A repository of the files as they are now: the checkout may be shallow, or have changes.
+  // The test makes its own repository of the current files, since the checkout may be shallow, or have changes.
   const repository = path.join(project.folder, 'tradewind.git');
   const author = ['-c', 'user.name=test', '-c', 'user.email=test@example.com', '-c', 'commit.gpgsign=false'];
   const git = (...args: string[]) =>

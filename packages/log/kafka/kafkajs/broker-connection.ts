@@ -40,7 +40,10 @@ interface TopicResponses<Partition> {
 
 const INCREMENTAL_ALTER_CONFIGS = 44;
 
-/** Uses the connection and the protocol encoding of kafkajs 2.2.4, but none of its producers, consumers or retries. */
+/**
+ * Connects to a broker with the connection and protocol encoding of kafkajs 2.2.4, but none of its producers, consumers
+ * or retries.
+ */
 export async function connectKafkajs(
   address: BrokerAddress,
   options: BrokerConnectionOptions,
@@ -99,7 +102,7 @@ function createConnection(context: KafkajsContext): BrokerConnection {
   };
 }
 
-/** In the newest version that both sides support. */
+/** Builds a request in the newest version that both client and broker support. */
 function createExchange(
   { requests }: KafkajsInternals,
   name: string,
@@ -225,7 +228,9 @@ function topicRequests(
   };
 }
 
-/** kafkajs has only the older request, which replaces all settings of a topic. */
+/**
+ * Builds the request that changes single topic settings. kafkajs has only the older one, which replaces all settings.
+ */
 function alterConfigsExchange(
   { Encoder, Decoder }: KafkajsInternals,
   topic: string,

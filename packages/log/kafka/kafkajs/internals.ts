@@ -21,7 +21,7 @@ export interface KafkajsConnection {
   requestQueue: { pending: unknown[]; scheduleCheckPendingRequests(): void };
 }
 
-/** By API key. */
+/** The newest request version that a broker supports, by API key. */
 export type ApiVersions = Record<number, { maxVersion: number }>;
 
 export interface KafkajsEncoder {
@@ -53,7 +53,9 @@ export interface KafkajsInternals {
 
 const require = createRequire(import.meta.url);
 
-/** kafkajs does not export its connection and protocol, so they are required by path, on first use. */
+/**
+ * Loads kafkajs' connection and protocol modules on first use. It does not export them, so they are required by path.
+ */
 export function loadInternals(): KafkajsInternals {
   return {
     Connection: require('kafkajs/src/network/connection') as KafkajsInternals['Connection'],
@@ -64,7 +66,10 @@ export function loadInternals(): KafkajsInternals {
   };
 }
 
-/** After each response kafkajs sets a timer, with a negative delay that Node.js warns about. Only throttled clients need it. */
+/**
+ * Removes the timer that kafkajs sets after each response, whose negative delay Node.js warns about. Only throttled
+ * clients need it.
+ */
 export function withoutIdleTimers({ requestQueue }: KafkajsConnection): void {
   const schedule = requestQueue.scheduleCheckPendingRequests.bind(requestQueue);
   requestQueue.scheduleCheckPendingRequests = () => {
@@ -87,7 +92,7 @@ interface SocketOptions {
   onConnect(): void;
 }
 
-/** Like that of kafkajs, but without Nagle's algorithm, which delays small requests. */
+/** Creates a socket as kafkajs does, but without Nagle's algorithm, which delays small requests. */
 function socketFactory({ host, port, ssl, onConnect }: SocketOptions): Socket {
   const socket = ssl
     ? connectTls({ host, port, ...(isIP(host) ? {} : { servername: host }), ...ssl }, onConnect)

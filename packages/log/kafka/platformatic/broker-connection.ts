@@ -53,7 +53,7 @@ const GROUP_KEY = 0;
 const NO_SESSION = { id: 0, epoch: -1 };
 const ANY_EPOCH = -1;
 
-/** Uses the connection of @platformatic/kafka and its functions for single requests. */
+/** Connects to a broker with the connection of @platformatic/kafka and its functions for single requests. */
 export async function connectPlatformatic(
   address: BrokerAddress,
   options: BrokerConnectionOptions,

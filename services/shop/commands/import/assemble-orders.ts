@@ -10,7 +10,7 @@ import { RowDoubts } from './row-doubts.ts';
 import type { OrderRow } from './rows/identify-rows.ts';
 import type { Row } from './rows/parse-row.ts';
 
-/** A customer or product: its id on the platform, and what it is called. */
+/** A customer or product, with its id on the platform and its name. */
 export interface Named {
   id: string;
   name: string;
@@ -18,7 +18,10 @@ export interface Named {
 
 export interface PastOrderLine {
   product: Named;
-  /** The product that this is in another size, or at another price where an order has it at several: the platform knows one line a product. */
+  /**
+   * The base product, if this line is another size of it, or has another price in the same order. The platform allows
+   * only one line for each product.
+   */
   variantOf?: string;
   quantity: number;
   unitPrice: Money;
@@ -26,68 +29,73 @@ export interface PastOrderLine {
 
 export interface PastOrder {
   orderId: string;
-  /** The shop's own id. */
+  /** The order's id in the exporting shop. */
   name: string;
   customer: Named;
-  /** Epoch milliseconds. */
+  /** When the order was placed, in epoch milliseconds. */
   placedAt: number;
   lines: PastOrderLine[];
-  /** As the file has it. */
+  /** The order's total according to the file. */
   total: Money;
-  /** Whether it was cancelled, or has what was returned. */
+  /** Whether the order was cancelled, or consists of returned lines. */
   isUndone: boolean;
   /** Whether the file names no customer. */
   isGuest: boolean;
-  /** Whether neither the file nor the user says for certain which currency it is in. */
+  /** Whether the currency is a guess, because neither the file nor the user states it. */
   isCurrencyAssumed: boolean;
 }
 
-/** What the platform charges for these lines, in minor units. */
+/** Returns the amount that the platform charges for these lines, in minor units. */
 export function amountOf(lines: PastOrderLine[]): number {
   return lines.reduce((sum, { quantity, unitPrice }) => sum + quantity * unitPrice.amount, 0);
 }
 
 export interface RowError extends Problem {
   line: number;
-  /** Further rows of the same order with the same cause. */
+  /** The number of further rows of the same order that have the same error. */
   more?: number;
 }
 
-/** Rows of the file that belong together. */
+/** The rows of the file that make up one order, with their errors. */
 export interface OrderBatch {
   line: number;
   rows: number;
   bytes: number;
-  /** Undefined where a row is in error: an order lacking a line would be another order. */
+  /**
+   * The order; undefined if any row has an error, since an order without one of its lines would be a different order.
+   */
   order: PastOrder | undefined;
   failures: RowError[];
-  /** Rows that are not placed; `failures` tells of them. */
+  /** The number of rows that are not placed because of the errors in `failures`. */
   skipped: number;
-  /** Rows that were left out as chosen. */
+  /** The number of rows that were left out because a flag asked for that. */
   leftOut: number;
 }
 
-/** A row, what is wrong with it, or that it is left out; `told` where nobody has chosen that. */
+/**
+ * The result of judging a row: parsed, in error, or skipped. A skipped row has a warning in `told`, unless a flag asked
+ * for that.
+ */
 export type JudgedRow = Row | Problem | { told: Problem | undefined };
 
-/** What becomes of an order with more products than the platform takes. */
+/** How to treat an order with more products than the platform accepts. */
 export type ManyProducts = 'split' | 'skip';
 
-/** What the platform takes in one order. */
+/** The platform's limits on one order. */
 export interface OrderLimits {
   manyProducts?: ManyProducts | undefined;
-  /** The largest total in minor units, where the platform is taken not to accept all amounts. */
+  /** The largest total in minor units, if the platform is assumed not to accept all amounts. */
   largestTotal?: number | undefined;
 }
 
-/** An order with more is none. */
+/** An order with more products than this is refused as implausible. */
 const MOST_PRODUCTS = 10_000;
-/** Rows of one order that are reported one by one. */
+/** The most row errors of one order that are reported one by one. */
 const MAX_ROW_ERRORS = 1_000;
 
 /**
- * Puts rows that stand together and are of the same order into orders, one at a time. A row whose order cannot be told may be one
- * of the order in front of it or of the one behind: neither is placed, since it might lack a line permanently.
+ * Groups adjacent rows of the same order into orders, one at a time. A row without a readable order id may belong to
+ * the order before or after it, so neither is placed: it might lack a line permanently.
  */
 export async function* assembleOrders(
   rows: AsyncIterable<OrderRow>,
@@ -108,7 +116,7 @@ export async function* assembleOrders(
 class OrderAssembler {
   readonly order: string;
   readonly #batch: OrderBatch;
-  /** What was sold, and what was undone. */
+  /** The sold part and the cancelled or returned part of the order, keyed by `isUndone`. */
   readonly #orders = new Map<boolean, PastOrder>();
   readonly #lines = { sold: new OrderLines(), undone: new OrderLines() };
   readonly #doubts = new RowDoubts();
@@ -131,7 +139,7 @@ class OrderAssembler {
     if (wrong !== undefined) this.#fail(line, row.fields.orderId === '' ? this.#withOrderAbove(wrong) : wrong);
   }
 
-  /** The order, and what was undone apart. */
+  /** Returns the batches for this order, with its cancelled or returned lines as a separate order. */
   batches({ manyProducts, largestTotal = MAX_AMOUNT }: OrderLimits): OrderBatch[] {
     const { rows, line, skipped, leftOut } = this.#batch;
     const [sold, undone] = [this.#orders.get(false), this.#orders.get(true)];
@@ -157,7 +165,10 @@ class OrderAssembler {
     if (told) this.#report(line, told);
   }
 
-  /** A row without an id takes an order with it that has no fault of its own. */
+  /**
+   * Extends the error of a row without an id to the order above it, which is withheld although it has no error of its
+   * own.
+   */
   #withOrderAbove(wrong: Problem): Problem {
     if (!this.#isWhole || this.#orders.size === 0) return wrong;
     const { reason } = problem('order <> may end with it, and is not placed', this.order);
@@ -225,7 +236,7 @@ function rename(order: PastOrder, name: string): PastOrder {
   return { ...order, name, orderId: platformId(name) };
 }
 
-/** Why the platform would refuse a part of an order. */
+/** Returns why the platform would refuse a part of an order, if it would. */
 function checkLimits({ name, lines, total: { currency } }: PastOrder, largest: number): Problem | undefined {
   const many = lines.find(({ quantity }) => !units.safeParse(quantity).success);
   if (many)
@@ -236,7 +247,7 @@ function checkLimits({ name, lines, total: { currency } }: PastOrder, largest: n
   return problem(`order <> costs more than ${formatGroupedMoney({ amount: largest, currency })}; ${cure}`, name);
 }
 
-/** The orders that the platform gets for one of the file. The first part keeps the id. */
+/** Splits an order into parts that fit the platform's limit on products. The first part keeps the id. */
 export function splitOrder(order: PastOrder): PastOrder[] {
   if (order.lines.length <= MAX_LINES) return [order];
   return Array.from({ length: Math.ceil(order.lines.length / MAX_LINES) }, (_, part) => {
@@ -247,7 +258,7 @@ export function splitOrder(order: PastOrder): PastOrder[] {
   });
 }
 
-/** Lines of an order: a product that stands twice is added up, unless its price differs. */
+/** Collects the lines of an order. A product that occurs twice is added up, unless its price differs. */
 class OrderLines {
   readonly all: PastOrderLine[] = [];
   readonly #byPrice = new Map<string, PastOrderLine>();

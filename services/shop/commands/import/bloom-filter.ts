@@ -2,11 +2,17 @@ import { createHash } from 'node:crypto';
 
 const BITS = 2 ** 26;
 
-/** A Bloom filter of 8 MB: it recognises every name that it has seen, and of millions takes some new ones for seen. */
+/**
+ * A Bloom filter of 8 MB. It recognises every name that it has seen, and among millions mistakes a few new ones for
+ * seen.
+ */
 export class BloomFilter {
   readonly #bits = new Uint8Array(BITS / 8);
 
-  /** Adds a name. @returns whether it was there before, or seems so */
+  /**
+   * Adds a name.
+   * @returns whether it was probably there before
+   */
   testAndAdd(name: string): boolean {
     const hash = createHash('sha256').update(name).digest();
     let known = true;

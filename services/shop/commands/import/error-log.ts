@@ -1,14 +1,14 @@
 import { formatCount } from '@tradewind/cli/index.ts';
 import type { RowError } from './assemble-orders.ts';
 
-/** In the JSON. */
+/** The most row errors that the JSON report lists. */
 const MOST_KEPT = 1_000;
-/** Of one cause. */
+/** The most row errors of one cause that are printed. */
 const MOST_SAID = 20;
 
-/** Says what is wrong with a row as it is met, and in the end how many more had the same against them. */
+/** Prints row errors as they are found, and at the end how many more rows had the same cause. */
 export class ErrorLog {
-  /** The first thousand. */
+  /** The first thousand row errors. */
   readonly errors: RowError[] = [];
   readonly #said = new Map<string, { lines: number; more: number }>();
   readonly #say: (text: string) => void;

@@ -3,7 +3,7 @@ import { MAX_LINES } from '@tradewind/orders/domain/order.ts';
 import { amountOf, type PastOrder } from './assemble-orders.ts';
 import { AS_IN_FILE, type Outcome } from './outcomes.ts';
 
-/** What customers and products are registered with. */
+/** The credit and stock with which the import registers new customers and products. */
 export interface OpeningBalances {
   creditLimit: (currency: string) => Money;
   /** Whether a paid order frees its credit. */
@@ -11,7 +11,10 @@ export interface OpeningBalances {
   stock: number;
 }
 
-/** Foresees where credit or stock runs out, on a platform that knows none of the file's customers and products yet. */
+/**
+ * Predicts which orders run out of credit or stock, on a platform that knows none of the file's customers and products
+ * yet.
+ */
 export class Forecast {
   readonly #opening: OpeningBalances;
   readonly #used = new Map<string, number>();
@@ -21,7 +24,10 @@ export class Forecast {
     this.#opening = opening;
   }
 
-  /** @param order the next that would be placed, or a part of it */
+  /**
+   * Predicts the outcome of an order.
+   * @param order the next that would be placed, or a part of it
+   */
   place({ customer, lines, total: { currency }, isUndone, isGuest }: PastOrder): Outcome {
     const creditLimit = this.#opening.creditLimit(currency);
     const cancel = (reason: string): Outcome => ({ status: 'cancelled', reason, creditLimit });
@@ -32,7 +38,8 @@ export class Forecast {
     const sold = lines.map(({ product: { id }, quantity }) => [id, (this.#sold.get(id) ?? 0) + quantity] as const);
     if (sold.some(([, units]) => units > this.#opening.stock)) return cancel('stock-rejected');
     for (const [id, units] of sold) this.#sold.set(id, units);
-    if (!this.#opening.revolving && (!isGuest || lines.length === MAX_LINES)) this.#used.set(account, used); // a guest comes back only with a further part
+    // A guest's credit is tracked only if a further part of the same order may follow.
+    if (!this.#opening.revolving && (!isGuest || lines.length === MAX_LINES)) this.#used.set(account, used);
     return { status: 'confirmed' };
   }
 }

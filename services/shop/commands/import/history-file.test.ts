@@ -11,7 +11,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-/** Each order with its products. */
+/** Reads a file's content, and returns each order with its products. */
 async function read(content: string | Buffer, encoding?: string): Promise<object[]> {
   const file = path.join(folder, 'history.csv');
   writeFileSync(file, content);

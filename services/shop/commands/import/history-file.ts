@@ -18,47 +18,47 @@ import { createRowFilter, type RowChoice } from './rows/choose-rows.ts';
 import { identifyRows, idsFromColumn, idsFromContent, type OrderRow } from './rows/identify-rows.ts';
 import { OrderTable } from './rows/order-table.ts';
 
-/** How the columns and rows of a file are found. */
+/** The options that say how a file's columns and rows are found. */
 export interface HistoryFileOptions extends RowChoice {
-  /** Default: the one that its columns tell. */
+  /** The shop software that exported the file. Default: detected from the columns. */
   from?: ShopName;
   column?: OwnColumns;
   /** Values for columns that the file lacks or leaves blank. */
   set?: Partial<Fields>;
-  /** Each row is an order of its own, whatever ids the file has. */
+  /** Treats each row as an order of its own, whatever ids the file has. */
   rowIsOrder?: true;
-  /** What its text is written in. Default: as it looks. */
+  /** The file's character encoding. Default: detected from its content. */
   encoding?: Encoding;
-  /** Of a workbook that has several. */
+  /** The sheet to read from a workbook that has several. */
   sheet?: string;
-  /** A file that says what is true of a whole order, where the other has its lines only. */
+  /** A second file with the data of whole orders, if the first has only their lines. */
   orders?: string;
   ordersSheet?: string;
-  /** Columns that it may lack. */
+  /** The columns that the file may lack. */
   optional?: Column[];
 }
 
-/** A file of orders. */
+/** An open file of past orders, with its columns identified. */
 export interface HistoryFile {
   bytes: number;
-  /** Whose export it is. */
+  /** The shop software that exported the file. */
   from: ShopName;
   shop: Shop;
-  /** What it calls the columns that are read. */
+  /** The file's names for the columns that are read. */
   names: Partial<Record<Column, string[]>>;
   /** The columns that the user has named, or has said are not to be read. */
   own: OwnColumns;
-  /** The columns that nothing is taken from, each with its place among the cells of a row. */
+  /** The columns that are not read, each with its position in a row. */
   unread: { name: string; place: number }[];
   constants: Partial<Fields>;
-  /** Its rows, read as they are asked for; from the first, each time. */
+  /** Streams the file's rows, from the first each time. */
   rows(): AsyncIterable<OrderRow>;
   close(): Promise<void>;
 }
 
 /**
  * Opens a file of orders and finds its columns.
- * @throws UserError where it cannot be read, lacks a column or has one twice.
+ * @throws UserError if it cannot be read, lacks a column or has one twice.
  */
 export async function openHistoryFile(file: string, options: HistoryFileOptions = {}): Promise<HistoryFile> {
   const { column: own = {}, encoding, sheet } = options;
@@ -95,7 +95,10 @@ interface Orders {
   columns: Columns;
 }
 
-/** Makes one table of the lines and their orders. @throws UserError where rows are chosen by a column that it lacks */
+/**
+ * Joins a table of order lines with its table of orders.
+ * @throws UserError if rows are selected by a column that neither has
+ */
 function joinTables(
   table: Table,
   columns: Columns,
@@ -106,7 +109,7 @@ function joinTables(
   const heading = [...table.names, ...(orders?.names ?? [])];
   const names = { ...orders?.columns.names, ...columns.names };
   const createFilter = () => createRowFilter(options, heading, [...of.productId, ...of.productName, ...of.quantity]);
-  createFilter(); // refuses an unknown column before any row is read
+  createFilter(); // Creating the filter now refuses an unknown column before any row is read.
   const chosenBy = [...(options.only ?? []), ...(options.except ?? [])].flatMap(([name]) => placesOf(name, heading));
   const read = Object.values(names).flat();
   const createIds = () =>

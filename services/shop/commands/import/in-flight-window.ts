@@ -1,4 +1,4 @@
-/** An order under way, as far as it holds credit. */
+/** The credit that an order in flight holds on its customer's account. */
 export interface Claim {
   account: string;
   amount: number;
@@ -7,8 +7,8 @@ export interface Claim {
 }
 
 /**
- * Lets orders go only while fewer than `size` of them are unsettled: beyond that the platform would not get faster, and
- * sagas would wait longer than their steps may take. An order also waits for those that hold the credit that it needs.
+ * Limits the unsettled orders to `size`: more would not make the platform faster, and sagas would exceed their
+ * timeouts. An order also waits for those that hold the credit that it needs.
  */
 export class InFlightWindow {
   readonly #size: number;
@@ -19,13 +19,16 @@ export class InFlightWindow {
     this.#size = size;
   }
 
-  /** Resolves when the next order may go. One caller waits at a time. */
+  /** Resolves when the next order may be placed. Only one caller may wait at a time. */
   async admit(claim: Claim): Promise<void> {
     while (this.#underWay.size >= this.#size || this.#lacksCredit(claim))
       await new Promise<void>((resolve) => (this.#wake = resolve));
   }
 
-  /** @param work settles the order, and never rejects */
+  /**
+   * Adds an order to the window.
+   * @param work resolves when the order has settled, and never rejects
+   */
   add(work: Promise<void>, claim: Claim): void {
     this.#underWay.set(work, claim);
     void work.then(() => {

@@ -4,7 +4,7 @@ import { fetchPlacedOrder, type PlacedOrder } from './placed-order.ts';
 
 const [SHORTEST_PAUSE_MS, LONGEST_PAUSE_MS] = [20, 2_000];
 
-/** Follows orders until they have settled, with few more than one read for each. */
+/** Polls orders until they have settled, with little more than one read for each. */
 export class OrderFollower {
   readonly #api: OperatorApi;
   readonly #stop: AbortSignal;
@@ -14,20 +14,24 @@ export class OrderFollower {
   #patienceMs = Infinity;
   #lastNewsAt = 0;
 
-  /** @param awaitsSaga whether an order has settled only when its saga has ended, which is when its credit is free again */
+  /**
+   * @param awaitsSaga whether an order counts as settled only when its saga has ended, which is when its credit is free
+   * again
+   */
   constructor(api: OperatorApi, stop: AbortSignal, awaitsSaga: boolean) {
     this.#awaitsSaga = awaitsSaga;
     this.#api = api;
     this.#stop = stop;
   }
 
-  /** From now on, gives up once no order has settled for so long. */
+  /** From now on, gives up once no order has settled for this long. */
   limitPatience(ms: number): void {
     this.#patienceMs = ms;
     this.#lastNewsAt = Date.now();
   }
 
   /**
+   * Polls one order until it has settled.
    * @param isNew whether the order was placed just now, so that a read at once would be too early
    * @returns the order as it was read last; undefined if it was never seen.
    */

@@ -2,10 +2,10 @@ import type { Money } from '@tradewind/messages/money.ts';
 import { MAX_LINES } from '@tradewind/orders/domain/order.ts';
 import type { PastOrder } from './assemble-orders.ts';
 
-/** What became of an order, or of a part of one. */
+/** The outcome of an imported order, or of a part of one. */
 export type Outcome =
   | { status: 'confirmed' | 'open' }
-  /** `reason` is the platform's. */
+  /** The order was cancelled. `reason` is the platform's reason. */
   | { status: 'cancelled'; reason: string; creditLimit: Money };
 
 /** The reason of an order that is cancelled because the file says so. */
@@ -15,31 +15,34 @@ export const AS_IN_FILE = 'as-in-file';
 export interface Cancellation {
   reason: string;
   orders: number;
-  /** The first of them in the file, and its customer's limit. */
+  /** The line of the first such order in the file, and its customer's credit limit. */
   line: number;
   creditLimit: Money;
-  /** Orders in parts of which another part was confirmed. */
+  /** The number of split orders of which another part was confirmed. */
   inPart: number;
 }
 
-/** What became of the orders of a file. An order in parts counts once. */
+/** The outcomes of a file's orders, counted. An order that was split counts once. */
 export interface OutcomeCounts {
   confirmed: number;
   cancelled: Cancellation[];
-  /** Orders that were neither confirmed nor cancelled when the import ended. */
+  /** The number of orders that were neither confirmed nor cancelled when the import ended. */
   open: number;
-  /** Orders without a customer. */
+  /** The number of orders without a customer. */
   guests: number;
-  /** Orders with more products than the platform takes. */
+  /** The number of orders that had more products than the platform accepts. */
   parts: number;
 }
 
-/** Counts what becomes of orders, in an import and in its dry run. */
+/** Counts the outcomes of orders, in an import and in its dry run. */
 export class Outcomes {
   readonly #counts = { confirmed: 0, open: 0, guests: 0, parts: 0 };
   readonly #cancelled = new Map<string, Cancellation>();
 
-  /** @param parts the outcome of each part of the order; it is confirmed only if all are */
+  /**
+   * Counts one order.
+   * @param parts the outcome of each part of the order; it is confirmed only if all are
+   */
   add(order: PastOrder, line: number, parts: Outcome[]): void {
     if (order.isGuest) this.#counts.guests += 1;
     if (order.lines.length > MAX_LINES) this.#counts.parts += 1;

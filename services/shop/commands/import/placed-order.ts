@@ -16,8 +16,8 @@ export interface PlacedOrder {
 }
 
 /**
- * The order that the platform has under an id, if any.
- * @param version of it, for which the platform is waited where it must have it.
+ * Fetches the order that the platform has under an id, if any.
+ * @param version the version to wait for, if the platform must have the order.
  * @throws Refused
  */
 export async function fetchPlacedOrder(
@@ -32,7 +32,10 @@ export async function fetchPlacedOrder(
   return reply.body as PlacedOrder;
 }
 
-/** What tells an order from the one in the file; undefined where they are the same. Its prices may be of another day. */
+/**
+ * Describes how an existing order differs from the one in the file; undefined if they are the same. Its prices may be
+ * of another day.
+ */
 export function describeDifference(
   there: Pick<PlacedOrder, 'customerId' | 'lines' | 'total'>,
   { name, customer, lines, total }: PastOrder,
@@ -57,7 +60,7 @@ function countPieces(lines: [string, number][]): Map<string, number> {
   return pieces;
 }
 
-/** Whom a customer orders as in a currency that is not that of their credit. */
+/** Returns the id of a customer's separate account for orders in another currency than their credit's. */
 export function accountId({ name }: Named, currency: string): string {
   return platformId(`${name}.${currency}`);
 }

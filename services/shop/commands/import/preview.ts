@@ -4,31 +4,33 @@ import { Forecast, type OpeningBalances } from './forecast.ts';
 import { Outcomes, type OutcomeCounts } from './outcomes.ts';
 import { ProblemGroups, type ProblemGroup } from './problem-groups.ts';
 
-/** What an import would do. */
+/** The result of a dry run: what an import would do. */
 export interface Preview extends Omit<OutcomeCounts, 'open'> {
   rows: number;
-  /** Of the file, that were read. */
+  /** The number of bytes of the file that were read. */
   bytes: number;
   orders: number;
-  /** Orders whose total would differ from the file's, since a line total is not divisible by its pieces. */
+  /**
+   * The number of orders whose total would differ from the file's, since a line total is not divisible by its quantity.
+   */
   rounded: number;
-  /** By currency: `EUR 12.50`. */
+  /** The sum of all orders in each currency, such as `EUR 12.50`. */
   totals: string[];
-  /** Those that neither the file nor the user says for certain. */
+  /** The currencies that were guessed, because neither the file nor the user states them. */
   assumedCurrencies: string[];
-  /** Of the first and last order, where time matters. */
+  /** The times of the first and the last order, if the replay uses times. */
   from?: string;
   to?: string;
-  /** Of a replay at its speed, in seconds. */
+  /** How long the replay would take at its speed, in seconds. */
   takes?: number;
-  /** Between two orders, in seconds at that speed, and the line of the second. */
+  /** The longest pause between two orders, in seconds at that speed, and the line of the second order. */
   longestPause?: { seconds: number; line: number };
   rowsSkipped: number;
   rowsLeftOut: number;
   problems: ProblemGroup[];
 }
 
-/** Counts what would be placed, and what is wrong. */
+/** Counts what a dry run would place, and what is wrong with the file. */
 export class Previewer {
   readonly #problems = new ProblemGroups();
   readonly #totals = new Map<string, number>();
@@ -41,13 +43,16 @@ export class Previewer {
   #to: number | undefined;
   #longestPause = { seconds: 0, line: 0 };
 
-  /** @param speed how much faster than it was */
+  /** @param speed the factor by which the replay is faster than the original */
   constructor(speed: number, opening: OpeningBalances) {
     this.#forecast = new Forecast(opening);
     this.#speed = speed;
   }
 
-  /** @param batch the next, in the order of their time where that matters */
+  /**
+   * Counts one order's rows.
+   * @param batch the next one, in order of time if the replay uses times
+   */
   add({ line, rows, bytes, skipped, leftOut, failures, order }: OrderBatch): void {
     this.#counts.rows += rows;
     this.#counts.bytes = bytes;

@@ -1,19 +1,22 @@
 import type { RowError } from './assemble-orders.ts';
 
-/** Rows that have the same cause against them. */
+/** A group of rows that have the same error. */
 export interface ProblemGroup {
   cause: string;
   rows: number;
-  /** The first of them, and what is wrong there. */
+  /** The line of the group's first row, and its error message. */
   line: number;
   reason: string;
 }
 
-/** Counts what is wrong with a file by its causes, of which there are few however many rows have them. */
+/** Groups a file's errors by cause, of which there are few however many rows have them. */
 export class ProblemGroups {
   readonly #groups = new Map<string, ProblemGroup>();
 
-  /** @returns the group that the error belongs to, with it. */
+  /**
+   * Counts an error.
+   * @returns its group, including this error.
+   */
   add({ cause, line, reason, more = 0 }: RowError): ProblemGroup {
     const group = this.#groups.get(cause) ?? { cause, rows: 0, line, reason };
     if (line < group.line) Object.assign(group, { line, reason });
@@ -22,7 +25,7 @@ export class ProblemGroups {
     return group;
   }
 
-  /** The most frequent first. */
+  /** Lists the groups, the most frequent first. */
   list(): ProblemGroup[] {
     return [...this.#groups.values()].sort((one, other) => other.rows - one.rows || one.line - other.line);
   }

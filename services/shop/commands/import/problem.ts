@@ -1,8 +1,8 @@
-/** Why something of a file cannot be placed. */
+/** The reason why a row or an order of the file cannot be placed. */
 export interface Problem {
-  /** For its line, with what stands there. */
+  /** The message for this line, including the values found there. */
   reason: string;
-  /** The same for all lines that have it. */
+  /** The message without values, which is the same for all lines with this problem. */
   cause: string;
 }
 
@@ -10,8 +10,9 @@ const LONGEST = 80;
 const PLACES = /\{\}|<>|\[\]/g;
 
 /**
- * Says what is wrong.
- * @param text where `{}` stands for a text of the file, in quotes; `<>` for an id, without them where it is a plain word; and `[]` for a text of ours
+ * Builds a problem from a template.
+ * @param text where `{}` stands for a text of the file, in quotes; `<>` for an id, quoted unless it is a plain word;
+ * and `[]` for a text of ours
  */
 export function problem(text: string, ...values: (string | number)[]): Problem {
   let next = 0;
@@ -22,7 +23,7 @@ export function problem(text: string, ...values: (string | number)[]): Problem {
   return { reason, cause: text.replaceAll(PLACES, '…') };
 }
 
-/** Text of a file, for a message: in quotes, cut, and with nothing in it that a terminal would obey. */
+/** Quotes a text of the file for a message: shortened, and without characters that could control a terminal. */
 export function quote(text: string): string {
   return JSON.stringify(text.slice(0, LONGEST)).replaceAll(
     /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu,
@@ -41,10 +42,10 @@ function shellWord(text: string): string {
   return /["$`\\!]/.test(visible) ? `'${visible.replaceAll("'", String.raw`'\''`)}'` : `"${visible}"`;
 }
 
-/** More columns than any export has. */
+/** The most column names that a message lists, which is more than any export has. */
 const MOST_NAMES = 300;
 
-/** Names of columns or sheets, for a message. */
+/** Formats a list of column or sheet names for a message. */
 export function listNames(heading: string[]): string {
   const names = heading.filter((name) => name !== '');
   return names.slice(0, MOST_NAMES).map(quote).join(', ') + (names.length > MOST_NAMES ? ', …' : '');

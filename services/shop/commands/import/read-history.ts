@@ -16,23 +16,24 @@ import { readTime } from './values/times.ts';
 
 export interface ReadingOptions {
   forms: Forms;
-  /** Of amounts where nothing in the file tells it. */
+  /** The currency of amounts, if nothing in the file states it. */
   currency?: string | undefined;
   /** Whether it matters when orders were placed. */
   usesTime: boolean;
   choices?: Choices & OrderLimits & Pick<RowOptions, 'fractions'>;
   stop: AbortSignal;
-  /** Told how much of the file has been read the first time, in bytes. */
+  /** Called with the number of bytes read so far in the first pass over the file. */
   surveyed?: (bytes: number) => void;
-  /** Told of each column that may change the result and is not read, before the first order. */
+  /** Called, before the first order, for each unread column that may change the result. */
   noted?: (note: Note) => void;
 }
 
 export type Note = Omit<Remark, 'isQuestion'>;
 
 /**
- * Reads the orders of a file: first all of it, to learn how its dates and amounts are written, then again, one order at a time.
- * @throws UserError where that cannot be told, or a column that is not read disagrees with those that are
+ * Reads the orders of a file in two passes: the first learns how its dates and amounts are written, and the second
+ * yields one order at a time.
+ * @throws UserError if the formats are ambiguous, or an unread column disagrees with those that are read
  */
 export async function readHistory(history: HistoryFile, options: ReadingOptions): Promise<AsyncIterable<OrderBatch>> {
   const { usesTime, choices = {}, stop } = options;
@@ -90,13 +91,19 @@ class ColumnSurvey {
     this.#unread = history.unread.map((column) => new UnreadColumn(column, history));
   }
 
-  /** @param row one that would be placed */
+  /**
+   * Examines one row.
+   * @param row a row that would be placed
+   */
   add(row: OrderRow): void {
     this.#growth.add(row);
     for (const column of this.#unread) column.add(row);
   }
 
-  /** @throws UserError with all questions, where there are any */
+  /**
+   * Returns the notes about doubtful columns.
+   * @throws UserError with all questions that the user must answer first, if there are any
+   */
   listNotes(facts: FileFacts): Note[] {
     const remarks = [this.#growth.remark(this.#history), ...this.#unread.map((column) => column.remark(facts))].filter(
       (remark) => remark !== undefined,
@@ -111,7 +118,7 @@ function complete(rows: AsyncIterable<OrderRow>, { shop, constants }: HistoryFil
   return completeRows(rows, { hasSummaries: shop.hasSummaryRows ?? false, constants });
 }
 
-/** What amounts that name no currency can be in: by the heading of the prices, else by the shop. */
+/** Returns the possible currencies of amounts that name none: from the price column's name, or else from the shop. */
 function usualCurrencies({ names, shop }: HistoryFile): string[] {
   const headed = currenciesOfHeading((names.unitPrice ?? names.lineTotal)?.[0] ?? '');
   return headed.length === 0 && shop.currency ? [shop.currency] : headed;

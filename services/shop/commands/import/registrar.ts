@@ -8,27 +8,30 @@ import { LruCache } from './lru-cache.ts';
 import { accountId } from './placed-order.ts';
 
 export interface RegistrationDefaults extends Omit<OpeningBalances, 'creditLimit'> {
-  /** Of customers that are not known yet, in the currency of their first order. Default: the largest that the platform takes. */
+  /**
+   * The credit limit of new customers, in the currency of their first order. Default: the largest that the platform
+   * accepts.
+   */
   creditLimit: OpeningBalances['creditLimit'] | undefined;
 }
 
-/** Whom an order is placed for. */
+/** The customer account on which an order is placed. */
 export interface Account {
   customerId: string;
   creditLimit: Money;
 }
 
-/** Customers and products are remembered for so long; what was forgotten is asked for again. */
+/** The number of customers and products that are cached. An evicted one is looked up again. */
 const CACHE_SIZE = 20_000;
 const LONGEST_NAME = 200;
 const CORRECTIONS_OFF = 'corrections-off';
 
-/** The platform does not take what an option asks for, so the same command would fail again. */
+/** The error for an option whose value the platform refuses, so that the same command would fail again. */
 export class OptionRefused extends UserError {}
 
 /**
- * Registers what orders need and the platform does not know. The keys of its requests follow from the ids:
- * an import that is killed in between and run again goes on where it was, and does nothing twice.
+ * Registers the customers and products that orders need and the platform does not know. Its idempotency keys are
+ * derived from the ids, so an import that is killed and run again does nothing twice.
  */
 export class Registrar {
   readonly registered = { customers: 0, products: 0 };
@@ -38,7 +41,10 @@ export class Registrar {
   readonly #products = new LruCache<Promise<void>>(CACHE_SIZE);
   /** The largest amount that the platform has not refused. */
   #largest = MAX_AMOUNT;
-  /** The first customer is registered alone, since the answer tells what the platform takes. */
+  /**
+   * The registration of the first customer, which runs alone, since its response shows which amounts the platform
+   * accepts.
+   */
   #first: Promise<unknown> | undefined;
 
   constructor(api: OperatorApi, opening: RegistrationDefaults) {
@@ -46,7 +52,7 @@ export class Registrar {
     this.#opening = opening;
   }
 
-  /** The credit limit of the customers that it registers. */
+  /** Returns the credit limit for newly registered customers. */
   creditLimit(currency: string): Money {
     return this.#opening.creditLimit?.(currency) ?? { amount: this.#largest, currency };
   }
@@ -93,7 +99,10 @@ export class Registrar {
     }
   }
 
-  /** Its stock follows it also where it was made before, since the import may have ended in between: the keys hold it to once. */
+  /**
+   * Registers a product and its stock. The stock is sent even if the product exists, since an earlier import may have
+   * ended in between; idempotency keys prevent a double delivery.
+   */
   async #product({ id, name }: Named, price: Money): Promise<void> {
     const { made } = await this.#made('/products', `import-product-${id}`, {
       productId: id,
@@ -108,7 +117,10 @@ export class Registrar {
     if (made === 'now') this.registered.products += 1;
   }
 
-  /** @returns whether this import made it, `now` or `before`, or it was `known` without it. */
+  /**
+   * Creates a customer or product.
+   * @returns whether this import made it `now` or `before`, or it was already `known` otherwise.
+   */
   async #made(path: string, key: string, body: object): Promise<{ made: 'now' | 'before' | 'known'; body?: unknown }> {
     const reply = await this.#api.send({ method: 'POST', path, key, body });
     if (reply.status < 300)
@@ -130,7 +142,7 @@ function once<Value>(known: LruCache<Promise<Value>>, id: string, register: () =
   return registering;
 }
 
-/** A name as the platform takes it: one line that shows something. */
+/** Turns a name into one that the platform accepts: a single line with a visible character. */
 function displayName(name: string, id: string): string {
   const line = name.replaceAll(/[\p{C}\s]+/gu, ' ').trim();
   return [...line].slice(0, LONGEST_NAME).join('') || id;

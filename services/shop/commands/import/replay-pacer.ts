@@ -2,22 +2,24 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 const LONGEST_SLEEP_MS = 3_600_000;
 
-/** Keeps the gaps between instants of the past, divided by `speed`. */
+/** Paces a replay: it keeps the gaps between the original times, divided by `speed`. */
 export class ReplayPacer {
   readonly #speed: number;
   #begun: { past: number; now: number } | undefined;
 
-  /** @param speed Infinity keeps no gap. */
+  /** @param speed the speed-up factor; Infinity removes all gaps. */
   constructor(speed: number) {
     this.#speed = speed;
   }
 
-  /** From here on gaps count. */
+  /** Starts pacing, with this original time as the present. */
   begin(past: number): void {
     this.#begun = { past, now: Date.now() };
   }
 
-  /** Resolves when `past` is due; or at once when it is told to stop. What is out of order in the past is due at once. */
+  /**
+   * Resolves when the original time `past` is due, or at once on `stop`. A time that is out of order is due at once.
+   */
   async waitUntilDue(past: number, stop: AbortSignal): Promise<void> {
     if (this.#speed === Infinity) return;
     if (!this.#begun) this.begin(past);

@@ -10,44 +10,50 @@ import { ReplayPacer } from './replay-pacer.ts';
 
 export interface ReplayOptions extends RegistrationDefaults {
   api: OperatorApi;
-  /** How much faster than it was; Infinity: as fast as the platform takes it. */
+  /** The factor by which the replay is faster than the original; Infinity for as fast as the platform allows. */
   speed: number;
-  /** Orders unsettled at a time. */
+  /** The most orders that are unsettled at a time. */
   window: number;
   paymentMethod: string;
-  /** How long the end waits for the next order to settle, in milliseconds. */
+  /** How long to wait for the next order to settle after the last was placed, in milliseconds. */
   wait: number;
   stop: AbortSignal;
   failed(failure: RowError): void;
 }
 
-/** What has been done so far. */
+/** The progress of an import so far. */
 export interface ReplayProgress extends OutcomeCounts {
   rows: number;
-  /** Of the file. */
+  /** The number of bytes of the file that were read. */
   bytes: number;
   placed: number;
-  /** Orders that were placed before, as the file has them. */
+  /** The number of orders that already existed, just as the file has them. */
   thereAlready: number;
-  /** In error, or left out though nobody has chosen that. */
+  /** The number of rows that had an error, or were left out although no flag asked for that. */
   rowsSkipped: number;
-  /** As chosen. */
+  /** The number of rows that were left out because a flag asked for that. */
   rowsLeftOut: number;
-  /** Orders whose total is not the one in the file: placed at other prices before, or a line total that its pieces do not divide. */
+  /**
+   * The number of orders whose total differs from the file's: they were placed at other prices before, or a line total
+   * is not divisible by its quantity.
+   */
   pricedOtherwise: number;
   registered: { customers: number; products: number };
-  /** Of orders, where neither the file nor the user says for certain which it is. */
+  /** The currencies that were guessed, because neither the file nor the user states them. */
   assumedCurrencies: string[];
 }
 
-/** An order, or a part of one, that the platform has as the file has it. */
+/** An order, or a part of one, that the platform has accepted as the file has it. */
 interface Accepted {
   isNew: boolean;
-  /** What the platform charges, in minor units. */
+  /** The amount that the platform charges, in minor units. */
   amount: number;
 }
 
-/** Replays orders of the past through the API. Its keys follow from their ids: however often it is run, each is placed once. */
+/**
+ * Replays past orders through the API. Its idempotency keys are derived from the orders' ids, so each is placed once,
+ * however often it is run.
+ */
 export class Replay {
   readonly #options: ReplayOptions;
   readonly #registrar: Registrar;
@@ -105,7 +111,10 @@ export class Replay {
     this.#failed.signal.throwIfAborted();
   }
 
-  /** Resolves when the order may be placed. At a pace, what an earlier import placed is passed over without its gaps. */
+  /**
+   * Waits until an order is due. In a paced replay, orders that an earlier import placed are skipped without their
+   * gaps.
+   */
   async #turn(order: PastOrder): Promise<void> {
     this.#resuming &&= (await fetchPlacedOrder(this.#options.api, order.orderId)) !== undefined;
     if (this.#resuming) this.#pace.begin(order.placedAt);
@@ -113,7 +122,10 @@ export class Replay {
     await this.#window.admit(this.#claim(order));
   }
 
-  /** Only credit that comes back is worth waiting for. */
+  /**
+   * Returns the credit that an order holds while in flight. It counts only if credit is revolving, since only then is
+   * it worth waiting for.
+   */
   #claim({ customer, total: { amount, currency } }: PastOrder): Claim {
     const limit = this.#options.revolving ? this.#registrar.creditLimit(currency).amount : Infinity;
     return { account: `${currency} ${customer.id}`, amount, limit };
@@ -134,7 +146,11 @@ export class Replay {
     this.#window.add(work, this.#claim(order));
   }
 
-  /** Places the parts of an order one after the other, and follows each to its end. @returns why the order is not the file's. @throws Refused */
+  /**
+   * Places the parts of an order one after the other, and follows each to its end.
+   * @returns a problem if a different order has its id.
+   * @throws Refused
+   */
   async #place(order: PastOrder, line: number): Promise<Problem | undefined> {
     const account = await this.#registrar.ensureRegistered(order);
     const outcomes: Outcome[] = [];
@@ -152,7 +168,10 @@ export class Replay {
     return undefined;
   }
 
-  /** An order that somebody else placed under the same id is not the file's. @throws Refused */
+  /**
+   * Sends one order. If a different order already exists under its id, that is returned as a problem.
+   * @throws Refused
+   */
   async #send(order: PastOrder, { customerId }: Account): Promise<Accepted | Problem> {
     const { api, paymentMethod } = this.#options;
     const { orderId, lines, isUndone } = order;
@@ -174,7 +193,9 @@ export class Replay {
     return describeDifference(there, order) ?? { isNew: false, amount: there.total.amount };
   }
 
-  /** An order that cannot be read is placed all the same: it counts as open, and the import ends. */
+  /**
+   * Follows an order to its outcome. One that cannot be read was still placed: it counts as open, and the import ends.
+   */
   async #follow({ orderId }: PastOrder, { isNew }: Accepted, { creditLimit }: Account): Promise<Outcome> {
     const order = await this.#follower.follow(orderId, isNew).catch((error: unknown) => void this.#failed.abort(error));
     if (order?.status === 'cancelled') return { status: 'cancelled', reason: order.reason ?? 'unknown', creditLimit };
@@ -190,13 +211,19 @@ export class Replay {
 /** Statuses that do not say whether the order was placed. */
 const INCONCLUSIVE_STATUSES = [401, 403, 429, 503, 504];
 
-/** Pays for an order that ends cancelled. */
+/** The payment method for an order that must end cancelled. */
 const DECLINED = 'card-declined';
 
-/** Refusals of an order that is there already; one of them where an earlier import sent it without its prices. */
+/**
+ * The problem codes for an order that already exists. The second occurs if an earlier import sent it without its
+ * prices.
+ */
 const PLACED_BEFORE = new Set(['order-exists', 'idempotency-key-reused']);
 
-/** Why the platform refused an order. @throws what says nothing of the order: the import cannot go on. */
+/**
+ * Describes why the platform refused an order.
+ * @throws any error that is not about this order, since the import cannot go on.
+ */
 function describeRefusal(error: unknown, { name }: PastOrder): Problem {
   if (!(error instanceof Refused) || INCONCLUSIVE_STATUSES.includes(error.status)) throw error;
   const { reason } = problem('order <>', name);

@@ -18,7 +18,7 @@ interface Sample {
   orders: number;
 }
 
-/** How much of a file has been read before its first order is placed. */
+/** Formats the progress line of the first pass over a file, before any order is placed. */
 export function readingLine(bytes: number, size: number): string {
   return `${progressBlocks(bytes, size)} ${formatShare(bytes, size)}  read`;
 }
@@ -27,7 +27,10 @@ function formatShare(bytes: number, size: number): string {
   return `${String(Math.floor((bytes / Math.max(size, 1)) * 100)).padStart(3)}%`;
 }
 
-/** How far an import is, on one line. Rate and time left follow from the last ten seconds; nothing is left to tell of them at the end of the file. */
+/**
+ * Creates the formatter of an import's progress line. Rate and time left come from the last ten seconds, and are left
+ * out at the end of the file.
+ */
 export function progressLine(size: number, now: () => number): (done: ReplayProgress) => string {
   const samples: Sample[] = [];
   return (done) => {
@@ -41,7 +44,8 @@ export function progressLine(size: number, now: () => number): (done: ReplayProg
       ['skipped', rowsSkipped],
     ] as const;
     return [
-      ...(size > 0 ? [`${progressBlocks(bytes, size)} ${formatShare(bytes, size)}`] : []), // a pipe has no size
+      // A pipe has no size, and so gets no progress bar.
+      ...(size > 0 ? [`${progressBlocks(bytes, size)} ${formatShare(bytes, size)}`] : []),
       formatCount(rows, 'row'),
       ...counts.filter(([, n]) => n > 0).map(([name, n]) => `${formatNumber(n)} ${name}`),
       ...formatRate(samples, size),
@@ -63,7 +67,7 @@ function formatRate(samples: Sample[], size: number): string[] {
 export interface ImportReport extends ReplayProgress {
   file: string;
   seconds: number;
-  /** Requests that had to be sent more than once. */
+  /** The number of requests that had to be sent more than once. */
   resent: number;
   /** The first thousand rows in error. */
   errors: RowError[];
@@ -72,7 +76,7 @@ export interface ImportReport extends ReplayProgress {
   complete: boolean;
 }
 
-/** What became of an import, for people. */
+/** Formats the final report of an import as text. */
 export function formatImportReport(report: ImportReport): string {
   const { file, rows, placed, thereAlready, registered, seconds, complete } = report;
   const rate = Math.round((placed + thereAlready) / Math.max(seconds, 0.001));
@@ -106,7 +110,7 @@ function some(n: number, what: string, more = ''): string | undefined {
   return n > 0 ? `${formatCount(n, what)}${more}` : undefined;
 }
 
-/** A line for each reason, with the flags that avoid it. */
+/** Returns a line for each reason of cancellation, with the flags that avoid it. */
 function describeCancellations(groups: Cancellation[], title: string): Record<string, string> {
   return Object.fromEntries(
     groups.map((group, index) => {
@@ -135,7 +139,7 @@ function describeAssumed(currencies: string[]): string | undefined {
     : undefined;
 }
 
-/** A date that is wrong by years makes a replay wait for them. */
+/** Describes how long a replay takes, and its longest pause, which reveals a date that is wrong by years. */
 function describePace({ takes, longestPause: pause }: Preview): string | undefined {
   if (takes === undefined || !pause) return undefined;
   const longest = `; the longest pause is ${formatDuration(pause.seconds)}, in front of line ${formatNumber(pause.line)}`;
@@ -144,16 +148,16 @@ function describePace({ takes, longestPause: pause }: Preview): string | undefin
 
 export interface PreviewReport extends Preview {
   file: string;
-  /** Whose export it was taken for. */
+  /** The shop software that the file was taken to come from. */
   shop: ShopName;
-  /** What the file calls the columns that are read. */
+  /** The file's names for the columns that are read. */
   columns: Partial<Record<Column, string[]>>;
-  /** The names of all others. */
+  /** The names of the columns that are not read. */
   unread: string[];
   notes: Note[];
 }
 
-/** What an import would do, for people. */
+/** Formats the report of a dry run as text. */
 export function formatPreview(preview: PreviewReport): string {
   const { file, shop, columns, rows, orders, guests, parts, totals, from, to, rowsSkipped, rowsLeftOut, problems } =
     preview;

@@ -2,17 +2,24 @@ import { problem, type Problem } from './problem.ts';
 import type { OrderRow } from './rows/identify-rows.ts';
 import { areDaysApart } from './values/times.ts';
 
-/** Doubts that the rows with one order id are one order, and each of them once. */
+/** Detects rows with one order id that are probably duplicates, or belong to different orders. */
 export class RowDoubts {
   readonly #seen = new Map<string, OrderRow>();
   #first: OrderRow | undefined;
 
-  /** @param isUndone whether it is a return, which may come later. @returns why the row may not belong to its order */
+  /**
+   * Checks one row.
+   * @param isUndone whether it is a return, which may come later.
+   * @returns why the row may not belong to its order
+   */
   find(row: OrderRow, isUndone: boolean): Problem | undefined {
     return this.#findRepeated(row) ?? (isUndone ? undefined : this.#findOtherDay(row));
   }
 
-  /** Exports that overlap and were put together have rows twice, apart from each other. One right below the other is a second piece. */
+  /**
+   * Detects a repeated row, as in overlapping exports that were concatenated. A copy directly below the original counts
+   * as a second unit.
+   */
   #findRepeated(row: OrderRow): Problem | undefined {
     const { productId, quantity, unitPrice, lineTotal } = row.fields;
     const said = [productId, quantity, unitPrice, lineTotal].join('\n');
@@ -23,7 +30,9 @@ export class RowDoubts {
     return problem(text, row.order, same.line);
   }
 
-  /** Ids that begin anew each day or year would make one order of several. */
+  /**
+   * Detects rows of one id on different days. Ids that restart each day or year would merge several orders into one.
+   */
   #findOtherDay(row: OrderRow): Problem | undefined {
     this.#first ??= row;
     const { line, fields } = this.#first;

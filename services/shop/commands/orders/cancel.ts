@@ -11,7 +11,7 @@ import {
 } from '@tradewind/cli/index.ts';
 import { platformId } from '../platform-id.ts';
 
-/** `tradewind orders cancel` */
+/** `tradewind orders cancel`: cancels an order that is not confirmed yet. */
 export function cancel(parent: Command, context: CommandContext): void {
   addCommand(parent, 'cancel <order>', {
     summary: 'cancel an order before it is confirmed',

@@ -14,7 +14,7 @@ import { fetchNames } from './names.ts';
 import { formatOrder, type Order } from './order.ts';
 import { refundsPath, type OrderRefunds } from './refund.ts';
 
-/** `tradewind orders get` */
+/** `tradewind orders get`: shows the current state of an order. */
 export function get(parent: Command, context: CommandContext): void {
   addCommand(parent, 'get <order>', {
     summary: 'show an order as it stands',
@@ -33,7 +33,10 @@ export function get(parent: Command, context: CommandContext): void {
   );
 }
 
-/** What refunds have paid, if anything. The order is shown also while orders, which knows this, does not answer. */
+/**
+ * Fetches the amount that refunds have paid back, if any. A failure is ignored, so that the order is shown even while
+ * the service orders is down.
+ */
 async function findRefunded(api: OperatorApi, orderId: string): Promise<Money | undefined> {
   api.stopRetrying();
   const found = await api.request<OrderRefunds>({ method: 'GET', path: refundsPath(orderId) }).catch(() => undefined);

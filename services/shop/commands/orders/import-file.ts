@@ -10,7 +10,10 @@ import { openOrders } from './open-orders.ts';
 
 const SHOW_EVERY_MS = 250;
 
-/** Places what a file has. @throws UserError where it does not fit, or the platform has gone */
+/**
+ * Imports the orders of a file.
+ * @throws UserError if the file is invalid, or the platform has gone
+ */
 export async function importFile(
   name: string,
   options: ImportOptions,
@@ -41,7 +44,7 @@ export async function importFile(
     const orders = await file.read({ stop, noted, surveyed: (bytes) => (surveyed = bytes) });
     await replay.run(orders).catch((error: unknown) => {
       if (error instanceof OptionRefused) throw error;
-      // Interrupted while the platform was away: what it was asked last is asked again by the next import.
+      // After an interrupt during an outage there is no error to report: the next import repeats the last request.
       if (!stop.aborted) throw new UserError(`${errorMessage(error)}; run it again to go on`);
     });
     complete = !stop.aborted;
@@ -49,7 +52,8 @@ export async function importFile(
     await file.close();
     clearInterval(ticking);
     log.end();
-    if (complete || replay.done.rows > 0) shown.show(line({ ...replay.done, ...(complete && { bytes: file.bytes }) })); // line ends of Windows and empty lines are not counted on the way
+    // The last progress line uses the file's size, since Windows line ends and empty lines are not counted on the way.
+    if (complete || replay.done.rows > 0) shown.show(line({ ...replay.done, ...(complete && { bytes: file.bytes }) }));
     shown.end();
   }
   const seconds = (Date.now() - begun) / 1_000;

@@ -12,7 +12,7 @@ import type { Choices } from '../import/rows/judge-row.ts';
 import type { DecimalMark } from '../import/values/numbers.ts';
 import { normalizeStatus, type StatusMeaning } from '../import/values/statuses.ts';
 
-/** Of `tradewind orders import`. */
+/** The parsed options of `tradewind orders import`. */
 export interface ImportOptions extends Omit<HistoryFileOptions, 'optional'>, Choices {
   dates?: DateOrder;
   decimal?: DecimalMark;
@@ -30,7 +30,7 @@ export interface ImportOptions extends Omit<HistoryFileOptions, 'optional'>, Cho
   json?: true;
 }
 
-/** How the file is read. */
+/** Adds the options that say how the file is read. */
 export function addReadingOptions(command: Command): Command {
   return command
     .option('--dry-run', 'only read the file, and report what would be placed and what is wrong, by cause')
@@ -93,7 +93,7 @@ export function addReadingOptions(command: Command): Command {
     );
 }
 
-/** What becomes of its rows. */
+/** Adds the options that say which rows are placed or skipped. */
 export function addRowOptions(command: Command): Command {
   return command
     .addOption(
@@ -137,7 +137,7 @@ export function addRowOptions(command: Command): Command {
     );
 }
 
-/** How its orders are placed. */
+/** Adds the options that say how the orders are placed. */
 export function addReplayOptions(command: Command): Command {
   return command
     .addOption(
@@ -171,14 +171,17 @@ export function addReplayOptions(command: Command): Command {
     );
 }
 
-/** The credit of customers that are registered, in any currency, if the user chose one. @throws UserError where it is no amount */
+/**
+ * Returns the credit limit for new customers in any currency, if the user chose one.
+ * @throws UserError if it is not an amount
+ */
 export function limitIn({
   creditLimit,
   currency = DEFAULT_CURRENCY,
 }: ImportOptions): ((currency: string) => Money) | undefined {
   if (creditLimit === undefined) return undefined;
   parseAmount(creditLimit, currency);
-  const whole = creditLimit.replace(/\.\d*$/, ''); // for currencies with fewer decimals
+  const whole = creditLimit.replace(/\.\d*$/, ''); // The whole part is used for currencies that have fewer decimals.
   return (each) => parseMoney(creditLimit, each) ?? parseAmount(whole, each);
 }
 

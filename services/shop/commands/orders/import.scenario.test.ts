@@ -37,7 +37,7 @@ interface Summary {
   errors: object[];
 }
 
-/** Names that no other test has. */
+/** Generates prefixes for orders, customers and products that no other test uses. */
 function names(): { o: string; c: string; p: string } {
   const own = randomUUID().slice(0, 8);
   return { o: `o-${own}`, c: `c-${own}`, p: `p-${own}` };
@@ -319,7 +319,7 @@ test('names that are too long for an id are shown, not their hashes', async () =
 
 test('gaps are kept, divided by the speed; run again, what is there is passed over without them', async () => {
   const own = names();
-  const lines = orders(own, 5); // four minutes
+  const lines = orders(own, 5); // The five orders span four minutes.
   const begun = Date.now();
   expect(await importing(historyOf(lines.slice(0, 8)), ['--speed', '240x'])).toMatchObject({ code: 0, placed: 4 });
   expect(Date.now() - begun).toBeGreaterThanOrEqual(740);

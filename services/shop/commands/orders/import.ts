@@ -13,10 +13,10 @@ import { importFile } from './import-file.ts';
 import { addReadingOptions, addReplayOptions, addRowOptions, limitIn, type ImportOptions } from './import-options.ts';
 import { previewFile } from './preview-file.ts';
 
-/** Long enough for a platform that restarts. */
+/** How long the import retries during an outage, which is long enough for a platform to restart. */
 const PERSIST_MS = 120_000;
 
-/** A paragraph a line: commander wraps them. */
+/** The command's help text, with one paragraph in each line, since commander wraps them. */
 const DESCRIPTION = [
   'Replays an order history through the API. The file is CSV or .xlsx as shops and spreadsheets save it, one row for each line of an order. Exports of ' +
     `${Object.keys(shops)
@@ -43,7 +43,7 @@ const DESCRIPTION = [
     'Where the platform has another order under an id of the file, that row is reported and the other order left alone.',
 ].join('\n');
 
-/** `tradewind orders import` */
+/** `tradewind orders import`: replays an order history from a CSV or .xlsx file. */
 export function importOrders(parent: Command, context: CommandContext): void {
   const command = addCommand(parent, 'import <file>', {
     summary: 'replay your own order history from a CSV or .xlsx file',
@@ -67,7 +67,7 @@ export function importOrders(parent: Command, context: CommandContext): void {
   });
   addReplayOptions(addRowOptions(addReadingOptions(command))).action(
     async (file: string, options: ImportOptions, command: Command) => {
-      limitIn(options); // refuses a bad amount before anything is opened
+      limitIn(options); // This refuses an invalid amount before anything is opened.
       if (options.dryRun) {
         const preview = await previewFile(file, options, context);
         writeResult(context, options.json, preview, () => formatPreview(preview));
@@ -87,7 +87,7 @@ export function importOrders(parent: Command, context: CommandContext): void {
   );
 }
 
-/** The option by which a user asks for orders to be cancelled, by the platform's reason. */
+/** For each of the platform's reasons for cancelling, the option by which a user can have asked for it. */
 const CHOSEN_BY: Record<string, string> = {
   'credit-rejected': 'creditLimit',
   'stock-rejected': 'stock',

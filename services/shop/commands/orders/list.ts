@@ -25,7 +25,7 @@ interface Options {
   json?: true;
 }
 
-/** `tradewind orders list` */
+/** `tradewind orders list`: lists orders, newest first. */
 export function list(parent: Command, context: CommandContext): void {
   addCommand(parent, 'list', {
     summary: 'list orders, newest first',

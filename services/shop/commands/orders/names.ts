@@ -1,13 +1,13 @@
 import { apiPath, type OperatorApi } from '@tradewind/cli/index.ts';
 import { readableId } from '@tradewind/messages/readable-id.ts';
 
-/** Gives what people call an id. */
+/** Returns the display name for an id. */
 export type NameOf = (id: string) => string;
 
-/** The id of a name that is too long to be encoded. */
+/** Matches the hashed id of a name that is too long to be encoded. */
 const HASHED = /^-\.[\w-]{43}$/;
 
-/** A hashed id cannot be decoded, so the platform is asked for its name. Where that fails, the id is shown. */
+/** Fetches the names of hashed ids, which cannot be decoded. If that fails, the id is shown. */
 export async function fetchNames(
   api: OperatorApi,
   ids: { customers?: string[]; products?: string[] },

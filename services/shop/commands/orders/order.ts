@@ -18,7 +18,7 @@ export interface Order {
   version: number;
 }
 
-/** An order for people. */
+/** Formats an order as text. */
 export function formatOrder(
   {
     orderId,
@@ -52,7 +52,7 @@ export function formatOrder(
   });
 }
 
-/** `cancelled: stock-rejected` */
+/** Formats an order's status with its reason, such as `cancelled: stock-rejected`. */
 export function formatStatus(status: string, reason: string | undefined): string {
   return reason === undefined ? status : `${status}: ${reason}`;
 }

@@ -7,7 +7,7 @@ import { place } from './place.ts';
 import { refund, refunds } from './refund.ts';
 import { watch } from './watch.ts';
 
-/** `tradewind orders …` */
+/** `tradewind orders`: the group of commands for orders. */
 export function orders(program: Command, context: CommandContext): void {
   const parent = addCommandGroup(program, 'orders', {
     summary: 'place, read, follow, cancel, refund and import orders',

@@ -37,7 +37,7 @@ interface Accepted {
   total: Money;
 }
 
-/** `tradewind orders place` */
+/** `tradewind orders place`: places an order at the current prices. */
 export function place(parent: Command, context: CommandContext): void {
   addCommand(parent, 'place', {
     summary: 'place an order at the current prices',

@@ -11,7 +11,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** Without a platform. */
+/** Runs a dry run on this content, which needs no platform. */
 function preview(content: string[] | Uint8Array, ...args: string[]) {
   const file = path.join(folder, 'sales.csv');
   writeFileSync(file, Array.isArray(content) ? content.join('\n') : content);
@@ -129,7 +129,7 @@ test('a table of lines without customers is told of --orders', async () => {
 const LINES = 'order,customer,product,qty,price';
 const lines = (more: string, ...rows: string[]) => [LINES + more, ...rows];
 
-/** A kind of file; its lines; and for each set of flags, the exit code and the texts that the output has. */
+/** A test case: the kind of file, its lines, and for each set of flags the exit code and the expected texts. */
 type Kind = [string, string[], ...[flags: string[], code: number, ...texts: string[]][]];
 
 test.each<Kind>([
@@ -375,6 +375,7 @@ test('of several sheets the user names one', async () => {
 
 test('a workbook over the limit is refused before it is unpacked', async () => {
   const book = Buffer.from(workbook({ May: [NAMES] }));
-  book.writeUInt32LE(1e9, book.lastIndexOf('PK\u0001\u0002') + 24); // the unpacked size of the last file
+  // This overwrites the unpacked size of the archive's last file.
+  book.writeUInt32LE(1e9, book.lastIndexOf('PK\u0001\u0002') + 24);
   expect(await preview(book)).toMatchObject({ code: 2, err: expect.stringContaining('MB unpacked') });
 });

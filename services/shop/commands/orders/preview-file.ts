@@ -9,14 +9,18 @@ import { openOrders } from './open-orders.ts';
 
 const SHOW_EVERY_MS = 250;
 
-/** Reads a file as an import would, and places nothing. @throws UserError where it does not fit */
+/**
+ * Reads a file as an import would, and places nothing.
+ * @throws UserError if the file is invalid
+ */
 export async function previewFile(
   file: string,
   options: ImportOptions,
   { screen, interrupted, env }: CommandContext,
 ): Promise<PreviewReport & { complete: boolean }> {
   const stop = interrupted();
-  const largestTotal = env['LARGE_AMOUNTS'] === 'true' ? MAX_AMOUNT : RELEASED_MAX_AMOUNT; // there is no platform to ask
+  // A dry run has no platform to ask for its limit, so the environment decides.
+  const largestTotal = env['LARGE_AMOUNTS'] === 'true' ? MAX_AMOUNT : RELEASED_MAX_AMOUNT;
   const creditLimit = limitIn(options) ?? ((currency: string) => ({ amount: largestTotal, currency }));
   const orders = await openOrders(file, { ...options, largestTotal });
   const shown = createProgress(screen);

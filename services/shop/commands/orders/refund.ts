@@ -51,7 +51,7 @@ interface Options {
 
 export const refundsPath = (orderId: string) => apiPath`/orders/${platformId(orderId)}/refunds`;
 
-/** `tradewind orders refund` */
+/** `tradewind orders refund`: refunds a confirmed order, wholly or in part. */
 export function refund(parent: Command, context: CommandContext): void {
   addCommand(parent, 'refund <order>', {
     summary: 'refund a confirmed order, wholly or some units',
@@ -101,7 +101,7 @@ export function refund(parent: Command, context: CommandContext): void {
     );
 }
 
-/** The refund when it has its outcome, or as it is when `over` aborts. */
+/** Polls a refund until it has its outcome or `over` aborts, and returns its last state. */
 async function awaitOutcome(api: OperatorApi, accepted: Refund, over: AbortSignal): Promise<Refund> {
   for (;;) {
     const { items } = await api.request<OrderRefunds>({ method: 'GET', path: refundsPath(accepted.orderId) });
@@ -111,7 +111,7 @@ async function awaitOutcome(api: OperatorApi, accepted: Refund, over: AbortSigna
   }
 }
 
-/** `tradewind orders refunds` */
+/** `tradewind orders refunds`: lists the refunds of an order. */
 export function refunds(parent: Command, context: CommandContext): void {
   addCommand(parent, 'refunds <order>', {
     summary: 'list the refunds of an order, and what is left to refund',

@@ -17,10 +17,10 @@ import { platformId } from '../platform-id.ts';
 import { formatStatus, type Order } from './order.ts';
 
 const POLL_INTERVAL_MS = 150;
-/** An order that somebody just placed may not be in the read model yet. */
+/** How long to wait for an order to appear, since one that was just placed may not be in the read model yet. */
 const APPEARS_WITHIN_MS = 3_000;
 
-/** How an order that is followed ends, as exit codes. */
+/** The exit codes of a command that follows an order, with their meanings for the help. */
 export const watchExitCodes = (when = ''): Record<number, string> => ({
   0: `${when}confirmed`,
   1: `${when}cancelled`,
@@ -35,11 +35,11 @@ export function waitOption(): Option {
 interface FollowOptions {
   orderId: string;
   json: true | undefined;
-  /** Default: without a limit. */ waitMs?: number | undefined;
-  /** Default: three seconds. */ appearsWithinMs?: number;
+  /** The longest time to follow the order. Default: no limit. */ waitMs?: number | undefined;
+  /** How long to wait for the order to appear. Default: three seconds. */ appearsWithinMs?: number;
 }
 
-/** `tradewind orders watch` */
+/** `tradewind orders watch`: follows an order until its saga has ended. */
 export function watch(parent: Command, context: CommandContext): void {
   addCommand(parent, 'watch <order>', {
     summary: 'follow an order until its saga has ended',
@@ -54,7 +54,7 @@ export function watch(parent: Command, context: CommandContext): void {
     );
 }
 
-/** Prints what becomes of an order until its saga has ended, and sets the exit code. */
+/** Prints each change of an order until its saga has ended, and sets the exit code. */
 export async function follow(
   api: OperatorApi,
   context: CommandContext,
@@ -79,7 +79,7 @@ function formatState({ status, reason, saga }: Order): string {
   return `${formatStatus(status, reason)}  saga ${saga ?? 'not begun'}`;
 }
 
-/** Undefined while there is more to come. */
+/** Returns the exit code for a followed order; undefined while there is more to come. */
 function exitCodeOf(
   order: Order | undefined,
   { interrupted, over }: { interrupted: boolean; over: boolean },

@@ -7,7 +7,10 @@ import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import shop from '../../system.ts';
 import { crashRounds } from './rounds.ts';
 
-/** `make demo-crash`: exit 0 holds, 1 a breach or a lost order, 2 could not run. */
+/**
+ * The script of `make demo-crash`. It exits with 0 if the ledger holds, 1 for a breach or a lost order, and 2 if it
+ * could not run.
+ */
 const say = (line: string) => void process.stdout.write(`${line}\n`);
 try {
   const { env } = process;
@@ -15,7 +18,7 @@ try {
   const seed = readWholeNumber(env, 'SEED', { fallback: Date.now() % 1_000_000, low: 0, high: 2 ** 31 });
   const port = readWholeNumber(env, 'PORT', { fallback: 8090, low: 1, high: 65_535 });
   const data = path.join(path.resolve(env.DATA || '.tradewind'), 'crash');
-  lockDataFolder(data, shop.name).release(); // refused while a platform runs there
+  lockDataFolder(data, shop.name).release(); // Taking the lock fails while a platform runs on this folder.
   rmSync(data, { recursive: true });
   mkdirSync(data);
   say(`demo-crash: ${rounds} rounds, SEED=${seed}, data in ${data}`);

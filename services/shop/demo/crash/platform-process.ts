@@ -14,7 +14,7 @@ export type KillTarget = 'node' | 'postgres' | 'group';
 
 const READY_WITHIN_MS = 60_000;
 
-/** The platform as a process of its own. */
+/** Runs the platform as a child process that can be killed. */
 export class PlatformProcess {
   readonly #port: number;
   readonly #data: string;
@@ -73,7 +73,7 @@ export class PlatformProcess {
     if (!child?.pid) throw new Error('the platform is not running');
     if (kind === 'postgres') {
       process.kill(this.#postmaster(), 'SIGKILL');
-      await sleep(100); // it is not ready from here on
+      await sleep(100); // After this pause the platform no longer reports ready.
       return this.waitUntilReady();
     }
     const exited = once(child, 'exit');
@@ -90,7 +90,7 @@ export class PlatformProcess {
     await once(child, 'exit');
   }
 
-  /** Pid of its PostgreSQL. */
+  /** Returns the pid of the platform's PostgreSQL. */
   #postmaster(): number {
     return Number(readFileSync(path.join(this.#data, 'postgres/postmaster.pid'), 'utf8').split('\n')[0]);
   }

@@ -45,7 +45,7 @@ export async function crashRounds({ rounds, seed, port, data, random, say }: Cra
     }).finally(() => {
       over = true;
     });
-    load.catch(() => undefined); // it is awaited below; a failure must not end the process before
+    load.catch(() => undefined); // The load is awaited below, and its failure must not end the process before then.
     for (let round = 1; round <= rounds; round += 1) {
       const after = (round - 1) * ORDERS_A_ROUND + uniform(random, 5, ORDERS_A_ROUND - 5);
       while (acknowledged.size < after && !over) await sleep(5);

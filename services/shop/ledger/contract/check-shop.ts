@@ -10,5 +10,8 @@ export async function checkShop(sources: LedgerSources, options: CheckOptions): 
   return asShopResult(await check(shop, sources, options));
 }
 
-/** Names of the invariants that nothing of a sample run concerns. The tests of packages/ledger, and those of corrections, break them. */
+/**
+ * The invariants that a sample run does not exercise. The tests of packages/ledger, and those of corrections, break
+ * them.
+ */
 export const NOT_CONCERNED = ['acknowledged-writes-exist', 'refunds-add-up'];

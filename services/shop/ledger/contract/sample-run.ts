@@ -9,15 +9,17 @@ import type { BookEntry, NotificationRow, OrderHistoryRow } from '../sources/rea
 export const storeNames = ['orders', 'customers', 'inventory', 'payments'] as const;
 export type StoreName = (typeof storeNames)[number];
 
-/** What stores, log and read models hold after a small run of the platform. Tests change it to break invariants. */
+/**
+ * The content of stores, log and read models after a small run of the platform. Tests change it to break invariants.
+ */
 export interface SampleRun {
   stores: Record<
     StoreName,
     { events: Envelope[]; unpublished: Set<string>; unsent: Envelope[]; acknowledged: string[] }
   >;
-  /** What inventory keeps of each product, by its id. */
+  /** The level that inventory keeps for each product, by its id. */
   levels: Record<string, Level>;
-  /** One partition per topic; the index is the offset. */
+  /** The log, with one partition per topic. An event's index is its offset. */
   log: Record<StoreName, Envelope[]>;
   /** Ids of the timers in the store of orders. */
   timers: string[];
@@ -35,8 +37,8 @@ export const SAMPLE_TIME = Date.UTC(2026, 0, 5, 12);
 const eur = (amount: number): Money => ({ amount, currency: 'EUR' });
 
 /**
- * One customer, two products, four orders: `o-sold` was confirmed, `o-short` was cancelled since stock was short,
- * `o-late` was cancelled after its payment, `o-flying` has reserved credit and waits for stock.
+ * Builds a run with one customer, two products and four orders: `o-sold` was confirmed, `o-short` was cancelled since
+ * stock was short, `o-late` was cancelled after its payment, `o-flying` has reserved credit and waits for stock.
  */
 export function sampleRun(): SampleRun {
   const run = emptyRun();

@@ -4,7 +4,7 @@ import type { LedgerSources, StoreRow, StoreSource } from '@tradewind/ledger/sou
 import type { ShopReaders } from '../sources/readers.ts';
 import { SAMPLE_TIME, storeNames, type SampleRun, type StoreName } from './sample-run.ts';
 
-/** The run as sources of the ledger, without any adapter. */
+/** Presents a sample run as the ledger's sources, without any adapter. */
 export function sampleSources(run: SampleRun): LedgerSources {
   const readers: ShopReaders = {
     provider: { entries: () => list(run.book), partRefunds: () => list([]) },

@@ -3,7 +3,7 @@ import { Breaches } from '@tradewind/ledger/breaches.ts';
 import type { StateTable } from '@tradewind/ledger/states.ts';
 import type { LedgerOrders } from '../orders.ts';
 
-/** Each acknowledged order was placed exactly once. */
+/** Checks that each acknowledged order was placed exactly once. */
 export class AcknowledgedOrders {
   readonly #orders: LedgerOrders;
   readonly #ids: StateTable<true>;

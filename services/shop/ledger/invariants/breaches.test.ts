@@ -13,7 +13,7 @@ const eur = (amount: number) => ({ amount, currency: 'EUR' });
 interface Break {
   what: string;
   how: (run: SampleRun) => void;
-  /** All invariants that this breaks, each with the subject of its first breach. */
+  /** The invariants that this change breaks, each with the subject of its first breach. */
   broken: Record<string, string>;
 }
 

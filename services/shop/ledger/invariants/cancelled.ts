@@ -1,7 +1,10 @@
 import type { Finding } from '@tradewind/ledger/audit.ts';
 import type { LedgerOrder, LedgerOrders } from '../orders.ts';
 
-/** For a cancelled order, all credit and stock was released, every payment was refunded, and nothing was used or sold. */
+/**
+ * Checks that for a cancelled order, all credit and stock was released, every payment was refunded, and nothing was
+ * used or sold.
+ */
 export function cancelled(orders: LedgerOrders): Finding {
   return {
     name: 'cancelled-orders-hold-nothing',

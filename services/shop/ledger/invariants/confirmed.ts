@@ -1,7 +1,7 @@
 import type { Finding } from '@tradewind/ledger/audit.ts';
 import type { LedgerOrder, LedgerOrders } from '../orders.ts';
 
-/** For a confirmed order, exactly its reserved credit was used, and exactly its reserved stock was sold. */
+/** Checks that for a confirmed order, exactly its reserved credit was used, and exactly its reserved stock was sold. */
 export function confirmed(orders: LedgerOrders): Finding {
   return {
     name: 'confirmed-orders-used-and-sold',

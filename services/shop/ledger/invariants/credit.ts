@@ -8,9 +8,9 @@ interface Credit {
   reserved: number;
   used: number;
   revolving?: true;
-  /** Of the customer's first event. */
+  /** The currency of the customer's first event. */
   currency?: string;
-  /** Credit that is reserved, and neither released nor used yet, by the order's stream. It is changed in place. */
+  /** The credit that is reserved and neither released nor used yet, by the order's stream. It is mutated in place. */
   open: Record<string, number>;
   problem?: string;
 }
@@ -21,12 +21,15 @@ interface OrderCredit {
 
 const initial: Credit = { limit: 0, reserved: 0, used: 0, open: {} };
 
-/** For each customer, after each event. The credit that is released or used is what was reserved for that order. */
+/**
+ * The invariant on each customer's credit, checked after each event. Credit that is released or used must be what was
+ * reserved for that order.
+ */
 export const creditAddsUp = invariant('credit limit = available + reserved + used, nothing negative', {
   name: 'credit-adds-up',
   of: 'customers',
   from: [customers],
-  // A release of 0 only marks that it came before its reservation.
+  // A release of 0 is skipped, since it only marks that it came before its reservation.
   key: (data, { type }) =>
     type === 'CreditReleased' && 'amount' in data && data.amount.amount === 0
       ? []

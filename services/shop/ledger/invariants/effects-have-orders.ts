@@ -2,7 +2,7 @@ import type { AuditContext, Finding } from '@tradewind/ledger/audit.ts';
 import { Breaches } from '@tradewind/ledger/breaches.ts';
 import type { LedgerOrders } from '../orders.ts';
 
-/** Every effect belongs to an order that was placed. */
+/** Checks that every effect belongs to an order that was placed. */
 export class EffectsHaveOrders {
   readonly #orders: LedgerOrders;
   readonly #context: AuditContext;
@@ -14,7 +14,7 @@ export class EffectsHaveOrders {
     this.#context = context;
   }
 
-  /** Recent effects may belong to an order that was placed after the store of orders was read. */
+  /** Checks one effect. A recent one may belong to an order that was placed after the store of orders was read. */
   look(orderId: string, where: string, at: () => number): void {
     this.#judged += 1;
     if (this.#orders.timesPlaced(orderId) === 0 && this.#context.predatesCheck(at()))

@@ -11,7 +11,7 @@ import type { Reading } from '../reading.ts';
 const DEAD_LETTERS = 10_000;
 const counters = { 'order-confirmed': 'toldConfirmed', 'order-cancelled': 'toldCancelled' } as const;
 
-/** Takes a command that is in an outbox, or a dead letter. */
+/** Records a notification that is still in an outbox, or is a dead letter. */
 export function noteWaiting({ orders, refunds }: Pick<Reading, 'orders' | 'refunds'>, message: Envelope): void {
   if (message.type.startsWith(`${commandDefinitions.NotifyRefund.type}.`)) {
     const { refundId } = message.data as CommandOf<'NotifyRefund'>['data'];
@@ -22,7 +22,10 @@ export function noteWaiting({ orders, refunds }: Pick<Reading, 'orders' | 'refun
   orders.update(orderId, (order) => void (order.notificationWaits = true));
 }
 
-/** The customer got one notification with the order's outcome, and no other. Those of refunds are counted for their own invariant. */
+/**
+ * Checks that each customer got one notification with the order's outcome, and no other. Those of refunds are counted
+ * for their own invariant.
+ */
 export async function notificationsMatch(reading: Reading): Promise<Finding> {
   const { notifications, orders, effects, refunds } = reading;
   const queued = await readQueue(reading, notificationsQueue);
@@ -43,7 +46,10 @@ export async function notificationsMatch(reading: Reading): Promise<Finding> {
   return { name: 'notifications-match', kind: 'settled', says, ...tally };
 }
 
-/** Notes the dead letters, whatever the queue's depth says, which may be some seconds old. @returns how many messages wait */
+/**
+ * Records a queue's dead letters, whatever its depth says, since that may be some seconds old.
+ * @returns how many messages wait
+ */
 export async function readQueue(reading: Reading, name: string): Promise<number> {
   const { tasks } = reading.context;
   const queue = (await tasks.depths()).find((each) => each.queue === name);

@@ -30,12 +30,14 @@ export function foldRecord(
 }
 
 /**
- * An order's row in order-history equals the fold of the log: status, version, total. Checked once the saga has ended,
- * the log has the whole order, the read model's position is past it, and no record of the order is parked.
+ * Checks that an order's row in order-history equals the fold of the log in status, version and total. It does so once
+ * the saga has ended, the log has the whole order, the read model's position is past it, and no record of the order is
+ * parked.
  */
 export async function orderHistoryMatches({ orderHistory, orders, effects, context }: Reading): Promise<Finding> {
   const positions = new Map((await orderHistory.positions()).map(({ partition, next }) => [partition, next]));
-  // Between positions and rows: a record parked later was not yet passed, and one redriven later is in flight.
+  // Parked records are read between positions and rows: one parked later had not been passed yet, and one redriven
+  // later is in flight.
   for await (const { group, key, state } of context.setAside())
     if (group === consumerGroups.history && state === 'parked')
       orders.update(key, (order) => void (order.historyParked = true));

@@ -1,7 +1,10 @@
 import type { Finding } from '@tradewind/ledger/audit.ts';
 import type { LedgerOrder, LedgerOrders } from '../orders.ts';
 
-/** A confirmed order was paid once and in full. All payments together are the totals of confirmed orders plus refunds. */
+/**
+ * Checks that a confirmed order was paid once and in full, and that all payments add up to the totals of confirmed
+ * orders plus refunds.
+ */
 export function paymentsMatch(orders: LedgerOrders): Finding {
   const due = new Map<string, number>();
   const tally = orders.check((order) => {

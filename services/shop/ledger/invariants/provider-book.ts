@@ -5,7 +5,7 @@ import type { BookEntry } from '../sources/readers.ts';
 
 const NO_ENTRY = { charges: 0, charged: 0, refunded: 0, foreign: false };
 
-/** The payment provider's own records equal the store of payments, and no order was charged twice. */
+/** Checks that the payment provider's own records equal the store of payments, and no order was charged twice. */
 export async function providerBookAgrees({ provider, orders, effects }: Reading): Promise<Finding> {
   for await (const entry of provider.entries()) {
     if (entry.charges > 0) effects.look(entry.orderId, "the provider's book", () => entry.at);

@@ -8,7 +8,7 @@ import { addDigests, digestLines } from '../lines-digest.ts';
 import type { LedgerOrders } from '../orders.ts';
 import type { BookSource } from '../sources/readers.ts';
 
-/** What a refund asks for, or what was done for it: minor units, a digest of lines, and a count. */
+/** The requested or the actual effects of a refund: amounts in minor units, a digest of lines, and a count. */
 interface Effects {
   payment: number;
   book: number;
@@ -22,17 +22,20 @@ interface LedgerRefund {
   done: Effects;
   outcomes: ('OrderRefunded' | 'RefundRejected')[];
   notificationWaits?: true;
-  /** When something was first done for it, in epoch milliseconds. */
+  /** When the refund had its first effect, in epoch milliseconds. */
   at: number;
 }
 
 const NOTHING: Effects = { payment: 0, book: 0, credit: 0, stock: 0, notifications: 0 };
 
-/** A refund that was paid did what it asked for, once, in every service and at the provider. A rejected one did nothing. */
+/**
+ * Checks that a paid refund did what it asked for, once, in every service and at the provider, and that a rejected one
+ * did nothing.
+ */
 export class LedgerRefunds {
   readonly #context: AuditContext;
   readonly #byId: StateTable<LedgerRefund>;
-  /** Customers whose credit is free before any refund. */
+  /** The customers with revolving credit, which is free before any refund. */
   readonly #revolving: StateTable<true>;
 
   constructor(context: AuditContext) {
@@ -52,7 +55,10 @@ export class LedgerRefunds {
     this.#byId.set(refundId, refund);
   }
 
-  /** @param queued whether notifications of refunds wait in their queue. */
+  /**
+   * Returns the finding about all refunds.
+   * @param queued whether notifications of refunds wait in their queue.
+   */
   async finding(orders: LedgerOrders, provider: BookSource | undefined, queued: boolean): Promise<Finding> {
     for await (const { key, amount, at } of provider?.partRefunds() ?? [])
       this.update(key.slice(refundKey('').length), at, ({ done }) => void (done.book += amount));
@@ -68,7 +74,10 @@ export class LedgerRefunds {
     return { name: 'refunds-add-up', kind: 'settled', says, ...tally };
   }
 
-  /** Recent effects may belong to a refund that was requested after the store of orders was read. */
+  /**
+   * Whether a refund is still in flight. Recent effects may belong to one that was requested after the store of orders
+   * was read.
+   */
   #isInFlight(id: string, { asked, done, outcomes, notificationWaits, at }: LedgerRefund, queued: boolean): boolean {
     if (!asked) return !this.#context.predatesCheck(at);
     if (this.#context.sagaProgress(id) !== 'ended') return true;

@@ -8,14 +8,14 @@ import { formatMoney } from '@tradewind/messages/format-money.ts';
 import type { Money } from '@tradewind/messages/money.ts';
 import { describeUnits, move, NO_UNITS, type Units } from '../product-units.ts';
 
-/** What a level holds of a product besides its units. */
+/** The data that a product's level holds besides its units. */
 interface Listing {
   name?: string;
   price?: Money;
   writtenOff?: number;
 }
 
-/** The level that inventory keeps of each product, and decides on, has the units, name and price that its events give. */
+/** Checks that each product's level, on which inventory decides, has the units, name and price that its events give. */
 export const reservationsMatch = audit({
   from: [inventory],
   levels: [streamName.product('')],
@@ -41,7 +41,7 @@ export const reservationsMatch = audit({
           const folded = describe(told.get(name) ?? NO_UNITS, listed.get(name) ?? {});
           if (level !== folded) breaches.add(name, `kept is ${level}, but the events say ${folded}`);
         }
-        // Before its first start in this version, a store keeps none.
+        // A store has no levels before its first start in this version.
         if (judged > 0)
           for (const [name] of told.entries()) if (!kept.get(name)) breaches.add(name, 'nothing is kept of it');
         const says = 'each product has the units, name and price that its events give';

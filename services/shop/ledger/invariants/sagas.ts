@@ -1,7 +1,10 @@
 import type { Finding } from '@tradewind/ledger/audit.ts';
 import type { LedgerOrder, LedgerOrders } from '../orders.ts';
 
-/** Each saga ends once, with the order's outcome. Until then it is in flight, also if its compensation has failed. */
+/**
+ * Checks that each saga ends once, with the order's outcome. Until then it is in flight, even if its compensation has
+ * failed.
+ */
 export function sagas(orders: LedgerOrders): Finding {
   return {
     name: 'sagas-end',

@@ -3,7 +3,10 @@ import { inventory } from '@tradewind/contracts/inventory.ts';
 import { invariant } from '@tradewind/ledger/invariant.ts';
 import { describeUnits, move, NO_UNITS } from '../product-units.ts';
 
-/** For each product, after each event. Every move keeps the sum, so only a negative number can break it. */
+/**
+ * The invariant on each product's stock, checked after each event. Every move keeps the sum, so only a negative number
+ * can break it.
+ */
 export const stockAddsUp = invariant('stock received = available + reserved + sold + written off, nothing negative', {
   name: 'stock-adds-up',
   of: 'products',

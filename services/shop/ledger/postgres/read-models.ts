@@ -14,7 +14,7 @@ const BOOK = `
   select order_id, amount::float8 as amount, currency, charges, refunds, floor(extract(epoch from at) * 1000)::float8 as at
   from entries where charges > 0 order by key`;
 const PART_REFUNDS = 'select key, amount::float8 as amount, at::float8 as at from part_refunds order by key';
-/** A provider of release 0.2.0 lacks the table. */
+/** The query for whether the table of partial refunds exists, which a provider of release 0.2.0 lacks. */
 const HAS_PART_REFUNDS = "select to_regclass('part_refunds') is not null as exists";
 const POSITIONS = `select partition, next::float8 as next from live.positions where topic = '${topics.orders}'`;
 const ORDERS = `

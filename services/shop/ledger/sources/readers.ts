@@ -1,7 +1,7 @@
 import type { Money } from '@tradewind/messages/money.ts';
 import type { NotificationKind } from '@tradewind/notifications/domain/notification.ts';
 
-/** What the shop keeps outside of its event stores. */
+/** Readers for the data that the shop keeps outside of its event stores. */
 export interface ShopReaders {
   provider: BookSource;
   orderHistory: OrderHistorySource;
@@ -13,21 +13,21 @@ export interface BookSource {
   entries(): AsyncIterable<BookEntry>;
   partRefunds(): AsyncIterable<PartRefundEntry>;
 }
-/** What went back under the key of a refund, in minor units; 0 if it was refused. */
+/** The amount that went back under the key of a refund, in minor units; 0 if it was refused. */
 export interface PartRefundEntry {
   key: string;
   amount: number;
-  /** Epoch milliseconds. */
+  /** When the refund was recorded, in epoch milliseconds. */
   at: number;
 }
-/** What happened under one idempotency key. Without a charge, no money moved. */
+/** The provider's record for one idempotency key. Without a charge, no money moved. */
 export interface BookEntry {
   orderId: string;
   amount: Money;
   /** How often the amount was charged, and refunded. */
   charges: number;
   refunds: number;
-  /** Epoch milliseconds. */
+  /** When the entry was recorded, in epoch milliseconds. */
   at: number;
 }
 
@@ -41,7 +41,7 @@ export interface OrderHistoryRow {
   status: 'placed' | 'confirmed' | 'cancelled';
   version: number;
   total: Money;
-  /** Epoch milliseconds. */
+  /** When the order was placed, in epoch milliseconds. */
   placedAt: number;
 }
 
@@ -51,6 +51,6 @@ export interface NotificationsSource {
 export interface NotificationRow {
   orderId: string;
   kind: NotificationKind;
-  /** Epoch milliseconds. */
+  /** When the notification was stored, in epoch milliseconds. */
   at: number;
 }

@@ -7,7 +7,7 @@ import { readConnectionInfo } from '@tradewind/kubernetes/connection-info.ts';
 import { shop } from '../../loaded.ts';
 import { config } from './config.ts';
 
-/** Prints what the stores hold of a run (RUN). Exit 0 it did, 2 it could not. */
+/** A Job that prints the stored orders of the run RUN. It exits with 0, or with 2 if it could not. */
 try {
   const { RUN } = readConfig(config.pick({ RUN: true }), process.env);
   process.stdout.write(

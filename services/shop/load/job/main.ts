@@ -12,8 +12,8 @@ import { openIssuerFromFile } from '@tradewind/kubernetes/token-issuer.ts';
 import { config } from './config.ts';
 
 /**
- * A steady load from within the cluster until SIGTERM, every second client on connections that it keeps and every other on
- * fresh ones. What it sees goes to standard output as it happens, a line of JSON each. Exit 0 it ended as told, 2 it could not run.
+ * A Job that sends a steady load from within the cluster until SIGTERM. Half of its clients reuse connections, and half
+ * open fresh ones. It prints each observation as a line of JSON, and exits with 0, or with 2 if it could not run.
  */
 let said = 0;
 const say = (saying: LoadEvent) => void process.stdout.write(`${JSON.stringify({ n: (said += 1), ...saying })}\n`);

@@ -10,15 +10,18 @@ import type { Consumer, Delivery, Tasks, Topology } from '@tradewind/tasks/port.
 export type SagaCommand = keyof typeof commandQueues;
 
 export interface CommandContext {
-  /** What the events that follow belong to. */
+  /** The correlation and causation ids for the events that the command produces. */
   lineage: Lineage;
-  /** Committed with those events, or without any, it makes the command take effect once. */
+  /**
+   * The inbox entry for the command. Commit it, with the events if there are any, so that the command takes effect
+   * once.
+   */
   inbox: { consumer: string; messageId: string };
   /** The command may have been handled before, at least in part. */
   redelivered: boolean;
 }
 
-/** What a participant declares to receive these commands. */
+/** Returns the topology that a participant declares to receive these commands. */
 export function commandTopology(commands: readonly SagaCommand[]): Topology {
   const queues = commands.map((command) => commandQueues[command]);
   return {

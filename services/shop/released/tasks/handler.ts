@@ -6,7 +6,9 @@ import type { Delivery, DeliveryOutcome } from '@tradewind/tasks/port.ts';
 import type { CommandName, CommandOf } from '../events/catalogue/commands.ts';
 import { decodeCommand } from '../events/codec.ts';
 
-/** Only these errors use up no attempt. `commandHandler` would also spare a program's own `…-unavailable`. */
+/**
+ * Matches the only errors that use up no attempt. `commandHandler` would also spare a program's own `…-unavailable`.
+ */
 const OUTAGE = /^(store|log|tasks|provider)-unavailable: /;
 
 /** `commandHandler` for the commands of the shop. */

@@ -3,7 +3,7 @@ import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
 const scenario = 'calls' as const;
 const attempts = 'packages/balancer/attempts.ts';
 
-/** Calls between services: who gets them, how often, and how many at a time. */
+/** Planted bugs in calls between services: which replica gets them, how often, and how many at a time. */
 export const callBugs: Mutant[] = [
   {
     name: 'retries-without-budget',

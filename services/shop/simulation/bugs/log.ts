@@ -1,6 +1,6 @@
 import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
 
-/** The log: one order a key, one reader a partition. */
+/** Planted bugs in the log, which must keep each key in order and give each partition one reader. */
 export const logBugs: Mutant[] = [
   {
     name: 'key-order-broken',

@@ -1,6 +1,6 @@
 import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
 
-/** Handling a message: once in effect, and acknowledged when that is safe. */
+/** Planted bugs in message handling, which must take effect once and acknowledge only when that is safe. */
 export const messageBugs: Mutant[] = [
   {
     name: 'inbox-skipped',

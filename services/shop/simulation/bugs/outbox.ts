@@ -2,7 +2,7 @@ import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
 
 const relay = 'packages/event-store/relay/worker.ts';
 
-/** From the store to the brokers: at least once each, and in order. */
+/** Planted bugs in the outbox, which must publish each message at least once and in order. */
 export const outboxBugs: Mutant[] = [
   {
     name: 'outbox-outside-of-the-transaction',

@@ -2,7 +2,7 @@ import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
 
 const parking = 'packages/log/parking/parking.ts';
 
-/** Parked records: nothing of their key overtakes them, and none is lost. */
+/** Planted bugs in parking, where no record may be lost or be overtaken by a later one of its key. */
 export const parkingBugs: Mutant[] = [
   {
     name: 'parked-key-overtaken',

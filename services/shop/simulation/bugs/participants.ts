@@ -3,7 +3,7 @@ import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
 const stock = 'services/inventory/stock.ts';
 const aggregates = 'packages/event-store/aggregates.ts';
 
-/** Credit, stock and payment. */
+/** Planted bugs in the saga's participants: credit, stock and payment. */
 export const participantBugs: Mutant[] = [
   {
     name: 'compensation-before-its-command',

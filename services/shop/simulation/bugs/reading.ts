@@ -4,7 +4,7 @@ const projector = 'services/order-history/messaging/projector.ts';
 const reads = 'services/order-history/http/read-order.ts';
 const memory = 'services/order-history/read-model/memory';
 
-/** The read model: the fold of its log. */
+/** Planted bugs in the read model, which must equal the fold of its log. */
 export const readingBugs: Mutant[] = [
   {
     name: 'position-apart-from-rows',

@@ -6,7 +6,7 @@ const generations = 'services/order-history/read-model/memory/generations.ts';
 const level = `await catchUp(live.listPositions());
         if (live.applyCount === applyCount && haveSamePositions(candidate(), live)) return compareAndSwitch(durable, candidate(), judge);`;
 
-/** Another generation of the read model, built beside the live one. */
+/** Planted bugs in rebuilding the read model beside the live one. */
 export const rebuildBugs: Mutant[] = [
   {
     name: 'rebuild-drops-live-events',

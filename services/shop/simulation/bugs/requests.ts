@@ -2,7 +2,10 @@ import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
 
 const answerOnce = 'packages/event-store/idempotent-responses.ts';
 
-/** Requests: one answer a key, and what is whose. */
+/**
+ * Planted bugs in request handling: one response for each idempotency key, and customers' access to only their own
+ * data.
+ */
 export const requestBugs: Mutant[] = [
   {
     name: 'answer-not-stored',

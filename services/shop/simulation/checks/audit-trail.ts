@@ -7,8 +7,8 @@ import type { Simulation } from '@tradewind/simulation/runtime/simulation.ts';
 import type { Breach } from '@tradewind/simulation/checks/breach.ts';
 
 /**
- * Each event of an order is in its audit trail once, and each order is counted once. Compares with the stores: folding
- * the log again would repeat the same mistake.
+ * Checks that each event of an order is in its audit trail once, and each order is counted once. It compares with the
+ * stores, since folding the log again would repeat the same mistake.
  */
 export async function checkAuditTrail(simulation: Simulation, model: ReadModel): Promise<Breach[]> {
   const { orders } = await model.list({}, undefined, 1_000);

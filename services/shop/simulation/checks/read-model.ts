@@ -7,7 +7,9 @@ import type { Simulation } from '@tradewind/simulation/runtime/simulation.ts';
 import type { SimulatedUsers } from '../users.ts';
 import { checkAuditTrail } from './audit-trail.ts';
 
-/** An order whose customer was told that it is cancelled, or that it is too late to cancel, ended that way. */
+/**
+ * Checks that an order whose customer was told that it is cancelled, or that it is too late to cancel, ended that way.
+ */
 export async function checkCancellations(model: ReadModel, { cancelled }: SimulatedUsers): Promise<Breach[]> {
   const found = await Promise.all(
     [...cancelled].map(async ([orderId, answer]): Promise<Breach[]> => {
@@ -26,7 +28,7 @@ export async function checkCancellations(model: ReadModel, { cancelled }: Simula
   return found.flat();
 }
 
-/** The read model, with audit trails and counts, equals the fold of its log. */
+/** Checks that the read model, with audit trails and counts, equals the fold of its log. */
 export async function checkReadModel(simulation: Simulation, live: ReadModel): Promise<Breach[]> {
   const fresh = memoryReadModel();
   await catchUpWithLog(fresh, memoryLog({ clock: simulation.clock, durable: simulation.durable.log }));

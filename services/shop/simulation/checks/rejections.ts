@@ -10,7 +10,10 @@ import type { Breach } from '@tradewind/simulation/checks/breach.ts';
 
 const invariant = 'rejections-are-just';
 
-/** No order was refused credit or stock that was available at that moment: sums that add up do not show this. */
+/**
+ * Checks that no order was refused credit or stock that was available at that moment, which correct sums would not
+ * show.
+ */
 export function* checkRejections(simulation: Simulation): Iterable<Breach> {
   yield* checkCreditRejections(simulation);
   yield* checkStockRejections(simulation);
@@ -37,7 +40,10 @@ function* checkCreditRejections({ durable }: Simulation): Iterable<Breach> {
   }
 }
 
-/** A rejection is appended only if there is still too little, so the sum up to it shows that. */
+/**
+ * Checks stock rejections. One is appended only if there is still too little, so the sum of the events up to it must
+ * show that.
+ */
 function* checkStockRejections(simulation: Simulation): Iterable<Breach> {
   const products = new Map<string, Product>();
   const productOf = (productId: string): Product => products.get(productId) ?? { status: 'absent' };

@@ -5,7 +5,8 @@ import type { Breach } from '@tradewind/simulation/checks/breach.ts';
 const invariants = { StockReceived: 'deliveries-count-once', StockWrittenOff: 'write-offs-count-once' };
 
 /**
- * The units that were received, or written off, are those that the platform confirmed, however often a request was sent.
+ * Checks that the units that were received, or written off, are those that the platform confirmed, however often a
+ * request was sent.
  * @param confirmed units by product.
  */
 export function* checkStockChanges(

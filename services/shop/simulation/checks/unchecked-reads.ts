@@ -3,8 +3,8 @@ import type { HttpClient } from '@tradewind/chassis/http/client.ts';
 const STREAM_PATH = /^\/orders\/([^/]+)\/stream\?/;
 
 /**
- * Notes the orders about which order-history asked orders and got no answer. Only a read of those may miss a write,
- * unless it names a version.
+ * Records the orders for which order-history got no answer from the service orders. Only a read of those may miss a
+ * write, unless it names a version.
  */
 export function noteUncheckedReads(http: HttpClient, orderIds: Set<string>): HttpClient {
   return {

@@ -10,7 +10,7 @@ const { callback: callbackOperation, ...operations } = portOperations(
   { refused: () => providerErrors.error('provider-unavailable'), lost: () => providerErrors.error('provider-timeout') },
 );
 
-/** A process's payment provider, and the provider's callbacks to it. */
+/** Wraps a process's payment provider, so that faults can hit its calls and its callbacks. */
 export function faultyProvider(provider: PaymentProvider, process: SimulatedProcess): PaymentProvider {
   return {
     ...faultyMethods(createPortCaller(process), provider, operations, {

@@ -26,7 +26,7 @@ const candidateOperations = portOperations(ORDER_HISTORY, {
   changing: ['prepare', 'switchOver', 'discard'],
 });
 
-/** A process's read model of order-history. */
+/** Wraps a process's read model of order-history, so that faults can hit its calls. */
 export function faultyReadModel(
   simulation: Simulation,
   process: SimulatedProcess,
@@ -50,13 +50,19 @@ function faultyProjection(callPort: PortCaller, projection: Projection): Project
   });
 }
 
-/** There is no retired generation to go back to, or the service was rolled back and does not know an event's version. */
+/**
+ * The rebuild failures that are expected: there is no retired generation to go back to, or the service was rolled back
+ * and does not know an event's version.
+ */
 const EXPECTED_REBUILD_FAILURES = new Set(['nothing-retired', 'message-from-the-future']);
 
 /** Retired generations that an operator brought back. They lack the records that were redriven since, so may differ. */
 const restoredCandidates = new WeakSet<object>();
 
-/** Every fold of the log gives the same rows: no rebuild differs or fails, and a resumed one does not start over. */
+/**
+ * Adds checks that every fold of the log gives the same rows: no rebuild differs or fails, and a resumed one does not
+ * start over.
+ */
 function withRebuildChecks(
   { durable: memory, breaches }: Simulation,
   durable: DurableReadModel,
@@ -112,7 +118,10 @@ function faultyGenerations(callPort: PortCaller, generations: Generations): Gene
   };
 }
 
-/** The build has a connection of its own: it lasts as long as its process, and closing it waits for no answer. */
+/**
+ * Wraps a candidate's build with faults. It has its own connection, which lasts as long as its process and closes
+ * without waiting for an answer.
+ */
 function faultyCandidateBuild(callPort: PortCaller, build: CandidateBuild): CandidateBuild {
   return {
     ...faultyProjection(callPort, build),

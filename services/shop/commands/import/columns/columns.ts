@@ -4,35 +4,35 @@ import { normalizeName } from './likely-column.ts';
 import { describeMissing } from './missing-columns.ts';
 import { ANY_SHOP, shops, type Shop, type ShopName } from './shops.ts';
 
-/** Where the columns stand that are read. */
+/** The positions of the columns that the import reads. */
 export interface Columns {
-  /** How many there are in all. */
+  /** The total number of columns in the file. */
   width: number;
-  /** Of several the first counts that is not blank. */
+  /** The positions of each column. If there are several, the first that is not blank counts. */
   of: Record<Column, number[]>;
-  /** What they are called in the file. */
+  /** The names that the file uses for each column. */
   names: Partial<Record<Column, string[]>>;
   shop: Shop;
 }
 
-/** Columns that a user names, in place of those of the shop; blank for one that is not to be read. */
+/** Column names that the user gives instead of the shop's. A blank name means that the column is not read. */
 export type OwnColumns = Partial<Record<Column, string>>;
 
-/** What is to be found in a heading. */
+/** The columns to look for in a header row. */
 export interface ColumnChoice {
   shop: Shop;
   own: OwnColumns;
   /** Columns that the table must have. */
   needed: readonly Column[];
-  /** Columns of the table that it is joined with, where `own` may name them too. */
+  /** The column names of the joined table, which `own` may also refer to. */
   joined?: string[];
 }
 
 export const NEEDED = ['placedAt', 'orderId', 'productId', 'quantity', 'unitPrice'] as const;
 
 /**
- * Finds the columns by their names, whatever their case and spacing.
- * @returns what is wrong with the heading where it lacks one, or names one twice.
+ * Finds the columns by their names, ignoring case and spacing.
+ * @returns an error text if the header lacks a column, or names one twice.
  */
 export function findColumns(heading: string[], { shop, own, needed, joined = [] }: ColumnChoice): Columns | string {
   const named = `it names ${listNames(heading)}`;
@@ -64,10 +64,13 @@ export function findColumns(heading: string[], { shop, own, needed, joined = [] 
   return `${describeMissing(missing, unread, given.includes('customerId') ? [] : ['customerId'])}; ${named}`;
 }
 
-/** A number or a date. */
+/** Matches a cell that is a number or a date. */
 const FIGURES = /^\d[\d.,:/ -]*$/;
 
-/** Where a name that the user typed stands. Its exact spelling tells `Discount %` from `Discount`. */
+/**
+ * Finds the positions of a column name that the user typed. An exact match is preferred, which tells `Discount %` from
+ * `Discount`.
+ */
 export function placesOf(name: string, heading: string[]): number[] {
   const exact = heading.flatMap((each, place) => (each !== '' && each === name ? [place] : []));
   return exact.length > 0 ? exact : placesLike(name, heading);
@@ -78,14 +81,14 @@ function placesLike(name: string, heading: string[]): number[] {
   return heading.flatMap((each, place) => (wanted !== '' && normalizeName(each) === wanted ? [place] : []));
 }
 
-/** The shop whose export has these columns. */
+/** Recognises the shop software from the column names of its export. */
 export function recognizeShop(heading: string[]): ShopName {
   const names = new Set(heading.map(normalizeName));
   const isOf = ({ signs = [] }: Shop) => signs.some((sign) => sign.every((name) => names.has(normalizeName(name))));
   return (Object.keys(shops) as ShopName[]).find((name) => isOf(shops[name])) ?? ANY_SHOP;
 }
 
-/** How many columns of any shop a line names: the one that names most is the heading. */
+/** Counts the known column names in a line. The line with the most is taken as the header. */
 export function countColumns(line: string[], own: OwnColumns = {}): number {
   const wanted = new Set(Object.values(own).map(normalizeName));
   return new Set(line.map(normalizeName).filter((name) => KNOWN_NAMES.has(name) || wanted.has(name))).size;

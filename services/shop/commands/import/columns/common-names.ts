@@ -1,6 +1,6 @@
 import type { Column } from './fields.ts';
 
-/** What files of no known shop call their columns, in English and in the languages that spreadsheets are often kept in. */
+/** The column names in files of no known shop, in English and in the other languages that spreadsheets often use. */
 export const COMMON_NAMES = {
   placedAt: [
     ...['placedAt', 'Order date', 'Order time', 'Created at', 'Date'],

@@ -3,7 +3,7 @@ import type { Problem } from '../problem.ts';
 /** The ways to write the discount of a line: an amount, a fraction of 1, or hundredths. */
 export const DISCOUNTS = ['discount', 'discountRate', 'discountPercent'] as const;
 
-/** What an import can read of a row. */
+/** The columns that an import can read. */
 export const COLUMNS = [
   'placedAt',
   'time',
@@ -22,23 +22,23 @@ export const COLUMNS = [
 ] as const;
 export type Column = (typeof COLUMNS)[number];
 
-/** What a row says, as text; blank where nothing. */
+/** The text of each column in a row; blank if the row has none. */
 export type Fields = Record<Column, string>;
 
 export const NO_FIELDS = Object.fromEntries(COLUMNS.map((column) => [column, ''])) as Fields;
 
-/** What one row says of a whole order. */
+/** The columns that describe a whole order rather than one line. */
 export const OF_ORDER = ['placedAt', 'time', 'customerId', 'currency', 'status', 'cancelledAt'] as const;
 
-/** A row as text. */
+/** One row of the file, before its values are parsed. */
 export interface RawRow {
-  /** Its first line, where it has several, counted from 1. */
+  /** The number of the row's first line in the file, counted from 1. */
   line: number;
-  /** Of the file, up to the end of this row. */
+  /** The number of bytes in the file up to the end of this row. */
   bytes: number;
   fields: Fields;
-  /** All its cells, read or not, in the order of the heading. */
+  /** All cells of the row, read or not, in the order of the header. */
   cells: string[];
-  /** What is wrong with it as a whole; of its fields only the order id counts then, and is blank where it cannot be told. */
+  /** An error of the row as a whole. Only its order id is then used, and that is blank if it cannot be determined. */
   error?: Problem;
 }

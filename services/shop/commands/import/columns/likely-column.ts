@@ -1,11 +1,14 @@
 import type { Column } from './fields.ts';
 
-/** What a column may hold. `kind` tells sales from fees and payouts. */
+/** The kind of data that a column may hold. `kind` tells sales from fees and payouts. */
 export type Role = Column | 'kind';
 
-/** Parts of normalized names, in the languages that shops export in. The first pattern that matches counts. */
+/**
+ * Patterns that guess a column's role from its normalised name, in the languages that shops export in. The first match
+ * counts.
+ */
 const PATTERNS: [Role, RegExp][] = [
-  // The id or the code of a discount is no amount.
+  // The id or code of a discount is excluded, since it is not an amount.
   [
     'discount',
     /^(?!.*(?:(?<!pa)id|code|key|number)s?$).*(?:discount|rabat|nachlass|remise|descuento|desconto|sconto|korting|diskon|割引|値引|折扣)/,
@@ -40,7 +43,7 @@ export function likelyRole(name: string): Role | undefined {
   return PATTERNS.find(([, pattern]) => pattern.test(normalized))?.[0];
 }
 
-/** `Order ID`, `order_id` and `orderId` are one name, with accents or without. */
+/** Normalises a column name, so that `Order ID`, `order_id` and `orderId` are equal, with or without accents. */
 export function normalizeName(name: string): string {
   return name
     .toLowerCase()

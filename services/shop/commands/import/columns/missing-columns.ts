@@ -2,7 +2,7 @@ import { flag } from '../problem.ts';
 import type { Column } from './fields.ts';
 import { likelyRole } from './likely-column.ts';
 
-/** What to say where a file does not have a column under any name. */
+/** The advice to give if a file has no column of this kind under any name. */
 const WITHOUT: Partial<Record<Column, string>> = {
   orderId: '--row-is-order makes each row an order',
   productId: '--set productId=NAME gives all rows one product',

@@ -9,7 +9,10 @@ export function isExplanation({ quantity, unitPrice, lineTotal, placedAt }: Fiel
   return numbers.length > 1 && ![placedAt, ...numbers].some((text) => /\d/.test(text));
 }
 
-/** Names the fields of a record. @returns undefined for a remark, which is no row. */
+/**
+ * Maps the cells of a CSV record to the import's columns.
+ * @returns undefined for a remark line, which is not a data row.
+ */
 export function nameFields({ line, bytes, fields, error }: CsvRecord, columns: Columns): RawRow | undefined {
   if (columns.shop.remarks?.test(fields.join())) return undefined;
   const named = readColumns(fields, columns);
@@ -33,7 +36,10 @@ function readColumns(fields: string[], { of, shop }: Columns): Fields {
   return named;
 }
 
-/** A shop gives each variant an SKU of its own, if any, and has a word for the only variant of a product. */
+/**
+ * Whether a row's variant must be part of its product id. Shops give each variant its own SKU, if any, and have a
+ * placeholder for a product's only variant.
+ */
 function needsVariant({ productId, productName, variant }: Fields): boolean {
   return productId === productName && variant !== 'Regular';
 }
@@ -42,25 +48,32 @@ function hasTimeApart({ placedAt, time }: Fields): boolean {
   return placedAt !== '' && time !== '' && time !== placedAt && !placedAt.includes(':');
 }
 
-/** What people and databases write where there is nothing. */
+/** Matches the placeholders that people and databases write for a missing value. */
 const NOTHING = /^(?:-+|–|—|[Nn]\/[Aa]|NULL|\\N)$/;
 
 function first(fields: string[], places: number[]): string {
   for (const place of places) {
     const field = fields[place] ?? '';
-    if (field !== '' && !NOTHING.test(field)) return field.startsWith('="') ? field.slice(2, -1) : field; // so written, spreadsheets keep leading zeros
+    // Spreadsheets write a value as `="007"` to keep its leading zeros.
+    if (field !== '' && !NOTHING.test(field)) return field.startsWith('="') ? field.slice(2, -1) : field;
   }
   return '';
 }
 
-/** Spreadsheets may leave empty fields behind the last column. */
+/**
+ * Reports a row with the wrong number of fields. Empty fields after the last column, which spreadsheets may leave, are
+ * allowed.
+ */
 function describeWidth(fields: string[], width: number): Problem | undefined {
   if (fields.length === width || (fields.length > width && fields.slice(width).every((field) => field === '')))
     return undefined;
   return problem(`it has <> fields where the heading has ${width}`, fields.length);
 }
 
-/** The order id of a row that lacks fields or has too many is in its place where no free text stands before it, which a separator in it would shift. */
+/**
+ * Whether the order id of a row with the wrong number of fields can be trusted. It can if no free text comes before it,
+ * whose separators could shift it.
+ */
 function hasCertainOrderId(fields: Fields, { of }: Columns): boolean {
   const place = Math.min(...of.orderId);
   const before = COLUMNS.filter((column) => of[column].some((each) => each < place));

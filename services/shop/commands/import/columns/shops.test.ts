@@ -17,7 +17,7 @@ function write(name: string, lines: string[]): string {
   return file;
 }
 
-/** Each order on a line: id, customer, time, total, products. */
+/** Reads the lines as a file, and returns each order on a line: id, customer, time, total, products. */
 async function read(lines: string[], options?: HistoryFileOptions): Promise<string[]> {
   const history = await openHistoryFile(write('export.csv', lines), options);
   const reading = { forms: {}, usesTime: true, stop: new AbortController().signal };

@@ -1,27 +1,27 @@
 import { COMMON_NAMES } from './common-names.ts';
 import type { Column, Fields } from './fields.ts';
 
-/** How a shop exports its orders. */
+/** The format in which one shop software exports its orders. */
 export interface Shop {
-  /** Names of its columns; of several the first counts that is not blank. */
+  /** The shop's names for each column. If there are several, the first that is not blank counts. */
   columns: Partial<Record<Column, string[]>>;
-  /** Names that only its exports have, all of a list. */
+  /** Sets of column names that identify this shop's exports. All names of one set must be present. */
   signs?: string[][];
-  /** Which of two numbers in a date is the day, where the shop always writes it so. */
+  /** The order of day and month in dates, if the shop always uses the same. */
   dates?: DateOrder;
-  /** Of amounts without one. */
+  /** The currency of amounts that name none. */
   currency?: string;
-  /** Values of columns that its exports lack. */
+  /** Fixed values for columns that this shop's exports lack. */
   constants?: Partial<Fields>;
-  /** A row without a product sums up an order, and says who placed it. */
+  /** Set if a row without a product sums up an order, and says who placed it. */
   hasSummaryRows?: true;
-  /** Rows that are none. */
+  /** Matches remark lines, which are not data rows. */
   remarks?: RegExp;
 }
 
 export type DateOrder = 'dmy' | 'mdy';
 
-/** What is chosen where the names of the columns are those of no shop. */
+/** The format that is used if the column names match no known shop. */
 export const ANY_SHOP = 'any';
 
 const LINE_ITEMS = {
@@ -35,7 +35,7 @@ const LINE_ITEMS = {
   status: ['Financial Status'],
 };
 
-/** By the name that `--from` takes. */
+/** The known export formats, by the name that `--from` takes. */
 export const shops = {
   shopify: {
     columns: { ...LINE_ITEMS, orderId: ['Name'], discount: ['Lineitem discount'], cancelledAt: ['Cancelled at'] },

@@ -3,25 +3,25 @@ import { parse, type CsvError, type InfoRecord } from 'csv-parse/sync';
 
 /** A record of a CSV file: a line, or several where a quoted field has line ends in it. */
 export interface CsvRecord {
-  /** Its first line, counted from 1. */
+  /** The number of the record's first line, counted from 1. */
   line: number;
-  /** Of the file, up to the end of this record. */
+  /** The number of bytes in the file up to the end of this record. */
   bytes: number;
   fields: string[];
-  /** Why it is no CSV; `fields` are then the parts between its separators. */
+  /** Why the record is not valid CSV. `fields` are then the raw parts between its separators. */
   error?: string;
 }
 
 /** How a file separates its fields. */
 export interface Dialect {
   separator: string;
-  /** Fields of a record that may go on over several lines; any number where it is not known. */
+  /** The number of fields that a record spanning several lines must have; any number if it is not known. */
   width?: number;
 }
 
-/** A quoted field that goes on for longer is taken for a quote that was left open. */
+/** A quoted field that is longer than this is taken for a quote that was left open. */
 const MOST_BYTES = 65_536;
-/** Nor does a line. */
+/** The longest line that is read, in bytes. */
 const LONGEST_LINE = 2 ** 20;
 const MARK = Buffer.from('\ufeff');
 const [LF, CR] = [0x0a, 0x0d];
@@ -33,7 +33,7 @@ export async function* readRecords(text: AsyncIterable<Buffer>, dialect: Dialect
   yield* reader.read(Buffer.alloc(0), true);
 }
 
-/** The records of a text that is whole, or of its beginning. */
+/** Parses the records of a complete text, or of its beginning. */
 export function readSample(text: Buffer, dialect: Dialect): CsvRecord[] {
   return [...new RecordReader(dialect).read(text, true)];
 }
@@ -48,7 +48,7 @@ class RecordReader {
     this.#dialect = dialect;
   }
 
-  /** Records that are certain to be whole, by what was read so far. */
+  /** Takes the next chunk, and yields the records that are certainly complete so far. */
   *read(chunk: Buffer, isLast = false): Generator<CsvRecord> {
     this.#append(chunk);
     while (this.#rest.length > 0) {
@@ -92,22 +92,25 @@ class RecordReader {
 }
 
 interface Parsed {
-  /** Lines in front of it. */
+  /** The number of lines before the record. */
   line: number;
-  /** Lines up to its end. */
+  /** The number of lines up to the record's end. */
   next: number;
   bytes: number;
   fields: string[];
 }
 
-/** Records up to the first that is none. @returns also what stopped it there: a quoted field without an end so far, or a quote out of place. */
+/**
+ * Parses records up to the first invalid one.
+ * @returns also why it stopped: a quoted field that has not ended yet, or a misplaced quote.
+ */
 function parseBlock(
   text: Buffer,
   { separator, width }: Dialect,
   isWhole: boolean,
 ): { records: Parsed[]; stop?: 'open' | 'misplaced' } {
   const records: Parsed[] = [];
-  /** The parser counts both characters of a line end of Windows where it is quoted. */
+  /** The lines that the parser has counted twice: inside quotes, it counts both characters of a Windows line end. */
   let surplus = 0;
   let before = { lines: 0, empty_lines: 0 };
   const add = (fields: string[], { bytes, lines, empty_lines }: InfoRecord): null => {
@@ -131,7 +134,7 @@ function parseBlock(
   } catch (error) {
     return { records, stop: (error as CsvError).code === 'CSV_QUOTE_NOT_CLOSED' ? 'open' : 'misplaced' };
   }
-  if (!isWhole) records.pop(); // it may go on
+  if (!isWhole) records.pop(); // The last record may continue in the next chunk.
   const runaway = records.findIndex(
     ({ fields, line, next }) => next - line > 1 && fields.length !== (width ?? fields.length),
   );

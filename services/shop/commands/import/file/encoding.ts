@@ -1,4 +1,6 @@
-/** What the text of a file is written in, by a name that TextDecoder knows; all but UTF-8 is put into UTF-8 before it is read. */
+/**
+ * A file's character encoding, by a name that TextDecoder knows. Other encodings are converted to UTF-8 before reading.
+ */
 export type Encoding = string;
 
 const MARKS: [Encoding, number[]][] = [
@@ -17,12 +19,15 @@ export function isArchive(head: Buffer): boolean {
   return startsWith(head, [0x50, 0x4b, 0x03, 0x04]);
 }
 
-/** What a file is that is no text, by its first bytes. */
+/** Names the type of a binary file from its first bytes; undefined for a text file. */
 export function describeBinary(head: Buffer): string | undefined {
   return BINARY.find(([, start]) => startsWith(head, start))?.[0];
 }
 
-/** The encoding that the first bytes of a file tell, by their mark or by the zeros that UTF-16 has in Latin letters. */
+/**
+ * Detects the encoding from a file's first bytes: by a byte order mark, or by the zero bytes that UTF-16 has in Latin
+ * letters.
+ */
 export function encodingOfHead(head: Buffer): Encoding | undefined {
   const marked = MARKS.find(([, mark]) => startsWith(head, mark));
   if (marked) return marked[0];
@@ -33,11 +38,14 @@ export function encodingOfHead(head: Buffer): Encoding | undefined {
   return odd > even ? 'utf-16le' : 'utf-16be';
 }
 
-/** Tells UTF-8 from Windows-1252, which any other text of one byte a letter is taken for. */
+/** Checks whether a file is valid UTF-8. Any other single-byte text is assumed to be Windows-1252. */
 export class Utf8Check {
   readonly #decoder = new TextDecoder('utf-8', { fatal: true });
 
-  /** @returns whether all bytes so far may be UTF-8. */
+  /**
+   * Checks the next chunk.
+   * @returns whether all bytes so far may be UTF-8.
+   */
   accepts(chunk?: Buffer): boolean {
     try {
       this.#decoder.decode(chunk, { stream: chunk !== undefined });
@@ -48,10 +56,16 @@ export class Utf8Check {
   }
 }
 
-/** What Western languages have not, and what other encodings look like where they are taken for Windows-1252. */
+/**
+ * Matches characters that Western languages do not use, and the garbage that other encodings give when read as
+ * Windows-1252.
+ */
 const FOREIGN = /[\u0081\u008d\u008f\u0090\u009d]|(?=[¡-ÿ]{5})[¡-¿]{0,3}[À-ÿ][¡-¿]{0,3}[À-ÿ]|\p{Ll}[¹³¼¾¿]\p{Ll}/u;
 
-/** Whether a text was written in another encoding than Windows-1252, by which it was read: `Ëàìïà` is a lamp in Russian. */
+/**
+ * Whether a text that was read as Windows-1252 seems to be in another encoding, such as `Ëàìïà` for the Russian word
+ * for lamp.
+ */
 export function looksForeign(text: string): boolean {
   return FOREIGN.test(text);
 }

@@ -3,18 +3,18 @@ import { readSample } from './csv-records.ts';
 /** Where a file's table begins, and what separates its fields. */
 export interface Layout {
   separator: string;
-  /** Line of the names of the columns; what stands above is a title. */
+  /** The number of the header line. Any lines above it are a title. */
   line: number;
   names: string[];
 }
 
 const SEPARATORS = [',', ';', '\t', '|'];
-/** Of a title above the names. */
+/** The most title lines that may stand above the header. */
 const MOST_LINES = 30;
 
 /**
- * Finds the line that names the columns in the beginning of a file, whatever separates them.
- * @param score how well a line names them
+ * Finds the header line and the separator in the beginning of a file.
+ * @param score rates how well a line names columns
  * @returns undefined for a file without text.
  */
 export function findLayout(head: Buffer, score: (names: string[]) => number): Layout | undefined {
@@ -30,7 +30,7 @@ export function findLayout(head: Buffer, score: (names: string[]) => number): La
   return best && { separator: best.separator, line: best.line, names: best.names };
 }
 
-/** Where no line names a column, the one with most fields is taken for the heading. */
+/** Compares two candidates for the header. If no line names a column, the one with the most fields wins. */
 function isBetter(one: Layout & { score: number }, other: Layout & { score: number }): boolean {
   const filled = ({ names }: Layout) => names.filter((name) => name !== '').length;
   return one.score === other.score ? filled(one) > filled(other) : one.score > other.score;

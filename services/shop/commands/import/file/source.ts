@@ -12,10 +12,10 @@ export interface Source {
   bytes: number;
 }
 
-/** What the user says of a file. */
+/** The user's options for the format of a file. */
 export interface FileForm {
   encoding: Encoding | undefined;
-  /** Of a workbook. */
+  /** The name of the sheet to read from a workbook. */
   sheet: string | undefined;
   /** The flag that names the sheet. */
   sheetFlag: string;
@@ -24,8 +24,8 @@ export interface FileForm {
 const HEAD_BYTES = 65_536;
 
 /**
- * Opens a file. A pipe, a workbook or a text that is not in UTF-8 is put into a temporary file, which nobody else sees
- * and which is gone when it is closed.
+ * Opens a file as UTF-8 text. A pipe, a workbook or a text in another encoding is first copied to a private temporary
+ * file, which is gone when it is closed.
  * @throws UserError
  */
 export async function openSource(file: string, form: FileForm): Promise<Source> {
@@ -43,7 +43,7 @@ export async function openSource(file: string, form: FileForm): Promise<Source> 
   }
 }
 
-/** The bytes of a file, from its first. */
+/** Reads a file in chunks, from its beginning. */
 export async function* readChunks({ handle }: Source): AsyncGenerator<Buffer> {
   for (let at = 0; ;) {
     const { bytesRead, buffer } = await handle.read(Buffer.allocUnsafe(HEAD_BYTES), 0, HEAD_BYTES, at);
@@ -61,7 +61,8 @@ export async function readHead(source: Source): Promise<Buffer> {
 
 async function fromWorkbook(source: Source, form: FileForm): Promise<Source> {
   try {
-    const { readWorkbook } = await import('./workbook.ts'); // other commands do not pay for its libraries
+    // The module is imported lazily, so that other commands do not load its libraries.
+    const { readWorkbook } = await import('./workbook.ts');
     return await copy(readWorkbook(readChunks(source), form));
   } finally {
     await source.handle.close();

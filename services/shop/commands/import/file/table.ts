@@ -7,7 +7,7 @@ import { openSource, readChunks, readHead, type FileForm } from './source.ts';
 export interface Table extends Layout {
   file: string;
   bytes: number;
-  /** What stands below the names of its columns, from the first row each time; rows of empty fields are passed over. */
+  /** Reads the rows below the header, from the first each time. Rows with only empty fields are skipped. */
   rows(): AsyncIterable<CsvRecord>;
   close(): Promise<void>;
 }
@@ -28,7 +28,10 @@ export async function openTable(file: string, score: (names: string[]) => number
   }
 }
 
-/** The rows below the heading. Files that were put together have it again. @throws UserError where the columns change places */
+/**
+ * Yields the rows below the header, and skips the repeated headers of concatenated files.
+ * @throws UserError if a repeated header has its columns in another order
+ */
 async function* below(heading: Layout, records: AsyncIterable<CsvRecord>): AsyncGenerator<CsvRecord> {
   const isHeading = headingTest(heading.names);
   for await (const record of records) {
@@ -42,7 +45,7 @@ async function* below(heading: Layout, records: AsyncIterable<CsvRecord>): Async
   }
 }
 
-/** Tells a line that names these columns, in whatever order; trimming takes away a byte order mark too. */
+/** Creates a test for whether a line names these columns, in any order. Trimming also removes a byte order mark. */
 function headingTest(names: string[]): (fields: string[]) => boolean {
   const known = new Set(names.map((name) => name.trim()).filter((name) => name !== ''));
   return (fields) =>

@@ -2,9 +2,12 @@ import { unzipSync, zipSync } from 'fflate';
 import readXlsxFile, { type Sheet } from 'read-excel-file/node';
 import { listNames, quote } from '../problem.ts';
 
-/** The most that a workbook may hold, unpacked. The library reads it in memory, and its parser overflows the stack at about twice this. */
+/**
+ * The largest unpacked size of a workbook. The library reads it in memory, and its parser overflows the stack at about
+ * twice this.
+ */
 const MOST_MEGABYTES = 100;
-/** Spreadsheets keep so many digits of a number. */
+/** The number of significant digits that spreadsheets keep. */
 const DIGITS = 15;
 const ROWS_A_CHUNK = 1_000;
 
@@ -27,7 +30,7 @@ export async function* readWorkbook(chunks: AsyncIterable<Buffer>, choice: Sheet
       .join('');
 }
 
-/** Checks what the archive's directory says, before anything is unpacked. */
+/** Reads a workbook's ZIP archive, and checks the sizes in its directory before anything is unpacked. */
 async function readArchive(chunks: AsyncIterable<Buffer>): Promise<Buffer> {
   const checkSize = (bytes: number) => {
     if (bytes > MOST_MEGABYTES * 1e6)
@@ -65,7 +68,10 @@ function listEntries(archive: Buffer): Map<string, number> {
   return entries;
 }
 
-/** The library reads the cell of a failed formula as blank, which could make a guest of a customer. As text, it is refused. */
+/**
+ * Rewrites cells of failed formulas as text, so that they are refused. The library would read them as blank, which
+ * could turn a customer into a guest.
+ */
 function keepFailedFormulas(archive: Buffer): Buffer {
   const files = unzipSync(archive);
   const failed = Object.entries(files)
@@ -104,7 +110,7 @@ function formatCell(cell: Sheet<string>['data'][number][number]): string {
     .replaceAll(/[\r\n]+/g, ' ')}"`;
 }
 
-/** A cell holds a day, a time of day (on a day before 1905), or both. */
+/** Formats a date cell, which holds a day, a time of day (on a day before 1905), or both. */
 function formatDateCell(cell: Date): string {
   const rounded = new Date(Math.round(cell.getTime() / 1_000) * 1_000);
   if (Number.isNaN(rounded.getTime())) return '#NUM!';

@@ -2,9 +2,9 @@ import { DatabaseSync } from 'node:sqlite';
 import type { OrderRow } from './identify-rows.ts';
 
 /**
- * Brings the rows of each order together, and the orders into the order of their time, where the file has them otherwise. The rows
- * wait in a temporary file: it takes no memory.
- * @param timeOf when an order was placed by a row of it; one that no row tells of comes first
+ * Sorts a file's rows so that those of each order are adjacent, and orders are in order of time. It uses a temporary
+ * file instead of memory.
+ * @param timeOf gives an order's time from one of its rows; an order without a time comes first
  */
 export async function* arrangeRows(
   rows: AsyncIterable<OrderRow>,

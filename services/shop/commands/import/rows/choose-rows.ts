@@ -3,10 +3,10 @@ import { placesOf } from '../columns/columns.ts';
 import type { RawRow } from '../columns/fields.ts';
 import { listNames, quote } from '../problem.ts';
 
-/** Values, by the name that the file has for their column. */
+/** Cell values, keyed by the file's name for their column. */
 export type ValuesByName = ReadonlyMap<string, string[]>;
 
-/** Which rows are read. */
+/** The filters that select which rows are read. */
 export interface RowChoice {
   /** A row must have one of these values in each of these columns. */
   only?: ValuesByName;
@@ -18,9 +18,10 @@ export interface RowChoice {
 export type RowFilter = (row: RawRow, orderId: string) => boolean;
 
 /**
- * A blank cell counts as the cell of the order's first row, since many shops write it only there.
- * @param ofLines the places of the columns that describe one line of an order, where a blank is only a blank
- * @throws UserError where the heading does not have a column
+ * Creates the filter for `--only` and `--except`. A blank cell counts as the cell of the order's first row, since many
+ * shops write it only there.
+ * @param ofLines the positions of the columns that describe one order line, where a blank stays blank
+ * @throws UserError if the header lacks a column
  */
 export function createRowFilter({ only, except }: RowChoice, heading: string[], ofLines: number[]): RowFilter {
   const toTest = (isWanted: boolean) => (choice: [string, string[]]) => {
@@ -35,7 +36,8 @@ export function createRowFilter({ only, except }: RowChoice, heading: string[], 
   const tests = [...[...(only ?? [])].map(toTest(true)), ...[...(except ?? [])].map(toTest(false))];
   let first = { orderId: '', cells: [] as string[] };
   return ({ cells, error }, orderId) => {
-    if (error !== undefined) return true; // its cells may have shifted
+    // A row with an error is never filtered out, since its cells may have shifted.
+    if (error !== undefined) return true;
     if (orderId === '' || orderId !== first.orderId) first = { orderId, cells };
     return tests.every((test) => test(cells, first.cells));
   };

@@ -1,19 +1,19 @@
 import { OF_ORDER, type Column, type Fields } from '../columns/fields.ts';
 import type { OrderRow } from './identify-rows.ts';
 
-/** Rows of one order that are held until all of them are there; the others are filled with what these say. */
+/** The most rows of one order that are buffered. Later rows are filled in from these. */
 const MOST_HELD = 1_000;
 
 interface Completion {
-  /** Whether a row without a product sums up an order; it is left out then. */
+  /** Whether a row without a product sums up an order, and so is left out. */
   hasSummaries: boolean;
-  /** Values for what is still blank. */
+  /** Default values for the fields that are still blank. */
   constants: Partial<Fields>;
 }
 
 /**
- * Fills what a row leaves blank of its order with what other rows of it say: many shops write it on one row only.
- * @param rows those of one order stand together
+ * Fills a row's blank order fields from other rows of the same order, since many shops write them on one row only.
+ * @param rows in which those of one order are adjacent
  */
 export async function* completeRows(rows: AsyncIterable<OrderRow>, completion: Completion): AsyncGenerator<OrderRow> {
   let held: OrderRow[] = [];
@@ -44,7 +44,7 @@ function* fill(rows: OrderRow[], said: Partial<Fields>, { hasSummaries, constant
   }
 }
 
-/** Of a row in error it is not certain what it says, nor of whom. */
+/** Whether a row can supply its order's fields. A row with an error cannot, since its cells are uncertain. */
 function isOfOrder({ fields, error }: OrderRow): boolean {
   return error === undefined && fields.orderId !== '';
 }

@@ -5,20 +5,20 @@ import { TotalRows } from './total-rows.ts';
 
 /** A row, and the order it belongs to. */
 export interface OrderRow extends RawRow {
-  /** The shop's id of the order. A row whose order cannot be told goes with the order in front of it. */
+  /** The shop's id of the order. A row without a readable id is grouped with the order before it. */
   order: string;
-  /** Rows of one order that stand together in the file have the same. */
+  /** A number that adjacent rows of one order share. */
   group: number;
-  /** Line of a row right in front of it whose order cannot be told: it may be of this one. */
+  /** The line of a directly preceding row without a readable order id, which may belong to this order. */
   stray?: number | undefined;
   /** The user's choice of rows leaves this row out. Its fields are blank, and it is only counted. */
   isLeftOut?: true;
 }
 
-/** Gives the id of the next row's order; blank where it cannot be told. */
+/** Returns the order id of the next row; blank if it cannot be determined. */
 export type OrderIdOf = (row: RawRow) => string;
 
-/** Finds out which order each row belongs to. Totals are no rows. */
+/** Finds out which order each row belongs to. Rows of totals are dropped. */
 export async function* identifyRows(
   rows: AsyncIterable<RawRow>,
   orderIdOf: OrderIdOf,
@@ -44,7 +44,7 @@ export async function* identifyRows(
 }
 
 /**
- * Takes ids from their column. A row that does not say which order it is of, nor whose or of when, goes on with the order above.
+ * Reads order ids from their column. A row without order id, customer and date continues the order above.
  * @param tellsOrders whether the table has columns of whole orders: without them a blank id is only a blank
  */
 export function idsFromColumn(tellsOrders: boolean): OrderIdOf {

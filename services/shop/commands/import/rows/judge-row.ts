@@ -5,22 +5,27 @@ import { resolve } from '../values/readings.ts';
 import { readStatus, saysYes, type StatusMeaning } from '../values/statuses.ts';
 import type { Forms } from './parse-row.ts';
 
-/** What becomes of rows that are no plain sale: left out, or placed as an order that ends cancelled. */
+/**
+ * The user's choices for rows that are not plain sales: they are left out, or placed as an order that ends cancelled.
+ */
 export interface Choices {
   cancelled?: UndoneChoice | undefined;
   returns?: UndoneChoice | undefined;
   guests?: 'replay' | 'skip' | undefined;
-  /** What the user says that words of the status column mean. */
+  /** The meanings that the user has given to words in the status column. */
   status?: ReadonlyMap<string, StatusMeaning> | undefined;
 }
 export type UndoneChoice = 'skip' | 'replay';
 
-/** `undone`: it is placed, and the order cancelled. `omitted`: it is left out, and where nobody has chosen that, told. */
+/**
+ * The decision about a row. `undone`: it is placed, and its order cancelled. `omitted`: it is skipped, with a warning
+ * unless a flag asked for that.
+ */
 export type Verdict = { is: 'sold' | 'undone' } | { is: 'omitted'; told?: Problem } | { is: 'wrong'; told: Problem };
 
 /**
- * Judges a row by its status and the sign of its quantity. Blank fields say nothing.
- * @param quantityName what the file calls the column of quantities
+ * Judges a row by its status and the sign of its quantity. Blank fields are ignored.
+ * @param quantityName the file's name for the quantity column
  */
 export function judgeRow(fields: Fields, choices: Choices, { decimal }: Forms, quantityName = 'quantity'): Verdict {
   const { quantity, customerId } = fields;
@@ -39,7 +44,10 @@ export function judgeRow(fields: Fields, choices: Choices, { decimal }: Forms, q
   return customerId === '' && choices.guests === 'skip' ? { is: 'omitted' } : { is: 'sold' };
 }
 
-/** @returns undefined where the order went through. */
+/**
+ * Judges a row by its status.
+ * @returns undefined if the order went through.
+ */
 function judgeStatus({ status, cancelledAt }: Fields, { cancelled, status: own }: Choices): Verdict | undefined {
   const cure = '--cancelled replay places it, --cancelled skip leaves it out';
   if (saysYes(cancelledAt)) return undo(cancelled, problem(`the order was cancelled: {}; ${cure}`, cancelledAt));
@@ -51,7 +59,7 @@ function judgeStatus({ status, cancelledAt }: Fields, { cancelled, status: own }
   return { is: 'wrong', told: describeUnknown(unknown) };
 }
 
-/** Each word is a cause of its own, so that one dry run lists them all. */
+/** Builds the problem for an unknown status. Each word is a separate cause, so that one dry run lists them all. */
 function describeUnknown(status: string): Problem {
   const flags = ['sold', 'cancelled'].map((meaning) => flag('--status', status, meaning)).join(' or ');
   const told = problem('status {} does not say whether the order went through; say []', status, flags);

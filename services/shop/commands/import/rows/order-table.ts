@@ -2,7 +2,7 @@ import { DatabaseSync } from 'node:sqlite';
 import { OF_ORDER, type Fields, type RawRow } from '../columns/fields.ts';
 import { problem } from '../problem.ts';
 
-/** What another table says of each order, kept in a temporary file. */
+/** The second table of an import, with the data of each order, stored in a temporary file. */
 export class OrderTable {
   readonly #database = new DatabaseSync('');
   readonly #find;
@@ -20,7 +20,7 @@ export class OrderTable {
     this.#database.exec('COMMIT');
   }
 
-  /** Adds to each row what the table says of its order, and the table's cells behind its own. */
+  /** Joins each row with its order's data, and appends the table's cells to the row's own. */
   async *join(rows: AsyncIterable<RawRow>): AsyncGenerator<RawRow> {
     for await (const row of rows) {
       const { orderId } = row.fields;

@@ -12,19 +12,19 @@ export interface Row extends Priced {
   customerId: string;
   productId: string;
   productName: string;
-  /** The size or colour that makes it a product of its own; blank for none. */
+  /** The size or colour that makes this a product of its own; blank for none. */
   variant: string;
-  /** Epoch milliseconds; 0 where it does not matter. */
+  /** When the order was placed, in epoch milliseconds; 0 if the replay does not use times. */
   placedAt: number;
   /** Whether the order was cancelled, or this is a return. */
   isUndone: boolean;
 }
 
-/** How the texts of a file are to be read; undefined where each tells it by itself. */
+/** The date and number formats of a file. A format is undefined if each value is unambiguous by itself. */
 export interface Forms {
   dates?: DateOrder | undefined;
   decimal?: DecimalMark | undefined;
-  /** The file writes numbers of customers both as `17` and as `17.0`, as data frames do. */
+  /** Whether the file writes customer numbers both as `17` and as `17.0`, as data frames do. */
   hasFloatIds?: boolean;
 }
 
@@ -33,14 +33,17 @@ export interface RowOptions extends PriceOptions {
   usesTime: boolean;
 }
 
-/** A number that a spreadsheet has shortened, such as 1.23457E+11: others look the same. */
+/** Matches a number that a spreadsheet has shortened, such as 1.23457E+11, so that different ids look the same. */
 const SHORTENED = /^\d(?:[.,]\d+)?E\+\d+$/i;
-/** What a cell shows whose formula fails, in any language: `#N/A`, `#REF!`, `#NAME?`. */
+/** Matches the text of a cell whose formula failed, in any language: `#N/A`, `#REF!`, `#NAME?`. */
 const FAILED_FORMULA = /^#(?:N\/A|NV|\p{Lu}[\p{Lu}\d/]*[!?])$/u;
 export const FLOAT_ID = /^(\d+)\.0$/;
 const IDS = ['orderId', 'productId', 'customerId'] as const;
 
-/** @returns the row, or what is wrong with it first. A guest has no customer id. */
+/**
+ * Parses a row's fields. A guest has no customer id.
+ * @returns the row, or its first problem.
+ */
 export function parseRow(fields: Fields, options: RowOptions, isUndone = false): Row | Problem {
   const { orderId, productId, variant, placedAt } = fields;
   const wrong = checkIds(fields);
@@ -69,7 +72,7 @@ function checkIds(fields: Fields): Problem | undefined {
   return undefined;
 }
 
-/** A return says what went back, with a minus. */
+/** Removes the minus from the quantity and total of a return. */
 function unsigned(fields: Fields): Fields {
   const [quantity, lineTotal] = [fields.quantity, fields.lineTotal].map((text) => text.replaceAll(/[-−()]/g, ''));
   return { ...fields, quantity: quantity ?? '', lineTotal: lineTotal ?? '' };

@@ -3,10 +3,10 @@ import { flag, quote } from '../problem.ts';
 import type { OrderRow } from './identify-rows.ts';
 import { readRoughly, type Remark } from './unread-column.ts';
 
-/** So many products are enough to tell. */
+/** The most products that are sampled, which is enough to detect the pattern. */
 const MOST_PRODUCTS = 10_000;
 
-/** The share of sales that may be in proportion where prices just differ. */
+/** The share of sales whose price may be proportional to the quantity by chance. */
 const BY_CHANCE = 0.05;
 
 interface Sale {
@@ -15,15 +15,19 @@ interface Sale {
   unitPrice: string;
 }
 
-/** Notices that the prices of a product grow with its quantity: the column then holds the totals of lines. */
+/** Detects that a product's prices grow with its quantity, which means that the column holds line totals. */
 export class PriceGrowth {
   readonly #first = new Map<string, Sale>();
-  /** Sales of another quantity than the first of their product: all, those at its price, and those whose price is in proportion. */
+  /**
+   * Counts the sales whose quantity differs from their product's first: all, those at the same price, and those whose
+   * price is proportional.
+   */
   readonly #sales = { compared: 0, flat: 0, grown: 0 };
   #example: [Sale, Sale] | undefined;
 
   add({ line, fields: { productId, quantity, unitPrice, lineTotal } }: OrderRow): void {
-    if (lineTotal !== '') return; // it is compared with the price row by row
+    // A row with a line total is skipped, since that is compared with the price row by row.
+    if (lineTotal !== '') return;
     const first = this.#first.get(productId);
     if (first) this.#compare(first, { line, quantity, unitPrice });
     else if (this.#first.size < MOST_PRODUCTS) this.#first.set(productId, { line, quantity, unitPrice });
@@ -41,7 +45,10 @@ export class PriceGrowth {
     }
   }
 
-  /** It is no question where the user has named the column of prices: that is the answer. */
+  /**
+   * Returns a remark if prices grow with quantities. It does not stop the import if the user has named the price
+   * column.
+   */
   remark({ names, own }: HistoryFile): Remark | undefined {
     const [column] = names.unitPrice ?? [];
     const { compared, flat, grown } = this.#sales;

@@ -9,35 +9,38 @@ import { readCurrency, splitCurrency } from '../values/currencies.ts';
 import { readDecimal, readNumber, type DecimalMark } from '../values/numbers.ts';
 import { resolve, type Readings } from '../values/readings.ts';
 
-/** What a row costs. */
+/** The quantity, unit price and total of a row. */
 export interface Priced {
   quantity: number;
   unitPrice: Money;
-  /** In minor units. */
+  /** The row's total, in minor units. */
   total: number;
-  /** Whether neither the file nor the user says for certain which currency it is. */
+  /** Whether the currency is a guess, because neither the file nor the user states it. */
   isCurrencyAssumed: boolean;
 }
 
 export interface PriceOptions {
   forms: { decimal?: DecimalMark | undefined };
-  /** Of amounts whose row names none. */
+  /** The currency of amounts whose row names none. */
   currency: string;
-  /** Whether nobody has said that it is this one. */
+  /** Whether that default currency is only a guess. */
   isCurrencyAssumed: boolean;
-  /** Whether a sign such as `$` beside an amount counts more than `currency`. */
+  /** Whether a sign such as `$` beside an amount takes precedence over `currency`. */
   signsCount: boolean;
   /** With `piece`, a quantity such as 7.5 becomes one piece at the total of its line. */
   fractions?: 'piece' | undefined;
 }
 
-/** How the amounts of one row are read. */
+/** The currency and decimal mark in which one row's amounts are read. */
 interface Notation {
   currency: string;
   decimal: DecimalMark | undefined;
 }
 
-/** @returns the quantity and price of a row after its discount, or what is wrong with them first. */
+/**
+ * Computes a row's quantity and price after its discount.
+ * @returns them, or the first problem.
+ */
 export function priceRow(fields: Fields, options: PriceOptions): Priced | Problem {
   const count = readQuantity(fields.quantity, options);
   if (typeof count !== 'number') return count;
@@ -84,7 +87,9 @@ function readPrice(column: Column, text: string, { currency, decimal }: Notation
   return problem(`${column} {} is not an amount in ${currency} such as ${example}`, text);
 }
 
-/** Shops write a discount with a minus or without. A percent sign counts in any of its columns. */
+/**
+ * Subtracts a row's discount, which shops write with or without a minus. A percent sign counts in any discount column.
+ */
 function takeDiscountOff(gross: number, fields: Fields, { currency, decimal }: Notation): number | Problem {
   let net = gross;
   for (const column of DISCOUNTS.filter((each) => fields[each] !== '')) {
@@ -99,7 +104,11 @@ function takeDiscountOff(gross: number, fields: Fields, { currency, decimal }: N
   return net;
 }
 
-/** The file's line total may be that before the discount or after it, and its price may be rounded. @returns the total. */
+/**
+ * Checks the computed total against the file's line total, which may be before or after the discount, and whose price
+ * may be rounded.
+ * @returns the total.
+ */
 function compareWithLineTotal(
   { gross, net, count }: { gross: number; net: number; count: number },
   { lineTotal }: Fields,
@@ -121,7 +130,7 @@ function namesCurrency(fields: Fields, signs: string[]): boolean {
   return fields.currency !== '' || signs.length === 1;
 }
 
-/** The currency that a row names counts; then a sign beside its amount, then what holds for the file. */
+/** Finds a row's currency: its currency column first, then a sign beside its amount, then the file's default. */
 function findCurrency(fields: Fields, signs: string[], { currency, signsCount }: PriceOptions): string | Problem {
   const named = readCurrency(fields.currency);
   if (fields.currency !== '' && named === undefined)
@@ -137,15 +146,15 @@ function readAmount(text: string, currency: string): Readings<DecimalMark, numbe
   return readNumber(splitCurrency(text).figures, minorUnitDigits(currency));
 }
 
-/** A number of a row, with each way to read it. */
+/** A number in a row, with its value under each decimal mark. */
 interface RawNumber {
   text: string;
   readings: Readings<DecimalMark, number>;
-  /** That it can be in, where it says so. */
+  /** The currencies that the amount can be in, if it has a sign or code. */
   currencies: string[];
 }
 
-/** The numbers of a row; none of one that is in error. */
+/** Returns the numbers of a row; none if the row has an error. */
 export function readNumbers({ fields, error }: RawRow, currency: string): RawNumber[] {
   if (error !== undefined) return [];
   const named = readCurrency(fields.currency);

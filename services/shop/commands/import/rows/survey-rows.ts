@@ -9,32 +9,35 @@ import type { OrderRow } from './identify-rows.ts';
 import { FLOAT_ID, type Forms } from './parse-row.ts';
 import { readNumbers } from './price-row.ts';
 
-/** What only the whole file tells. */
+/** The facts that can be learned only from the whole file. */
 export interface Survey {
   forms: Forms;
-  /** That all amounts are in which name one. */
+  /** The currency of all amounts that name one, if they agree. */
   currency: FileCurrency['only'];
-  /** Whether the rows of an order stand apart, or orders stand before earlier ones. */
+  /** Whether the rows of an order are not adjacent, or the orders are not in order of time. */
   isOutOfOrder: boolean;
 }
 
 interface SurveyOptions {
-  /** What the user says. */
+  /** The formats that the user has specified. */
   forms: Forms;
-  /** What the shop does, where nothing in the file tells. */
+  /** The shop's usual formats, used if the file itself does not decide. */
   usual: Forms;
-  /** Of amounts whose row names none. */
+  /** The currency of amounts whose row names none. */
   currency: string;
   /** Whether it matters when orders were placed. */
   usesTime: boolean;
   stop: AbortSignal;
-  /** Is shown each row. */
+  /** Called with each row. */
   each(row: OrderRow): void;
 }
 
 const DATE_ORDERS = ['dmy', 'mdy'] as const;
 
-/** Reads a file before anything of it is placed. @throws UserError where a date or an amount can be read in two ways, and nothing tells which */
+/**
+ * Reads a whole file to learn its formats, before anything is placed.
+ * @throws UserError if a date or an amount can be read in two ways, and nothing decides which
+ */
 export async function surveyRows(rows: AsyncIterable<OrderRow>, options: SurveyOptions): Promise<Survey> {
   const { forms, usual, currency, usesTime, stop } = options;
   const numbers = new ColumnReading(['point', 'comma'] as const);
@@ -67,7 +70,10 @@ export async function surveyRows(rows: AsyncIterable<OrderRow>, options: SurveyO
   return { forms: { dates, decimal, hasFloatIds }, currency: currencies.only, isOutOfOrder };
 }
 
-/** @throws UserError where the user's choice leaves no row, as after a slip of the pen */
+/**
+ * Yields the rows that the user's filters select.
+ * @throws UserError if they select none, as after a typo
+ */
 async function* chosenRows(rows: AsyncIterable<OrderRow>, options: SurveyOptions): AsyncGenerator<OrderRow> {
   let [all, chosen] = [0, 0];
   for await (const row of rows) {
@@ -97,7 +103,7 @@ function decide<Way extends string>(
   throw new UserError(`line ${decided.line}: ${quote(decided.text)} can be ${canBe}`);
 }
 
-/** Notices how dates are written, and a time before the last one, whichever way they are read. */
+/** Detects how dates are written, and whether the times are out of order under each reading. */
 class TimeSurvey {
   readonly forms = new ColumnReading(DATE_ORDERS);
   readonly #last = { dmy: -Infinity, mdy: -Infinity };

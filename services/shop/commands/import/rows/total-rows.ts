@@ -1,7 +1,7 @@
 import type { RawRow } from '../columns/fields.ts';
 import { readNumber } from '../values/numbers.ts';
 
-/** In the languages of common spreadsheets. */
+/** The words for a total, in the languages of common spreadsheets. */
 const WORDS = `(?:${[
   '(?:(?:grand|sub|order|invoice|net|gross|overall|sales|sous|montant|importe|valor)[ -]?)?totals?',
   'total (?:amount|sales|result|general|général|geral)',
@@ -10,15 +10,21 @@ const WORDS = `(?:${[
   'sum|summe|gesamt|insgesamt|somme|suma|soma|razem|итого|всего|[合总小]计|[合総小]計|총계|합계',
 ].join('|')})`;
 const NAMED = new RegExp(String.raw`^${WORDS}\s*:?$`, 'iu');
-/** `Total March`, which may also be a product's name. */
+/** Matches a text that begins like a total, such as `Total March`, which may also be a product's name. */
 const BEGINS_SO = new RegExp(String.raw`^${WORDS}(?!\p{L})`, 'iu');
 
-/** Tells totals from rows that lack a product: a total without a plain name has as many pieces as the rows above it. */
+/**
+ * Tells rows of totals from rows that lack a product. A total without a plain name is recognised by having the summed
+ * quantity of the rows above it.
+ */
 export class TotalRows {
   #pieces = 0;
   #piecesSinceTotal = 0;
 
-  /** @param row the next of the file */
+  /**
+   * Whether a row is a total.
+   * @param row the next row of the file
+   */
   has(row: RawRow): boolean {
     const pieces = readNumber(row.fields.quantity, 0).point ?? 0;
     if (this.#isTotal(row, pieces)) {

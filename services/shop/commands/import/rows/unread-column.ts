@@ -8,7 +8,10 @@ import { readDecimal } from '../values/numbers.ts';
 import { readStatus, saysYes } from '../values/statuses.ts';
 import type { OrderRow } from './identify-rows.ts';
 
-/** What the user should know of a column. An order cannot be taken back, so a question stops the import before it begins. */
+/**
+ * A remark to the user about a column. An order cannot be taken back, so a remark that is a question stops the import
+ * before it begins.
+ */
 export interface Remark {
   column: string;
   text: string;
@@ -17,13 +20,13 @@ export interface Remark {
 
 /** What is known once the whole file has been read. */
 export interface FileFacts {
-  /** Of amounts that name none. */
+  /** The currency of amounts that name none. */
   currency: string;
   isCurrencyChosen: boolean;
   areGuestsChosen: boolean;
 }
 
-/** A column with more different values has no status, currency or kind. */
+/** A column with more distinct values than this is not one of statuses, currencies or kinds. */
 const MOST_VALUES = 20;
 const OF_WHOLE_ORDER = /order|invoice|total|shipping|cart|basket/;
 const NOT_IMPORTED = 'the discount of a whole order is not imported';
@@ -35,7 +38,7 @@ export class UnreadColumn {
   readonly #place: number;
   readonly #file: HistoryFile;
   readonly #role: Role | undefined;
-  /** Its first different values, each with its first line. */
+  /** The column's first distinct values, each with its first line. */
   readonly #values = new Map<string, number>();
   /** The first cell that disagrees with how its row is read. */
   #sign: { cell: string; line: number; isLess?: boolean } | undefined;
@@ -60,7 +63,10 @@ export class UnreadColumn {
     return this.#role === 'discount' && Boolean(readRoughly(cell.replace('%', '')));
   }
 
-  /** A greater total may be that of the order, or have taxes in it. A smaller one says that the price is not what was paid. */
+  /**
+   * Compares an unread total with the row's price. A greater total may be the order's, or include taxes; a smaller one
+   * means that the price is not what was paid.
+   */
   #compareTotal(cell: string, { fields, line }: OrderRow): void {
     if (this.#sign?.isLess || this.#file.from !== ANY_SHOP || fields.lineTotal !== '') return;
     const [total, price, count] = [readFigures(cell), readFigures(fields.unitPrice), readFigures(fields.quantity)];
@@ -72,7 +78,10 @@ export class UnreadColumn {
     if (isLess || !this.#sign) this.#sign = { cell, line, isLess };
   }
 
-  /** @returns undefined where the column changes nothing, or the user has said that none of its kind is to be read. */
+  /**
+   * Returns the remark about this column.
+   * @returns undefined if it changes nothing, or the user has said that none of its kind is to be read.
+   */
   remark(facts: FileFacts): Remark | undefined {
     const role = this.#role ?? roleOfValues([...this.#values.keys()]);
     if (role === undefined || this.#values.size === 0 || this.#file.own[role as Column] === '') return undefined;
@@ -175,7 +184,7 @@ export class UnreadColumn {
   }
 }
 
-/** Tells a column of statuses or currencies whose name says nothing. */
+/** Recognises a column of statuses or currencies by its values, if its name says nothing. */
 function roleOfValues(values: string[]): Role | undefined {
   if (values.length > MOST_VALUES) return undefined;
   if (values.every((value) => readCurrency(value) === value)) return 'currency';

@@ -1,4 +1,4 @@
-/** Currencies by what stands for them; the first is meant where nothing else tells. */
+/** The currencies that each symbol can stand for. The first is assumed if nothing else decides. */
 const SYMBOLS: Record<string, string[]> = {
   $: ['USD', 'CAD', 'AUD', 'NZD', 'SGD', 'HKD', 'MXN', 'TWD', 'ARS', 'CLP', 'COP'],
   R$: ['BRL'],
@@ -34,7 +34,7 @@ export function readCurrency(text: string): string | undefined {
   return CODES.has(code) ? code : splitCurrency(text).currencies[0];
 }
 
-/** An amount without the sign of its currency, and the currencies that this can be: `US $7.95`, `12,50 EUR`. */
+/** Splits an amount such as `US $7.95` or `12,50 EUR` into its figures and the currencies that it can be in. */
 export function splitCurrency(text: string): { figures: string; currencies: string[] } {
   const [sign, country = ''] = SIGN.exec(text) ?? [];
   if (sign === undefined || (/^[A-Z]{3}$/.test(sign) && !CODES.has(sign)))

@@ -1,24 +1,25 @@
 import type { Readings } from './readings.ts';
 
-/** What stands before the decimals of a number. */
+/** The decimal separator of a number. */
 export type DecimalMark = 'point' | 'comma';
 
-/** Digits with thousands between them, or groups as in India, and decimals. */
+/** The patterns of numbers under each decimal mark, with groups of thousands or Indian grouping. */
 const FORMS: Record<DecimalMark, RegExp> = {
   point: /^(\d*|[1-9]\d{0,2}(?:,\d{2,3})*,\d{3})(?:\.(\d*))?$/,
   comma: /^(\d*|[1-9]\d{0,2}(?:\.\d{2,3})*\.\d{3})(?:,(\d*))?$/,
 };
-/** The most common ones need no more. */
+/** Matches a plain whole number, the most common case, which needs no further parsing. */
 const WHOLE = /^\d{1,9}$/;
 const NEGATIVE = /^[-−] ?(.*)$|^(.*?) ?[-−]$|^\((.*)\)$/;
-/** `10.-` is ten francs, and `10,--` ten euros. */
+/** Matches the dash for no cents: `10.-` is ten francs, and `10,--` ten euros. */
 const NO_CENTS = /(?<=\d)[.,][-–—]{1,2}$/;
 const EXPONENT = /^\d(?:\.\d+)?e[+-]?\d{1,2}$/i;
 const SPACED_THOUSANDS = /(?<=\d)[\s'’](?=\d{3}(?!\d))/g;
 
 /**
- * Reads a number, and rounds it to so many decimals: 2 for cents. To none only a whole number is read.
- * @returns units of the last decimal, with a decimal point and with a decimal comma: the same where that is certain.
+ * Parses a number, and rounds it to `decimals` places, such as 2 for cents. With 0, only a whole number is accepted.
+ * @returns its value in units of the last decimal, under a decimal point and under a decimal comma; both are equal if
+ * the text is unambiguous.
  */
 export function readNumber(text: string, decimals: number): Readings<DecimalMark, number> {
   if (WHOLE.test(text)) {
@@ -45,7 +46,8 @@ export function readDecimal(text: string): Readings<DecimalMark, number> {
 
 function scale(whole: string, fraction: string | undefined, decimals: number): number | undefined {
   if (decimals === 0 && /[^0]/.test(fraction ?? '')) return undefined;
-  if (decimals === 3 && fraction === undefined && /^\d+[.,]\d{3}$/.test(whole)) return undefined; // its decimals, not thousands
+  // In a currency with three decimals, the last three digits are decimals, not thousands.
+  if (decimals === 3 && fraction === undefined && /^\d+[.,]\d{3}$/.test(whole)) return undefined;
   const kept = (fraction ?? '').slice(0, decimals).padEnd(decimals, '0');
   const roundsUp = /^[5-9]/.test((fraction ?? '').slice(decimals));
   return Number(whole.replaceAll(/\D/g, '') + kept) + (roundsUp ? 1 : 0);

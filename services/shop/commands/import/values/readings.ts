@@ -1,13 +1,13 @@
-/** What a text means by each of two ways to read it; undefined where it means nothing. */
+/** The value of a text under each of two ways to read it; undefined where it is invalid. */
 export type Readings<Way extends string, Value> = { [way in Way]?: Value | undefined };
 
-/** A text that means one thing the one way and another the other. */
+/** An ambiguous text, which has a different value under each way of reading it. */
 export interface Doubt {
   line: number;
   text: string;
 }
 
-/** Finds out which way the texts of a column are to be read, by those that can be read one way only. */
+/** Finds out how a column's texts are to be read, from those that can be read in only one way. */
 export class ColumnReading<Way extends string> {
   readonly #ways: readonly [Way, Way];
   readonly #seen = new Set<Way>();
@@ -25,14 +25,17 @@ export class ColumnReading<Way extends string> {
     else this.#doubt ??= { line, text };
   }
 
-  /** The way to read all of them; undefined where each can be told by itself; or the first that cannot be told. */
+  /**
+   * Returns the way to read the whole column; undefined if each text is unambiguous by itself; or else the first
+   * ambiguous text.
+   */
   decide(): Way | undefined | Doubt {
     const [way] = this.#seen;
     return this.#seen.size === 1 ? way : this.#doubt;
   }
 }
 
-/** What a text means, read as decided. */
+/** Returns a text's value under the chosen way of reading. */
 export function resolve<Way extends string, Value>(
   readings: Readings<Way, Value>,
   way: Way | undefined,

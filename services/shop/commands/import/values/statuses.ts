@@ -1,7 +1,7 @@
-/** What a status says of an order. */
+/** The meaning of an order's status. */
 export type StatusMeaning = 'sold' | 'cancelled';
 
-/** What shops call orders that went through, or are about to. */
+/** The statuses that shops use for orders that went through, or are about to. */
 const WENT_THROUGH = new Set(
   `accepted, active, approved, authorised, authorized, captured, closed, complete, completed, confirmed, created,
   delivered, dispatched, done, finished, fulfilled, invoiced, new, ok, open, ordered, packed, paid, pending, placed,
@@ -15,16 +15,20 @@ const WENT_THROUGH = new Set(
   completato, in attesa, in lavorazione, consegnato, pagato, spedito,
   完了, 発送済み, 支払い済み`.split(/,\s+/),
 );
-/** In the languages that shops export in. */
+/** Matches the statuses of orders that did not go through, in the languages that shops export in. */
 const CAME_TO_NOTHING =
   /cancel|refund|void|return|fail|declin|reject|expire|abandon|unavailable|draft|trash|annul|\banul|rembours|stornier|erstattet|devuel|devolv|reembols|rimbors|geannuleerd|batal|キャンセル|取消|返金/i;
-/** A second part such as `Return window open` or `Partially refunded` leaves the sale standing. */
+/**
+ * Matches a status's second part that undoes the sale. One such as `Return window open` or `Partially refunded` does
+ * not.
+ */
 const UNDONE_LATER = / [-–] *(?:cancel+ed|refunded|returned|returning|rejected)\b/i;
 const DENIED = /^(?:not|no|non) (?:cancel+ed|cancel+ation|refund(?:ed)?|return(?:ed)?)$/;
 
 /**
- * `Shipped - Delivered to Buyer` is shipped, `Shipped - Returned to Seller` returned, and `wc-completed` completed.
- * @param own what the user says of some words, by `normalizeStatus`
+ * Classifies a status: `Shipped - Delivered to Buyer` is shipped, `Shipped - Returned to Seller` returned, and
+ * `wc-completed` completed.
+ * @param own the user's meanings of some words, keyed by `normalizeStatus`
  * @returns undefined for a word that is not known.
  */
 export function readStatus(status: string, own?: ReadonlyMap<string, StatusMeaning>): StatusMeaning | undefined {

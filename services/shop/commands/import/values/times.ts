@@ -4,10 +4,10 @@ import type { Readings } from './readings.ts';
 /** The languages whose names of months are read. */
 const LANGUAGES = ['en', 'de', 'fr', 'es', 'it', 'pt', 'nl', 'id'];
 const DAY_MS = 86_400_000;
-/** Day 0 of spreadsheets. */
+/** The date from which spreadsheets count their days. */
 const SHEET_EPOCH = Date.UTC(1899, 11, 30);
 
-/** A time of day; then words such as `Uhr CET`, and an offset: `+01:00`, `GMT+1`, `(UTC+1)`. */
+/** Matches a time of day, then words such as `Uhr CET`, and an offset such as `+01:00`, `GMT+1` or `(UTC+1)`. */
 const CLOCK =
   /^(\d{1,2})(:\d{2})(:\d{2})?(?:[.,](\d{1,9}))?(?:\s*([ap])\.?\s?m\.?)?(?:\s*uhr)?\s*(?:[a-z]{1,5}\s*)?(?:(?:\((?:utc|gmt))?([+-]\d{1,2}(?::?\d{2})?)\)?)?$/i;
 const WEEKDAY = /^(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*\.?,?\s+/i;
@@ -17,8 +17,8 @@ const DAY_NAME_YEAR = /^(\d{1,2})[-\s.]*(?:de )?(\p{L}{3,})[-\s.,]+(?:de )?(\d{4
 const NAME_DAY_YEAR = /^(\p{L}{3,})[-\s.]+(\d{1,2})[-\s,]+(\d{4}|\d{2})(?![\d:])/u;
 
 /**
- * Reads a time as shops write it; UTC where no zone stands, or only its name.
- * @returns epoch milliseconds if the day stands before the month, and if it stands behind it: the same where that is certain.
+ * Parses a time as shops write it, as UTC if it has no zone or only a zone's name.
+ * @returns epoch milliseconds with the day first and with the month first; both are equal if the text is unambiguous.
  */
 export function readTime(text: string): Readings<DateOrder, number> {
   const plain = text.normalize('NFKC').trim().replace(WEEKDAY, '');
@@ -40,7 +40,10 @@ export function areDaysApart(one: string, other: string): boolean {
   return gaps.some((gap) => gap >= DAY_MS) && !gaps.some((gap) => gap < DAY_MS);
 }
 
-/** Seconds or milliseconds since 1970, a day without separators, or days since 1900 as spreadsheets count them. */
+/**
+ * Parses a time that is one number: seconds or milliseconds since 1970, a date without separators, or a spreadsheet's
+ * days since 1900.
+ */
 function readCount(text: string): number | undefined {
   if (/^1\d{9}$/.test(text)) return Number(text) * 1_000;
   if (/^1\d{12}$/.test(text)) return Number(text);
@@ -67,11 +70,12 @@ function readDate(text: string): (Readings<DateOrder, number> & { length: number
   return {
     length,
     dmy: dayOf(year, two, one),
-    mdy: separator === '.' ? dayOf(year, two, one) : dayOf(year, one, two), // with dots the day is first everywhere
+    // A date with dots has the day first in every country.
+    mdy: separator === '.' ? dayOf(year, two, one) : dayOf(year, one, two),
   };
 }
 
-/** Undefined where there is no such day. */
+/** Returns the start of a day in epoch milliseconds; undefined if there is no such day. */
 function dayOf(year = '', month = '', day = ''): number | undefined {
   const [y, m, d] = [Number(year) + (year.length === 2 ? 2_000 : 0), Number(month), Number(day)];
   const at = new Date(Date.UTC(y, m - 1, d));
@@ -97,7 +101,7 @@ function listMonths(language: string): [string, number][] {
   });
 }
 
-/** In milliseconds after midnight UTC. */
+/** Parses a time of day into milliseconds after midnight UTC. */
 function readClock(text: string): number | undefined {
   if (text === '') return 0;
   const [, hour = '', minute, second = ':00', fraction = '0', half, zone] = CLOCK.exec(text) ?? [];
@@ -106,7 +110,7 @@ function readClock(text: string): number | undefined {
   return Number.isNaN(at) ? undefined : at - offsetOf(zone);
 }
 
-/** Of `+0530`, in milliseconds. */
+/** Converts a zone offset such as `+0530` to milliseconds. */
 function offsetOf(zone = ''): number {
   const [, sign, hours = 0, minutes = 0] = /^([+-])(\d{1,2}):?(\d{2})?$/.exec(zone) ?? [];
   return (Number(hours) * 60 + Number(minutes)) * (sign === '-' ? -60_000 : 60_000);
