@@ -21,7 +21,7 @@ import { Arrivals } from './reading/arrivals.ts';
 import { Reader } from './reading/reader.ts';
 import { operatorRowsRoute, readRoute } from './reading/routes.ts';
 import { Catalogues } from './rebuild/catalogues.ts';
-import { Keeper } from './rebuild/keeper.ts';
+import { RebuildReconciler } from './rebuild/reconciler.ts';
 import { rebuildRoutes } from './rebuild/routes.ts';
 import type { RunningView } from './running-view.ts';
 import { viewStore } from './store/declared-port.ts';
@@ -90,7 +90,7 @@ function createView(declared: View, context: PartContext): CreatedPart<ViewReade
     },
   };
   metrics.add(name, () => running.catalogues.own());
-  const keeper = new Keeper(running);
+  const reconciler = new RebuildReconciler(running);
   const operation = pascalCase(`${service}-${name}-view`);
   const reader = new Reader(running, {
     arrivals,
@@ -101,11 +101,11 @@ function createView(declared: View, context: PartContext): CreatedPart<ViewReade
     value: reader,
     routes: [
       operatorRowsRoute(declared, service, reader),
-      ...rebuildRoutes(running, keeper, operation),
+      ...rebuildRoutes(running, reconciler, operation),
       ...parkingRoutes({ lot, group, operation, ...runtime }),
     ],
     problems: viewProblems,
-    start: () => keeper.start().then(() => [keeper]),
+    start: () => reconciler.start().then(() => [reconciler]),
     unreadyReasons: () => storeUnreadyReasons(store),
   };
 }

@@ -7,7 +7,7 @@ import { delayCommits, ViewTestBed, type Pod } from '../contract/test-bed.ts';
 import type { ViewStore } from '../store/port.ts';
 import { view } from '../view.ts';
 import { Catalogues } from './catalogues.ts';
-import { KEEP_UNUSED_VERSION_MS } from './keeper.ts';
+import { KEEP_UNUSED_VERSION_MS } from './reconciler.ts';
 
 let clock: VirtualClock;
 let bed: ViewTestBed;

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { groupOf } from '../declared-view.ts';
 import type { RunningView } from '../running-view.ts';
 import type { Generations } from './generations.ts';
-import type { Keeper } from './keeper.ts';
+import type { RebuildReconciler } from './reconciler.ts';
 import { candidateSources, neverRebuilt, rebuildStates } from './state.ts';
 
 const generationNames = ['live', 'candidate', 'retired'] as const;
@@ -76,7 +76,7 @@ const rebuildQuery = z.strictObject({
  * For operators: see how a view is, and rebuild it. A request is stored, and carried out in the background.
  * @param operation part of the operation ids.
  */
-export function rebuildRoutes(running: RunningView, keeper: Keeper, operation: string): Route[] {
+export function rebuildRoutes(running: RunningView, reconciler: RebuildReconciler, operation: string): Route[] {
   const { name } = running.view;
   const base = `/views/${running.service}.${name}`;
   const path = `${base}/rebuild`;
@@ -110,7 +110,7 @@ export function rebuildRoutes(running: RunningView, keeper: Keeper, operation: s
       responses: accepted('Started, or in progress already.'),
       problems: ['rebuild-running', 'rebuild-waits', 'nothing-retired', ...shared.problems],
       handle: async ({ query: { from, acceptDifferences } }) =>
-        accept(await keeper.request({ from, acceptDifferences: acceptDifferences === 'true' })),
+        accept(await reconciler.request({ from, acceptDifferences: acceptDifferences === 'true' })),
     }),
     defineRoute({
       ...shared,
@@ -128,7 +128,7 @@ export function rebuildRoutes(running: RunningView, keeper: Keeper, operation: s
       operationId: `discard${operation}Rebuild`,
       summary: `Stop a rebuild of ${name} and drop its generation.`,
       responses: accepted('It will be dropped soon, or there is none.'),
-      handle: async () => accept(await keeper.discard()),
+      handle: async () => accept(await reconciler.discard()),
     }),
     defineRoute({
       ...shared,
@@ -137,7 +137,7 @@ export function rebuildRoutes(running: RunningView, keeper: Keeper, operation: s
       operationId: `dropRetired${operation}`,
       summary: `Drop the retired generation of ${name}, and those of versions that no longer run.`,
       responses: { 204: { description: 'They are dropped, or there were none.' } },
-      handle: () => keeper.dropOld().then(() => ({ status: 204 })),
+      handle: () => reconciler.dropOld().then(() => ({ status: 204 })),
     }),
   ];
 }

@@ -79,8 +79,8 @@ export class RebuildWorker {
   }
 
   /** Stores the request. @throws CodedError `rebuild-running` · `rebuild-waits` · `nothing-retired` */
-  request(wish: RebuildRequest): Promise<RebuildState> {
-    return this.#change((is, there) => requestRebuild(is, wish, there, this.#parts.clock.now()));
+  request(request: RebuildRequest): Promise<RebuildState> {
+    return this.#change((is, there) => requestRebuild(is, request, there, this.#parts.clock.now()));
   }
 
   /** Asks to stop the rebuild and to drop the candidate, if there is one. */

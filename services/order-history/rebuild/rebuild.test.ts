@@ -44,16 +44,16 @@ async function rebuilt(
   { generations }: ReadModel,
   {
     from: source = log,
-    wish = {},
+    request = {},
     ...options
-  }: Omit<CatchUpOptions, 'onProgress'> & { from?: Log; wish?: RebuildRequest } = {},
+  }: Omit<CatchUpOptions, 'onProgress'> & { from?: Log; request?: RebuildRequest } = {},
 ): Promise<RebuildState> {
   const { revision, state } = await generations.loadState();
   const there = (await generations.list()).map(({ name }) => name);
   await generations.saveState(
     requestRebuild(
       state,
-      wish,
+      request,
       { candidate: there.includes('candidate'), retired: there.includes('retired') },
       clock.now(),
     ),
@@ -121,7 +121,7 @@ test('one that differs is not switched to until that is accepted, and there is a
     expect((await generations.loadState()).state).toEqual(refused);
     expect(await readEverything(model)).toEqual(before);
     expect(await rebuilt(model, { from: unreadable })).toMatchObject({ state: 'differs' });
-    expect(await rebuilt(model, { from: unreadable, wish: { acceptDifferences: true } })).toMatchObject({
+    expect(await rebuilt(model, { from: unreadable, request: { acceptDifferences: true } })).toMatchObject({
       state: 'done',
       comparison: { equal: false },
     });
@@ -136,8 +136,8 @@ test('one that differs is not switched to until that is accepted, and there is a
     late.push('late');
     await publish(new OrderEvents().order('late', 'c1', 'confirmed').published);
     await catchUpWithLog(model, log);
-    expect(await rebuilt(model, { wish: { from: 'retired' } })).toMatchObject({ state: 'differs' });
-    expect(await rebuilt(model, { wish: { acceptDifferences: true } })).toMatchObject({
+    expect(await rebuilt(model, { request: { from: 'retired' } })).toMatchObject({ state: 'differs' });
+    expect(await rebuilt(model, { request: { acceptDifferences: true } })).toMatchObject({
       state: 'done',
       comparison: { examples: differing },
     });
@@ -166,7 +166,7 @@ async function spoilt(model: ReadModel): Promise<{ differing: string[] }> {
           : record,
       ),
   };
-  await rebuilt(model, { from: lacking, wish: { from: 'scratch', acceptDifferences: true } });
+  await rebuilt(model, { from: lacking, request: { from: 'scratch', acceptDifferences: true } });
   await model.generations.dropRetired();
   return { differing };
 }
@@ -200,7 +200,7 @@ describe('one that is interrupted goes on where it stood', () => {
     await catchUpWithLog(model, log);
     await expect(rebuilt(model, { from: counting(log, 5), batchSize: 20 })).rejects.toThrow('gone');
     const fromScratch = counting(log);
-    expect(await rebuilt(model, { from: fromScratch, wish: { from: 'scratch' } })).toMatchObject({ state: 'done' });
+    expect(await rebuilt(model, { from: fromScratch, request: { from: 'scratch' } })).toMatchObject({ state: 'done' });
     expect(fromScratch.given).toBe(told.length);
   });
 });
@@ -252,7 +252,7 @@ test('readers see one whole generation or the other, and nothing that consumers 
       }
     })();
     for (let round = 0; round < 4; round += 1)
-      expect(await rebuilt(model, { batchSize: 50, wish: { from: 'scratch' } })).toMatchObject({
+      expect(await rebuilt(model, { batchSize: 50, request: { from: 'scratch' } })).toMatchObject({
         state: 'done',
         comparison: { equal: true },
       });

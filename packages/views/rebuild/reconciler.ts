@@ -35,7 +35,7 @@ type Rebuild = Generations['rebuild'];
  * Makes the store match what its catalogues ask for: builds, switches and deletes generations, and runs the consumer
  * once this version has a live one. Requests are stored first, so any replica of the version can continue after a crash.
  */
-export class Keeper {
+export class RebuildReconciler {
   readonly #running: RunningView;
   #stopping = new AbortController();
   #wake = new AbortController();
@@ -72,8 +72,8 @@ export class Keeper {
   }
 
   /** @throws CodedError `rebuild-running` · `rebuild-waits` · `nothing-retired` */
-  request(wish: RebuildRequest): Promise<Rebuild> {
-    return this.#ask((is) => requestRebuild(is.rebuild, wish, existing(is), this.#running.runtime.clock.now()));
+  request(request: RebuildRequest): Promise<Rebuild> {
+    return this.#ask((is) => requestRebuild(is.rebuild, request, existing(is), this.#running.runtime.clock.now()));
   }
 
   /** Asks to stop the rebuild and to drop the candidate. A version without a live generation then begins again. */
@@ -99,7 +99,7 @@ export class Keeper {
     const { runtime, parking } = this.#running;
     while (!this.#stopping.signal.aborted) {
       this.#wake = new AbortController();
-      const pollMs = await this.#look().catch((error: unknown) => {
+      const pollMs = await this.#reconcile().catch((error: unknown) => {
         runtime.logger.warn({ err: error, group: parking.group }, 'generations of a view not looked after');
         return IDLE_POLL_MS;
       });
@@ -108,7 +108,7 @@ export class Keeper {
   }
 
   /** @returns how long to wait before the next look */
-  async #look(): Promise<number> {
+  async #reconcile(): Promise<number> {
     const { view, catalogues, runtime } = this.#running;
     const noted = (is: Generations) => noteUse(is, runtime.clock.now());
     const all = await catalogues.all();
