@@ -1,12 +1,12 @@
-# -- Name of all its resources.
+# -- Name of all of the operator's resources.
 name: tradewind-operator
 
 image:
-  # -- Image with the operator in it.
+  # -- Image that contains the operator.
   repository: tradewind/platform
-  # -- Default: `global.image.tag`.
+  # -- Tag of the image; default: `global.image.tag`.
   tag: ""
-  # -- `sha256:…`; goes before the tag.
+  # -- Digest of the image, `sha256:…`; takes precedence over the tag.
   digest: ""
 
 # -- Replaces the image's command.
@@ -14,113 +14,113 @@ command: []
 # -- Replaces the arguments that start the operator.
 args: []
 
-# -- Pods. One leads; if it ends, another goes on within 3 s.
+# -- Number of pods. One is the leader; if it stops, another takes over within 3 s.
 replicas: 2
-# -- How long a new pod has to be ready before the next old one goes.
+# -- How long a new pod has to be ready before the next old one is stopped.
 minReadySeconds: 0
 
 # -- Interval between two reconciles of a ResilientService, each of which reads its signals.
 signalsEveryMs: 100
 
-# -- What is logged: `debug`, `info`, `warn` or `error`.
+# -- Log level: `debug`, `info`, `warn` or `error`.
 logLevel: info
 
-# How it gets into Kafka, to read how far consumer groups lag. The user needs `Describe` on topics and groups; with `Read` on topics, it tells records from transaction markers exactly.
+# How the operator connects to Kafka, to read the lag of consumer groups. The user needs `Describe` on topics and groups; with `Read` on topics, the operator tells records from transaction markers exactly.
 kafka:
   # -- `host:port`, several separated by commas. Default: `global.kafka.brokers`, else the brokers of Strimzi's cluster `global.kafka.cluster`.
   brokers: ""
-  # -- `scram-sha-512`, `scram-sha-256` or `plain`. Left as it is, it follows `global.kafka.authentication`.
+  # -- SASL mechanism: `scram-sha-512`, `scram-sha-256` or `plain`. If unchanged, it follows `global.kafka.authentication`.
   mechanism: scram-sha-512
-  # -- User; empty: none.
+  # -- Name of the Kafka user; empty: none.
   username: ""
-  # -- Secret with `password`; default: that of Strimzi, by the user's name.
+  # -- Secret with `password`; default: the Secret that Strimzi names after the user.
   passwordSecret: ""
   # -- Secret with a client certificate; empty: none. Where `global.kafka.authentication` is `tls`, the default is the user's Secret, and no password is used.
   certificateSecret: ""
   # -- That Secret has the certificate as `NAME.crt` and its key as `NAME.key`: `user` for one of Strimzi. Default: `global.kafka.certificateName`, else `tls`.
   certificateName: ""
-  # -- Secret with `ca.crt`. Default: `global.kafka.caSecret`, else that of Strimzi's cluster where the brokers are its own.
+  # -- Secret with `ca.crt`. Default: `global.kafka.caSecret`, else the CA of Strimzi's cluster if the brokers belong to it.
   caSecret: ""
-  # -- Whether to use TLS without such a Secret, and trust the authorities that Node.js knows.
+  # -- Whether to use TLS without a CA Secret, trusting the certificate authorities that Node.js knows.
   tls: false
 
-# How it gets into RabbitMQ, to read how much waits in queues. The user needs the tag `management`, and any right on the queues but none to change them.
+# How the operator connects to RabbitMQ, to read the length of queues. The user needs the tag `management` and any permission on the queues; it need not be able to change them.
 rabbitmq:
   # -- Secret with `RABBITMQ_URL`: `amqps://user:password@host:port/vhost`; empty: none.
   secret: ""
-  # -- The management API. Default: on the same host, at port 15671 with TLS and 15672 without.
+  # -- URL of the management API. Default: the same host, at port 15671 with TLS and 15672 without.
   managementUrl: ""
   # -- Secret with `ca.crt`. Default: `global.rabbitmq.caSecret`.
   caSecret: ""
-  # -- Ports of both, which its NetworkPolicy opens.
+  # -- Ports of AMQP and of the management API, which the operator's NetworkPolicy opens.
   ports: [5671, 15671]
 
 prometheus:
-  # -- Where signals of Prometheus are asked. Default: `prometheus-operated` in `global.monitoring.namespace`, where `global.monitoring.enabled` is set.
+  # -- URL of the Prometheus that is queried for signals. Default: `prometheus-operated` in `global.monitoring.namespace`, if `global.monitoring.enabled` is set.
   url: ""
 
 resources:
-  # -- What the scheduler sets aside.
+  # -- Resource requests of each pod.
   requests: { cpu: 25m, memory: 160Mi }
-  # -- No limit of CPU: it must answer at once when there is much to do.
+  # -- Resource limits. There is no CPU limit, because the operator must react at once under load.
   limits: { memory: 320Mi }
 
 monitor:
-  # -- Whether there is a ServiceMonitor, where `global.monitoring.enabled` is too.
+  # -- Whether there is a ServiceMonitor, provided that `global.monitoring.enabled` is set.
   enabled: true
-  # -- How often it is scraped.
+  # -- Scrape interval.
   interval: 15s
 
 network:
-  # -- Further rules of its NetworkPolicy, as Kubernetes has them.
+  # -- Further rules of the NetworkPolicy, in Kubernetes' format.
   ingress: []
-  # -- Further rules of its NetworkPolicy, as Kubernetes has them.
+  # -- Further rules of the NetworkPolicy, in Kubernetes' format.
   egress: []
 
-# -- Environment variables, as a container has them in Kubernetes. They go before those that the chart makes.
+# -- Environment variables, in Kubernetes' format. They take precedence over those that the chart sets.
 env: []
-# -- ConfigMaps and Secrets whose keys all become environment variables, as a container has them in Kubernetes.
+# -- ConfigMaps and Secrets whose keys all become environment variables, in Kubernetes' format.
 envFrom: []
-# -- Further volumes of its pods, as Kubernetes has them.
+# -- Further volumes of the pods, in Kubernetes' format.
 volumes: []
-# -- Where its container mounts them, as Kubernetes has it.
+# -- Volume mounts of the container, in Kubernetes' format.
 volumeMounts: []
 
 serviceAccount:
-  # -- Whether a ServiceAccount is made. Otherwise the one that is named must be there; it gets the Role in both cases.
+  # -- Whether the chart creates a ServiceAccount. Otherwise the named one must exist; it gets the Role in both cases.
   create: true
-  # -- Default: `name`.
+  # -- Name of the ServiceAccount; default: `name`.
   name: ""
-  # -- Its annotations, such as the role of a cloud provider.
+  # -- Annotations of the ServiceAccount, such as the role of a cloud provider.
   annotations: {}
 
-# -- Labels of the nodes that its pods may run on; default: `global.nodeSelector`.
+# -- Labels of the nodes that the pods may run on; default: `global.nodeSelector`.
 nodeSelector: {}
-# -- Taints that its pods tolerate; default: `global.tolerations`.
+# -- Taints that the pods tolerate; default: `global.tolerations`.
 tolerations: []
-# -- Rules of affinity, as Kubernetes has them; default: `global.affinity`.
+# -- Affinity rules, in Kubernetes' format; default: `global.affinity`.
 affinity: {}
 # -- Name of a PriorityClass; default: `global.priorityClassName`.
 priorityClassName: ""
-# -- Topology spread constraints in addition to that of nodes, such as one of zones; default: `global.topologySpreadConstraints`. One without a
+# -- Topology spread constraints in addition to the one for nodes, such as one for zones; default: `global.topologySpreadConstraints`. One without a
 # `labelSelector` counts the operator's pods.
 topologySpreadConstraints: []
-# -- What happens when pods cannot keep to different nodes: `DoNotSchedule` or `ScheduleAnyway`.
+# -- What happens when pods cannot be spread over nodes: `DoNotSchedule` or `ScheduleAnyway`.
 spread: ScheduleAnyway
 # -- Pods on a node that is gone are replaced after this time, unless `tolerations` name that taint.
 evictAfterSeconds: 30
 
-# -- More labels of its pods.
+# -- More labels of the pods.
 podLabels: {}
-# -- More annotations of its pods.
+# -- More annotations of the pods.
 podAnnotations: {}
-# -- Annotations of its Deployment.
+# -- Annotations of the Deployment.
 deploymentAnnotations: {}
 
 # -- Only for `skaffold dev`: files can be changed in its running containers, and the operator then restarts in them.
 development: false
 
-# What the platform's own chart has for all its charts.
+# Values that the platform's own chart shares with all its subcharts.
 global:
   image:
     # -- Prefix of the image, such as `registry.example.org/`.
@@ -129,7 +129,7 @@ global:
     tag: dev
     # -- Pull policy.
     pullPolicy: IfNotPresent
-    # -- Names of Secrets.
+    # -- Names of the image pull Secrets.
     pullSecrets: []
   monitoring:
     # -- Whether there is a ServiceMonitor; needs the Prometheus operator's CRDs.
@@ -141,9 +141,9 @@ global:
   networkPolicy:
     # -- Whether there is a NetworkPolicy.
     enabled: true
-    # -- Further rules of every NetworkPolicy, as Kubernetes has them.
+    # -- Further rules of every NetworkPolicy, in Kubernetes' format.
     ingress: []
-    # -- Further rules of every NetworkPolicy, as Kubernetes has them.
+    # -- Further rules of every NetworkPolicy, in Kubernetes' format.
     egress: []
     # -- Ports of the Kubernetes API, for the pods that need it: those of its Service, and of the addresses in
     # `kubectl get endpointslice kubernetes --namespace default`, such as 8443 on minikube or 16443 on MicroK8s.
@@ -151,21 +151,21 @@ global:
   dns:
     # -- NetworkPolicy peers that answer DNS queries; empty: port 53 of any address.
     peers: []
-  # -- Labels of the nodes that pods may run on. This and the next four are defaults for the values of the same names.
+  # -- Labels of the nodes that pods may run on. This value and the next four are defaults for the values of the same names.
   nodeSelector: {}
   # -- Taints that pods tolerate.
   tolerations: []
-  # -- Rules of affinity, as Kubernetes has them.
+  # -- Affinity rules, in Kubernetes' format.
   affinity: {}
   # -- Name of a PriorityClass.
   priorityClassName: ""
-  # -- Topology spread constraints in addition to that of nodes.
+  # -- Topology spread constraints in addition to the one for nodes.
   topologySpreadConstraints: []
-  # -- Environment variables, as `env`, but behind those that the chart makes.
+  # -- Environment variables, like `env`, but those that the chart sets take precedence.
   env: []
-  # -- ConfigMaps and Secrets for the environment, before those of `envFrom`.
+  # -- ConfigMaps and Secrets for the environment, listed before those of `envFrom`.
   envFrom: []
-  # -- Volumes, before those of `volumes`.
+  # -- Volumes, listed before those of `volumes`.
   volumes: []
-  # -- Where they are mounted.
+  # -- Mounts of these volumes.
   volumeMounts: []

@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (ffeea56f). Put your changes into a file of values.
+# Written by `tradewind generate` (62151f47). Put your changes into a file of values.
 
 # -- The only entry for clients. It also serves the console, which hands an operator's token to everybody: set `settings.CONSOLE_URL` to "" in production. This and the following services take the values of charts/service.
 # @default -- what it reaches
@@ -158,9 +158,9 @@ operator:
     TOPOLOGY: environment
 
 resilience:
-  # -- Whether an operator looks after services: their number of pods, and pods that do not answer (docs/operator.md).
+  # -- Whether an operator manages services: it scales them and replaces pods that do not answer (docs/operator.md).
   enabled: false
-  # -- Which services, by name: each has the `spec` of a ResilientService but for `deployment`, and with signals itself the value `replicas: null`.
+  # -- The managed services, by name. Each has the `spec` of a ResilientService without `deployment`; a service with signals needs the value `replicas: null`.
   services: {}
 
 # -- The operator's own pods: values of charts/operator.
@@ -180,15 +180,15 @@ postgres:
   resources:
     requests: { cpu: 250m, memory: 256Mi }
     limits: { memory: 768Mi }
-  # -- Part of the memory for shared buffers.
+  # -- The part of the memory that is used for shared buffers.
   sharedBuffers: 96MB
-  # -- Connections; each pod of a service opens up to a dozen.
+  # -- Maximum number of connections; each pod of a service opens up to a dozen.
   maxConnections: 250
-  # -- Whether an exporter in its pod has the server's own metrics, and Prometheus scrapes them. The dashboards need none of them.
+  # -- Whether an exporter in the server's pod exposes PostgreSQL's own metrics, and Prometheus scrapes them. The dashboards need none of them.
   metrics: false
   # -- Image of that exporter.
   exporterImage: prometheuscommunity/postgres-exporter:v0.17.1
-  # -- Labels of the nodes that its pod may run on. This, `tolerations`, `affinity` and `priorityClassName` are those of `global` by default.
+  # -- Labels of the nodes that the pod may run on. This, `tolerations`, `affinity` and `priorityClassName` are those of `global` by default.
   nodeSelector: {}
   tolerations: []
   affinity: {}
@@ -199,7 +199,7 @@ rabbitmq:
   enabled: true
   # -- The official image, or one that takes the same variables.
   image: rabbitmq:4.2-management
-  # -- One node or three. Three are one cluster, with every queue on each of them.
+  # -- Number of nodes, one or three. Three form one cluster, with every queue replicated on each of them.
   replicas: 1
   # -- Storage; without a class, the cluster's default.
   storage: { size: 1Gi, className: "" }
@@ -211,7 +211,7 @@ rabbitmq:
   memoryHighWatermark: 384MiB
   # -- Erlang schedulers in each pod; each uses one core at most. 0: one for each core. Fewer cost less at a low load.
   schedulers: 0
-  # -- Labels of the nodes that its pods may run on. This, `tolerations`, `affinity`, `priorityClassName` and `topologySpreadConstraints` are those of
+  # -- Labels of the nodes that the pods may run on. This, `tolerations`, `affinity`, `priorityClassName` and `topologySpreadConstraints` are those of
   # `global` by default.
   nodeSelector: {}
   tolerations: []
@@ -235,9 +235,9 @@ kafka:
     limits: { memory: 768Mi }
   # -- Java heap of each broker.
   heap: 320m
-  # -- Further settings of the brokers, such as `{ num.io.threads: 4 }`. Those that the chart makes itself are refused (for copies, use `replication` and `minInSyncReplicas`), and listeners are Strimzi's. `null` removes a setting.
+  # -- Further settings of the brokers, such as `{ num.io.threads: 4 }`. Those that the chart sets itself are refused (for replication, use `replication` and `minInSyncReplicas`), and Strimzi configures the listeners. `null` removes a setting.
   config: {}
-  # -- Labels of the nodes that its pods may run on. This, `tolerations`, `affinity`, `priorityClassName` and `topologySpreadConstraints` are those of
+  # -- Labels of the nodes that the pods may run on. This, `tolerations`, `affinity`, `priorityClassName` and `topologySpreadConstraints` are those of
   # `global` by default.
   nodeSelector: {}
   tolerations: []
@@ -245,71 +245,71 @@ kafka:
   priorityClassName: ""
   topologySpreadConstraints: []
   entityOperator:
-    # -- Of each of its two containers, which look after topics and users. Both are Java: without a share of the processor they take minutes to start.
+    # -- Resources of each of the entity operator's two containers, which manage topics and users. Both run Java: without a CPU request they take minutes to start.
     resources:
       requests: { cpu: 100m, memory: 224Mi }
       limits: { memory: 384Mi }
-  # -- Partitions of each topic: the most pods of one service that can share its reading (docs/partitions.md). Topics that are there keep theirs: choose
+  # -- Partitions of each topic, which limit how many pods of one service can share its reading (docs/partitions.md). Existing topics keep their number: choose
   # it before the first installation.
   partitions: 4
-  # -- Copies of each record. Topics that are there keep theirs: choose it before the first installation.
+  # -- Replication factor of each topic. Existing topics keep theirs: choose it before the first installation.
   replication: 1
-  # -- Copies that must exist before a record counts as written.
+  # -- Replicas that must have a record before it counts as written.
   minInSyncReplicas: 1
   # -- Namespace of Strimzi's operator, which reaches the brokers.
   operatorNamespace: strimzi
   # -- Whether Kafka, its topics and its users with their passwords stay when the release is uninstalled, as the volumes of the other servers do.
   keep: true
-  # -- Whether the listener names its clients. Otherwise Strimzi's operator opens it to every pod in the cluster, despite this chart's own policy,
+  # -- Whether Kafka's listener lists the clients that may reach it. Otherwise Strimzi's operator opens it to every pod in the cluster, despite this chart's own policy,
   # unless it is told to make no policies (its `generateNetworkPolicy: false`), as `make addons` does.
   networkPolicyPeers: false
   # -- Whether brokers have metrics of their own, by Strimzi's reporter, and Prometheus scrapes them. The dashboards need none of them.
   metrics: false
 
-# It runs if `global.traces.enabled` is set without an endpoint of yours: services then send their traces here, and it sends those that are worth it to the
+# The collector runs if `global.traces.enabled` is set without an endpoint of yours. Services then send their traces to it, and it forwards a sample to the
 # console.
 collector:
   # -- The collector's contrib distribution, or another with the same components.
   image: otel/opentelemetry-collector-contrib:0.155.0
-  # -- Share of the traces that are kept, in percent. Kept in any case: those with an error, slow ones, and those that a client asked for, as the console does
+  # -- Share of the traces that are kept, in percent. Always kept are traces with an error, slow ones, and those that a client asked for, as the console does
   # for each request that is made there.
   sharePercent: 5
-  # -- What takes longer is slow.
+  # -- A trace that takes longer than this counts as slow.
   slowMs: 2000
-  # -- How long after its first span a trace is judged. Until then it waits in memory, and the console does not have it.
+  # -- How long after a trace's first span the collector decides whether to keep it. Until then the trace waits in memory, and the console does not have it.
   decisionSeconds: 10
-  # -- Further destinations, as the collector has exporters: `otlp_http/tempo: { endpoint: http://tempo.monitoring:4318 }`. Let it reach them by
+  # -- Further destinations, as exporters of the collector: `otlp_http/tempo: { endpoint: http://tempo.monitoring:4318 }`. Allow connections to them in
   # `network.egress`.
   exporters: {}
-  # -- Environment variables, as a container has them in Kubernetes, such as a key out of a Secret for `${env:KEY}` in `exporters`.
+  # -- Environment variables, in Kubernetes' format, such as a key from a Secret for `${env:KEY}` in `exporters`.
   env: []
   network:
-    # -- Further rules of its NetworkPolicy, as Kubernetes has them.
+    # -- Further rules of the NetworkPolicy, in Kubernetes' format.
     ingress: []
-    # -- Further rules of its NetworkPolicy, as Kubernetes has them.
+    # -- Further rules of the NetworkPolicy, in Kubernetes' format.
     egress: []
-  # -- Its resources. Above 80 % of its memory it refuses spans, which are then lost.
+  # -- Resources of the collector. Above 80 % of its memory it refuses spans, which are then lost.
   resources:
     requests: { cpu: 50m, memory: 128Mi }
     limits: { memory: 512Mi }
-  # -- Labels of the nodes that its pod may run on. This, `tolerations`, `affinity` and `priorityClassName` are those of `global` by default.
+  # -- Labels of the nodes that the pod may run on. This, `tolerations`, `affinity` and `priorityClassName` are those of `global` by default.
   nodeSelector: {}
   tolerations: []
   affinity: {}
   priorityClassName: ""
 
 certificates:
-  # -- Days that the certificates of servers last.
+  # -- Days for which the certificates of servers are valid.
   serverDays: 825
   # -- An upgrade replaces certificates that are older than this many days.
   renewAfterDays: 365
 
 alerts:
-  # -- Whether there is a PrometheusRule, where `global.monitoring.enabled` is too.
+  # -- Whether there is a PrometheusRule, provided that `global.monitoring.enabled` is set.
   enabled: true
   # -- Where docs/alerts.md can be read, such as `https://git.example.org/shop/blob/main/docs/alerts.md`: the `runbook_url` of each alert leads to its section.
   runbooks: docs/alerts.md
-  # -- So many requests or other events must have failed before anybody is told: a few at night are no reason.
+  # -- Minimum number of failed requests or other events before an alert fires, so that a few failures at night wake nobody.
   minimumFailures: 10
   # What clients may expect within 30 days. Alerts tell when failures use up what the objective leaves for them too fast.
   objectives:
@@ -328,11 +328,11 @@ alerts:
       withinSeconds: 10
 
 dashboards:
-  # -- Whether there is a ConfigMap with each Grafana dashboard, where `global.monitoring.enabled` is too.
+  # -- Whether there is a ConfigMap with each Grafana dashboard, provided that `global.monitoring.enabled` is set.
   enabled: true
-  # -- By which Grafana's sidecar finds them; it must also look into this namespace.
+  # -- Labels by which Grafana's sidecar finds the ConfigMaps; the sidecar must also watch this namespace.
   labels: { grafana_dashboard: "1" }
-  # -- Such as the folder that they go into, by the name that the sidecar is told.
+  # -- Annotations of the ConfigMaps, such as the one that tells the sidecar their folder.
   annotations: {}
 
 # -- Programs in any language that read the log, by name. Each has `topics`, and may have `image`, `port`, `storage`, `route` and more (docs/deploy.md).

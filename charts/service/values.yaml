@@ -1,18 +1,18 @@
-# -- Name of all its resources and of its users on the servers; default: the chart's name, or its alias in a parent.
+# -- Name of all of the service's resources and of its users on the servers; default: the chart's name, or its alias in a parent chart.
 name: ""
 
-# -- `Deployment`, or `CronJob` for what is run now and then by hand: it has no ports.
+# -- `Deployment`, or `CronJob` for a program that is run by hand now and then and has no ports.
 workload: Deployment
 
-# -- When a `CronJob` also runs by itself, such as `0 * * * *` for each hour; empty: never.
+# -- Schedule on which a `CronJob` also runs by itself, such as `0 * * * *` for each hour; empty: never.
 schedule: ""
 
 image:
-  # -- Default: `tradewind/NAME`.
+  # -- Repository of the image; default: `tradewind/NAME`.
   repository: ""
-  # -- Default: `global.image.tag`.
+  # -- Tag of the image; default: `global.image.tag`.
   tag: ""
-  # -- `sha256:…`; goes before the tag.
+  # -- Digest of the image, `sha256:…`; takes precedence over the tag.
   digest: ""
 
 # -- Replaces the image's command.
@@ -20,64 +20,64 @@ command: []
 # -- Replaces the image's arguments.
 args: []
 
-# -- Pods. With two and more there is a PodDisruptionBudget, and they keep to different nodes. `null` leaves the number to an autoscaler of yours.
+# -- Number of pods. With two or more there is a PodDisruptionBudget, and the pods are spread over nodes. `null` leaves the number to an autoscaler of yours.
 replicas: 1
 
-# -- Whether one pod serves and the others stand by. Needs Tradewind's operator, which says which one (docs/operator.md).
+# -- Whether one pod serves and the others stand by. Needs Tradewind's operator, which chooses the active pod (docs/operator.md).
 activePassive: false
 
 autoscaling:
   # -- Whether a HorizontalPodAutoscaler sets the number of pods, in the place of `replicas`. An upgrade that switches it on leaves one pod
-  # until the autoscaler has looked, some 15 s.
+  # until the autoscaler first acts, after some 15 s.
   enabled: false
-  # -- The least number of pods.
+  # -- Minimum number of pods.
   minReplicas: 2
-  # -- The greatest number of pods.
+  # -- Maximum number of pods.
   maxReplicas: 4
-  # -- Average use of `resources.requests.cpu` that it aims at, in percent; 0: CPU does not count.
+  # -- Target for the average use of `resources.requests.cpu`, in percent; 0: CPU is ignored.
   targetCPUUtilizationPercentage: 75
-  # -- Average use of `resources.requests.memory` that it aims at, in percent; 0: memory does not count.
+  # -- Target for the average use of `resources.requests.memory`, in percent; 0: memory is ignored.
   targetMemoryUtilizationPercentage: 0
   # -- Further metrics, in Kubernetes' format.
   metrics: []
-  # -- How fast it scales, as Kubernetes has it.
+  # -- Scaling behavior of the autoscaler, in Kubernetes' format.
   behavior: {}
 
 resources:
-  # -- What the scheduler sets aside. A lean idle pod takes some 90 MB. On a full node, pods get the processors in proportion to their `cpu`.
+  # -- Resource requests of each pod. A lean idle pod takes some 90 MB. On a full node, pods get CPU time in proportion to their `cpu`.
   requests: { cpu: 75m, memory: 112Mi }
-  # -- No limit of CPU: a pod that is held back answers late, one that is not only takes what is left over. A limit below the request lowers the request.
+  # -- Resource limits. There is no CPU limit: a throttled pod answers late, and an unthrottled one only takes spare CPU time. A limit below the request lowers the request.
   limits: { memory: 256Mi }
 
-# -- Its databases on PostgreSQL, by the environment variable that gets the connection string.
+# -- The service's databases on PostgreSQL, by the environment variable that gets the connection string.
 databases: {}
 
-# -- Whether it reads or writes the log.
+# -- Whether the service reads or writes the log.
 kafka: false
 
-# -- Whether it takes or sends tasks.
+# -- Whether the service consumes or sends tasks.
 rabbitmq: false
 
-# -- Whose users it is on the servers, where that is not its own; their Secrets are `USER-credentials`, and Strimzi's `USER`.
+# -- Name of the user that the service logs in as on the servers, if that is not its own name; the Secrets are `USER-credentials`, and Strimzi's `USER`.
 users: { postgres: "", kafka: "", rabbitmq: "" }
 
-# -- Services that it asks over HTTP; each gets a variable, as `INVENTORY_URL` for `inventory`.
+# -- Services that this one calls over HTTP; each gets a variable, such as `INVENTORY_URL` for `inventory`.
 asks: []
 
-# -- Whether it spreads its requests over the pods of those services itself, and keeps away from pods that do not answer. Needs a service that knows addresses
-# such as `dns+http://inventory-headless…`. Otherwise Kubernetes, or your mesh, spreads its connections.
+# -- Whether the service itself balances its requests over the pods of those services, and avoids pods that do not answer. The service must understand addresses
+# such as `dns+http://inventory-headless…`. Otherwise Kubernetes, or your mesh, balances its connections.
 balances: false
 
-# -- Other services whose HTTP port it may reach. Their addresses are in `settings`.
+# -- Other services whose HTTP port this one may reach. Their addresses are in `settings`.
 reaches: []
 
-# -- Whether the collector of the platform's own chart, if there is one, sends it traces. They come to a port of their own, 4318.
+# -- Whether the collector of the platform's own chart, if there is one, sends traces to this service. They arrive at a separate port, 4318.
 showsTraces: false
 
 # -- For the gateway: whether it also serves the routes of listeners, and of services in other releases (docs/deploy.md).
 findsRoutes: false
 
-# -- Who may reach its HTTP port: values of `app.kubernetes.io/name` in the same namespace.
+# -- Clients that may reach the HTTP port: values of `app.kubernetes.io/name` in the same namespace.
 callers: []
 
 service:
@@ -85,35 +85,35 @@ service:
   type: ClusterIP
   # -- Port of `NAME-external`, which leads to the HTTP port.
   port: 80
-  # -- Its port on each node; 0: one that Kubernetes chooses.
+  # -- Port of `NAME-external` on each node; 0: Kubernetes chooses one.
   nodePort: 0
   # -- Annotations of the Service for clients: `NAME-external`, or `NAME` where there is no other.
   annotations: {}
   # -- `PreferDualStack` or `RequireDualStack` gives `NAME` and `NAME-external` an address of each family; default: the cluster's first family alone.
   ipFamilyPolicy: ""
-  # -- `Cluster` or `Local`, which keeps the address of clients; default: that of Kubernetes.
+  # -- `Cluster`, or `Local`, which preserves the address of clients; default: Kubernetes' default.
   externalTrafficPolicy: ""
-  # -- Which controller makes the load balancer; default: the cluster's own.
+  # -- Class of the controller that creates the load balancer; default: the cluster's own.
   loadBalancerClass: ""
-  # -- Address of the load balancer, where its controller takes one from here.
+  # -- Address of the load balancer, if its controller reads this field.
   loadBalancerIP: ""
   # -- Addresses of clients that the load balancer lets in, such as `10.0.0.0/8`; empty: all.
   loadBalancerSourceRanges: []
 
-# -- For the gateway: the path under which clients reach it, such as `/shop`. It sets `PATH_PREFIX`, goes before `ingress.path`, and is what the rules of
+# -- For the gateway: the path under which clients reach it, such as `/shop`. It sets `PATH_PREFIX`, is prepended to `ingress.path`, and is what the rules of
 # `httpRoute` match unless they have `matches`. The controller need not rewrite paths.
 pathPrefix: ""
 
 ingress:
-  # -- Whether there is an Ingress to its HTTP port.
+  # -- Whether there is an Ingress to the service's HTTP port.
   enabled: false
   # -- Name of an IngressClass; default: the cluster's own.
   ingressClassName: ""
-  # -- What its controller reads.
+  # -- Annotations of the Ingress, for its controller.
   annotations: {}
-  # -- Names that it answers to; empty: any.
+  # -- Host names of the Ingress; empty: any.
   hosts: []
-  # -- Paths that it answers to.
+  # -- Path of the Ingress.
   path: /
   # -- How `path` is compared: `Prefix`, `Exact` or `ImplementationSpecific`.
   pathType: Prefix
@@ -121,113 +121,113 @@ ingress:
   tls: []
 
 httpRoute:
-  # -- Whether there is an HTTPRoute to its HTTP port; needs the Gateway API's CRDs.
+  # -- Whether there is an HTTPRoute to the service's HTTP port; needs the Gateway API's CRDs.
   enabled: false
-  # -- What its controller reads.
+  # -- Annotations of the HTTPRoute, for its controller.
   annotations: {}
-  # -- Gateways that it belongs to: `{ name: …, namespace: … }`.
+  # -- Gateways that the route is attached to: `{ name: …, namespace: … }`.
   parentRefs: []
-  # -- Names that it answers to; empty: any.
+  # -- Host names of the route; empty: any.
   hostnames: []
-  # -- Rules as the Gateway API has them; those without `backendRefs` lead here. Empty: everything does.
+  # -- Rules in the Gateway API's format; those without `backendRefs` lead to this service. Empty: all requests do.
   rules: []
 
-# -- Who else may reach its HTTP port, as peers of a NetworkPolicy: the pods of an ingress controller, or the addresses of a load balancer. Empty with an
+# -- Further clients that may reach the HTTP port, as peers of a NetworkPolicy: the pods of an ingress controller, or the addresses of a load balancer. Empty with an
 # Ingress, an HTTPRoute or `NAME-external`: anybody.
 clients: []
 
 network:
-  # -- Further rules of its NetworkPolicy, as Kubernetes has them.
+  # -- Further rules of the NetworkPolicy, in Kubernetes' format.
   ingress: []
-  # -- Further rules of its NetworkPolicy, as Kubernetes has them.
+  # -- Further rules of the NetworkPolicy, in Kubernetes' format.
   egress: []
 
-# -- Environment variables (docs/configuration.md); they go before those that the chart makes, and an empty one takes such a variable away.
+# -- Environment variables (docs/configuration.md). They take precedence over those that the chart sets, and an empty value removes such a variable.
 settings: {}
 
-# -- Environment variables out of Secrets: `NAME: { secret: …, key: … }`; they go before those that the chart makes.
+# -- Environment variables from Secrets: `NAME: { secret: …, key: … }`. They take precedence over those that the chart sets.
 secrets: {}
 
-# -- Files below /etc/tradewind out of Secrets: `NAME: { secret: …, key: … }`.
+# -- Files below /etc/tradewind from Secrets: `NAME: { secret: …, key: … }`.
 files: {}
 
-# -- Any environment variables, such as `NODE_OPTIONS`, `NODE_EXTRA_CA_CERTS` or `HTTPS_PROXY`, as a container has them in Kubernetes. They go before
-# `settings`, `secrets` and those that the chart makes. Pods are not rolled when a Secret that is named here changes.
+# -- Any environment variables, such as `NODE_OPTIONS`, `NODE_EXTRA_CA_CERTS` or `HTTPS_PROXY`, in Kubernetes' format. They take precedence over
+# `settings`, `secrets` and those that the chart sets. Pods are not restarted when a Secret that is named here changes.
 env: []
-# -- ConfigMaps and Secrets whose keys all become environment variables, as a container has them in Kubernetes.
+# -- ConfigMaps and Secrets whose keys all become environment variables, in Kubernetes' format.
 envFrom: []
 
-# -- Whether it can write to /tmp, which is an `emptyDir`. The ledger keeps there what does not fit into its memory.
+# -- Whether the service can write to /tmp, which is an `emptyDir`. The ledger keeps there what does not fit into its memory.
 scratch: false
-# -- Further volumes of its pods, as Kubernetes has them.
+# -- Further volumes of the pods, in Kubernetes' format.
 volumes: []
-# -- Where its container mounts them, as Kubernetes has it.
+# -- Volume mounts of the container, in Kubernetes' format.
 volumeMounts: []
 
-# Where what it needs to get into a server comes from, when that is not a Secret of this chart, which makes passwords by chance at
+# Secrets of yours with the service's credentials for the servers. Without them, this chart generates random passwords at
 # the first installation and keeps them from then on.
 credentials:
-  # -- Secret with the connection string of each of its databases, by variable: `DATABASE_URL`, …; for a server of the platform's own
+  # -- Secret with the connection string of each of the service's databases, by variable: `DATABASE_URL`, …; for a server of the platform's own
   # chart also `postgres-password`.
   postgres: ""
   # -- Secret with `RABBITMQ_URL`; for a server of the platform's own chart also `rabbitmq-password`.
   rabbitmq: ""
-  # -- Secret with `password`, or with a client certificate (see `global.kafka.authentication`); default: that of Strimzi, by the user's name.
+  # -- Secret with `password`, or with a client certificate (see `global.kafka.authentication`); default: the Secret that Strimzi names after the user.
   kafka: ""
 
-# -- How long a new pod has to be ready before the next old one goes: what starts takes processor time from what serves.
+# -- How long a new pod has to be ready before the next old one is stopped. Starting pods take CPU time from those that serve.
 minReadySeconds: 3
 
 drain:
-  # -- How long a terminating pod serves as usual, until all clients know that it is going.
+  # -- How long a terminating pod serves as usual, until all clients know that it is terminating.
   preStopSeconds: 4
-  # -- How long it then still serves, unready, and closes each connection with its answer: longer than a client keeps an idle one (2 s of ours).
+  # -- How long the pod then still serves while unready, closing each connection with its response. Must be longer than a client keeps an idle connection (2 s for Tradewind's).
   drainMs: 5000
-  # -- How long a stop may take after that.
+  # -- How long the shutdown may take after that.
   stopWithinMs: 25000
 
 migration:
   # -- Whether a Job changes the schema of the database after an installation and before an upgrade.
   enabled: false
-  # -- Arguments of the image for it; default: `services/NAME/migrate/main.ts`.
+  # -- Arguments of the image for the migration Job; default: `services/NAME/migrate/main.ts`.
   args: []
 
 monitor:
-  # -- Whether there is a ServiceMonitor, where `global.monitoring.enabled` is too.
+  # -- Whether there is a ServiceMonitor, provided that `global.monitoring.enabled` is set.
   enabled: true
-  # -- How often it is scraped.
+  # -- Scrape interval.
   interval: 15s
 
 serviceAccount:
-  # -- Whether a ServiceAccount is made. Otherwise the one that is named must be there.
+  # -- Whether the chart creates a ServiceAccount. Otherwise the named one must exist.
   create: true
-  # -- Default: the service's name.
+  # -- Name of the ServiceAccount; default: the service's name.
   name: ""
-  # -- Its annotations, such as the role of a cloud provider.
+  # -- Annotations of the ServiceAccount, such as the role of a cloud provider.
   annotations: {}
 
-# -- Labels of the nodes that its pods may run on; default: `global.nodeSelector`.
+# -- Labels of the nodes that the pods may run on; default: `global.nodeSelector`.
 nodeSelector: {}
-# -- Taints that its pods tolerate; default: `global.tolerations`.
+# -- Taints that the pods tolerate; default: `global.tolerations`.
 tolerations: []
-# -- Rules of affinity, as Kubernetes has them; default: `global.affinity`.
+# -- Affinity rules, in Kubernetes' format; default: `global.affinity`.
 affinity: {}
 # -- Name of a PriorityClass; default: `global.priorityClassName`.
 priorityClassName: ""
-# -- Topology spread constraints in addition to that of nodes, such as one of zones; default: `global.topologySpreadConstraints`. One without a
+# -- Topology spread constraints in addition to the one for nodes, such as one for zones; default: `global.topologySpreadConstraints`. One without a
 # `labelSelector` counts the pods of the service.
 topologySpreadConstraints: []
-# -- What happens when pods cannot keep to different nodes: `DoNotSchedule` or `ScheduleAnyway`.
+# -- What happens when pods cannot be spread over nodes: `DoNotSchedule` or `ScheduleAnyway`.
 spread: DoNotSchedule
 
 # -- Pods on a node that is gone are replaced after this time.
 evictAfterSeconds: 30
 
-# -- More labels of its pods.
+# -- More labels of the pods.
 podLabels: {}
-# -- More annotations of its pods.
+# -- More annotations of the pods.
 podAnnotations: {}
-# -- Annotations of its Deployment.
+# -- Annotations of the Deployment.
 deploymentAnnotations: {}
 
 # -- Only where files are changed in running containers, as `skaffold dev` does it: their file system can be written, and a container whose
@@ -245,43 +245,43 @@ global:
     tag: dev
     # -- Pull policy of all images.
     pullPolicy: IfNotPresent
-    # -- Names of Secrets.
+    # -- Names of the image pull Secrets.
     pullSecrets: []
   postgres:
     # -- Where PostgreSQL is.
     host: postgres
-    # -- Its port.
+    # -- Port of PostgreSQL.
     port: 5432
-    # -- Secret with `ca.crt`; empty: authorities that Node.js knows.
+    # -- Secret with `ca.crt`; empty: the certificate authorities that Node.js knows.
     caSecret: servers-ca
     # -- NetworkPolicy peers, where it is not the pod of the platform's own chart.
     peers: []
   rabbitmq:
-    # -- Where RabbitMQ is.
+    # -- Host of RabbitMQ.
     host: rabbitmq
-    # -- Its port, for TLS.
+    # -- TLS port of RabbitMQ.
     port: 5671
     # -- Virtual host.
     vhost: tradewind
-    # -- Secret with `ca.crt`; empty: authorities that Node.js knows.
+    # -- Secret with `ca.crt`; empty: the certificate authorities that Node.js knows.
     caSecret: servers-ca
-    # -- NetworkPolicy peers, where it is not the pods of the platform's own chart.
+    # -- NetworkPolicy peers for RabbitMQ, if it does not run in the pods of the platform's own chart.
     peers: []
   kafka:
     # -- Name of the `Kafka` resource.
     cluster: kafka
-    # -- Default: that of Strimzi, `CLUSTER-kafka-bootstrap:9093`.
+    # -- Addresses of the brokers; default: Strimzi's `CLUSTER-kafka-bootstrap:9093`.
     brokers: ""
-    # -- Client library: `kafkajs` or `platformatic`; default: that of the service.
+    # -- Client library: `kafkajs` or `platformatic`; default: the service's own default.
     client: ""
-    # -- Secret with `ca.crt`; default: that of Strimzi, `CLUSTER-cluster-ca-cert`, or, where `brokers` are not those of its `cluster`, authorities that
+    # -- Secret with `ca.crt`; default: Strimzi's `CLUSTER-cluster-ca-cert`, or, if `brokers` do not belong to `cluster`, the certificate authorities that
     # Node.js knows.
     caSecret: ""
     # -- How services log in: `scram-sha-512`, `scram-sha-256`, `plain`, or `tls` for a client certificate.
     authentication: scram-sha-512
     # -- With `tls`: the Secret has the certificate as `NAME.crt` and its key as `NAME.key`. `tls` for a Secret of the type `kubernetes.io/tls`, `user` for one of Strimzi.
     certificateName: tls
-    # -- NetworkPolicy peers, where it is not Strimzi's pods.
+    # -- NetworkPolicy peers for Kafka, if it does not run in Strimzi's pods.
     peers: []
   monitoring:
     # -- Whether there are ServiceMonitors and a PrometheusRule; needs the Prometheus operator's CRDs.
@@ -293,9 +293,9 @@ global:
   networkPolicy:
     # -- Whether there are NetworkPolicies.
     enabled: true
-    # -- Further rules of every NetworkPolicy, as Kubernetes has them. Istio's ambient mode needs port 15008 here and in `egress`.
+    # -- Further rules of every NetworkPolicy, in Kubernetes' format. Istio's ambient mode needs port 15008 here and in `egress`.
     ingress: []
-    # -- Further rules of every NetworkPolicy, as Kubernetes has them.
+    # -- Further rules of every NetworkPolicy, in Kubernetes' format.
     egress: []
     # -- Ports of the Kubernetes API, for the pods that need it: those of its Service, and of the addresses in
     # `kubectl get endpointslice kubernetes --namespace default`, such as 8443 on minikube or 16443 on MicroK8s.
@@ -303,32 +303,32 @@ global:
   traces:
     # -- Whether services send traces.
     enabled: false
-    # -- Where to, by OTLP over HTTP, such as `http://alloy.monitoring:4318`; default: the collector of the platform's own chart.
+    # -- OTLP/HTTP endpoint for traces, such as `http://alloy.monitoring:4318`; default: the collector of the platform's own chart.
     endpoint: ""
     # -- NetworkPolicy peers of an endpoint of yours; empty: its port at any address.
     peers: []
   dns:
     # -- NetworkPolicy peers that answer DNS queries; empty: port 53 of any address.
     peers: []
-  # -- Labels of the nodes that pods may run on. This and the next four are defaults: a service or server with a value of its own goes by that.
+  # -- Labels of the nodes that pods may run on. This value and the next four are defaults, which each service or server can override.
   nodeSelector: {}
   # -- Taints that pods tolerate.
   tolerations: []
-  # -- Rules of affinity, as Kubernetes has them.
+  # -- Affinity rules, in Kubernetes' format.
   affinity: {}
   # -- Name of a PriorityClass.
   priorityClassName: ""
-  # -- Topology spread constraints in addition to that of nodes, such as one of zones.
+  # -- Topology spread constraints in addition to the one for nodes, such as one for zones.
   topologySpreadConstraints: []
-  # -- Environment variables of all services, as `env`, but behind everything that a service has itself.
+  # -- Environment variables of all services, like `env`; a service's own variables take precedence.
   env: []
-  # -- ConfigMaps and Secrets for the environment of all services, before their own.
+  # -- ConfigMaps and Secrets for the environment of all services, listed before their own.
   envFrom: []
-  # -- Volumes of all services, before their own.
+  # -- Volumes of all services, listed before their own.
   volumes: []
-  # -- Where all services mount them.
+  # -- Mounts of these volumes in all services.
   volumeMounts: []
   # -- The cluster's DNS domain.
   clusterDomain: cluster.local
-  # -- Days that the authority of the platform's own servers lasts.
+  # -- Days for which the certificate authority of the platform's own servers is valid.
   authorityDays: 3650

@@ -2098,17 +2098,15 @@ declare module 'tradewind/event-store/memory/durable.ts' {
     epoch: number;
     expiresAt: number;
   }
-  interface OutboxEntry {
-    row: OutboxRow;
+  export interface StoredEvent {
+    position: number;
+    event: Envelope;
     at: number;
   }
   /** What survives a crash of a store in memory. All values in it are frozen. */
   export class DurableState {
     readonly streams: Map<string, Envelope<unknown>[]>;
-    readonly events: {
-      position: number;
-      event: Envelope;
-    }[];
+    readonly events: StoredEvent[];
     /** When each message was handled, by consumer and message id as JSON. */
     readonly inbox: Map<string, number>;
     /** By scope and key, as JSON. */
@@ -2116,13 +2114,25 @@ declare module 'tradewind/event-store/memory/durable.ts' {
     readonly timers: Map<string, Timer>;
     readonly levels: Map<string, Level>;
     readonly snapshots: Map<string, Snapshot>;
-    /** By id, in its order. */
-    readonly outbox: Record<OutboxLane, Map<number, OutboxEntry>>;
+    /** The rows of the outbox by id, in its order. An event has one only if the relay's position has passed it unpublished. */
+    readonly outbox: {
+      log: Map<number, StoredEvent>;
+      tasks: Map<number, {
+        row: OutboxRow;
+        at: number;
+      }>;
+    };
+    /** Every event beyond this position waits for the log. */
+    relayPosition: number;
     readonly leases: Map<OutboxLane, Lease>;
     pinnedPartitions: number | undefined;
     /** The sequence that events and outbox rows share. */
     position: number;
     version(stream: string): number;
+    /** The events beyond a position, in order. */
+    eventsAfter(position: number, limit?: number): StoredEvent[];
+    /** The events beyond a position that wait for the log, in order. */
+    waitingEvents(after?: number, limit?: number): StoredEvent[];
   }
   export {};
 }
@@ -2152,7 +2162,10 @@ declare module 'tradewind/event-store/outbox.ts' {
     routingKey: string;
     envelope: Envelope;
   };
-  /** What the relay needs from a database: the rows, and a lease that decides which relay may delete them. */
+  /**
+   * What the relay needs from a database: the rows that wait, and a lease that decides which relay may remove them. A store
+   * need not keep a row for each event: it may keep the position up to which events are published.
+   */
   export interface Outbox {
     /**
      * Acquires or renews the lease of a lane for `ttlMs`. The epoch rises with each new holder.
@@ -2161,14 +2174,14 @@ declare module 'tradewind/event-store/outbox.ts' {
     acquireLease(lane: OutboxLane, holder: string, ttlMs: number): Promise<number | undefined>;
     /** Releases the lease, if `holder` has it. */
     releaseLease(lane: OutboxLane, holder: string): Promise<void>;
-    /** Rows with an id above `floor`, in the order of ids; without those that a call of `removePublished` right before deletes, even if it is not awaited. */
+    /** Rows with an id above `floor`, in the order of ids; without those that a call of `removePublished` right before removes, even if it is not awaited. */
     scan(lane: OutboxLane, floor: number, limit: number): Promise<OutboxRow[]>;
     /**
      * The id up to which no new row can appear: every transaction that was given a lower one has ended. A scan that begins
      * there skips nothing. It never falls.
      */
     highWaterMark(lane: OutboxLane): Promise<number>;
-    /** Deletes published rows if `epoch` still leads. @returns whether it leads. */
+    /** Takes published rows out of the outbox if `epoch` still leads. @returns whether it leads. */
     removePublished(lane: OutboxLane, epoch: number, ids: number[]): Promise<boolean>;
     /**
      * Stores over how many partitions of the log the keys of the events are spread, unless a number is stored already.
@@ -2191,7 +2204,7 @@ declare module 'tradewind/event-store/port.ts' {
   export interface EventStore {
     /**
      * Appends events to streams, with effects that commit with them: all or none, in one round trip.
-     * Each event also becomes an outbox row for the topic of this store.
+     * Each event then waits in the outbox for the topic of this store.
      * Appends that one process makes at the same time share a statement and a commit; one that
      * conflicts fails alone. `writes` may be empty if only the effects matter.
      * @returns version of each stream after the append, in the order of `writes`.
@@ -3215,6 +3228,11 @@ declare module 'tradewind/log/port.ts' {
     topics: string[];
     /** Default 500 records. */
     maxBatchSize?: number;
+    /**
+     * For a consumer whose batches cost about the same whatever their size. While records keep coming, its batches begin this
+     * far apart. A record after a quiet time does not wait, and the last of a short series waits a fifth of this time at most.
+     */
+    gatherMs?: number;
     /** Where a group without a position starts. Default `beginning`. */
     from?: 'beginning' | 'end';
     /** For a consumer that stores its position together with its effects: the next offset to read. It overrides the group's position. */
@@ -3255,23 +3273,23 @@ declare module 'tradewind/messages/codec.ts' {
   import type { Named } from 'tradewind/messages/contract.ts';
   import type { MessageDefinition } from 'tradewind/messages/define-message.ts';
   import type { Envelope, Lineage, NewEvent } from 'tradewind/messages/envelope.ts';
-  /** What an envelope needs besides its event or command. */
+  /** The attributes that an envelope needs besides its event or command. */
   export interface EnvelopeAttributes extends Lineage {
     id: string;
     source: string;
     partitionkey: string;
-    /** Epoch milliseconds. */
+    /** The message's time, in epoch milliseconds. */
     now: number;
   }
   /** A message as it is stored and sent, without the rest of its envelope. */
   export type WireMessage = Pick<Envelope, 'type' | 'data'>;
-  /** What a codec needs to know of a type of message. */
+  /** The description of a message type that a codec works with. */
   export interface KnownMessage {
-    /** The name that the domain has for it. */
+    /** The message's name in the domain, such as `Held`. */
     type: string;
     definition: MessageDefinition;
   }
-  /** Reads the envelopes of some types of messages. */
+  /** Decodes the envelopes of a given set of message types. */
   export class Decoder<Known extends KnownMessage = KnownMessage> {
     #private;
     constructor(messages: Iterable<Known>);
@@ -3288,7 +3306,10 @@ declare module 'tradewind/messages/codec.ts' {
      */
     parse(message: WireMessage): Named;
   }
-  /** The data as its schema leaves it, without unknown fields. @throws CodedError `message-invalid` */
+  /**
+   * Validates data against a message's schema, and returns it without unknown fields.
+   * @throws CodedError `message-invalid`
+   */
   export function parseData(definition: MessageDefinition, data: unknown, type?: string): unknown;
   /** The wire type of a message at its current version, such as `tradewind.rooms.held.v2`. */
   export function wireType(definition: MessageDefinition): string;
@@ -3313,9 +3334,12 @@ declare module 'tradewind/messages/contract.ts' {
     summary?: string;
     /** Wire type without its version. Default: `tradewind.SERVICE.NAME`. */
     type?: string;
-    /** For a command that is broadcast or routed by pattern. It gets no queue: its consumers bind their own. */
+    /**
+     * A custom exchange, for a command that is broadcast or routed by pattern. It gets no queue: its consumers bind their
+     * own.
+     */
     exchange?: Exchange;
-    /** For such a command: how its senders form its routing key. Only documents use it. */
+    /** How senders form the routing key of a command with a custom exchange. Only the generated documents use it. */
     routingKey?: RoutingKey;
   }
   /** A routing key such as `due.{branch}`, with the meaning of each parameter. */
@@ -3344,13 +3368,13 @@ declare module 'tradewind/messages/contract.ts' {
   export interface CommandType<Name extends string = string, Data = any, Service extends string = string> extends MessageType<Name, Data, Service> {
     readonly kind: 'command';
     readonly exchange: Exchange;
-    /** Its queue, which is also its routing key. It counts only on the exchange of commands. */
+    /** The command's queue, which is also its routing key. It applies only on the shared command exchange. */
     readonly queue: string;
     readonly routingKey?: RoutingKey | undefined;
   }
   /** The data of a message, at its current version. */
   export type DataOf<Message extends (data: never) => Named> = ReturnType<Message>['data'];
-  /** All that other services know of a service. */
+  /** A service's commands and events, which are all that other services know of it. */
   export interface Contract<Service extends string = string> {
     readonly service: Service;
     readonly commands: Readonly<Record<string, CommandType>>;
@@ -3392,9 +3416,9 @@ declare module 'tradewind/messages/contract.ts' {
     name: string;
     version: number;
   }
-  /** The version that `contract` has refused with this error, if it was for want of an upcaster. */
+  /** Returns the message version that lacks an upcaster, if that is why `contract` threw this error. */
   export function missingUpcasterOf(error: unknown): MissingUpcaster | undefined;
-  /** `rooms.Hold`, for messages to people. */
+  /** Returns a message's qualified name, such as `rooms.Hold`, for error messages. */
   export function nameOf({ service, type }: Pick<EventType, 'service' | 'type'>): string;
   export {};
 }
@@ -3423,9 +3447,12 @@ declare module 'tradewind/messages/decider.ts' {
 
 declare module 'tradewind/messages/declaration-error.ts' {
   export const declarationErrors: import("tradewind/messages/errors.ts").ErrorCatalogue<"declaration-invalid">;
-  /** @param fault one line that names the subject and, where there is one, the cure. */
+  /**
+   * Throws the error for an invalid declaration.
+   * @param fault one line that names the subject and, if there is one, the fix.
+   */
   export function refuseDeclaration(fault: string): never;
-  /** Names become parts of topics, queues, databases and ids, which all have limits. */
+  /** Validates a declared name. Names become parts of topics, queues, databases and ids, which all have limits. */
   export function checkName(what: string, name: string, maxLength?: number): void;
   /** The first value that occurs twice. */
   export function findRepeated<T>(values: Iterable<T>): T | undefined;
@@ -3468,9 +3495,13 @@ declare module 'tradewind/messages/duration.ts' {
   };
   /** A length of time, such as `500ms`, `10s`, `15m`, `2h` or `30d`. */
   export type Duration = `${number}${keyof typeof UNIT_MS}`;
-  /** A duration in milliseconds; undefined if the text is none. */
+  /** Parses a duration into milliseconds; undefined if the text is not a duration. */
   export function readDuration(text: string): number | undefined;
-  /** @param what has this duration, for the message. @throws CodedError `declaration-invalid` */
+  /**
+   * Converts a declared duration to milliseconds.
+   * @param what has this duration, for the error message.
+   * @throws CodedError `declaration-invalid`
+   */
   export function toMilliseconds(duration: Duration, what: string): number;
   export {};
 }
@@ -3487,22 +3518,22 @@ declare module 'tradewind/messages/envelope.ts' {
     /** W3C trace context, as in the HTTP header of that name. */
     traceparent?: string;
   }
-  /** What a message is as a whole on a broker, by CloudEvents' structured mode: their libraries know it by this type. */
+  /** The content type of a whole message on a broker, by which CloudEvents libraries recognise structured mode. */
   export const CONTENT_TYPE = "application/cloudevents+json";
   /** A message: a CloudEvents 1.0 envelope with the extensions that the platform relies on. */
   export interface Envelope<Data = unknown> extends Lineage {
     specversion: '1.0';
     id: string;
-    /** The service that wrote it, such as `/tradewind/rooms`. */
+    /** The service that wrote the message, such as `/tradewind/rooms`. */
     source: string;
     /** Versioned wire type, such as `tradewind.rooms.held.v1`. */
     type: string;
     /** The stream of an event, such as `room-12`; the target of a command. */
     subject: string;
-    /** RFC 3339, UTC, milliseconds. */
+    /** When the message was created, in RFC 3339 format with UTC and milliseconds. */
     time: string;
     datacontenttype: 'application/json';
-    /** Decides the partition of the log: messages of one key keep their order. */
+    /** The key that decides the log partition. Messages of one key keep their order. */
     partitionkey: string;
     /** Position of an event in its stream, counted from 1; absent on commands. */
     streamversion?: number;
@@ -3513,12 +3544,12 @@ declare module 'tradewind/messages/envelope.ts' {
 }
 
 declare module 'tradewind/messages/errors.ts' {
-  /** What a stable error code means. `canRetry`: the same call may succeed later. */
+  /** The meaning of a stable error code. `canRetry` says that the same call may succeed later. */
   export interface ErrorKind {
     title: string;
     canRetry: boolean;
   }
-  /** An error of a package or service. Only its `code` tells it from others. */
+  /** An error of a package or service. Callers tell errors apart only by their `code`. */
   export class CodedError extends Error {
     readonly name: string;
     readonly code: string;
@@ -3543,7 +3574,7 @@ declare module 'tradewind/messages/errors.ts' {
 
 declare module 'tradewind/messages/format-money.ts' {
   import type { Money } from 'tradewind/messages/money.ts';
-  /** `EUR 12.05` for 1205 cents, without floating point. */
+  /** Formats an amount, such as `EUR 12.05` for 1205 cents, without floating point. */
   export function formatMoney({ amount, currency }: Money): string;
 }
 
@@ -3555,9 +3586,12 @@ declare module 'tradewind/messages/id.ts' {
 
 declare module 'tradewind/messages/money.ts' {
   import { z } from 'zod';
-  /** The largest amount of a field, such as IDR 10 trillion. Every reader of JSON keeps it exact, and so does a sum of nine. */
+  /**
+   * The largest amount of a field, such as IDR 10 trillion. It is exact in every JSON reader, and so is a sum of nine
+   * such amounts.
+   */
   export const MAX_AMOUNT = 1000000000000000;
-  /** Minor units, such as cents, with an ISO 4217 code. */
+  /** The schema of an amount of money: minor units, such as cents, with an ISO 4217 code. */
   export const money: z.ZodObject<{
     amount: z.ZodInt;
     currency: z.ZodString;
@@ -3579,9 +3613,9 @@ declare module 'tradewind/messages/names.ts' {
   export function topicOf(service: string): string;
   /** The `source` of the messages that a service writes. */
   export function sourceOf(service: string): string;
-  /** `hold-room` for `HoldRoom`. */
+  /** Converts a name to kebab case, such as `HoldRoom` to `hold-room`. */
   export function kebabCase(name: string): string;
-  /** `HoldRoom` for `hold-room`. */
+  /** Converts a name to Pascal case, such as `hold-room` to `HoldRoom`. */
   export function pascalCase(name: string): string;
 }
 
@@ -3590,7 +3624,7 @@ declare module 'tradewind/messages/versions.ts' {
   /** The current schema of a message, and the versions before it. */
   export interface Versioned<Schema extends z.ZodType = z.ZodType> {
     schema: Schema;
-    /** Oldest first, each with the upcaster that turns its data into the next version. */
+    /** The earlier versions, oldest first, each with the upcaster that turns its data into the next version. */
     earlier: {
       schema: z.ZodType;
       upcast: (data: never) => unknown;
@@ -4842,8 +4876,8 @@ declare module 'tradewind/shop' {
   export { providerErrors, type ProviderAdapter } from 'tradewind/services/payments/provider/port.ts';
   export { paymentsThrough } from 'tradewind/services/payments/service.ts';
   /**
-   * The shop as the definition of a system of your own.
-   * @param own the files of the services that take the place of the shop's, relative to your system's file.
+   * Returns the shop as the definition of a system of your own.
+   * @param own the files of the services that replace the shop's, relative to your system's file.
    */
   export function shopWith(own: {
     payments?: string;
