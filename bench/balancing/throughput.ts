@@ -90,7 +90,7 @@ async function slice(
 
 const method =
   `${CLIENTS} clients with kept connections send their next request when the last was answered; three replicas answer at once with 0.3 KB. Counted are the answers for each second of CPU that the proxy used. ` +
-  'Express has the same checks as the gateway, by the same code: the token, and the rate of its caller. HAProxy and Envoy have one thread. They and the bare proxy on Node check nothing. Sides take turns, and each is warm before it counts.';
+  'Express has the same checks as the gateway, by the same code: the token, and the rate of its caller. The newest release’s gateway runs from a checkout of its own. HAProxy and Envoy have one thread. They and the bare proxy on Node check nothing. Sides take turns, and each is warm before it counts.';
 
 const limits =
-  "CPU. No proxy on node:http and undici carries more than the bare one, which only reads and writes HTTP twice; the gateway's checks, its balancing and its policies come on top. HAProxy and Envoy are C and C++, and only pass on what they are given.";
+  "CPU. About three quarters of the gateway's time go to the kernel, node:http and undici, which the bare proxy needs as well; its checks, its balancing and its policies come on top. HAProxy and Envoy are C and C++, and only pass on what they are given.";

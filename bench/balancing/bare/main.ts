@@ -6,7 +6,8 @@ const [, , port = '0', , ...targets] = process.argv;
 const pools = targets.map((target) => new Pool(target, { pipelining: 1, headersTimeout: 0, bodyTimeout: 0 }));
 let turn = 0;
 
-createServer(({ method = 'GET', url: path = '/', headers }, response) => {
+// The replicas' `Keep-Alive` header is passed on, so clients count on that time.
+createServer({ keepAliveTimeout: 65_000 }, ({ method = 'GET', url: path = '/', headers }, response) => {
   const chunks: Buffer[] = [];
   pools[turn++ % pools.length]?.dispatch(
     { method, path, headers },

@@ -31,4 +31,5 @@ app.use(
     agent: new Agent({ keepAlive: true, maxSockets: 64 }),
   }),
 );
-app.listen(Number(port), '127.0.0.1');
+// The replicas' `Keep-Alive` header is passed on, so clients count on that time.
+app.listen(Number(port), '127.0.0.1').keepAliveTimeout = 65_000;
