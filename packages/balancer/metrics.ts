@@ -31,7 +31,7 @@ const counters: Metric[] = [
   },
   {
     name: 'balancer_repeats_total',
-    help: 'Attempts beside the first: after a failure (retry), or because the first takes long (hedge).',
+    help: 'Attempts after the first: after a failure (retry), or because the first is slow (hedge).',
     labels: ['reason'],
     read: (_, { repeats }) => Object.entries(repeats).map(([reason, value]) => [{ reason }, value]),
   },
@@ -66,7 +66,7 @@ const gauges: Metric[] = [
   {
     name: 'balancer_endpoint_latency_seconds',
     aggregator: 'max',
-    help: 'How long a replica of another service takes to answer lately.',
+    help: 'Recent latency of a replica of another service.',
     labels: ['endpoint'],
     read: ofEndpoints(({ latency }) => {
       const ms = latencyMs(latency);
@@ -76,26 +76,26 @@ const gauges: Metric[] = [
   {
     name: 'balancer_breaker_state',
     aggregator: 'max',
-    help: 'State of the circuit breaker of another service: 1 for the one that holds.',
+    help: 'State of the circuit breaker of another service: 1 for the current state.',
     labels: ['state'],
     read: (_, { breaker }) => breakerStates.map((state) => [{ state }, state === breaker ? 1 : 0]),
   },
   {
     name: 'balancer_calls_in_flight',
-    help: 'Requests to another service that are under way.',
+    help: 'Requests to another service that are in flight.',
     labels: [],
     read: (_, { inFlight }) => [[{}, inFlight]],
   },
   {
     name: 'balancer_calls_limit',
-    help: 'How many requests to another service may be under way.',
+    help: 'Limit of the requests in flight to another service.',
     labels: [],
     read: (_, { limit }) => [[{}, limit]],
   },
   {
     name: 'balancer_retry_budget',
     aggregator: 'min',
-    help: 'Repeats that are left at the moment.',
+    help: 'Retries and hedges that are left in the retry budget.',
     labels: [],
     read: (_, { budget }) => [[{}, budget]],
   },

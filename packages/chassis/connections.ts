@@ -19,7 +19,7 @@ export function watchConnections(registry: Registry): WatchConnections {
   const registers = [registry];
   new Gauge({
     name: 'server_connections',
-    help: 'Open connections to databases and brokers: with work, or idle.',
+    help: 'Open connections to databases and brokers: busy or idle.',
     labelNames: ['server', 'state'],
     registers,
     collect() {

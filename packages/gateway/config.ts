@@ -135,7 +135,7 @@ const directoryConfig = {
       'must be addresses such as http://{name}:8080',
     )
     .default('http://{name}:8080')
-    .describe('Where such a service listens, written as for the others, with `{name}` for its name'),
+    .describe('URL of a service that `ROUTES_PODS` finds, written like the other URLs, with `{name}` for its name'),
 };
 
 /** Environment variables of the gateway's process. It has an address for each service of the system. */

@@ -13,7 +13,7 @@ export function measureConsumers(
   const registers = [metrics];
   new Gauge({
     name: 'log_consumer_lag',
-    help: 'Records of the log that a consumer group has not handled yet. Every member tells the same.',
+    help: 'Records of the log that a consumer group has not handled yet. All members report the same.',
     labelNames,
     registers,
     async collect() {

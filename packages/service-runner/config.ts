@@ -57,7 +57,7 @@ export const processConfig = {
   LOG_LEVEL: z
     .enum(['debug', 'info', 'warn', 'error', 'silent'])
     .default('info')
-    .describe('What is logged, as JSON lines on standard error'),
+    .describe('Lowest level that is logged, as JSON lines on standard error'),
   START_WITHIN_MS: milliseconds.default(60_000).describe('How long the start retries while a server does not answer'),
   EVENT_LOOP_SAMPLE_MS: milliseconds
     .refine((ms) => ms > 0, 'must be 1 or more')
@@ -79,7 +79,7 @@ export const processConfig = {
     ),
   STOP_WITHIN_MS: milliseconds
     .default(25_000)
-    .describe('How long the stop may take after that; then the process ends in any case'),
+    .describe('How long the shutdown may take after `DRAIN_MS`; then the process exits in any case'),
   CALLERS_SECRET: z
     .string()
     .min(32, 'must have 32 characters or more')
@@ -90,7 +90,7 @@ export const processConfig = {
   CALLERS_EXEMPT: z
     .string()
     .optional()
-    .describe('Host names that need no such proof, separated by commas: gateways of a release that has none'),
+    .describe('Host names that need not prove `CALLERS_SECRET`, separated by commas: gateways of older releases'),
 };
 
 /** Settings of a service that calls others. */
@@ -114,8 +114,8 @@ export const databaseConfig = {
 };
 
 export const logConfig = {
-  LOG: z.enum(['kafka', 'postgres']).default('kafka').describe('What carries the log'),
-  LOG_DATABASE_URL: databaseUrl.optional().describe('With `LOG=postgres`: its database'),
+  LOG: z.enum(['kafka', 'postgres']).default('kafka').describe('Backend of the log'),
+  LOG_DATABASE_URL: databaseUrl.optional().describe('With `LOG=postgres`: the database of the log'),
   KAFKA_BROKERS: z.string().optional().describe('With `LOG=kafka`: `host:port`, several separated by commas'),
   KAFKA_CLIENT: z.enum(['kafkajs', 'platformatic']).default('kafkajs').describe('Client library'),
   KAFKA_CA_FILE: file
@@ -124,19 +124,19 @@ export const logConfig = {
   KAFKA_TLS: z
     .enum(['true', 'false'])
     .default('false')
-    .describe('Use TLS without that file, and trust the authorities that Node.js knows'),
+    .describe('Use TLS without `KAFKA_CA_FILE`, and trust the authorities that Node.js knows'),
   KAFKA_CERT_FILE: file
     .optional()
     .describe(
       'Client certificate (PEM), for brokers that ask for one; TLS is used when it is set. A renewed file counts from the next connection',
     ),
-  KAFKA_KEY_FILE: file.optional().describe('Private key of that certificate (PEM, not encrypted)'),
+  KAFKA_KEY_FILE: file.optional().describe('Private key of `KAFKA_CERT_FILE` (PEM, not encrypted)'),
   KAFKA_MECHANISM: z
     .enum(['plain', 'scram-sha-256', 'scram-sha-512'])
     .default('scram-sha-512')
     .describe('SASL mechanism'),
-  KAFKA_USERNAME: z.string().optional().describe('SASL user; none without it'),
-  KAFKA_PASSWORD: z.string().optional().describe('Password of that user'),
+  KAFKA_USERNAME: z.string().optional().describe('SASL user; if unset, SASL is not used'),
+  KAFKA_PASSWORD: z.string().optional().describe('Password of `KAFKA_USERNAME`'),
 };
 
 /** The settings of every process that creates topics. */
@@ -158,8 +158,8 @@ export function readPartitions(env: Record<string, string | undefined>): number 
 }
 
 export const tasksConfig = {
-  TASKS: z.enum(['rabbitmq', 'postgres']).default('rabbitmq').describe('What carries the work queue'),
-  TASKS_DATABASE_URL: databaseUrl.optional().describe('With `TASKS=postgres`: its database'),
+  TASKS: z.enum(['rabbitmq', 'postgres']).default('rabbitmq').describe('Backend of the work queue'),
+  TASKS_DATABASE_URL: databaseUrl.optional().describe('With `TASKS=postgres`: the database of the work queue'),
   RABBITMQ_URL: z
     .url({ protocol: /^amqps?$/, error: 'must be an amqp:// or amqps:// URL' })
     .optional()

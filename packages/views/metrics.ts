@@ -32,7 +32,7 @@ export class ViewMetrics {
     });
     this.#gauge(metrics, {
       name: 'view_rebuild_running',
-      help: 'Whether a generation of a view is being built: 1, or 0. Every replica of a version tells the same.',
+      help: 'Whether a generation of a view is being built: 1, or 0. All replicas of a version report the same.',
       of: ({ rebuild }) => (rebuild.state === 'running' ? 1 : 0),
     });
     this.#gauge(metrics, {

@@ -58,7 +58,7 @@ export const generalProblems: ProblemKinds = {
   'token-invalid': {
     status: 401,
     title: 'The token is not valid',
-    help: 'Get a new one; `detail` says what is wrong with it.',
+    help: 'Get a new token; `detail` says what is wrong with this one.',
   },
   forbidden: {
     status: 403,
@@ -71,12 +71,12 @@ export const generalProblems: ProblemKinds = {
   'headers-too-large': {
     status: 431,
     title: "The request's headers are too large",
-    help: 'Send at most 16 KB of them.',
+    help: 'Send at most 16 KB of headers.',
   },
   'request-too-slow': {
     status: 408,
     title: 'The request did not arrive in time',
-    help: 'Send headers within 10 s, all of it within 30 s.',
+    help: 'Send the headers within 10 s, and the whole request within 30 s.',
   },
   'malformed-http': {
     status: 400,

@@ -50,7 +50,7 @@ export function registerSagaProgress(
   const waits = new Map(steps.filter(({ kind }) => kind !== 'command').map(({ name, kind }) => [name, kind]));
   new Gauge({
     name: 'sagas_in_progress',
-    help: 'Sagas that have not ended, by step and by whose turn it is: an answer of a service, an operator, an event, or time.',
+    help: "Sagas that have not ended, by step and by what they wait for: a service's answer, an operator, an event, or time.",
     labelNames: ['step', 'waits_for'],
     registers,
     async collect() {

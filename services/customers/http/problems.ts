@@ -13,7 +13,7 @@ export const problems: ProblemKinds = {
   'credit-limit-too-low': {
     status: 409,
     title: 'More credit is reserved and used than this limit',
-    help: '`detail` says how much; a limit can be that low or higher.',
+    help: '`detail` says how much credit is in use; the limit cannot be lower.',
   },
   'currency-mismatch': {
     status: 409,

@@ -12,7 +12,7 @@ export const problems: ProblemKinds = {
   'write-off-too-large': {
     status: 409,
     title: 'Fewer units are available than this write-off has',
-    help: '`detail` says how many are. To write off reserved units, cancel their orders first.',
+    help: '`detail` says how many units are available. To write off reserved units, cancel their orders first.',
   },
   ...switchProblems,
   ...cursorProblems,

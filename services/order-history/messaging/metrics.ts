@@ -22,7 +22,7 @@ export function createReadModelMetrics(
   const settlement = new TracedHistogram(
     {
       name: 'order_settlement_seconds',
-      help: 'From the placing of an order until it is confirmed or cancelled, as its events tell.',
+      help: 'Time from the placing of an order until it is confirmed or cancelled, according to its events.',
       labelNames: ['outcome'],
       buckets: SECONDS,
     },

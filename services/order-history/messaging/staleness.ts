@@ -15,7 +15,7 @@ export function measureStaleness(
   let subscription: Subscription | undefined;
   new Gauge({
     name: 'tradewind_history_staleness_seconds',
-    help: 'Age of the oldest record of the log that this process has and the read model has not.',
+    help: 'Age of the oldest record that this process has received but not yet applied to the read model.',
     registers: [metrics],
     collect() {
       const mine = new Set(subscription?.assigned().map(partitionKey));
@@ -26,7 +26,7 @@ export function measureStaleness(
   const delay = new TracedHistogram(
     {
       name: 'tradewind_history_delay_seconds',
-      help: 'From the append of a record to the log until the read model has it: the oldest of each batch.',
+      help: "Time from a record's append to the log until the read model has it, for the oldest of each batch.",
       buckets: SECONDS,
     },
     metrics,

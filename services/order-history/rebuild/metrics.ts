@@ -13,7 +13,7 @@ export function registerRebuildMetrics(
   const registers = [registry];
   new Gauge({
     name: 'tradewind_history_rebuild_running',
-    help: 'Whether the read model is being rebuilt: 1, or 0. Every replica tells the same.',
+    help: 'Whether the read model is being rebuilt: 1, or 0. All replicas report the same.',
     registers,
     async collect() {
       const rebuild = await read();
@@ -22,7 +22,7 @@ export function registerRebuildMetrics(
   });
   new Gauge({
     name: 'tradewind_history_rebuild_progress',
-    help: 'Part of the log that the rebuild in progress has folded, from 0 to 1; 0 where there is none. Every replica tells the same.',
+    help: 'Part of the log that the rebuild in progress has folded, from 0 to 1; 0 where there is none. All replicas report the same.',
     registers,
     async collect() {
       const rebuild = await read();

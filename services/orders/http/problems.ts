@@ -29,7 +29,7 @@ export const problems: ProblemKinds = {
   'lines-out-of-range': {
     status: 422,
     title: 'An order has 1 to 15 lines',
-    help: 'Split what is larger into several orders.',
+    help: 'Split a larger order into several.',
   },
   'product-repeated': {
     status: 422,
@@ -39,7 +39,7 @@ export const problems: ProblemKinds = {
   'order-product-unknown': {
     status: 422,
     title: 'A line names a product that does not exist',
-    help: '`detail` names it; /products lists those there are.',
+    help: '`detail` names the unknown product; /products lists all products.',
   },
   'currency-mixed': {
     status: 422,
