@@ -22,6 +22,9 @@ const MISSING_INDEXES = `
   select replace(indexdef, ' ON live.', ' ON next.') as create from pg_indexes as live where schemaname = 'live'
   and not exists (select from pg_indexes where schemaname = 'next' and indexname = live.indexname)`;
 
+/** Past orders are packed closely. Those that come later need room in their pages, since their sagas update them. */
+const LEAVE_ROOM = 'alter table next.orders set (fillfactor = 60)';
+
 const SWITCH =
   'drop schema if exists retired cascade; alter schema live rename to retired; alter schema next rename to live';
 
@@ -58,6 +61,7 @@ export async function openCandidateBuild(session: Session, aside: Session): Prom
     positions: () => loadPositions(session),
     async compare() {
       for (const index of await session.query<{ create: string }>(MISSING_INDEXES)) await session.query(index.create);
+      await session.query(LEAVE_ROOM);
       await summing;
       if (!touched.trackAll()) await createDigests(session, 'next');
       await refreshDigests(session, touched.take());

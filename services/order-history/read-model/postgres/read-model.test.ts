@@ -43,7 +43,7 @@ readModelContract('PostgreSQL', async () => {
 test('processes that start at once on an empty database all find their tables', async () => {
   await Promise.all(models.map((model) => model.counts()));
   const { rows } = await admin.query('select name from read_model_migrations');
-  expect(rows).toEqual([{ name: '001_read-model' }, { name: '002_rebuild' }]);
+  expect(rows).toEqual([{ name: '001_read-model' }, { name: '002_rebuild' }, { name: '003_room-for-updates' }]);
 });
 
 test('a server that cuts its connections is outlived; one that is gone is store-unavailable', async () => {
