@@ -127,7 +127,7 @@ describe('a member in the process of the publisher', () => {
     const { topic, id, resumeUntil } = await pausedMember();
     await log.publish(topic, [message('key', 1)]);
     await changeStoredKeys(id);
-    elapsed += 300;
+    elapsed += 1_100;
     expect((await resumeUntil(2)).map(({ key }) => key)).toEqual(['key', 'changed-key']);
   });
 

@@ -5,7 +5,7 @@ import { decodeMessage } from '../message.ts';
 import type { LogRecord } from '../port.ts';
 
 /** A member that lags by more than this reads from the database. */
-const KEEP_MS = 250;
+const KEEP_MS = 1_000;
 /** The most that is kept of all partitions, in UTF-16 units. */
 const MAX_LENGTH = 8_000_000;
 
