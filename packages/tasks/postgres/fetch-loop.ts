@@ -4,7 +4,7 @@ import type { DeliveryWorker } from '../delivery-worker.ts';
 import type { TasksDatabase } from './database.ts';
 import { isSessionOver, isTopologyChanged } from './failure.ts';
 import { ConsumedQueue, type ClaimedDelivery } from './consumed-queue.ts';
-import type { Publication } from './publication.ts';
+import { queuesOf, type Publication } from './publication.ts';
 import type { SessionKeeper, ConsumerSession } from './session.ts';
 import { PendingSettlements, type PendingSettlement } from './settlements.ts';
 import { runStep, type QueueFetch } from './step.ts';
@@ -233,12 +233,13 @@ export class FetchLoop {
     const settled = pending.filter(({ claimed }) => claimed.session === session.id);
     if (settled.length < pending.length)
       logger?.warn({ refused: pending.length - settled.length }, 'settled too late: others have these tasks');
-    const fetches = await this.#planFetches(publication);
+    const published = queuesOf(publication);
+    const fetches = await this.#planFetches(published);
     try {
       const claimed = await runStep(database, { session, settled, fetches, publication });
       this.#settlements.drop(pending.length);
       this.#load = pending.length + claimed.flat().length;
-      const waiting = new Set(publication?.copies.map(({ queue }) => queue));
+      const waiting = new Set(published);
       for (const [at, fetch] of fetches.entries())
         if (this.#dispatch(fetch, claimed[at] ?? [])) waiting.delete(fetch.name);
       return waiting;
@@ -251,10 +252,10 @@ export class FetchLoop {
   }
 
   /** The queues of a publication are fetched too, so that older messages and due retries come before the new ones. */
-  async #planFetches(publication: Publication | undefined): Promise<PlannedFetch[]> {
+  async #planFetches(published: Set<string>): Promise<PlannedFetch[]> {
     const { topologies, clock } = this.#options;
     const { queues } = await topologies.cached();
-    for (const { queue } of publication?.copies ?? []) this.wake(queue);
+    for (const queue of published) this.wake(queue);
     return this.#queuesToFetch().flatMap((consumed) => {
       const { queue: name, freeSlots: slots, watermark } = consumed;
       const queue = queues.get(name);

@@ -3,7 +3,7 @@ import type { Task } from '../port.ts';
 import { requireQueue, routeToQueues } from '../topology.ts';
 import type { TasksDatabase } from './database.ts';
 import type { FetchLoop } from './fetch-loop.ts';
-import { publicationParameters, type Publication, type QueuedCopy } from './publication.ts';
+import { publicationParameters, queuesOf, type Publication, type QueuedCopy } from './publication.ts';
 import type { StoredTopology, TopologyCache } from './topology-cache.ts';
 
 const PUBLISH = { name: 'tasks-publish', text: 'select tasks.publish($1, $2, $3) as published' };
@@ -101,7 +101,7 @@ export class PostgresTaskPublisher {
     const { database, fetchLoop } = this.#options;
     if (fetchLoop.canHandOver(publication)) return fetchLoop.handOver(publication);
     const [row] = await database.rows<{ published: boolean }>(PUBLISH, publicationParameters(publication));
-    return row?.published ? new Set(publication.copies.map(({ queue }) => queue)) : undefined;
+    return row?.published ? queuesOf(publication) : undefined;
   }
 }
 
