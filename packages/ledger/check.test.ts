@@ -127,6 +127,12 @@ describe('a general invariant is broken', () => {
       /^booking-bo: is stranded: it is running/,
     ],
     [
+      'by a saga that does a step twice',
+      () => rewrite('bookings', (event) => (event.type.includes('saga-step-done') ? [event, event] : [event])),
+      'every-saga-ends',
+      /^booking-ada: has done the step [a-z-]+ twice/,
+    ],
+    [
       'by a saga that ends twice',
       () => rewrite('bookings', (event) => (event.type.includes('saga-ended') ? [event, event] : [event])),
       'every-saga-ends',

@@ -2,7 +2,7 @@ import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
-import type { SagaState } from '@tradewind/sagas/domain/state.ts';
+import { underway, type SagaState } from '@tradewind/sagas/domain/state.ts';
 import { isWaiting, sagaFold } from '@tradewind/sagas/journal.ts';
 import type { Saga } from '@tradewind/sagas/saga.ts';
 import type { AuditContext, Finding } from '../../audit.ts';
@@ -19,6 +19,8 @@ interface Run {
   endedAt?: number;
   /** The version of an event that started or ended it once more. */
   againAt?: number;
+  /** A step that its stream has as done twice. */
+  doneTwice?: string;
   /** It started after its store was read, or it is about to start. */
   starting?: true;
 }
@@ -94,7 +96,8 @@ export class SagaRuns {
     }
   }
 
-  #findProblem(id: string, { state, endedAt, againAt }: Run): string | undefined {
+  #findProblem(id: string, { state, endedAt, againAt, doneTwice }: Run): string | undefined {
+    if (doneTwice) return `has done the step ${doneTwice} twice`;
     if (againAt) return `ended at version ${endedAt}, but version ${againAt} starts or ends it again`;
     if (!state || endedAt || this.#timers.get(this.#saga.timerId(id))) return undefined;
     return `is stranded: it is ${state.status}, but has no timer`;
@@ -106,6 +109,8 @@ export class SagaRuns {
     const before = run.state ?? this.#fold.initial;
     const after = this.#evolveIfKnown(before, envelope);
     if (after === before) return;
+    const repeated = findRepeatedStep(after);
+    if (repeated) run.doneTwice = repeated;
     if (run.endedAt) run.againAt ??= envelope.streamversion ?? 0;
     else if (after.status !== 'ended') run.state = after;
     else Object.assign(run, { state: { status: 'ended', outcome: after.outcome }, endedAt: envelope.streamversion });
@@ -144,4 +149,9 @@ export class SagaRuns {
       if (state === 'parked' && groups.includes(group)) return true;
     return false;
   }
+}
+
+function findRepeatedStep(saga: SagaState): string | undefined {
+  const steps = underway(saga)?.done.map(({ step }) => step) ?? [];
+  return steps.find((step, at) => steps.indexOf(step) < at);
 }
