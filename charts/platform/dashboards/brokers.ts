@@ -19,7 +19,7 @@ export const brokers = dashboard({
       {
         title: 'Consumer lag',
         about:
-          'Records that a consumer group has not handled yet. A line that climbs: its service is slower than the load, or away.',
+          'Records that a consumer group has not handled yet. A rising line means that the service is too slow, or down.',
         unit: 'short',
         queries: { '{{group}} {{topic}}': shared(['group', 'topic'], 'log_consumer_lag') },
       },
@@ -41,16 +41,16 @@ export const brokers = dashboard({
       queues(
         'Unacknowledged',
         'unsettled',
-        'With a consumer that has not settled them; of several, the one with the most.',
+        'Messages that a consumer holds and has not settled; the maximum over all consumers.',
       ),
-      queues('Delayed', 'retrying', 'They failed, and wait to be tried again.'),
-      queues('Dead letters', 'dead', 'They were given up: `tradewind dead-letters list`.'),
+      queues('Delayed', 'retrying', 'Messages that failed and wait for a retry.'),
+      queues('Dead letters', 'dead', 'Messages that were given up: `tradewind dead-letters list`.'),
     ],
     Outbox: outbox,
     Connections: [
       {
         title: 'Connections',
-        about: 'Open ones, by service and server. None: the server is away, or refuses.',
+        about: 'Open connections, by service and server. At 0, the server is down or refuses them.',
         unit: 'short',
         queries: { '{{service}} {{server}}': `sum by (service, server) (${select('server_connections')})` },
       },

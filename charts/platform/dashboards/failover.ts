@@ -52,13 +52,13 @@ const failoverWith = (oldestWork: Graph) =>
         },
         {
           title: 'Breakers opened',
-          about: 'Callers gave a whole service a rest: hardly any request succeeded.',
+          about: 'Callers stopped sending to a whole service, because hardly any request succeeded.',
           unit: 'short',
           queries: { '{{service}}': `sum by (service) (${called(increase('balancer_breaker_openings_total'))})` },
         },
         {
           title: 'Connections lost',
-          about: 'To databases and brokers. Each is replaced as soon as the server answers again.',
+          about: 'Lost connections to databases and brokers. Each is replaced as soon as the server answers again.',
           unit: 'short',
           queries: {
             '{{service}} {{server}}': `sum by (service, server) (${increase('server_connections_lost_total')})`,

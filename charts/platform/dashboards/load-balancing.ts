@@ -6,13 +6,13 @@ const requests = called(rate('balancer_requests_total'));
 export const processes: Graph[] = [
   {
     title: 'Gateways',
-    about: '1 for those that take requests. Where gateways share a port, one does, and the others stand by.',
+    about: '1 for each gateway that takes requests. Where gateways share a port, one does, and the others stand by.',
     unit: 'short',
     queries: { '{{process}}': `max by (process) (${byProcess(select('service_active', 'service="gateway"'))})` },
   },
   {
     title: 'Processes that take requests',
-    about: 'By service. One that hangs or is gone is missing.',
+    about: 'Ready processes, by service. A process that hangs or is gone is not counted.',
     unit: 'short',
     queries: { '{{service}}': `sum by (service) (${select('service_active')})` },
   },
@@ -48,7 +48,7 @@ export const loadBalancing = dashboard({
       },
       {
         title: 'Latency',
-        about: 'What a replica took to answer lately.',
+        about: 'Recent latency of each replica.',
         unit: 's',
         queries: {
           '{{service}} {{endpoint}}': `max ${byEndpoint} (${called(select('balancer_endpoint_latency_seconds'))})`,
@@ -74,13 +74,14 @@ export const loadBalancing = dashboard({
     Repeats: [
       {
         title: 'Repeated',
-        about: 'Attempts a second beside the first: after a failure (retry), or because the first takes long (hedge).',
+        about: 'Extra attempts a second: after a failure (retry), or because the first is slow (hedge).',
         unit: 'reqps',
         queries: { '{{service}} {{reason}}': `sum by (service, reason) (${called(rate('balancer_repeats_total'))})` },
       },
       {
         title: 'Budget of repeats',
-        about: 'Repeats that a caller has left. At 0 it makes none, so that a service in trouble is not flooded.',
+        about:
+          'Retries and hedges that a caller has left. At 0 it makes none, so that a service in trouble is not flooded.',
         unit: 'short',
         queries: { '{{service}}': `min by (service) (${called(select('balancer_retry_budget'))})` },
       },

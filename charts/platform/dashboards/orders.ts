@@ -12,7 +12,7 @@ export const outbox: Graph[] = [
   },
   {
     title: 'Oldest in the outbox',
-    about: 'A line that climbs steadily: the broker does not take messages, or no relay runs.',
+    about: 'A steadily rising line means that the broker takes no messages, or no relay runs.',
     unit: 's',
     queries: { '{{service}} {{lane}}': `max by (service, lane) (${select('outbox_oldest_seconds')})` },
   },
@@ -47,7 +47,7 @@ export const orders = dashboard({
       },
       {
         title: 'Duration',
-        about: 'Of 100 requests, 95 are answered within this time, by route.',
+        about: '95th percentile of the response time, by route.',
         unit: 's',
         queries: {
           '{{method}} {{route}}': quantile(0.95, ['method', 'route'], 'http_request_duration_seconds', gateway),
@@ -67,7 +67,7 @@ export const orders = dashboard({
       },
       {
         title: 'From placed to settled',
-        about: 'How long it takes until an order is confirmed or cancelled: half of them, and 95 of 100.',
+        about: 'How long it takes until an order is confirmed or cancelled: median and 95th percentile.',
         unit: 's',
         queries: {
           half: quantile(0.5, [], 'order_settlement_seconds'),

@@ -21,7 +21,7 @@ export const readModels = dashboard({
       },
       {
         title: 'Delay',
-        about: 'From the log until readers see an event: half of the batches, and 95 of 100.',
+        about: 'Time from the log until readers see an event: median and 95th percentile of the batches.',
         unit: 's',
         queries: {
           half: quantileOrZero(0.5, 'tradewind_history_delay_seconds'),
@@ -38,7 +38,7 @@ export const readModels = dashboard({
     Readers: [
       {
         title: 'Wait for an own write',
-        about: 'How long reads with `minVersion` wait for the version that they ask for: half of them, and 95 of 100.',
+        about: 'How long reads with `minVersion` wait for the version that they ask for: median and 95th percentile.',
         unit: 's',
         queries: {
           half: quantileOrZero(0.5, 'tradewind_history_read_wait_seconds'),
@@ -47,7 +47,7 @@ export const readModels = dashboard({
       },
       {
         title: 'Reads with a version',
-        about: 'A second: those that showed it, and those that were told to come back (`read-model-behind`).',
+        about: 'Reads a second that showed the version, and those that were told to retry (`read-model-behind`).',
         unit: 'reqps',
         queries: { '{{outcome}}': `sum by (outcome) (${rate('tradewind_history_read_wait_seconds_count')})` },
       },
@@ -63,7 +63,7 @@ export const readModels = dashboard({
       {
         title: 'Events',
         about:
-          'A second: folded into the read model, and delivered again, without effect. Duplicates come after a crash or a move of partitions.',
+          'Events a second that were folded into the read model, and duplicates. Duplicates come after a crash or a move of partitions.',
         unit: 'ops',
         queries: {
           folded: `sum(${rate('tradewind_history_events_folded_total')})`,

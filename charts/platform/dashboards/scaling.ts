@@ -16,13 +16,14 @@ export const scaling = dashboard({
     Size: [
       {
         title: 'Pods',
-        about: 'What each Deployment is set to. It grows at once, and shrinks when fewer have been enough for a while.',
+        about:
+          'Desired replicas of each Deployment. It grows at once, and shrinks when fewer pods have sufficed for a while.',
         unit: 'short',
         queries: { '{{deployment}}': max(['deployment'], 'scaling_replicas') },
       },
       {
         title: 'Wanted',
-        about: 'What each signal asks for, before bounds. The highest wins.',
+        about: 'Replicas that each signal asks for, before minimum and maximum apply. The highest wins.',
         unit: 'short',
         queries: { '{{deployment}}: {{signal}}': max(bySignal, 'scaling_wanted_replicas') },
       },
@@ -36,14 +37,13 @@ export const scaling = dashboard({
       },
       {
         title: 'Pods taken out',
-        about:
-          'They did not answer, or crashed again and again. Others have taken their place; these are kept for a look.',
+        about: 'Pods that did not answer or crashed repeatedly. They have been replaced, and are kept for inspection.',
         unit: 'short',
         queries: { '{{deployment}}': podCount('pods_taken_out') },
       },
       {
         title: 'Pods suspended',
-        about: 'They are silent or slow, and out of the traffic until they answer in time or are replaced.',
+        about: 'Pods that are silent or slow. They get no traffic until they answer in time or are replaced.',
         unit: 'short',
         queries: { '{{deployment}}': podCount('pods_suspended') },
       },

@@ -21,7 +21,7 @@ const serviceLevelsWith = (ownObjectives: Graph[]) =>
       'Last 30 days': [
         {
           title: 'Error budget left',
-          about: 'Of what each objective leaves for failures. Below 0, the objective is missed.',
+          about: 'Remaining share of the failures that each objective allows. Below 0, the objective is missed.',
           unit: 'percentunit',
           queries: { '{{objective}}': `min by (objective) (1 - ${burn('30d')})` },
         },
@@ -48,7 +48,8 @@ const serviceLevelsWith = (ownObjectives: Graph[]) =>
       Ledger: [
         {
           title: 'Last verdict',
-          about: 'Of the checks in the console: 1 if the books agree, -1 if they do not, 0 before the first one.',
+          about:
+            'Verdict of the last ledger check in the console: 1 if the books agree, -1 if they do not, 0 before the first one.',
           unit: 'short',
           queries: { verdict: `sgn(${lastFound('holds')} - ${lastFound('breached')})` },
         },
