@@ -1,10 +1,13 @@
 import pg from 'pg';
 import type { Connection } from './connection.ts';
+import { parameterOf, splitHosts } from './hosts.ts';
+import { findPrimary, readPrimary, type Primary } from './primary.ts';
 
 /** PostgreSQL settings by name. */
 export type SessionSettings = Record<string, string>;
 
 export interface PostgresClientOptions {
+  /** With a list of hosts, the client connects to the primary among them. */
   url: string;
   /** Statements that take longer fail; 0 for no limit. */
   queryTimeoutMs: number;
@@ -14,6 +17,10 @@ export interface PostgresClientOptions {
 }
 
 const CONNECT_TIMEOUT_MS = 5_000;
+/** How long a host has to say whether it is the primary, unless the URL has `connect_timeout`. */
+const ASK_TIMEOUT_MS = 2_000;
+
+type ConnectCallback = (error: Error | null, client?: pg.Client) => void;
 
 /**
  * The driver's client, but it ignores PGSSLMODE, PGPORT and similar environment variables, which may be meant for
@@ -21,9 +28,17 @@ const CONNECT_TIMEOUT_MS = 5_000;
  */
 export class PostgresClient extends pg.Client {
   declare readonly connectionParameters: { options: string | undefined };
+  /** Chooses among a list of hosts. It is undefined for one host, and once the choice is made. */
+  #locate: (() => Promise<string>) | undefined;
+  #abandoned = false;
 
-  constructor({ url, queryTimeoutMs, connectTimeoutMs = CONNECT_TIMEOUT_MS, types }: PostgresClientOptions) {
-    const target = new URL(url);
+  /** @param locate gives the URL of the primary, in place of a search of the client's own. */
+  constructor(
+    { url, queryTimeoutMs, connectTimeoutMs = CONNECT_TIMEOUT_MS, types }: PostgresClientOptions,
+    locate?: () => Promise<string>,
+  ) {
+    const urls = splitHosts(url);
+    const target = new URL(urls[0]);
     const { searchParams: said } = target;
     if (!target.hostname && !said.has('host')) said.set('host', 'localhost');
     if (!target.port && !said.has('port')) said.set('port', '5432');
@@ -39,6 +54,58 @@ export class PostgresClient extends pg.Client {
       ...(types && { types }),
     });
     this.connectionParameters.options = said.get('options') ?? undefined;
+    if (urls.length > 1) this.#locate = locate ?? (async () => (await findPrimary(urls, askHost)).url);
+  }
+
+  override connect(): Promise<pg.Client>;
+  override connect(callback: ConnectCallback): void;
+  override connect(callback?: ConnectCallback): Promise<pg.Client> | void {
+    const connected = this.#locate ? this.#chooseHost(this.#locate).then(() => super.connect()) : super.connect();
+    if (!callback) return connected;
+    connected.then((client) => callback(null, client), callback);
+  }
+
+  override end(): Promise<void>;
+  override end(callback: (error: Error) => void): void;
+  override end(callback?: (error: Error) => void): Promise<void> | void {
+    if (!this.#locate) return callback ? super.end(callback) : super.end();
+    // The driver would wait for the end of a socket that it has never opened.
+    this.#abandoned = true;
+    return callback ? process.nextTick(callback) : Promise.resolve();
+  }
+
+  /** Cuts the connection without a word to the server. Statements in flight fail with `reason`. */
+  abort(reason: Error): void {
+    if (this.#locate) this.#abandoned = true;
+    else this.connection.stream.destroy(reason);
+  }
+
+  async #chooseHost(locate: () => Promise<string>): Promise<void> {
+    try {
+      const { hostname, port, searchParams } = new URL(await locate());
+      if (this.#abandoned) throw new Error('Connection terminated');
+      this.host = decodeURIComponent(hostname).replace(/^\[(.+)\]$/, '$1');
+      this.port = Number(port || searchParams.get('port') || 5432);
+      this.#locate = undefined;
+    } catch (error) {
+      this.emit('end');
+      throw error;
+    }
+  }
+}
+
+/** Asks the server at a URL with one host what it is, on a connection of its own. @returns undefined for a standby */
+export async function askHost(url: string): Promise<Primary | undefined> {
+  const timeoutMs = Number(parameterOf(url, 'connect_timeout')) * 1_000 || ASK_TIMEOUT_MS;
+  const client = new PostgresClient({ url, queryTimeoutMs: 0, connectTimeoutMs: 0 });
+  client.on('error', () => undefined);
+  const timer = setTimeout(() => client.abort(new Error(`no answer within ${timeoutMs} ms`)), timeoutMs).unref();
+  client.once('end', () => clearTimeout(timer));
+  try {
+    await client.connect();
+    return await readPrimary(client);
+  } finally {
+    void client.end();
   }
 }
 

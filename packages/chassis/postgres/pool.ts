@@ -3,6 +3,9 @@ import type { WatchConnections } from '../connections.ts';
 import { PostgresClient, applySessionSettings, type PostgresClientOptions, type SessionSettings } from './client.ts';
 import { withQueryTimeout, type Connection } from './connection.ts';
 import { sqlstate } from './errors.ts';
+import { Failover, type Follower } from './failover.ts';
+import { parameterOf } from './hosts.ts';
+import { readPrimary } from './primary.ts';
 
 export interface PostgresPoolOptions extends PostgresClientOptions {
   /** Maximum number of connections. */
@@ -22,13 +25,15 @@ const READ_ONLY = '25006';
 
 /**
  * Connections to one database. A connection is replaced if it breaks, or if the server reports an unexpected error on
- * it: after a failover, it may still lead to the old primary.
+ * it: after a failover, it may still lead to the old primary. `Failover` finds a former primary that reports no error.
  */
 export class PostgresPool {
   readonly #pool: pg.Pool;
   readonly #expected: ReadonlySet<string>;
   readonly #queryTimeoutMs: number;
-  /** Connections made since a server was last found to be read-only. */
+  readonly #follower: Follower;
+  readonly #failover: Failover | undefined;
+  /** Connections made since a server was last found to be read-only or replaced. */
   #fresh = new WeakSet<pg.ClientBase>();
   /** Connections that broke, or that the server's answer put in doubt. */
   #lost = 0;
@@ -42,21 +47,30 @@ export class PostgresPool {
     ...options
   }: PostgresPoolOptions) {
     // As with the driver, the URL's own limit comes first.
-    const queryTimeoutMs = Number(URL.parse(options.url)?.searchParams.get('query_timeout')) || options.queryTimeoutMs;
+    const queryTimeoutMs = Number(parameterOf(options.url, 'query_timeout')) || options.queryTimeoutMs;
     this.#expected = new Set(expectedErrors);
     this.#queryTimeoutMs = queryTimeoutMs;
+    this.#follower = { url: options.url, onChange: () => this.#renew() };
+    const failover = Failover.join(this.#follower);
+    this.#failover = failover;
     this.#pool = new pg.Pool({
       max: connections,
       idleTimeoutMillis: idleTimeoutMs,
       Client: class extends PostgresClient {
         constructor() {
-          super({ ...options, queryTimeoutMs: 0 });
+          super({ ...options, queryTimeoutMs: 0 }, failover && (() => failover.locate(options.url)));
+          this.on('error', ignore); // the running statement rejects
+          failover?.add(this);
         }
       },
       // Limits the wait for a free connection, so it must allow for the statements ahead. The client limits
       // connecting.
       connectionTimeoutMillis: options.queryTimeoutMs,
-      onConnect: (client) => applySessionSettings(withQueryTimeout(client, queryTimeoutMs), settings),
+      onConnect: async (client) => {
+        const connection = withQueryTimeout(client, queryTimeoutMs);
+        await applySessionSettings(connection, settings);
+        if (failover && client instanceof PostgresClient) failover.connected(client, await readPrimary(connection));
+      },
     });
     this.#pool.on('error', () => (this.#lost += 1));
     this.#pool.on('connect', (client) => this.#fresh.add(client));
@@ -73,18 +87,19 @@ export class PostgresPool {
 
   /** Runs `work` on one connection. If `work` fails inside a transaction, closing the connection rolls it back. */
   async withConnection<T>(work: (connection: Connection) => Promise<T>): Promise<T> {
-    const client = await this.#connect();
+    const round = this.#failover?.begin();
+    let client: pg.PoolClient | undefined;
     let broken = false;
-    client.on('error', ignore); // the running statement rejects
     try {
+      client = await this.#connect();
       return await work(withQueryTimeout(client, this.#queryTimeoutMs));
     } catch (error) {
-      broken = client.getTransactionStatus() !== 'I' || !this.#expects(error);
-      if (broken) this.#lost += 1;
-      if (sqlstate(error) === READ_ONLY) this.#renew();
+      broken = client?.getTransactionStatus() !== 'I' || !this.#expects(error);
+      if (broken) this.#noteFailure(client, error);
       throw error;
     } finally {
-      client.off('error', ignore).release(broken);
+      if (round) round.running -= 1;
+      client?.release(broken);
     }
   }
 
@@ -102,7 +117,7 @@ export class PostgresPool {
   }
 
   close(): Promise<void> {
-    return this.#pool.end();
+    return this.#pool.end().finally(() => this.#failover?.leave(this.#follower));
   }
 
   async #connect(): Promise<pg.PoolClient> {
@@ -113,8 +128,16 @@ export class PostgresPool {
     }
   }
 
-  /** Replaces all connections: they lead to the same read-only server. */
+  /** @param client undefined if no connection was made */
+  #noteFailure(client: pg.PoolClient | undefined, error: unknown): void {
+    if (client) this.#lost += 1;
+    if (sqlstate(error) === READ_ONLY) this.#renew();
+    else if (!this.#expects(error)) this.#failover?.doubt();
+  }
+
+  /** Replaces all connections: they lead to the same server, which is read-only or no longer the primary. */
   #renew(): void {
+    this.#failover?.doubt();
     this.#fresh = new WeakSet();
   }
 

@@ -1,6 +1,7 @@
 import pg from 'pg';
 import type { Clock } from '../clock.ts';
 import { PostgresClient, applySessionSettings } from './client.ts';
+import { Failover } from './failover.ts';
 
 /**
  * PostgreSQL commits transactions with a NOTIFY one at a time. So there are few of them, and never one with an append.
@@ -53,7 +54,13 @@ export class WakeupBroadcast {
     const client = new PostgresClient({ url, queryTimeoutMs: QUERY_TIMEOUT_MS });
     this.#client = client;
     client.on('error', () => undefined);
-    client.once('end', () => this.#lost(client));
+    // A former primary may still pass on notifications, but not those of processes that have moved.
+    const follower = { url, onChange: () => this.#lost(client) };
+    const failover = Failover.join(follower);
+    client.once('end', () => {
+      failover?.leave(follower);
+      this.#lost(client);
+    });
     try {
       await client.connect();
       await applySessionSettings(client, { synchronous_commit: 'off' });

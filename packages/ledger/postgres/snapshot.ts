@@ -1,4 +1,5 @@
 import { PostgresClient, applySessionSettings } from '@tradewind/chassis/postgres/client.ts';
+import { databaseOf } from '@tradewind/chassis/postgres/hosts.ts';
 import type pg from 'pg';
 import { ledgerErrors } from '../errors.ts';
 
@@ -30,7 +31,7 @@ export async function* snapshot<T>(url: string, read: (from: Snapshot) => AsyncI
     if (!isOfServer(cause)) throw cause;
     throw ledgerErrors.error(
       'source-unavailable',
-      `${new URL(url).pathname.slice(1)}: ${(cause as Error).message || 'no connection'}`,
+      `${databaseOf(url)}: ${(cause as Error).message || 'no connection'}`,
       { cause },
     );
   } finally {

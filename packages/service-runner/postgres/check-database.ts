@@ -1,4 +1,5 @@
 import { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
+import { databaseOf, splitHosts } from '@tradewind/chassis/postgres/hosts.ts';
 import { startupErrors } from '../errors.ts';
 
 const TIMEOUT_MS = 5_000;
@@ -32,6 +33,7 @@ export async function checkDatabase(url: string): Promise<void> {
 
 /** Describes a database URL for messages, without its password. */
 function describeDatabase(url: string): string {
-  const { username, host, pathname } = new URL(url);
-  return `database ${pathname.slice(1)} at ${host} as ${username}`;
+  const urls = splitHosts(url);
+  const hosts = urls.map((each) => new URL(each).host).join(',');
+  return `database ${databaseOf(url)} at ${hosts} as ${new URL(urls[0]).username}`;
 }

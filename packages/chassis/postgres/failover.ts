@@ -1,0 +1,156 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { askHost, type PostgresClient } from './client.ts';
+import { parameterOf, splitHosts } from './hosts.ts';
+import { findPrimary, type Primary } from './primary.ts';
+
+/** Work is overdue once it has lasted through a whole round. */
+const ROUND_MS = 1_000;
+/** A former primary that still answers gives a reader no sign, so the primary is also looked up at this interval. */
+const LOOK_UP_EVERY_MS = 15_000;
+
+/** Holds connections to the primary. */
+export interface Follower {
+  url: string;
+  /** Is called when another server has become the primary. */
+  onChange(): void;
+}
+
+/** Counts the work in flight that began in one round. */
+interface Round {
+  running: number;
+}
+
+/**
+ * Keeps the connections of a process on the current primary. A former primary may keep its connections open, so a new
+ * connection asks which server is the primary: each second while work is overdue, and otherwise now and then. If that is
+ * another server, the connections to the former one are cut. Work that ends in time costs no further statement.
+ */
+export class Failover {
+  /** By their hosts. All pools of a process share one: only those that write notice a failover at once. */
+  static readonly #open = new Map<string, Failover>();
+
+  readonly #key: string;
+  readonly #isList: boolean;
+  readonly #followers = new Set<Follower>();
+  /** Each client, with the `startedAt` of its server once that is known to be a primary. */
+  readonly #clients = new Map<PostgresClient, string | undefined>();
+  readonly #timer = setInterval(() => void this.#lookUp(), LOOK_UP_EVERY_MS).unref();
+  #primary: Primary | undefined;
+  /** The place in the list of the host that new connections go to without a search, until a connection fails. */
+  #place: number | undefined;
+  #search: Promise<number> | undefined;
+  #round: Round = { running: 0 };
+  #earlierRounds: Round[] = [];
+  #watching = false;
+
+  private constructor(key: string, isList: boolean) {
+    this.#key = key;
+    this.#isList = isList;
+  }
+
+  /** @returns undefined for a Unix socket, which leads to one server only. Otherwise, call `leave` at the end. */
+  static join(follower: Follower): Failover | undefined {
+    const [host, port] = ['host', 'port'].map((name) => parameterOf(follower.url, name));
+    if (host?.startsWith('/')) return undefined;
+    const hosts = splitHosts(follower.url).map((url) => URL.parse(url)?.host);
+    const key = JSON.stringify([hosts, host, port]);
+    const failover = Failover.#open.get(key) ?? new Failover(key, hosts.length > 1);
+    Failover.#open.set(key, failover);
+    failover.#followers.add(follower);
+    return failover;
+  }
+
+  leave(follower: Follower): void {
+    if (!this.#followers.delete(follower) || this.#followers.size > 0) return;
+    clearInterval(this.#timer);
+    Failover.#open.delete(this.#key);
+  }
+
+  /** The given URL with the primary as its only host. @throws Error if no host is the primary */
+  async locate(url: string): Promise<string> {
+    return splitHosts(url)[this.#place ?? (await this.#find(url))] ?? url;
+  }
+
+  /** Makes the next connection search for the primary again. */
+  doubt(): void {
+    this.#place = undefined;
+  }
+
+  /** Takes in a client that is about to connect. */
+  add(client: PostgresClient): void {
+    this.#clients.set(client, undefined);
+    client.once('end', () => this.#clients.delete(client));
+  }
+
+  /**
+   * Notes which server a new connection has reached.
+   * @param primary undefined for a standby
+   * @throws Error if that server is known to have been replaced
+   */
+  connected(client: PostgresClient, primary: Primary | undefined): void {
+    if (!primary) return this.doubt();
+    if (this.#clients.has(client)) this.#clients.set(client, primary.startedAt);
+    this.#follow(primary);
+  }
+
+  /** Counts a piece of work as in flight. @returns its round, whose `running` the caller lowers when the work ends */
+  begin(): Round {
+    const round = this.#round;
+    round.running += 1;
+    if (!this.#watching) void this.#watch();
+    return round;
+  }
+
+  async #watch(): Promise<void> {
+    this.#watching = true;
+    let overdue = false;
+    do {
+      await Promise.all([sleep(ROUND_MS, undefined, { ref: false }), overdue && this.#lookUp()]);
+      overdue = this.#earlierRounds.some(({ running }) => running > 0);
+      this.#earlierRounds = [...this.#earlierRounds, this.#round].filter(({ running }) => running > 0);
+      this.#round = { running: 0 };
+    } while (this.#earlierRounds.length > 0);
+    this.#watching = false;
+  }
+
+  /** Never fails: while no server is the primary, there is none to follow. */
+  async #lookUp(): Promise<void> {
+    const [follower] = this.#followers;
+    if (follower && this.#clients.size > 0) await this.#find(follower.url).catch(() => undefined);
+  }
+
+  /** Callers that come while a search runs share it. @returns the primary's place in the list */
+  #find(url: string): Promise<number> {
+    const urls = splitHosts(url);
+    this.#search ??= findPrimary(urls, askHost, this.#minTimeline())
+      .then((found) => {
+        this.#follow(found);
+        return (this.#place = urls.indexOf(found.url));
+      })
+      .finally(() => (this.#search = undefined));
+    return this.#search;
+  }
+
+  /** Behind one address, whoever owns the address says which server is the primary. */
+  #minTimeline(): number {
+    return this.#isList ? (this.#primary?.timeline ?? 0) : 0;
+  }
+
+  #follow(primary: Primary): void {
+    if (primary.timeline < this.#minTimeline()) throw new Error('the server was replaced by another primary');
+    const former = this.#primary;
+    this.#primary = primary;
+    if (!former || former.startedAt === primary.startedAt) return;
+    this.doubt();
+    for (const follower of this.#followers) follower.onChange();
+    const suspects = [...this.#clients.keys()];
+    const cut = (startedAt: string | undefined) => {
+      for (const client of suspects)
+        if (this.#clients.has(client) && this.#clients.get(client) === startedAt)
+          client.abort(new Error('another server has become the primary'));
+    };
+    cut(former.startedAt);
+    // A client that is still connecting may be on its way to either server.
+    setTimeout(cut, ROUND_MS, undefined).unref();
+  }
+}
