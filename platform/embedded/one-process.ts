@@ -44,6 +44,9 @@ import { mountMetrics } from './metrics.ts';
 import { storageSources } from './status.ts';
 import { openTracers } from './tracers.ts';
 
+/** Of platform.log, and of platform.log.1 with the lines before. */
+const MAX_LOG_BYTES = 50_000_000;
+
 export interface OneProcessOptions {
   system: System;
   /** Port of the gateway; 0 picks a free one. */
@@ -88,7 +91,12 @@ async function start(
   const manifest = manifestOf(system);
   const admission = readConfig(z.object(admissionConfig), env);
   const url = (name: string) => requireDatabaseUrl(databases, name);
-  const logger = systemLogger({ level: logLevel, file: path.join(folder, 'platform.log'), observe });
+  const logger = systemLogger({
+    level: logLevel,
+    file: path.join(folder, 'platform.log'),
+    maxFileBytes: MAX_LOG_BYTES,
+    observe,
+  });
   const levels = createLogLevels(logger);
   const traces = new TraceStore();
   const registries = new Map([...system.services, { name: 'gateway' }].map(({ name }) => [name, new Registry()]));

@@ -1,5 +1,9 @@
 import { execFile } from 'node:child_process';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
 import { expect, test } from '@jest/globals';
+import { systemLogger } from './logger.ts';
 
 const logging = (level: string) => `
   import { systemLogger } from '@tradewind/chassis/system/logger.ts';
@@ -40,4 +44,19 @@ test('a process continues if its log cannot be written, as on a full disk', asyn
 
 test('lines below the level are left out', async () => {
   expect((await run('warn')).stderr).toBe('');
+});
+
+test('a bounded file and the one before it have the newest lines, without a gap, also across restarts', () => {
+  const folder = mkdtempSync(path.join(tmpdir(), 'logger-'));
+  const file = path.join(folder, 'platform.log');
+  for (let start = 0; start < 100; start += 5) {
+    const logger = systemLogger({ file, maxFileBytes: 1_000 });
+    for (let n = start; n < start + 5; n += 1) logger.info({ n }, 'counted');
+  }
+  const texts = [`${file}.1`, file].map((each) => readFileSync(each, 'utf8'));
+  expect(readdirSync(folder)).toHaveLength(2);
+  rmSync(folder, { recursive: true });
+  const kept = [...texts.join('').matchAll(/"n":(\d+)/g)].map(([, n]) => Number(n));
+  expect(kept).toEqual(kept.map((_, at) => 100 - kept.length + at));
+  expect(texts.map(({ length }) => length > 0 && length < 1_100)).toEqual([true, true]);
 });

@@ -1,4 +1,5 @@
-import { destination, pino, stdSerializers, stdTimeFunctions, type LogFn } from 'pino';
+import { renameSync, statSync } from 'node:fs';
+import { destination, pino, stdSerializers, stdTimeFunctions, type DestinationStream, type LogFn } from 'pino';
 import type { Logger } from '../logger.ts';
 import { hideCredentials, isErrorLike } from '../private-texts.ts';
 
@@ -7,6 +8,8 @@ export interface LoggerOptions {
   level?: 'trace' | 'debug' | 'info' | 'warn' | 'error' | 'fatal' | 'silent';
   /** A file to append to instead of standard error. */
   file?: string;
+  /** At this size `file` becomes `FILE.1`, in the place of the one before, and begins anew. Default: no limit. */
+  maxFileBytes?: number;
   /** Added to each line. */
   service?: string;
   /** Is shown each entry with fields that is logged. */
@@ -36,16 +39,43 @@ const ERROR_FIELDS = [
  * Logs JSON lines, by default to standard error. It writes synchronously, so that a crash loses no line. If writing
  * fails, the process continues without logging.
  */
-export function systemLogger({ level = 'info', file, service, observe }: LoggerOptions = {}): Logger {
+export function systemLogger({ level = 'info', file, maxFileBytes, service, observe }: LoggerOptions = {}): Logger {
   const base = service ? { service, pid: process.pid } : { pid: process.pid };
+  const target = file !== undefined && maxFileBytes ? openRotating(file, maxFileBytes) : openDestination(file);
+  const options = { level, base, timestamp: stdTimeFunctions.isoTime, serializers: { err: describeError } };
+  return pino({ ...options, ...(observe && { hooks: { logMethod: showingTo(observe) } }) }, target);
+}
+
+function openDestination(file: string | undefined): ReturnType<typeof destination> {
   const target = destination({
     ...(file === undefined ? { fd: 2 } : { dest: file }),
     sync: true,
     maxLength: MAX_BUFFERED,
   });
-  target.on('error', () => undefined);
-  const options = { level, base, timestamp: stdTimeFunctions.isoTime, serializers: { err: describeError } };
-  return pino({ ...options, ...(observe && { hooks: { logMethod: showingTo(observe) } }) }, target);
+  return target.on('error', () => undefined);
+}
+
+function openRotating(file: string, maxBytes: number): DestinationStream {
+  let target = openDestination(file);
+  let bytes = statSync(file).size;
+  const rotate = () => {
+    bytes = 0;
+    try {
+      if (statSync(file, { throwIfNoEntry: false })) renameSync(file, `${file}.1`);
+      const full = target;
+      target = openDestination(file);
+      full.end();
+    } catch {
+      // The lines go on into the file that is open, until the next attempt.
+    }
+  };
+  return {
+    write(line) {
+      if (bytes >= maxBytes) rotate();
+      bytes += Buffer.byteLength(line);
+      target.write(line);
+    },
+  };
 }
 
 function showingTo(observe: (entry: LogEntry) => void) {

@@ -63,3 +63,18 @@ test('a store that had events before partitions were pinned keeps its keys on fo
   await admin.query(migration.slice(0, migration.indexOf('-- Down Migration')));
   expect(await stores[0]!.pinPartitions(12)).toBe(4);
 });
+
+test('pruning deletes a long backlog in several transactions', async () => {
+  await admin.query(`
+    insert into inbox (consumer, message_id, at) select 'old', n::text, n from generate_series(1, 45000) n;
+    create table batches (id xid8);
+    create function note_batch() returns trigger language plpgsql as
+      'begin insert into batches values (pg_current_xact_id()); return null; end';
+    create trigger note_batch after delete on inbox for each statement execute function note_batch()`);
+  await stores[0]!.prune({ inbox: 44_991, answers: 0 });
+  const { rows } = await admin.query(
+    'select (select count(*)::int from inbox) as kept, (select count(distinct id)::int from batches) as transactions',
+  );
+  await admin.query('drop function note_batch cascade; delete from inbox');
+  expect(rows).toEqual([{ kept: 10, transactions: 3 }]);
+});

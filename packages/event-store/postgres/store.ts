@@ -1,5 +1,6 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
+import { databaseOf } from '@tradewind/chassis/postgres/hosts.ts';
 import { WakeupBroadcast } from '@tradewind/chassis/postgres/wakeup-broadcast.ts';
 import type { Tracer } from '@tradewind/chassis/tracer.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
@@ -7,6 +8,7 @@ import { outboxChannel, type Outbox } from '../outbox.ts';
 import type { StoredResponse, EventStore, Timer, TimerCount } from '../port.ts';
 import { Appender } from './append.ts';
 import { connect, type Database } from './database.ts';
+import { pruneTable } from './prune.ts';
 import { toStoreError } from './errors.ts';
 import { trackLeadership } from './leadership.ts';
 import { migrate as migrateStore } from './migrate.ts';
@@ -53,8 +55,6 @@ const COUNT_TIMERS = {
     where text is not null group by 1 order by 1`,
 };
 const HASTEN_TIMERS = { name: 'hasten-timers', text: 'update timers set due_at = $2 where due_at > $1' };
-const PRUNE_INBOX = { name: 'prune-inbox', text: 'delete from inbox where at < $1' };
-const PRUNE_ANSWERS = { name: 'prune-answers', text: 'delete from answers where at < $1' };
 
 /**
  * Opens the store of one service in its own database, and migrates its tables first.
@@ -85,7 +85,7 @@ export async function openPostgresEventStore(options: PostgresEventStoreOptions)
   });
   const append: EventStore['append'] = (writes, effects = {}) => appender.append(writes, effects);
   return {
-    append: tracer ? traceAppend(append, tracer, new URL(url).pathname.slice(1)) : append,
+    append: tracer ? traceAppend(append, tracer, databaseOf(url)) : append,
     ...shareReads(database),
     saveSnapshot: (stream, snapshot) => saveSnapshot(database, stream, snapshot),
     listStreams: (prefix, after, limit) => listStreams(database, prefix, after, limit),
@@ -108,8 +108,8 @@ function upkeep(database: Database): Pick<EventStore, 'findResponse' | 'prune' |
   return {
     findResponse: async (scope, key) => (await database.query<StoredResponse>(ANSWER, [scope, key]))[0],
     async prune(before) {
-      await database.query(PRUNE_INBOX, [before.inbox]);
-      await database.query(PRUNE_ANSWERS, [before.answers]);
+      await pruneTable(database, 'inbox', before.inbox);
+      await pruneTable(database, 'answers', before.answers);
     },
     ping: () => database.ping(),
   };
