@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { lockDataFolder, FolderInUse } from './data-folder.ts';
+import { lockDataFolder, FolderInUse, readAnnouncement } from './data-folder.ts';
 
 let folder: string;
 beforeEach(() => {
@@ -56,4 +56,20 @@ test("a release's folder, which has no mark, is the shop's, and not that of a us
   mkdirSync(path.join(folder, 'postgres'));
   expect(() => lockDataFolder(folder, 'shop')).toThrow('has the data of the system tradewind-shop');
   lockDataFolder(folder, 'tradewind-shop').release();
+});
+
+test('a copy of a folder that is in use is free and announces nothing, unlike the folder under another name', () => {
+  const at = (name: string) => path.join(folder, name);
+  const held = lockDataFolder(at('original'), 'hotel');
+  held.announce({ topology: 'embedded', pid: process.pid, gateway: 'http://127.0.0.1:1', databases: {} });
+  cpSync(at('original'), at('copy'), { recursive: true });
+  expect(readAnnouncement(at('copy'))).toBeUndefined();
+  lockDataFolder(at('copy'), 'hotel').release();
+
+  renameSync(at('original'), at('moved'));
+  symlinkSync(at('moved'), at('link'));
+  for (const name of ['moved', 'link']) {
+    expect(readAnnouncement(at(name))?.pid).toBe(process.pid);
+    expect(() => lockDataFolder(at(name), 'hotel')).toThrow(FolderInUse);
+  }
 });

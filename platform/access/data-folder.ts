@@ -1,4 +1,4 @@
-import { existsSync, linkSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, linkSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { writeFileAtomically } from '@tradewind/host/atomic-write.ts';
 import { errorReason } from '@tradewind/host/error-text.ts';
@@ -6,6 +6,9 @@ import { isProcessAlive } from '@tradewind/host/process-alive.ts';
 import type { Announcement } from './connection-info.ts';
 
 const ANNOUNCEMENT = 'platform.json';
+const LOCK = 'platform.lock';
+/** Says which folder the lock was taken on, so that a copy of the lock holds nothing. The releases compare the whole lock, so it stands apart. */
+const LOCKED_FOLDER = 'platform.lock.folder';
 /** The file in a data folder that names the system whose data it holds. */
 const MARK = 'system-name';
 /** The system assumed for a folder without that file: releases up to 0.2.0 wrote none, and ran only the shop. */
@@ -36,7 +39,7 @@ export class FolderInUse extends Error {
 export function lockDataFolder(wanted: string, system: string): DataFolderLock {
   const folder = path.resolve(wanted);
   assertFolderOf(folder, system);
-  const lock = path.join(folder, 'platform.lock');
+  const lock = path.join(folder, LOCK);
   const mine = path.join(folder, `platform.lock.${process.pid}`);
   try {
     mkdirSync(folder, { recursive: true, mode: 0o755 });
@@ -52,17 +55,26 @@ export function lockDataFolder(wanted: string, system: string): DataFolderLock {
   } finally {
     rmSync(mine, { force: true });
   }
-  writeFileAtomically(path.join(folder, MARK), `${system}\n`, 0o644);
   const announced = path.join(folder, ANNOUNCEMENT);
   rmSync(announced, { force: true });
+  writeFileAtomically(path.join(folder, LOCKED_FOLDER), `${encodeHolder(process.pid)}\n${identify(folder)}`, 0o644);
+  writeFileAtomically(path.join(folder, MARK), `${system}\n`, 0o644);
   return {
     folder,
     announce: (platform) => writeFileAtomically(announced, `${JSON.stringify(platform, null, 2)}\n`, 0o600),
     release() {
       rmSync(announced, { force: true });
+      rmSync(path.join(folder, LOCKED_FOLDER), { force: true });
       rmSync(lock, { force: true });
     },
   };
+}
+
+/** The name of the system whose data the folder has; undefined if it has none. */
+export function systemOf(folder: string): string | undefined {
+  if (!SIGNS_OF_DATA.some((name) => existsSync(path.join(folder, name)))) return undefined;
+  const mark = path.join(folder, MARK);
+  return existsSync(mark) ? readFileSync(mark, 'utf8').trim() : UNMARKED_SYSTEM;
 }
 
 /**
@@ -70,9 +82,7 @@ export function lockDataFolder(wanted: string, system: string): DataFolderLock {
  * @throws Error in one line if it has the data of another.
  */
 export function assertFolderOf(folder: string, system: string): void {
-  if (!SIGNS_OF_DATA.some((name) => existsSync(path.join(folder, name)))) return;
-  const mark = path.join(folder, MARK);
-  const owner = existsSync(mark) ? readFileSync(mark, 'utf8').trim() : UNMARKED_SYSTEM;
+  const owner = systemOf(folder) ?? system;
   if (owner !== system)
     throw new Error(
       `${folder} has the data of the system ${owner}, not of ${system}; choose another folder with DATA= or --data`,
@@ -81,12 +91,12 @@ export function assertFolderOf(folder: string, system: string): void {
 
 /**
  * Reads the connection details that a running platform wrote into its data folder; undefined if there are none, or
- * while they are being written.
+ * while they are being written, or if they came with a copy of the folder.
  * @throws Error in one line
  */
 export function readAnnouncement(folder: string): Announcement | undefined {
   const file = path.join(folder, ANNOUNCEMENT);
-  if (!existsSync(file)) return undefined;
+  if (!existsSync(file) || isCopy(folder)) return undefined;
   try {
     return JSON.parse(readFileSync(file, 'utf8')) as Announcement;
   } catch (error) {
@@ -107,7 +117,7 @@ function acquireLock(lock: string, mine: string, folder: string): void {
       return;
     } catch {
       const holder = readLock(lock);
-      if (holder && isHolderAlive(holder))
+      if (holder && isHolderAlive(holder) && !isCopy(folder))
         throw new FolderInUse(
           `a platform (pid ${holder.pid}) is running on ${folder}${originIn(folder)}; stop it, or choose another folder with DATA= or --data`,
         );
@@ -133,6 +143,18 @@ function removeStaleLock(lock: string, stale: string, aside: string): void {
   } finally {
     rmSync(aside, { force: true });
   }
+}
+
+/** Whether the folder's lock was taken on another folder, of which this one is a copy. */
+function isCopy(folder: string): boolean {
+  const [holder, locked] = readLock(path.join(folder, LOCKED_FOLDER))?.line.split('\n') ?? [];
+  return holder !== undefined && holder === readLock(path.join(folder, LOCK))?.line && locked !== identify(folder);
+}
+
+/** Device and inode, which stay when a folder is renamed or reached by a link. */
+function identify(folder: string): string {
+  const { dev, ino } = statSync(folder, { bigint: true });
+  return `${dev} ${ino}`;
 }
 
 /** Identifies a lock's holder by pid and start time, since the operating system reuses pids. */

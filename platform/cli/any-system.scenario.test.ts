@@ -1,8 +1,18 @@
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { execFile, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import path from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { readAnnouncement } from '@tradewind/access/data-folder.ts';
 import { runTradewind } from '../../test/run-tradewind.ts';
 import { waitUntil } from '../../test/wait-until.ts';
@@ -144,6 +154,53 @@ test.each([
   ['orders list', "unknown command 'orders'"],
 ])('%s is refused in the names of the system', async (line, says) => {
   expect(await tradewind(line)).toMatchObject(refusal(says));
+});
+
+test('a backup under load has what was accepted before it, and replaces data only when asked and only if it is whole', async () => {
+  const [saved, restored] = [path.join(project, 'saved'), path.join(project, 'restored')];
+  const onRestored = (line: string) => runTradewind(restored, line.split(' '));
+  const accepted: string[] = [];
+  const book = async () => {
+    const { id } = JSON.parse(await printed('call POST /bookings roomId=2 card=visa')) as { id: string };
+    accepted.push(id);
+  };
+  await book();
+  save('accepted', accepted.join('\n'));
+  const token = await printed('token --role operator');
+  let done = false;
+  const backup = tradewind(`backup ${saved}`).finally(() => (done = true));
+  while (!done) await book().then(() => sleep(50));
+  expect(await backup).toMatchObject({ code: 0, out: expect.stringContaining('has inn as of') });
+  expect(await tradewind(`backup ${saved}`)).toMatchObject(refusal('it is not empty'));
+  expect(await tradewind(`restore ${saved} --replace`)).toMatchObject(refusal('is running on'));
+  expect(await onRestored(`restore ${project}`)).toMatchObject(refusal('is no finished backup'));
+  expect(existsSync(restored)).toBe(false);
+
+  mkdirSync(restored);
+  save('restored/system-name', 'inn');
+  save('restored/issuer-key.json', 'former');
+  expect(await onRestored(`restore ${saved}`)).toMatchObject(refusal('--replace'));
+  const version = readFileSync(path.join(saved, 'files/postgres/PG_VERSION'), 'utf8');
+  save('saved/files/postgres/PG_VERSION', '9');
+  expect(await onRestored(`restore ${saved} --replace`)).toMatchObject(
+    refusal('PG_VERSION is not as it was backed up'),
+  );
+  expect(readdirSync(restored).sort()).toEqual(['issuer-key.json', 'system-name']);
+  save('saved/files/postgres/PG_VERSION', version);
+  const { replaced } = JSON.parse((await onRestored(`restore ${saved} --replace --json`)).out) as { replaced: string };
+  expect(readFileSync(path.join(replaced, 'issuer-key.json'), 'utf8')).toBe('former');
+
+  const second = spawn(LAUNCHER, ['start', '--port', '0', '--data', restored], { cwd: project, env, stdio: 'ignore' });
+  try {
+    await waitUntil('the restored inn', () => readAnnouncement(restored) !== undefined || second.exitCode !== null);
+    const headers = { authorization: `Bearer ${token}` };
+    expect((await fetch(`${readAnnouncement(restored)?.gateway}/bookings`, { headers })).status).toBe(200);
+    expect(await inProject(`ledger check --data ${restored} --wait 60s --acknowledged accepted`)).toMatchObject({
+      code: 0,
+    });
+  } finally {
+    if (second.kill()) await once(second, 'exit');
+  }
 });
 
 test('the commands.ts of the manual adds its command, and help and completion know nothing of the shop', async () => {

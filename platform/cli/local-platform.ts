@@ -32,6 +32,7 @@ export function readLocalPlatform(data: string | undefined, env: NodeJS.ProcessE
   return announced && isProcessAlive(announced.pid) ? { folder, ...announced } : undefined;
 }
 
-function dataFolder(data: string | undefined, env: NodeJS.ProcessEnv): string {
+/** @param data the value of `--data`. */
+export function dataFolder(data: string | undefined, env: NodeJS.ProcessEnv): string {
   return path.resolve(data ?? (env.DATA || '.tradewind'));
 }

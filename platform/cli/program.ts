@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { escapeControls } from '@tradewind/access/escape-controls.ts';
 import { Command, CommanderError, Help, Option } from 'commander';
 import { asyncApi } from './commands/asyncapi.ts';
+import { backup, restore } from './commands/backup.ts';
 import { call } from './commands/call.ts';
 import { completion } from './commands/completion.ts';
 import { contracts } from './commands/contracts/contracts.ts';
@@ -45,6 +46,8 @@ const commands: ((program: Command, context: CommandContext, extension: Extensio
   parked,
   events,
   ledger,
+  backup,
+  restore,
   contracts,
   logLevel,
   token,

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { serveAdmin } from '@tradewind/chassis/http/express/admin.ts';
 import { listen } from '@tradewind/chassis/http/express/listen.ts';
@@ -164,6 +164,8 @@ async function createProcesses(
   const secret = randomBytes(32).toString('base64url');
   const gatewayPort = port || (ports.at(-2) ?? 0);
   const gatewayHolder = (replicas.gateway ?? 1) > 1 ? path.join(folder, 'gateway-port.json') : undefined;
+  // In a copy of a data folder, this file names the original's gateway, which a standby would watch and might kill.
+  if (gatewayHolder) rmSync(gatewayHolder, { force: true });
   const placed = numbered.map((each, at) => ({
     ...each,
     port: each.service === 'gateway' ? gatewayPort : (ports[2 * at] ?? 0),

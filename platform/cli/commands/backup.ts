@@ -1,0 +1,90 @@
+import path from 'node:path';
+import { createProgress, progressBlocks } from '@tradewind/client/progress.ts';
+import type { BackupOptions } from '@tradewind/embedded/backup/back-up.ts';
+import type { Command } from 'commander';
+import { addCommand } from '../command-help.ts';
+import { dataFolder } from '../local-platform.ts';
+import { formatNumber } from '../number-format.ts';
+import { INTERRUPTED, UserError, writeResult, type CommandContext } from '../terminal.ts';
+
+interface Options {
+  data?: string;
+  topology?: string;
+  replace?: true;
+  json?: true;
+}
+
+const INTERRUPTED_MEANING = 'Ctrl-C ended it, and nothing changed';
+
+/** `tradewind backup`: copies the data of an embedded platform into a new folder. */
+export function backup(program: Command, context: CommandContext): void {
+  addCommand(program, 'backup <folder>', {
+    summary: 'save the data of an embedded platform, also while it runs',
+    description:
+      'Writes all databases, as they are at one moment, and the key of the tokens into a new or empty folder. The platform goes on serving.',
+    examples: ['backup backups/monday', 'backup /mnt/backups/$(date +%F) --data ./mine'],
+    exits: { 0: 'the backup is whole and on the disk', [INTERRUPTED]: INTERRUPTED_MEANING },
+  }).action((folder: string, { json }: Options, command: Command) =>
+    withProgress(folder, command, context, async (options) => {
+      const { backUp } = await import('@tradewind/embedded/backup/back-up.ts');
+      const made = await backUp(options);
+      const text = `${options.backup} has ${made.system} as of ${made.takenAt} (${megabytes(made.bytes)} MB).`;
+      return () => writeResult(context, json, { folder: options.backup, ...made }, () => text);
+    }),
+  );
+}
+
+/** `tradewind restore`: makes a data folder of a backup. */
+export function restore(program: Command, context: CommandContext): void {
+  addCommand(program, 'restore <folder>', {
+    summary: 'make a data folder of a backup',
+    description:
+      'Checks every file of a backup, and puts its data into the data folder, on which no platform may run. What was written after the backup is not in it.',
+    examples: ['restore backups/monday --data ./restored', 'restore backups/monday --replace'],
+    exits: { 0: 'the data folder is ready for `tradewind start`', [INTERRUPTED]: INTERRUPTED_MEANING },
+  })
+    .option('--replace', 'if the data folder has data, move that into its subfolder replaced-TIME')
+    .action((folder: string, { json, replace }: Options, command: Command) =>
+      withProgress(folder, command, context, async (options) => {
+        const { restore: run } = await import('@tradewind/embedded/backup/restore.ts');
+        const made = await run({ ...options, replace: replace ?? false });
+        const lines = [
+          `${options.data} has ${made.system} as of ${made.takenAt}.`,
+          ...(made.replaced ? [`Its former data is in ${made.replaced}; remove that when you no longer need it.`] : []),
+        ];
+        return () => writeResult(context, json, { folder: options.data, ...made }, () => lines.join('\n'));
+      }),
+    );
+}
+
+/** @param work returns what prints its result, once the line of progress has ended. */
+async function withProgress(
+  folder: string,
+  command: Command,
+  context: CommandContext,
+  work: (options: BackupOptions) => Promise<() => void>,
+): Promise<void> {
+  const { data, topology = context.env.TOPOLOGY || 'embedded' } = command.optsWithGlobals<Options>();
+  if (topology !== 'embedded')
+    throw new UserError(`${command.name()} is for the embedded topology; docs/backups.md says what to do on others`);
+  if (folder === '') throw new UserError('name the folder of the backup');
+  const signal = context.interrupted();
+  const shown = createProgress(context.screen);
+  try {
+    const print = await work({
+      data: dataFolder(data, context.env),
+      backup: path.resolve(folder),
+      signal,
+      say: (line) => shown.say(line),
+      onProgress: (bytes, of) => shown.show(`${progressBlocks(bytes, of)} ${megabytes(bytes)}/${megabytes(of)} MB`),
+    }).finally(() => shown.end());
+    print();
+  } catch (error) {
+    if (!signal.aborted) throw error;
+    context.exit(INTERRUPTED);
+  }
+}
+
+function megabytes(bytes: number): string {
+  return formatNumber(Math.round(bytes / 1e6));
+}

@@ -1,0 +1,51 @@
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { errorReason } from '@tradewind/host/error-text.ts';
+import { z } from 'zod';
+
+/** The file that describes a backup. It is written last, so a backup without it is unfinished. */
+export const CONTENTS_FILE = 'backup.json';
+/** The folder of a backup that has the files. */
+export const FILES_FOLDER = 'files';
+/** The files of a data folder that no start writes anew, besides PostgreSQL's. */
+export const KEY_FILES = ['issuer-key.json', 'issuer-key.previous.json'];
+
+const name = z.string().regex(/^\w[\w.-]*(\/\w[\w.-]*)*$/);
+const contentsSchema = z.object({
+  format: z.literal(1),
+  system: z.string().min(1),
+  /** The moment that the databases show. */
+  takenAt: z.iso.datetime(),
+  /** Listed because some ways of moving a backup leave out empty folders. */
+  folders: z.array(name),
+  files: z.array(z.object({ name, bytes: z.int(), sha256: z.string() })),
+});
+
+export type Contents = z.infer<typeof contentsSchema>;
+
+/** What a command tells of a backup. */
+export interface BackupSummary {
+  system: string;
+  takenAt: string;
+  bytes: number;
+}
+
+export function summarise({ system, takenAt, files }: Contents): BackupSummary {
+  return { system, takenAt, bytes: files.reduce((sum, { bytes }) => sum + bytes, 0) };
+}
+
+/** @throws Error in one line for a user */
+export function readContents(backup: string): Contents {
+  const file = path.join(backup, CONTENTS_FILE);
+  let given: unknown;
+  try {
+    given = JSON.parse(readFileSync(file, 'utf8'));
+  } catch (cause) {
+    throw new Error(`${backup} is no finished backup: ${CONTENTS_FILE} cannot be read: ${errorReason(cause)}`, {
+      cause,
+    });
+  }
+  const { data } = contentsSchema.safeParse(given);
+  if (!data) throw new Error(`${file} is damaged, or was written by a later version of Tradewind`);
+  return data;
+}
