@@ -1,5 +1,6 @@
 import { configErrors, count, readConfig } from '@tradewind/chassis/config.ts';
 import { KEEP_ALIVE_TIMEOUT_MS } from '@tradewind/chassis/http/express/listen.ts';
+import { isPostgresUrl } from '@tradewind/chassis/postgres/hosts.ts';
 import { parseAddresses } from '@tradewind/balancer/discovery/address.ts';
 import { strategyNames } from '@tradewind/balancer/strategies/strategy.ts';
 import { PARTITIONS } from '@tradewind/messages/names.ts';
@@ -13,7 +14,7 @@ export const port = z.coerce
   .min(0, 'must be a port')
   .max(65_535, 'must be a port');
 const milliseconds = z.coerce.number('must be milliseconds').int('must be milliseconds').min(0, 'must be milliseconds');
-const databaseUrl = z.url({ protocol: /^postgres(ql)?$/, error: 'must be a postgres:// URL' });
+const databaseUrl = z.string('must be a postgres:// URL').trim().refine(isPostgresUrl, 'must be a postgres:// URL');
 const file = z.string();
 
 /** The schema of the variable that says where another service listens. */
@@ -87,6 +88,13 @@ export const processConfig = {
     .describe(
       'Secret by which services prove to each other who is calling; the same for all. Without it, a service believes anyone who reaches its port',
     ),
+  CALLERS_SECRET_ACCEPTED: z
+    .string()
+    .min(32, 'must have 32 characters or more')
+    .optional()
+    .describe(
+      'A further secret whose proofs count, while `CALLERS_SECRET` [is rotated](backups.md#the-secret-of-callers)',
+    ),
   CALLERS_EXEMPT: z
     .string()
     .optional()
@@ -110,7 +118,9 @@ export const peersConfig = {
 };
 
 export const databaseConfig = {
-  DATABASE_URL: databaseUrl.describe("The service's own database; `?sslmode=verify-full&sslrootcert=FILE` for TLS"),
+  DATABASE_URL: databaseUrl.describe(
+    "The service's own database; `HOST:PORT,HOST:PORT` for a primary and its standbys; `?sslmode=verify-full&sslrootcert=FILE` for TLS",
+  ),
 };
 
 export const logConfig = {

@@ -4,7 +4,7 @@ import { serveAdmin } from '@tradewind/chassis/http/express/admin.ts';
 import { listen, type ListenOptions } from '@tradewind/chassis/http/express/listen.ts';
 import { createServiceHandler } from '@tradewind/chassis/http/handler.ts';
 import { withHealth, type Health } from '@tradewind/chassis/http/health.ts';
-import { verifyCallers } from '@tradewind/chassis/http/caller-proof.ts';
+import { verifyCallers, type CallerVerification } from '@tradewind/chassis/http/caller-proof.ts';
 import type { Handler } from '@tradewind/chassis/http/raw.ts';
 import { LogLevels } from '@tradewind/chassis/log-levels.ts';
 import type { LifecycleComponent } from '@tradewind/chassis/lifecycle.ts';
@@ -122,10 +122,7 @@ function createComponents<M extends RunnableService>({
   const levels = new LogLevels(clock);
   levels.add(name, runtime.logger);
   const resources = new ServiceResources(name, runtime, createRetryWindow(settings.START_WITHIN_MS, runtime));
-  const { CALLERS_SECRET: secret, CALLERS_EXEMPT: exempt } = settings;
-  const proof = { secret, ...(exempt !== undefined && { exempt: createHostMatcher(exempt.split(','), clock) }) };
-  if (secret === undefined)
-    runtime.logger.warn('CALLERS_SECRET is not set: services believe anyone who reaches their port');
+  const proof = readCallerVerification(settings, runtime);
   const shared = file === undefined ? undefined : new SharedPort({ port, host, file, ...runtime });
   let state: 'starting' | 'standby' | 'up' | 'draining' = 'starting';
   registerActivity(runtime.metrics, () => state === 'up');
@@ -202,4 +199,19 @@ function createComponents<M extends RunnableService>({
     },
     shared ? standBy(http, shared, (error) => exitWithError(name, error)) : http,
   ];
+}
+
+/** Says whose `x-caller` the process believes. */
+function readCallerVerification(
+  settings: Pick<ProcessConfig, 'CALLERS_SECRET' | 'CALLERS_SECRET_ACCEPTED' | 'CALLERS_EXEMPT'>,
+  { logger }: ServiceRuntime,
+): CallerVerification {
+  const { CALLERS_SECRET: secret, CALLERS_SECRET_ACCEPTED: accepted, CALLERS_EXEMPT: exempt } = settings;
+  const proof = {
+    secret,
+    accepted,
+    ...(exempt !== undefined && { exempt: createHostMatcher(exempt.split(','), clock) }),
+  };
+  if (secret === undefined) logger.warn('CALLERS_SECRET is not set: services believe anyone who reaches their port');
+  return proof;
 }

@@ -1,9 +1,10 @@
 import { readConfig } from '@tradewind/chassis/config.ts';
 import type { BrokerCredentials, ConnectionInfo } from '@tradewind/access/connection-info.ts';
 import { logConfig, requireSetting, tasksConfig } from '@tradewind/service-runner/config.ts';
+import { databaseConfig } from '@tradewind/service-runner/config.ts';
 import { z } from 'zod';
 
-const databaseUrl = z.url({ protocol: /^postgres(ql)?$/, error: 'must be a postgres:// URL' });
+const { DATABASE_URL: databaseUrl } = databaseConfig;
 const brokers = z.object({
   KAFKA_BROKERS: logConfig.KAFKA_BROKERS.unwrap(),
   KAFKA_CA_FILE: logConfig.KAFKA_CA_FILE,

@@ -75,3 +75,18 @@ test('a service without a secret trusts every program, but no web page', async (
   expect(await ask(undefined)).toBe('operator:ann');
   expect(await ask(undefined, { 'x-caller': 'operator:ann', origin: 'http://rebound.example' })).toBe('nobody');
 });
+
+test('in each step of a rotation, old and new processes believe each other, and afterwards the old secret counts no more', async () => {
+  const NEW = 'the next secret';
+  const steps = [
+    { secret: SECRET },
+    { secret: SECRET, accepted: NEW },
+    { secret: NEW, accepted: SECRET },
+    { secret: NEW },
+  ];
+  for (const pair of [0, 1, 2].map((at) => steps.slice(at, at + 2)))
+    for (const service of pair)
+      for (const gateway of pair) expect(await listening(service).ask(gateway.secret)).toBe('operator:ann');
+  expect(await listening({ secret: NEW }).ask(SECRET)).toBe('nobody');
+  expect(await listening({ secret: NEW, accepted: SECRET }).ask('a third secret')).toBe('nobody');
+});

@@ -31,6 +31,8 @@ export function signCallers(http: HttpClient, secret: string): HttpClient {
 export interface CallerVerification {
   /** If undefined, every caller is trusted except web pages: they send `origin`, which no service does. */
   secret: string | undefined;
+  /** A further secret whose signatures count, while `secret` is being rotated. */
+  accepted?: string | undefined;
   /** Whether callers at this address are trusted without a signature. */
   exempt?: (address: string) => Promise<boolean>;
 }
@@ -38,13 +40,14 @@ export interface CallerVerification {
 /** Wraps a handler so that a request whose `x-caller` has no valid signature is anonymous. */
 export function verifyCallers(
   handler: Handler,
-  { secret, exempt }: CallerVerification,
+  { secret, accepted, exempt }: CallerVerification,
   { clock, logger }: Pick<ServiceRuntime, 'clock' | 'logger'>,
 ): Handler {
   let complained = -Infinity;
   const believed = async (request: RawRequest): Promise<boolean> => {
     if (secret === undefined) return request.headers['origin'] === undefined;
-    return hasValidProof(request.headers, secret) || ((await exempt?.(request.remote ?? '')) ?? false);
+    if (hasValidProof(request.headers, secret) || (accepted && hasValidProof(request.headers, accepted))) return true;
+    return (await exempt?.(request.remote ?? '')) ?? false;
   };
   return async (request) => {
     const { 'x-caller': caller, ...headers } = request.headers;

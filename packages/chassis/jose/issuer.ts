@@ -38,23 +38,27 @@ export interface LocalIssuer {
 
 const ALGORITHM = 'EdDSA';
 
+const PEM_BLOCK = /-----BEGIN [^]*?-----END [^-]*-----/g;
+
 /**
  * Opens the issuer whose key pair is in `folder`, and creates the key pair if there is none. Several processes may
- * start at once.
+ * start at once. Tokens of the key in `issuer-key.previous.json` stay valid.
  * @throws CodedError `issuer-key-unreadable`
  */
 export async function openLocalIssuer({ folder, ...identity }: LocalIssuerOptions): Promise<LocalIssuer> {
   const file = join(folder, 'issuer-key.json');
-  return createIssuer((await readKey(file)) ?? (await createKey(folder, file)), identity);
+  const previous = await readKey(join(folder, 'issuer-key.previous.json'));
+  return createIssuer((await readKey(file)) ?? (await createKey(folder, file)), previous ? [previous] : [], identity);
 }
 
 /**
  * Creates an issuer from a private key that is stored elsewhere.
- * @param pem an Ed25519 key in PKCS #8
+ * @param pem Ed25519 keys in PKCS #8, one after the other. The first signs; during a rotation, the others are published too.
  * @throws CodedError `issuer-key-unreadable`
  */
 export async function createIssuerFromPem(pem: string, identity: IssuerIdentity): Promise<LocalIssuer> {
-  return createIssuer(parsePemKey(pem), identity);
+  const [first = pem, ...others] = pem.match(PEM_BLOCK)?.filter((block) => block.includes('PRIVATE KEY')) ?? [];
+  return createIssuer(parsePemKey(first), others.map(parsePemKey), identity);
 }
 
 function parsePemKey(pem: string): JWK {
@@ -66,13 +70,16 @@ function parsePemKey(pem: string): JWK {
 }
 
 async function createIssuer(
-  { d, ...publicKey }: JWK,
+  signing: JWK,
+  others: JWK[],
   { issuer, audience, clock }: IssuerIdentity,
 ): Promise<LocalIssuer> {
-  const kid = await calculateJwkThumbprint(publicKey);
-  const key = await importJWK({ ...publicKey, d }, ALGORITHM);
+  const kid = await calculateJwkThumbprint(signing);
+  const key = await importJWK(signing, ALGORITHM);
+  // A verifier refuses a token if two keys have its `kid`.
+  const published = await Promise.all([signing, ...others].map(toPublicKey));
   return {
-    jwks: { keys: [{ ...publicKey, kid, alg: ALGORITHM, use: 'sig' }] },
+    jwks: { keys: [...new Map(published.map((each) => [each.kid, each])).values()] },
     issue(subject, ttlMs = 3_600_000) {
       const now = Math.floor(clock.now() / 1000);
       return new SignJWT({ ...claimsOf(subject) })
@@ -84,6 +91,11 @@ async function createIssuer(
         .sign(key);
     },
   };
+}
+
+async function toPublicKey({ kty, crv, x }: JWK): Promise<JWK> {
+  const publicKey = { kty, crv, x } as JWK;
+  return { ...publicKey, kid: await calculateJwkThumbprint(publicKey), alg: ALGORITHM, use: 'sig' };
 }
 
 function claimsOf(subject: TokenSubject): TokenClaims {

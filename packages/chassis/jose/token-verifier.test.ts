@@ -1,5 +1,5 @@
 import { createHmac, generateKeyPairSync } from 'node:crypto';
-import { mkdir, mkdtemp, readdir, rm, stat, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
@@ -217,5 +217,37 @@ test.each([
   await expect(createIssuerFromPem(pem, world)).rejects.toMatchObject({
     code: 'issuer-key-unreadable',
     message: 'the key is not an Ed25519 private key in PEM',
+  });
+});
+
+test('of several keys in PEM the first signs, and tokens of each are valid until it is taken out', async () => {
+  const newPem = () => generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' }).toString();
+  const [old, next] = [newPem(), newPem()];
+  const steps = await Promise.all(
+    [old, old + next + old, next + old, next].map((pem) => createIssuerFromPem(pem, world)),
+  );
+  const issued = await Promise.all(steps.map((each) => each.issue({ operator: 'ann' })));
+  const acceptedBy = async ({ jwks }: LocalIssuer) => {
+    const verifier = createJoseTokenVerifier({ ...world, keys: { jwks } });
+    const verdicts = await Promise.allSettled(issued.map((token) => verifier.verify(token)));
+    return verdicts.flatMap(({ status }, step) => (status === 'fulfilled' ? [step] : []));
+  };
+  expect(await Promise.all(steps.map(acceptedBy))).toEqual([
+    [0, 1],
+    [0, 1, 2, 3],
+    [0, 1, 2, 3],
+    [2, 3],
+  ]);
+  expect(steps.flatMap(({ jwks }) => jwks.keys).filter((key) => 'd' in key)).toEqual([]);
+});
+
+test('tokens stay valid when the key of a folder becomes its previous one', async () => {
+  const own = join(folder, 'rotated');
+  const token = await (await openLocalIssuer({ ...world, folder: own })).issue({ operator: 'ann' });
+  await rename(join(own, 'issuer-key.json'), join(own, 'issuer-key.previous.json'));
+  const { jwks } = await openLocalIssuer({ ...world, folder: own });
+  expect(jwks.keys).toHaveLength(2);
+  await expect(createJoseTokenVerifier({ ...world, keys: { jwks } }).verify(token)).resolves.toMatchObject({
+    name: 'ann',
   });
 });
