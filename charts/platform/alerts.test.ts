@@ -66,6 +66,16 @@ const closed = `balancer_breaker_state{${ofPod('gateway')}, exported_service="or
 const refused = `balancer_refused_total{${ofPod('gateway')}, exported_service="orders", reason="breaker-open"}`;
 const keys = `token_keys_current{${ofPod('gateway')}, issuer="shop"}`;
 const ledgerJob = 'kube_job_status_failed{namespace="tradewind", job_name="ledger-29384760"}';
+/** The ledger's CronJob is ten days old and has been due. Times are hours from the start of a scenario. */
+const ledgerCronJob = (suspend: number, endedWellAt?: number): GivenSeries =>
+  Object.fromEntries(
+    Object.entries({
+      created: -240 * 3_600,
+      spec_suspend: suspend,
+      status_last_schedule_time: 0,
+      ...(endedWellAt !== undefined && { status_last_successful_time: endedWellAt * 3_600 }),
+    }).map(([name, value]) => [`kube_cronjob_${name}{namespace="tradewind", cronjob="ledger"}`, steady(value)]),
+  );
 const ofVolume = (metric: string) =>
   `kubelet_volume_stats_${metric}_bytes{namespace="tradewind", persistentvolumeclaim="data-postgres-0"}`;
 const up = (service: string) => `up{${ofPod(service)}}`;
@@ -210,6 +220,13 @@ const scenarios: [what: string, series: GivenSeries, firing: Record<string, stri
     { '26m': [] },
   ],
   [
+    'the last check of the ledger that ended well grows old',
+    { ...idle, ...ledgerCronJob(0, -49) },
+    { '110m': [], '130m': ['TradewindLedgerUnchecked warning'] },
+  ],
+  ['no check has ever ended well', { ...idle, ...ledgerCronJob(0) }, { '70m': ['TradewindLedgerUnchecked warning'] }],
+  ['the ledger has no schedule any more', { ...idle, ...ledgerCronJob(1) }, { '70m': [] }],
+  [
     'a volume is nearly full',
     { ...busy, [ofVolume('available')]: meanwhile(50, 5) },
     { '26m': ['TradewindDiskFills critical'], '44m': [] },
@@ -285,7 +302,12 @@ describeWith('helm', () => {
   test('the ledger is checked by itself only on a schedule', () => {
     const runs = (...more: string[]) => findManifest(renderManifests([], ...more), 'CronJob', 'ledger').spec;
     expect(runs()).toMatchObject({ suspend: true });
-    expect(runs('--set', 'ledger.schedule=0 * * * *')).toMatchObject({ suspend: false, schedule: '0 * * * *' });
+    const scheduled = runs('--set', 'ledger.schedule=0 * * * *');
+    expect(scheduled).toMatchObject({ suspend: false, schedule: '0 * * * *' });
+    expect([runs(), scheduled].map((each) => JSON.stringify(each).includes('"--allow-in-flight"'))).toEqual([
+      false,
+      true,
+    ]);
   });
 
   test('a local Prometheus records the same by default', () => {

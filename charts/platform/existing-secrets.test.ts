@@ -66,7 +66,8 @@ describeWith('helm', () => {
     );
     const missing = readBy(parseManifests(runHelm('template', [], ...ALL).out)).filter((each) => !keys.has(each));
     const kafkaUsers = ['customers', 'inventory', 'ledger', 'operator', 'order-history', 'orders', 'payments'];
-    expect(missing).toEqual([...kafkaUsers.map((user) => `${user}/password`), 'kafka-cluster-ca-cert/ca.crt'].sort());
+    const others = ['kafka-cluster-ca-cert/ca.crt', 'callers/accepted']; // The latter is there during a rotation only.
+    expect(missing).toEqual([...kafkaUsers.map((user) => `${user}/password`), ...others].sort());
   });
 
   test('one by one, too: each that is named is left out, by whatever name a service has it', () => {

@@ -1,7 +1,18 @@
 import { expect, test } from '@jest/globals';
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
 import { describeWith } from '../../test/describe-with.ts';
-import { renderManifests } from '../test/helm.ts';
+import { parseManifests, renderManifests } from '../test/helm.ts';
 import { findManifest, podOf, type Manifest, type NetworkRule } from '../test/manifest.ts';
+
+const root = path.resolve(import.meta.dirname, '../..');
+const readManifests = (name: string) =>
+  parseManifests(readFileSync(path.join(root, 'k8s/cloudnative-pg', name), 'utf8'));
+
+interface Cluster {
+  managed: { roles: { name: string; passwordSecret: { name: string } }[] };
+  postgresql: { pg_hba: string[] };
+}
 
 describeWith('helm', () => {
   const containersOf = (manifests: Manifest[]) =>
@@ -21,5 +32,35 @@ describeWith('helm', () => {
     expect(service.spec.ports).toContainEqual({ name: 'prometheus', port: 9187, targetPort: 'prometheus' });
     const { ingress } = findManifest<{ ingress: NetworkRule[] }>(manifests, 'NetworkPolicy', 'postgres').spec;
     expect(ingress.flatMap(({ ports = [] }) => ports)).toContainEqual({ port: 9187, protocol: 'TCP' });
+  });
+
+  test("CloudNativePG's cluster has the role, the password and the database of every connection string", () => {
+    const manifests = renderManifests([], '--values', path.join(root, 'k8s/values/cloudnative-pg.yaml'));
+    const secrets = new Map(
+      manifests.flatMap(({ metadata, stringData }) => (stringData ? [[metadata.name, stringData]] : [])),
+    );
+    const { managed, postgresql } = findManifest<Cluster>(readManifests('cluster.yaml'), 'Cluster', 'database').spec;
+    const databases = readManifests('databases.yaml').map(({ spec }) => spec);
+    const urls = [...secrets.values()].flatMap(Object.values).filter((text: string) => text.startsWith('postgres://'));
+    expect(urls).toHaveLength(2 * databases.length); // those of the owners, and those of the ledger
+    for (const { username, password, host, pathname } of urls.map((url: string) => new URL(url))) {
+      const [role, name] = [managed.roles.find((each) => each.name === username), pathname.slice(1)];
+      expect([host, secrets.get(role?.passwordSecret.name ?? '')]).toEqual([
+        'database-rw:5432',
+        { username, password },
+      ]);
+      expect(databases).toContainEqual(
+        expect.objectContaining(username === 'ledger' ? { name } : { name, owner: username }),
+      );
+      const admits = new RegExp(`^hostssl (${name === username ? 'sameuser all' : `(all|${name}) ${username}`}) `);
+      expect(postgresql.pg_hba).toContainEqual(expect.stringMatching(admits));
+    }
+  });
+
+  test('each of a list of hosts gets the port', () => {
+    const manifests = renderManifests([], '--set', 'postgres.enabled=false,global.postgres.host=one\\, two');
+    expect(findManifest(manifests, 'Secret', 'orders-credentials').stringData?.['DATABASE_URL']).toContain(
+      '@one:5432,two:5432/orders?',
+    );
   });
 });

@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (fc03d8bc). Once you edit it, it is left alone.
+# Written by `tradewind generate` (f93a13f1). Once you edit it, it is left alone.
 # To start from for production: three brokers, three RabbitMQ nodes, replicas, and a gateway that hands out no operators' tokens.
 # What you must set yourself: docs/kubernetes.md.
 gateway:
@@ -12,6 +12,11 @@ payments: { replicas: 3, resources: *a1 }
 notifications: { replicas: 3, resources: *a1 }
 order-history: { replicas: 3, resources: *a1 }
 console: { replicas: 2, callers: [gateway, operator] }
+
+ledger:
+  # Each night, by the cluster's time. A check reads all stores and the whole log.
+  schedule: "17 3 * * *"
+  resources: { requests: { cpu: 500m, memory: 512Mi }, limits: { memory: 1Gi } }
 
 postgres:
   # With the patch version, so that all nodes run the same one.

@@ -86,10 +86,10 @@ describeWith('helm', () => {
     const content = ({ name: secret, key }: { name: string; key: string }) =>
       manifests
         .filter(({ kind, metadata }) => kind === 'Secret' && metadata.name === secret)
-        .map(({ stringData, data }) => stringData?.[key] ?? Buffer.from(data![key]!, 'base64').toString());
+        .map(({ stringData, data }) => stringData?.[key] ?? Buffer.from(data?.[key] ?? '', 'base64').toString());
     const variables = (spec.containers[0]!.env ?? []).flatMap((each) =>
       (each.valueFrom?.secretKeyRef ? content(each.valueFrom.secretKeyRef) : []).map((value) => [
-        each.name === 'CALLERS_SECRET' ? 'callers/secret' : each.name,
+        each.name.startsWith('CALLERS_SECRET') ? `callers/${each.valueFrom?.secretKeyRef?.key}` : each.name,
         value,
       ]),
     );

@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (62151f47). Put your changes into a file of values.
+# Written by `tradewind generate` (2cfd8b6a). Put your changes into a file of values.
 
 # -- The only entry for clients. It also serves the console, which hands an operator's token to everybody: set `settings.CONSOLE_URL` to "" in production. This and the following services take the values of charts/service.
 # @default -- what it reaches
@@ -109,6 +109,7 @@ ledger:
   image: { repository: tradewind/platform }
   workload: CronJob
   args: [platform/cli/main.ts, ledger, check]
+  scheduledArgs: [--allow-in-flight]
   databases:
     CUSTOMERS_DATABASE_URL: customers
     INVENTORY_DATABASE_URL: inventory
@@ -311,6 +312,8 @@ alerts:
   runbooks: docs/alerts.md
   # -- Minimum number of failed requests or other events before an alert fires, so that a few failures at night wake nobody.
   minimumFailures: 10
+  # -- With a `ledger.schedule`: after so many hours without a check that ended well, there is an alert. Take more than two of its intervals.
+  ledgerCheckedWithinHours: 50
   # What clients may expect within 30 days. Alerts tell when failures use up what the objective leaves for them too fast.
   objectives:
     availability:
@@ -343,7 +346,7 @@ listeners: {}
 global:
   secrets: { existing: [] }
   image: { registry: "", tag: dev, pullPolicy: IfNotPresent, pullSecrets: [] }
-  postgres: { host: postgres, port: 5432, caSecret: servers-ca, peers: [] }
+  postgres: { host: postgres, port: 5432, caSecret: servers-ca, roleSecrets: false, peers: [] }
   rabbitmq: { host: rabbitmq, port: 5671, vhost: tradewind, caSecret: servers-ca, peers: [] }
   kafka: { cluster: kafka, brokers: "", client: "", caSecret: "", authentication: scram-sha-512, certificateName: tls, peers: [] }
   monitoring: { enabled: true, namespace: monitoring, labels: {} }

@@ -6,6 +6,8 @@ workload: Deployment
 
 # -- Schedule on which a `CronJob` also runs by itself, such as `0 * * * *` for each hour; empty: never.
 schedule: ""
+# -- Added to `args` where there is a `schedule`.
+scheduledArgs: []
 
 image:
   # -- Repository of the image; default: `tradewind/NAME`.
@@ -248,12 +250,14 @@ global:
     # -- Names of the image pull Secrets.
     pullSecrets: []
   postgres:
-    # -- Where PostgreSQL is.
+    # -- Where PostgreSQL is; or a primary and its standbys, separated by commas.
     host: postgres
     # -- Port of PostgreSQL.
     port: 5432
     # -- Secret with `ca.crt`; empty: the certificate authorities that Node.js knows.
     caSecret: servers-ca
+    # -- Whether each role's password is also in a Secret `SERVICE-postgres-role` of the type `basic-auth`, as CloudNativePG reads it.
+    roleSecrets: false
     # -- NetworkPolicy peers, where it is not the pod of the platform's own chart.
     peers: []
   rabbitmq:

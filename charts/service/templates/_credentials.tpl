@@ -30,8 +30,10 @@
 {{- $user := include "service.user" (list . "postgres") -}}
 {{- $password := include "service.password" (list . (printf "%s-credentials" $user) "postgres-password") -}}
 {{- $tls := empty $postgres.caSecret | ternary "sslmode=verify-full" "sslmode=verify-full&sslrootcert=/etc/tradewind/ca/postgres.crt" -}}
+{{- $hosts := list -}}
+{{- range splitList "," $postgres.host }}{{ $hosts = append $hosts (printf "%s:%d" (trim .) (int $postgres.port)) }}{{ end -}}
 {{- range $variable, $database := .Values.databases -}}
-{{- $_ := set $found $variable (printf "postgres://%s:%s@%s:%d/%s?%s" (replace "-" "_" $user) $password $postgres.host (int $postgres.port) $database $tls) -}}
+{{- $_ := set $found $variable (printf "postgres://%s:%s@%s/%s?%s" (replace "-" "_" $user) $password (join "," $hosts) $database $tls) -}}
 {{- end -}}
 {{- end -}}
 {{- if include "service.givenTo" (list . "rabbitmq") -}}

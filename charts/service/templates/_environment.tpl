@@ -69,6 +69,7 @@ dns+http://{{ index . 1 }}-headless.{{ $scope.Release.Namespace }}.svc.{{ $scope
 {{- if .Values.rabbitmq }}{{ $_ := set $hidden "RABBITMQ_URL" (dict "secret" (include "service.secretOf" (list . "rabbitmq")) "key" "RABBITMQ_URL") }}{{ end -}}
 {{- if and .Values.kafka (not (include "service.kafkaCertificate" .)) }}{{ $_ := set $hidden "KAFKA_PASSWORD" (dict "secret" (include "service.kafkaSecret" .) "key" "password") }}{{ end -}}
 {{- if .Values.callers }}{{ $_ := set $hidden "CALLERS_SECRET" (dict "secret" "callers" "key" "secret" "optional" true) }}{{ end -}}
+{{- if .Values.callers }}{{ $_ := set $hidden "CALLERS_SECRET_ACCEPTED" (dict "secret" "callers" "key" "accepted" "optional" true) }}{{ end -}}
 {{- range $name, $from := .Values.secrets }}{{ $_ := set $hidden $name $from }}{{ end -}}
 {{- range $name, $_ := .Values.settings }}{{ if not (hasKey $.Values.secrets $name) }}{{ $_ := unset $hidden $name }}{{ end }}{{ end -}}
 {{ toJson $hidden }}

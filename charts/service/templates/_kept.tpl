@@ -63,7 +63,7 @@ so that whoever reads a Secret knows what whoever makes it puts in; `.Release` i
 {{ get (include "service.authority" $scope | fromJson) "tls.crt" }}
 {{- else if and $ours (eq (index . 1) "identity") -}}
 {{ include "service.identity" $scope }}
-{{- else if and $ours (eq (index . 1) "callers") -}}
+{{- else if and $ours (eq (index . 1) "callers") (eq (index . 2) "secret") -}}
 {{ include "service.password" . }}
 {{- else -}}
 {{ dig "data" (index . 2) "" $there }}

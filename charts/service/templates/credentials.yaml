@@ -11,3 +11,19 @@ metadata:
 type: Opaque
 stringData: {{- toYaml $credentials | nindent 2 }}
 {{- end }}
+{{- if and .Values.global.postgres.roleSecrets (hasKey $credentials "postgres-password") }}
+---
+# The same password, in the form in which an operator of PostgreSQL reads it.
+apiVersion: v1
+kind: Secret
+metadata:
+  name: {{ include "service.name" . }}-postgres-role
+  labels: {{- include "service.labels" . | nindent 4 }}
+    cnpg.io/reload: "true"
+  annotations:
+    helm.sh/resource-policy: keep
+type: kubernetes.io/basic-auth
+stringData:
+  username: {{ include "service.name" . | replace "-" "_" | quote }}
+  password: {{ get $credentials "postgres-password" | quote }}
+{{- end }}

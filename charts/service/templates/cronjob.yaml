@@ -36,7 +36,7 @@ spec:
               {{- with .Values.command }}
               command: {{- toYaml . | nindent 16 }}
               {{- end }}
-              {{- with .Values.args }}
+              {{- with concat .Values.args (empty .Values.schedule | ternary list .Values.scheduledArgs) }}
               args: {{- toYaml . | nindent 16 }}
               {{- end }}
               env: {{- include "service.environment" . | trim | nindent 16 }}

@@ -92,6 +92,16 @@
   keep_firing_for: 1h
   labels: { severity: critical }
   annotations: { summary: "The books do not agree: kubectl logs job/{{ "{{ $labels.job_name }}" }}" }
+{{- $ledger := printf "%s, cronjob=%q" $here (include "service.name" .Subcharts.ledger) }}
+# A check that is killed or cannot read finds no breach. One that was never due is not late.
+- alert: TradewindLedgerUnchecked
+  expr: >-
+    time() - max(kube_cronjob_status_last_successful_time{ {{- $ledger }}} or kube_cronjob_created{ {{- $ledger }}}) > {{ int .Values.alerts.ledgerCheckedWithinHours }} * 3600
+    and on () kube_cronjob_spec_suspend{ {{- $ledger }}} == 0
+    and on () kube_cronjob_status_last_schedule_time{ {{- $ledger }}}
+  for: 1h
+  labels: { severity: warning }
+  annotations: { summary: "No check of the ledger has ended well for {{ "{{ $value | humanizeDuration }}" }}" }
 - alert: TradewindDiskFills
   expr: min by (persistentvolumeclaim) (kubelet_volume_stats_available_bytes{ {{- $here }}} / kubelet_volume_stats_capacity_bytes{ {{- $here }}}) < 0.1
   for: 5m

@@ -18,6 +18,7 @@ import { UserError, writeResult, type CommandContext } from '../terminal.ts';
 interface Options {
   wait: number;
   acknowledged?: string[];
+  allowInFlight?: true;
   json?: true;
 }
 
@@ -52,11 +53,13 @@ export function ledger(program: Command, context: CommandContext): void {
       '--acknowledged <file...>',
       'files with the ids of sagas or aggregates that clients were told were accepted, one on each line; each must exist',
     )
-    .action(async ({ wait, acknowledged, json }: Options, command: Command) => {
+    .option('--allow-in-flight', 'end with 0 instead of 3: for a scheduled check of a platform that is never idle')
+    .action(async ({ wait, acknowledged, allowInFlight, json }: Options, command: Command) => {
       const place = resolveTarget(command, context);
       const ids = acknowledged?.flatMap(readIds);
+      const flags = [json && '--json', allowInFlight && '--allow-in-flight'].filter((flag) => flag !== undefined);
       if (place.type === 'kubernetes')
-        return runCommandInCluster(place.cluster, ledgerJob(ids, `${wait}ms`, ...(json ? ['--json'] : [])), context);
+        return runCommandInCluster(place.cluster, ledgerJob(ids, `${wait}ms`, ...flags), context);
       // This module is slow to load, so it is imported lazily to keep `--help` fast.
       const { openLedger } = await import('@tradewind/access/ledger.ts');
       const { databasesOf } = await import('@tradewind/access/databases.ts');
@@ -74,7 +77,7 @@ export function ledger(program: Command, context: CommandContext): void {
         );
         shown.end();
         writeResult(context, json, verdict, () => formatCheckResult(verdict));
-        context.exit(exitCode(verdict));
+        context.exit(allowInFlight && verdict.holds ? 0 : exitCode(verdict));
       } finally {
         await opened.close();
       }

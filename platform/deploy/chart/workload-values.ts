@@ -88,6 +88,7 @@ function toolValues({ system }: Project): Record<string, Values> {
     ledger: {
       workload: 'CronJob',
       args: ['platform/cli/main.ts', 'ledger', 'check'],
+      scheduledArgs: ['--allow-in-flight'],
       ...reader,
       settings: { TOPOLOGY: 'environment', ...management },
     },

@@ -1,3 +1,8 @@
+ledger:
+  # Each night, by the cluster's time. A check reads all stores and the whole log.
+  schedule: "17 3 * * *"
+  resources: { requests: { cpu: 500m, memory: 512Mi }, limits: { memory: 1Gi } }
+
 postgres:
   # With the patch version, so that all nodes run the same one.
   image: postgres:17.11

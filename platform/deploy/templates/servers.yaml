@@ -152,6 +152,8 @@ alerts:
   runbooks: docs/alerts.md
   # -- Minimum number of failed requests or other events before an alert fires, so that a few failures at night wake nobody.
   minimumFailures: 10
+  # -- With a `ledger.schedule`: after so many hours without a check that ended well, there is an alert. Take more than two of its intervals.
+  ledgerCheckedWithinHours: 50
   # What clients may expect within 30 days. Alerts tell when failures use up what the objective leaves for them too fast.
   objectives:
 {{objectives}}

@@ -484,13 +484,13 @@ declare module 'tradewind/chassis/jose/issuer.ts' {
   }
   /**
    * Opens the issuer whose key pair is in `folder`, and creates the key pair if there is none. Several processes may
-   * start at once.
+   * start at once. Tokens of the key in `issuer-key.previous.json` stay valid.
    * @throws CodedError `issuer-key-unreadable`
    */
   export function openLocalIssuer({ folder, ...identity }: LocalIssuerOptions): Promise<LocalIssuer>;
   /**
    * Creates an issuer from a private key that is stored elsewhere.
-   * @param pem an Ed25519 key in PKCS #8
+   * @param pem Ed25519 keys in PKCS #8, one after the other. The first signs; during a rotation, the others are published too.
    * @throws CodedError `issuer-key-unreadable`
    */
   export function createIssuerFromPem(pem: string, identity: IssuerIdentity): Promise<LocalIssuer>;
@@ -545,9 +545,11 @@ declare module 'tradewind/chassis/message-spans.ts' {
 declare module 'tradewind/chassis/postgres/client.ts' {
   import pg from 'pg';
   import type { Connection } from 'tradewind/chassis/postgres/connection.ts';
+  import { type Primary } from 'tradewind/chassis/postgres/primary.ts';
   /** PostgreSQL settings by name. */
   export type SessionSettings = Record<string, string>;
   export interface PostgresClientOptions {
+    /** With a list of hosts, the client connects to the primary among them. */
     url: string;
     /** Statements that take longer fail; 0 for no limit. */
     queryTimeoutMs: number;
@@ -555,21 +557,33 @@ declare module 'tradewind/chassis/postgres/client.ts' {
     connectTimeoutMs?: number;
     types?: pg.CustomTypesConfig;
   }
+  type ConnectCallback = (error: Error | null, client?: pg.Client) => void;
   /**
    * The driver's client, but it ignores PGSSLMODE, PGPORT and similar environment variables, which may be meant for
    * another server. Only PGUSER, PGPASSWORD and PGDATABASE still complete the URL.
    */
   export class PostgresClient extends pg.Client {
+    #private;
     readonly connectionParameters: {
       options: string | undefined;
     };
-    constructor({ url, queryTimeoutMs, connectTimeoutMs, types }: PostgresClientOptions);
+    /** @param locate gives the URL of the primary, in place of a search of the client's own. */
+    constructor({ url, queryTimeoutMs, connectTimeoutMs, types }: PostgresClientOptions, locate?: () => Promise<string>);
+    connect(): Promise<pg.Client>;
+    connect(callback: ConnectCallback): void;
+    end(): Promise<void>;
+    end(callback: (error: Error) => void): void;
+    /** Cuts the connection without a word to the server. Statements in flight fail with `reason`. */
+    abort(reason: Error): void;
   }
+  /** Asks the server at a URL with one host what it is, on a connection of its own. @returns undefined for a standby */
+  export function askHost(url: string): Promise<Primary | undefined>;
   /**
    * Applies settings to the rest of a session. They override those of the URL's `options`, the user and the database.
    * They are not startup parameters, because a pooler such as PgBouncer would refuse or drop those.
    */
   export function applySessionSettings(connection: Connection, settings: SessionSettings): Promise<void>;
+  export {};
 }
 
 declare module 'tradewind/chassis/postgres/connection.ts' {
@@ -593,6 +607,8 @@ declare module 'tradewind/chassis/postgres/errors.ts' {
   import { type ErrorCatalogue } from 'tradewind/messages/errors.ts';
   /** The code of an error from the server. Do not match its message: the server may translate it. */
   export function sqlstate(error: unknown): string | undefined;
+  /** Whether the server refused the statement itself, so that no retry helps. */
+  export function isPermanent(error: unknown): boolean;
   /**
    * Makes the function that wraps transient errors of the driver or the server in a port's own error.
    * @param code for a server that does not answer: a retry may help. Permanent errors stay as they are.
@@ -636,7 +652,7 @@ declare module 'tradewind/chassis/postgres/pool.ts' {
   export const CONFLICTS: readonly ["40001", "40P01", "23505"];
   /**
    * Connections to one database. A connection is replaced if it breaks, or if the server reports an unexpected error on
-   * it: after a failover, it may still lead to the old primary.
+   * it: after a failover, it may still lead to the old primary. `Failover` finds a former primary that reports no error.
    */
   export class PostgresPool {
     #private;
@@ -649,6 +665,33 @@ declare module 'tradewind/chassis/postgres/pool.ts' {
     ping(): Promise<void>;
     close(): Promise<void>;
   }
+}
+
+declare module 'tradewind/chassis/postgres/primary.ts' {
+  import type { Connection } from 'tradewind/chassis/postgres/connection.ts';
+  /** A server that is no standby. */
+  export interface Primary {
+    /** Tells this server process from any other. */
+    startedAt: string;
+    /** Each promotion begins a higher timeline. 0 where the server does not tell it. */
+    timeline: number;
+    readOnly: boolean;
+  }
+  /** A primary, and the URL with one host that leads to it. */
+  export type LocatedPrimary = Primary & {
+    url: string;
+  };
+  /** Asks the server at a URL with one host what it is. @returns undefined for a standby */
+  export type AskHost = (url: string) => Promise<Primary | undefined>;
+  /** @returns undefined if the connection leads to a standby */
+  export function readPrimary(connection: Connection): Promise<Primary | undefined>;
+  /**
+   * Asks all hosts at once, so that a silent host delays no other. Of several primaries it takes the one that was promoted
+   * last, then one that takes writes, then the first in the list.
+   * @param minTimeline a primary on a lower timeline is known to have been replaced.
+   * @throws Error that says what each host answered. It has a `code` if all hosts failed with that code.
+   */
+  export function findPrimary(urls: string[], ask: AskHost, minTimeline?: number): Promise<LocatedPrimary>;
 }
 
 declare module 'tradewind/chassis/random.ts' {
@@ -1389,6 +1432,8 @@ declare module 'tradewind/declaration/part.ts' {
     unreadyReasons?(): Promise<string[]>;
     /** Further messages that the relay derives from a stored event, and publishes with it. */
     derivedEvents?: PartsOf;
+    /** Wraps the appends of all parts of the service, so that this part can commit something with them. */
+    aroundAppend?(append: EventStore['append']): EventStore['append'];
   }
   /**
    * The ports and helpers that a part is created with. Reading a port that no part of the service declared in `needs`
@@ -2067,6 +2112,8 @@ declare module 'tradewind/event-store/aggregates.ts' {
     evolve(before: VersionedState<State>, events: Event[]): VersionedState<State>;
     /** Keeps what an append of `events` made of a state. */
     cacheAppended(before: VersionedState<State>, events: Event[]): void;
+    /** As `cacheAppended`, for a caller that has the new state already. */
+    cacheCommitted(before: VersionedState<State>, { stream, version, state }: VersionedState<State>): void;
   }
   export {};
 }
@@ -4065,6 +4112,7 @@ declare module 'tradewind/sagas/definition.ts' {
     cancelled?(input: unknown, why: Cancellation): Decided<Named>;
     subject?: Part<SagaSubject>;
     format?: SagaFormat;
+    dormant?: Part<boolean>;
     operatorRoutes?: boolean;
   }
   export type StepDefinition = (CommandStep | EventStep | TimeStep) & {
@@ -4361,6 +4409,41 @@ declare module 'tradewind/sagas/domain/transition.ts' {
   export function transition(input: SagaInput, before: SagaState, rules: SagaRules): Transition;
 }
 
+declare module 'tradewind/sagas/journal.ts' {
+  import type { EventType, Named } from 'tradewind/messages/contract.ts';
+  import type { Envelope } from 'tradewind/messages/envelope.ts';
+  import type { SagaDefinition } from 'tradewind/sagas/definition.ts';
+  import { type SagaEvent } from 'tradewind/sagas/domain/events.ts';
+  import { type SagaState } from 'tradewind/sagas/domain/state.ts';
+  /** An event in the stream of a saga: one of the engine, or one of the service's contract. */
+  export interface JournalEntry {
+    message: EventType;
+    event: Named;
+  }
+  /** Translates between the engine's events and what the stream of a saga holds. */
+  export class Journal {
+    #private;
+    readonly initial: SagaState;
+    constructor(definition: SagaDefinition);
+    write(event: SagaEvent, id: string): JournalEntry[];
+    ofContract(event: Named): JournalEntry;
+    /** @throws CodedError as `Decoder.decode` */
+    decode(envelope: Pick<Envelope, 'type' | 'data'>): JournalEntry;
+    evolve(state: SagaState, { message, event }: JournalEntry): SagaState;
+  }
+  /** Folds the stream of a saga into its state, for those who read a store from outside. */
+  export function sagaFold({ definition }: {
+    definition: SagaDefinition;
+  }): {
+    initial: SagaState;
+    evolve: (state: SagaState, envelope: Envelope) => SagaState;
+  };
+  /** Whether a saga waits only for a time or for an event from outside, so that nothing of it is in flight. */
+  export function isWaiting({ definition }: {
+    definition: SagaDefinition;
+  }, state: SagaState): boolean;
+}
+
 declare module 'tradewind/sagas/routes/operator-routes.ts' {
   import { type Route } from 'tradewind/chassis/http/route.ts';
   import type { PartContext } from 'tradewind/declaration/part.ts';
@@ -4374,11 +4457,68 @@ declare module 'tradewind/sagas/routes/problems.ts' {
   export const sagaProblems: ProblemKinds;
 }
 
+declare module 'tradewind/sagas/runtime/changes.ts' {
+  import type { PartContext } from 'tradewind/declaration/part.ts';
+  import type { Aggregates, VersionedState } from 'tradewind/event-store/aggregates.ts';
+  import type { AppendEffects, OutgoingTask, StreamWrite } from 'tradewind/event-store/port.ts';
+  import type { Lineage } from 'tradewind/messages/envelope.ts';
+  import type { SagaDefinition, SagaSubject } from 'tradewind/sagas/definition.ts';
+  import type { SagaEvent } from 'tradewind/sagas/domain/events.ts';
+  import type { SagaState } from 'tradewind/sagas/domain/state.ts';
+  import { type SagaInput } from 'tradewind/sagas/domain/transition.ts';
+  import type { Journal, JournalEntry } from 'tradewind/sagas/journal.ts';
+  import type { SagaCommands } from 'tradewind/sagas/runtime/commands.ts';
+  import type { SagaTimers } from 'tradewind/sagas/runtime/saga-timers.ts';
+  import type { TimerData } from 'tradewind/sagas/runtime/timer.ts';
+  /** The message or request that led to an input, and its trace. */
+  export type Cause = Omit<Lineage, 'correlationid'>;
+  /** What one transition of a saga writes, or several in a row. It is committed whole, or not at all. */
+  export interface Change {
+    /** To the saga's own stream. Without events, it checks the version that the change was decided on. */
+    write: StreamWrite;
+    /** To the saga's subject, if the change decides the outcome. */
+    ofSubject: StreamWrite[];
+    tasks: OutgoingTask[];
+    timers: AppendEffects['timers'];
+    after: VersionedState<SagaState>;
+    /** Caches, counts and logs the change, after its commit. */
+    committed(): void;
+  }
+  export interface ChangeParts {
+    definition: SagaDefinition;
+    context: Pick<PartContext, 'contract' | 'runtime'>;
+    journal: Journal;
+    states: Aggregates<SagaState, JournalEntry>;
+    commands: SagaCommands;
+    timers: SagaTimers;
+    subject: SagaSubject | undefined;
+    /** Called with events after their commit. */
+    count(events: SagaEvent[]): void;
+  }
+  interface Occasion {
+    id: string;
+    cause: Cause;
+    /** Data of the timer that is due, if that is the input. */
+    timer?: TimerData | undefined;
+    /** The subject is loaded from the store, not from memory. */
+    fresh: boolean;
+  }
+  /** Turns the transitions of one kind of saga into what the store must write. It writes nothing itself. */
+  export class SagaChanges {
+    #private;
+    constructor(parts: ChangeParts);
+    prepare(input: SagaInput, before: VersionedState<SagaState>, occasion: Occasion): Promise<Change>;
+  }
+  /** One change with the effect of two. `next` was decided on the state that `first` leaves. */
+  export function joinChanges(first: Change, next: Change): Change;
+  export {};
+}
+
 declare module 'tradewind/sagas/runtime/commands.ts' {
   import type { EventWriter } from 'tradewind/declaration/commands/own-events.ts';
   import type { OutgoingTask } from 'tradewind/event-store/port.ts';
   import type { SagaDefinition, StepDefinition } from 'tradewind/sagas/definition.ts';
-  import type { PendingStep, Underway } from 'tradewind/sagas/domain/state.ts';
+  import { type PendingStep, type SagaState, type Underway } from 'tradewind/sagas/domain/state.ts';
   /** What the id of a command says. */
   export interface CommandName extends Pick<PendingStep, 'step' | 'resumed'> {
     /** `SERVICE.SAGA`. */
@@ -4394,6 +4534,10 @@ declare module 'tradewind/sagas/runtime/commands.ts' {
     stepOf(name: string): StepDefinition;
     /** The input of a saga, at its current version. */
     inputOf({ input }: Pick<Underway, 'input'>): unknown;
+    /** As `inputOf`, in any state; undefined if there is no such saga. */
+    inputIn(saga: SagaState): unknown;
+    /** Whether this is the id of the command that a saga has sent for a step, or would send. */
+    isIdOf(commandId: string | undefined, id: string, state: SagaState, step: string): boolean;
     /** Another attempt keeps the id, so that the other service handles the command once. */
     idOf(id: string, saga: Underway, pending: Pick<PendingStep, 'step' | 'resumed'>): string;
     /** @throws CodedError `message-invalid` if the data of a step does not fit its command */
@@ -4435,22 +4579,18 @@ declare module 'tradewind/sagas/runtime/saga-timers.ts' {
 
 declare module 'tradewind/sagas/runtime/sagas.ts' {
   import type { PartContext } from 'tradewind/declaration/part.ts';
-  import type { StoredResponse, Timer } from 'tradewind/event-store/port.ts';
-  import type { Envelope, Lineage } from 'tradewind/messages/envelope.ts';
-  import type { SagaDefinition, SagaSubject } from 'tradewind/sagas/definition.ts';
-  import type { Plan, SagaEvent } from 'tradewind/sagas/domain/events.ts';
-  import { type SagaState } from 'tradewind/sagas/domain/state.ts';
+  import type { EventStore, StoredResponse, Timer } from 'tradewind/event-store/port.ts';
+  import type { Envelope } from 'tradewind/messages/envelope.ts';
+  import type { SagaDefinition } from 'tradewind/sagas/definition.ts';
+  import type { Plan } from 'tradewind/sagas/domain/events.ts';
+  import type { SagaState } from 'tradewind/sagas/domain/state.ts';
+  import { type Cause, type ChangeParts } from 'tradewind/sagas/runtime/changes.ts';
   import { type TimerSettings } from 'tradewind/sagas/runtime/saga-timers.ts';
   import { type FailedSaga } from 'tradewind/sagas/runtime/timer.ts';
-  /** The message or request that led to an input, and its trace. */
-  export type Cause = Omit<Lineage, 'correlationid'>;
-  interface SagasOptions extends TimerSettings {
+  interface SagasOptions extends TimerSettings, Pick<ChangeParts, 'subject' | 'count'> {
     context: Pick<PartContext, 'contract' | 'runtime' | 'store'>;
-    subject: SagaSubject | undefined;
     /** The plan for a new saga. @throws CodedError `saga-not-deployed` */
     choosePlan(): Plan;
-    /** Called with events after their commit. */
-    count(events: SagaEvent[]): void;
   }
   export interface InputOptions {
     cause: Cause;
@@ -4462,7 +4602,7 @@ declare module 'tradewind/sagas/runtime/sagas.ts' {
       version: number;
     }): StoredResponse;
   }
-  /** Runs the sagas of one kind. Each transition is one commit: events, commands, timer, and inbox row or response. */
+  /** Runs the sagas of one kind. The events, commands and timer of a transition are one commit, with its inbox row or response. */
   export class Sagas {
     #private;
     readonly definition: SagaDefinition;
@@ -4472,6 +4612,8 @@ declare module 'tradewind/sagas/runtime/sagas.ts' {
      * @throws Refusal `id-invalid` · CodedError `message-invalid` · `saga-not-deployed`
      */
     start(input: unknown, options: InputOptions): Promise<void>;
+    /** As `start`, for an input that the saga's schema has just returned. */
+    startParsed(input: unknown, options: InputOptions): Promise<void>;
     /** Cancels a saga, unless it is confirmed or cancelled already. */
     cancel(id: string, reason: string, options: InputOptions): Promise<void>;
     /** Tries the failed compensation of a saga again, if it has one. */
@@ -4486,6 +4628,8 @@ declare module 'tradewind/sagas/runtime/sagas.ts' {
       complete: boolean;
     }>;
     concerns(envelope: Envelope): boolean;
+    /** Makes the appends of the service also start the sagas that their events trigger, unless the event must wait. */
+    startingWith(append: EventStore['append'], mustWait: (event: Envelope) => boolean): EventStore['append'];
     /** Handles an event from the log. It takes effect once, however often it is delivered. */
     handleEvent(envelope: Envelope): Promise<void>;
     /** A timer without the name of a saga was set by the code that a format stands for. */
@@ -4593,6 +4737,8 @@ declare module 'tradewind/sagas/saga.ts' {
     cancelled?(input: z.output<Schema>, why: Cancellation): Cancelled;
     subject?: Part<SagaSubject>;
     format?: SagaFormat<EventIn<C>>;
+    /** For a saga behind a switch. While this part's value is true, a saga that was never in use does not read the log. */
+    dormant?: Part<boolean>;
     /** `false` leaves out the routes under `/sagas/NAME`, for a service that has its own. */
     operatorRoutes?: boolean;
   }
@@ -5070,6 +5216,8 @@ declare module 'tradewind/simulation/faults/poison-records.ts' {
   type Aim = Pick<PoisonRecordFault, 'group' | 'of' | 'as'>;
   interface ActivePoison extends Aim {
     service: string;
+    /** Ids of the records that it has hit. */
+    records: Set<string>;
     /** Called with the machine that reads the first poisoned record. */
     onRead: ((machine: string, hit: Aim) => void) | undefined;
   }
@@ -5091,11 +5239,8 @@ declare module 'tradewind/simulation/faults/poison-records.ts' {
     read<Holder extends {
       envelope: Envelope;
     }>(service: string, machine: string, holder: Holder): Holder;
-    /**
-     * Whether a simulated bug currently hits a saga's stream.
-     * @param group of a saga: its service, a dot and its name.
-     */
-    hasBug(group: string, stream: string): boolean;
+    /** Whether a bug hits a write to the stream of a saga. @param causes ids of the messages that led to the write. */
+    hasBug(stream: string, causes: string[]): boolean;
   }
   export {};
 }

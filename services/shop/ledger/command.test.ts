@@ -31,6 +31,7 @@ test('books that hold with an order still in flight end with 3', async () => {
   const [lines, conclusion] = out.split('\n\n');
   expect(lines?.split('\n').every((line) => line.startsWith('✓ '))).toBe(true);
   expect(conclusion).toContain('in flight');
+  expect(await check('--allow-in-flight')).toMatchObject({ code: 0, out: expect.stringContaining('in flight') });
 });
 
 test('a broken book ends with 1 and is named, in words and as JSON', async () => {
@@ -41,7 +42,7 @@ test('a broken book ends with 1 and is named, in words and as JSON', async () =>
       err: '',
       out: expect.stringMatching(/^✗ provider-book-agrees .*o-sold: was charged 2 times/m),
     });
-    const { code, out } = await check('--json');
+    const { code, out } = await check('--json', '--allow-in-flight');
     expect(code).toBe(1);
     expect((JSON.parse(out) as CheckResult).invariants.filter((each) => !each.holds)).toMatchObject([
       {

@@ -1,0 +1,64 @@
+import { execFileSync } from 'node:child_process';
+import { appendFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { FolderWriter } from '@tradewind/embedded/backup/folder-writer.ts';
+import { takeBaseBackup } from '@tradewind/embedded/postgres/base-backup.ts';
+import { postgresAccount } from '@tradewind/embedded/postgres/binaries.ts';
+import { startPostgres, type PostgresServer } from '@tradewind/embedded/postgres/server.ts';
+import { withClient } from '../../test/running-platform.ts';
+import { waitUntil } from '../../test/wait-until.ts';
+
+export type Server = PostgresServer & { folder: string };
+
+/** Starts an embedded PostgreSQL that listens on loopback. */
+export async function startServer(folder: string, port: number): Promise<Server> {
+  const settings = { listen_addresses: '127.0.0.1', wal_keep_size: '256MB' };
+  return { ...(await startPostgres({ folder, port, settings, say: () => undefined })), folder };
+}
+
+/** Copies the primary, and returns once the primary acknowledges no commit that the copy lacks. */
+export async function startStandby(primary: Server, folder: string, port: number): Promise<Server> {
+  rmSync(folder, { recursive: true, force: true });
+  mkdirSync(folder, { mode: 0o700 });
+  const writer = new FolderWriter(path.dirname(folder));
+  const within = (name: string) => `${path.basename(folder)}/${name}`;
+  writer.folders.push(path.basename(folder));
+  await takeBaseBackup(primary.url('postgres'), primary.folder, {
+    folder: (name) => writer.folder(within(name)),
+    copy: async (name, source) => void (await writer.copy(within(name), source)),
+    write: (name, content) => writer.write(within(name), content),
+  });
+  writeFileSync(path.join(folder, 'standby.signal'), '');
+  appendFileSync(
+    path.join(folder, 'postgresql.auto.conf'),
+    `primary_conninfo = 'host=127.0.0.1 port=${primary.port} user=tradewind'\nsynchronous_standby_names = ''\n`,
+  );
+  const account = postgresAccount();
+  if (account) await writer.handOver(path.basename(folder), account);
+  const standby = await startServer(folder, port);
+  await configure(primary, 'synchronous_standby_names', '*');
+  await waitUntil(
+    'the standby to be synchronous',
+    async () => (await query(primary, `select from pg_stat_replication where sync_state = 'sync'`)) === 1,
+    { withinMs: 60_000 },
+  );
+  return standby;
+}
+
+export async function configure(server: Server, name: string, value: string): Promise<void> {
+  await query(server, `alter system set ${name} = '${value}'`);
+  await query(server, 'select pg_reload_conf()');
+}
+
+/** @returns the number of rows */
+export function query(server: Server, text: string): Promise<number | null> {
+  return withClient(server.url('postgres'), async (client) => (await client.query(text)).rowCount);
+}
+
+/** Sends a signal to the server and to each of its processes. */
+export function signalAll({ pid }: Server, signal: NodeJS.Signals): void {
+  process.kill(pid, 'SIGSTOP'); // so that it starts no further process
+  const processes = execFileSync('ps', ['-A', '-o', 'pid=,ppid='], { encoding: 'utf8' }).trim().split('\n');
+  const children = processes.map((line) => line.trim().split(/\s+/).map(Number)).filter(([, parent]) => parent === pid);
+  for (const each of [...children.flatMap(([child]) => child ?? []), pid]) process.kill(each, signal);
+}
