@@ -45,7 +45,7 @@ export class Pace {
    */
   delayAt(now: number): number {
     const { tookMs, rows, intervalMs } = this.#average;
-    if (rows > 0 && rows * tookMs < LOADED_ROWS * intervalMs) return 0;
+    if (rows * tookMs < LOADED_ROWS * intervalMs) return 0;
     const beatMs = this.#beatMs();
     return now >= this.#beganAt + beatMs ? 0 : beatMs - (now % beatMs);
   }

@@ -46,7 +46,10 @@ interface OutboxPage {
   highWaterMark: number;
 }
 
-const BACKOFF: Backoff = { firstMs: 50, maxMs: 2_000, jitter: 0.5 };
+/** Five pauses always outlast the second after which a relay gives up its lease. A sixth would make the takeover late. */
+const BACKOFF: Backoff = { firstMs: 65, maxMs: 2_000, jitter: 0.5 };
+/** Published rows wait this long for a scan that deletes them without a statement of their own. */
+const DELETE_DELAY_MS = 100;
 
 /** Relays one lane in a loop: acquire the lease, scan, publish, delete. It reads the outbox each time, so a restart loses nothing. */
 export class RelayWorker {
@@ -130,16 +133,22 @@ export class RelayWorker {
 
   /**
    * Waits until another pass is due: on a hint, or by polling. Published rows are deleted by the scan of a pass that
-   * follows at once, or before a longer wait.
+   * follows soon, or before a longer wait.
    */
   async #waitForNextPass(): Promise<void> {
     const { clock, settings } = this.#options;
-    await clock.sleep(this.#pace.delayAt(clock.elapsed()), this.#stopping.signal);
+    const delayMs = this.#pace.delayAt(clock.elapsed());
+    if (delayMs > 0) await clock.sleep(delayMs, this.#stopping.signal);
+    if (this.#published) await this.#waitForHint(Math.min(DELETE_DELAY_MS, settings.pollMs));
     if (this.#hinted) return;
     await this.#deletePublished();
+    await this.#waitForHint(settings.pollMs);
+  }
+
+  async #waitForHint(ms: number): Promise<void> {
     if (this.#hinted || this.#stopping.signal.aborted) return;
     this.#nudge = new AbortController();
-    await clock.sleep(settings.pollMs, this.#nudge.signal);
+    await this.#options.clock.sleep(ms, this.#nudge.signal);
   }
 
   /**

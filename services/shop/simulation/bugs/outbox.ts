@@ -74,8 +74,8 @@ export const outboxBugs: Mutant[] = [
     patches: [
       {
         file: relay,
-        find: 'await clock.sleep(settings.pollMs, this.#nudge.signal)',
-        replace: 'await clock.sleep(settings.pollMs * 1e6, this.#nudge.signal)',
+        find: 'await this.#waitForHint(settings.pollMs)',
+        replace: 'await this.#waitForHint(settings.pollMs * 1e6)',
       },
     ],
   },
