@@ -33,13 +33,48 @@ const PIN = {
     on conflict (single) do update set partitions = p.partitions returning partitions`,
 };
 
+/** So many published events are only listed beside the position. Moving it costs more than all the rest of a step. */
+const MAX_LISTED = 64;
+
+/**
+ * The events that `waiting_events` names, without `$4`; calling that function would double the cost of a step. The event of
+ * a row is looked up by its key: with a plain join, a plan that was made for few events may read them all.
+ */
+const WAITING_EVENTS = `
+  select distinct on (id) * from (
+    (select o.id, true as has_row, e.stream, e.version, e.envelope, o.parts
+      from outbox_log o cross join lateral (select * from events where position = o.id limit 1) e
+      where o.id > $1 and o.id <> all($4) order by o.id limit $2)
+    union all
+    (select e.position, false, e.stream, e.version, e.envelope, (select parts from relay_mode where single)
+      from events e
+      where e.position > (select greatest($1, position) from relay where position is not null)
+        and e.position not in (select unnest(ahead || $4) from relay)
+        and not exists (select from published_ahead a where a.id = e.position offset 0)
+      order by e.position limit $2)
+  ) as waiting order by id, has_row desc limit $2`;
+
 /**
  * Takes published rows (`$4`) out of the outbox and returns the next ones, in one round trip; at least one row, which says
  * whether epoch `$3` leads. The lease row is locked, so that a removal and a change of leader never overlap. The commit does
  * not wait for the disk: if a crash undoes it, the rows are published again.
  */
 const STEP: Record<OutboxLane, Statement> = {
-  log: { name: 'step-log', text: 'select * from relay_step($1, $2, $3, $4)' },
+  log: {
+    name: 'step-log',
+    text: `
+      with lease as materialized (
+        select set_config('synchronous_commit', 'off', true) from relay_leases where lane = 'log' and epoch = $3 for no key update),
+      removed as (delete from outbox_log where id = any($4::bigint[]) and exists (select from lease)),
+      listed as (
+        update relay_position r set ahead = ahead || array(select position from events where position = any($4) and position > r.position)
+        where single and position is not null and cardinality(ahead) + cardinality($4) <= ${MAX_LISTED} and exists (select from lease)
+        returning 1),
+      noted as materialized (select case when not exists (select from listed) then advance_position($4) end from lease),
+      relay as materialized (select position, ahead from relay_position where single)
+      select (select exists (select from noted)) as leads, rows.id::float8 as id, stream, version, envelope, parts
+      from (values (1)) one left join lateral (${WAITING_EVENTS}) as rows on true`,
+  },
   tasks: {
     name: 'step-tasks',
     text: `

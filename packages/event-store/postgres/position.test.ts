@@ -69,13 +69,20 @@ async function appendWithoutCommit(stream: string): Promise<void> {
 }
 
 async function waitingNames(): Promise<string[]> {
-  return (await waiting(store, 'log')).map(({ envelope }) => `${envelope.subject}@${envelope.streamversion}`);
+  const rows = await waiting(store, 'log');
+  const named = await admin.query<{ id: number }>('select id::int from waiting_events(0, null) id');
+  expect(named.rows).toEqual(rows.map(({ id }) => ({ id })));
+  return rows.map(({ envelope }) => `${envelope.subject}@${envelope.streamversion}`);
 }
 
 async function publish(except?: string): Promise<void> {
   const rows = (await waiting(store, 'log')).filter(({ envelope }) => envelope.subject !== except);
-  const ids = rows.map(({ id }) => id);
-  expect(await store.removePublished('log', epoch, ids)).toBe(true);
+  await remove(rows.map(({ id }) => id));
+}
+
+/** The position moves only after many events, so the page is filled up with ids that no event has. */
+async function remove(ids: number[]): Promise<void> {
+  expect(await store.removePublished('log', epoch, [...ids, ...Array<number>(100).fill(0)])).toBe(true);
 }
 
 async function appendAndPublish(...streams: string[]): Promise<void> {
@@ -109,6 +116,19 @@ describe('the position of the relay', () => {
     expect(await waitingNames()).toEqual([]);
   });
 
+  test('small pages are listed beside it, until it moves past them all', async () => {
+    const publishPage = async () => {
+      await store.append([{ stream: 's', expected: 'any', events: newEvents(30) }], { tasks: [task(1)] });
+      const ids = (await waiting(store, 'log')).map(({ id }) => id);
+      await store.removePublished('log', epoch, ids);
+      expect(await waitingNames()).toEqual([]);
+      return kept();
+    };
+    expect(await publishPage()).toEqual({ ...NOTHING, ahead: 30 });
+    expect(await publishPage()).toEqual({ ...NOTHING, ahead: 60 });
+    expect(await publishPage()).toEqual(NOTHING);
+  });
+
   test.each([
     ['commit', ['late@1']],
     ['rollback', []],
@@ -127,7 +147,7 @@ describe('the position of the relay', () => {
     await append('a');
     const ids = (await waiting(store, 'log')).map(({ id }) => id);
     await slow.query('commit');
-    await store.removePublished('log', epoch, ids);
+    await remove(ids);
     expect(await waitingNames()).toEqual(['late@1']);
   });
 
@@ -161,6 +181,7 @@ describe('the position of the relay', () => {
 
   test('it does not move to an id that no event has, as after a failover that lost commits', async () => {
     await store.removePublished('log', epoch, [1e9]);
+    await remove([1e9]);
     await append('a');
     expect(await waitingNames()).toEqual(['a@1']);
   });

@@ -25,7 +25,8 @@ insert into relay_position default values;
 -- Takes over from relay_position.ahead while an open transaction holds the position back for long.
 create table published_ahead (id bigint primary key);
 
--- The positions of the events that wait, in order; all of them if `up_to` is null.
+-- The positions of the events that wait, in order; all of them if `up_to` is null. The relay's scan in outbox.ts has the
+-- same conditions.
 create function waiting_events(after bigint, up_to int) returns setof bigint language plpgsql stable
 set enable_seqscan = off set jit = off as $$
 declare
@@ -43,7 +44,7 @@ begin
     order by 1 limit up_to;
 end $$;
 
--- Notes that events are published, and moves the position up to the high-water mark.
+-- Notes that events are published, and moves the position up to the high-water mark. The caller has locked the lease row.
 --
 -- A transaction locks `events` for writing before it draws a position, and keeps the lock until its rows are visible. So
 -- whoever may still commit an event below a published one is among the writers that pg_locks shows now. Once those have
@@ -96,36 +97,6 @@ begin
     published := array[highest];
   end if;
   update relay_position set position = mark, ahead = published, awaited = relay.awaited, writers = relay.writers where single;
-end $$;
-
--- Takes the events `ids` out of the outbox if `in_epoch` leads, and returns the next ones that wait; at least one row, which
--- says whether it leads. The lease row is locked, so that this never overlaps with itself or with a change of leader.
-create function relay_step(after bigint, up_to int, in_epoch int, ids bigint[])
-returns table (leads boolean, id float8, stream text, version int, envelope json, parts text) language plpgsql as $$
-begin
-  leads := false;
-  if in_epoch is not null then
-    perform from relay_leases where lane = 'log' and epoch = in_epoch for no key update;
-    leads := found;
-  end if;
-  if leads then
-    -- If a crash undoes this commit, the events are published again. So the relay need not wait for the disk.
-    perform set_config('synchronous_commit', 'off', true);
-    delete from outbox_log o where o.id = any(ids);
-    perform advance_position(ids);
-  end if;
-  if up_to > 0 then
-    -- Each event is looked up by its key: with a plain join, a plan that was made for few events may read them all.
-    return query
-      select leads, w.id::float8, e.stream, e.version, e.envelope,
-        case when o.id is null then (select m.parts from relay_mode m where single) else o.parts end
-      from waiting_events(after, up_to) w(id)
-      cross join lateral (select * from events where position = w.id limit 1) e
-      left join lateral (select * from outbox_log r where r.id = w.id limit 1) o on true
-      order by w.id;
-    if found then return; end if;
-  end if;
-  return next;
 end $$;
 
 -- Takes the locks of an append, and returns whether its events need rows. It must be called before they draw positions.
