@@ -600,7 +600,10 @@ describe('a saga that an event of its own service starts', () => {
     }),
     post('/wishes', wishes.Wish),
     saga(wishes, 'trip', { input: ride, id: 'tripId' })
-      .startOn(wishes.Wished, (given) => (given.guest === 'nobody' ? ride.parse({}) : given))
+      .startOn(wishes.Wished, (given) => {
+        if (given.guest === 'alias') given.guest = 'ada';
+        return given.guest === 'nobody' ? ride.parse({}) : given;
+      })
       .step(seats.Hold, { done: seats.Held, rejected: seats.Refused })
       .undo(seats.Release, { done: seats.Released }),
   ]);
@@ -646,6 +649,12 @@ describe('a saga that an event of its own service starts', () => {
     const answers = [await wish('t1', { guest: 'nobody' }), await wish('t2'), await wish('t0', { wishId: 'again' })];
     expect(answers.map(({ status }) => status < 300)).toEqual([true, true, true]);
     expect(commits.filter((each) => each.startsWith('wish'))).toEqual(['wish-t1:1', 'wish-t2:1', 'wish-again:1']);
+  });
+
+  test('leaves that event as it was decided, though the saga changes the data that it is given', async () => {
+    await wish('t1', { guest: 'alias' });
+    expect(commits).toEqual(['wish-t1:1 trip-t1:1']);
+    expect(bed.stored('trips').find(({ subject }) => subject === 'wish-t1')?.data).toMatchObject({ guest: 'alias' });
   });
 
   test('waits with that event behind a parked one of its key', async () => {

@@ -193,7 +193,8 @@ export class Sagas {
   }
 
   async #prepareStart(event: Envelope): Promise<Change | undefined> {
-    const [addressed, ...more] = this.#inputs.read(event);
+    // The user's code gets a copy, as it does from the log: the event is not stored yet, and must not change.
+    const [addressed, ...more] = this.#inputs.read(JSON.parse(JSON.stringify(event)) as Envelope);
     if (!addressed || !('start' in addressed) || more.length > 0) return undefined;
     const { id, toInput } = this.#toStart(this.#parse(addressed.start));
     const before = this.#states.cachedOrInitial(this.#streamOf(id));
