@@ -48,6 +48,15 @@ test.each([
   await client.close();
 });
 
+test.each(['GET', 'POST'])('a client of the user can pass the signal of a %s on to Node', async (method) => {
+  const { client, ask } = open(async (_, { signal }) =>
+    reply(AbortSignal.any(signal ? [signal] : []).aborted ? 500 : 200),
+  );
+  const answer = await ask({ method });
+  await client.close();
+  expect(answer).toBe(200);
+});
+
 test('a problem of the service itself is its answer, and says nothing of its replicas', async () => {
   const behind = { status: 503, headers: { 'content-type': 'application/problem+json' } };
   const body = Buffer.from('{"status":503,"code":"read-model-behind"}');

@@ -27,6 +27,8 @@ export interface ServiceCallsOptions {
   random: Random;
   /** Default: no limit. */
   maxInFlight?: InFlightLimit | undefined;
+  /** Whether `http` accepts a LightSignal. */
+  lightSignals?: boolean | undefined;
   onBreaker?(status: BreakerState['status']): void;
 }
 
@@ -65,6 +67,7 @@ export const BREAKER = { windowMs: 2_000, minCalls: 20, failureRate: 0.95, openM
 /** The calls to one service: so many at a time, none while it is down, each with as many attempts as help. */
 export class ServiceCalls {
   readonly #attemptsOptions: AttemptsOptions;
+  readonly #lightSignals: boolean;
   readonly #limit: Bulkhead | AdaptiveLimit;
   readonly #breaker: CircuitBreaker;
   readonly #budget = new RetryBudget({ reserve: RESERVE });
@@ -77,6 +80,7 @@ export class ServiceCalls {
   constructor(options: ServiceCallsOptions) {
     const { http, balancer, clock, random, maxInFlight = Infinity, onBreaker } = options;
     const budget = this.#budget;
+    this.#lightSignals = options.lightSignals ?? false;
     this.#attemptsOptions = { http, balancer, budget, onRepeat: (reason) => (this.#repeats[reason] += 1) };
     this.#limit =
       maxInFlight === 'adaptive'
@@ -118,7 +122,7 @@ export class ServiceCalls {
   async send(request: HttpRequest): Promise<HttpResponse> {
     try {
       // The signals of the attempts are of the same kind as that of the call.
-      const { deadline, signal = new LightSignal(), priority } = request;
+      const { deadline, signal = this.#lightSignals ? new LightSignal() : undefined, priority } = request;
       return await this.#admission.run((call) => this.#attempt(request, call), { deadline, signal, priority });
     } catch (error) {
       for (const reason of refusalReasons) if (policyErrors.is(error, reason)) this.#refused[reason] += 1;

@@ -26,6 +26,8 @@ export interface EndpointClients {
   http: HttpClient;
   /** Of their own connections: a probe must not wait for one that requests have in use. */
   probes: HttpClient;
+  /** Gives `http` a LightSignal, which is far cheaper than Node's own but not accepted by `fetch`. Default false. */
+  lightSignals?: boolean;
 }
 
 export interface ServicesClient extends HttpClient {
@@ -100,7 +102,7 @@ class Peer {
   #prober: Prober | undefined;
 
   constructor(service: string, endpoints: readonly Endpoint[], options: PeerOptions) {
-    const { http, strategy = 'round-robin', clock, random, logger, maxInFlight } = options;
+    const { http, strategy = 'round-robin', clock, random, logger, maxInFlight, lightSignals } = options;
     this.#options = options;
     this.#endpoints = endpoints;
     this.#balancer = new Balancer({
@@ -121,6 +123,7 @@ class Peer {
       clock,
       random,
       maxInFlight,
+      lightSignals,
       onBreaker: (status) => {
         if (status === 'open') this.#openings += 1;
         logger.warn({ service, breaker: status }, 'the circuit breaker of a service changed');

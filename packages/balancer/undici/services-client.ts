@@ -10,7 +10,7 @@ export function openServicesClient(options: ServicesClientOptions): ServicesClie
   const onHangUp = (origin: string): void => client.observeHangUp(origin);
   const http = createUndiciHttpClient({ clock, connections: MAX_CONNECTIONS, onHangUp });
   const probes = createUndiciHttpClient({ clock, connections: 2, onHangUp });
-  const client = createServicesClient({ ...options, http, probes });
+  const client = createServicesClient({ ...options, http, probes, lightSignals: true });
   return {
     ...client,
     async close() {

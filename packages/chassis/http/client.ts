@@ -25,7 +25,7 @@ export interface HttpRequest {
   repeatable?: boolean;
   /** Address of the client it is sent for: a balancer may keep each client at one replica. */
   client?: string;
-  /** Aborts as soon as nobody waits for the answer: the adapter then closes the connection, and rejects. From a balancer it is a LightSignal. */
+  /** Aborts as soon as nobody waits for the answer: the adapter then closes the connection, and rejects. It may be a LightSignal. */
   signal?: AbortSignal;
   /** Requests of a lower priority are refused first when there are too many. Default 0. */
   priority?: number;

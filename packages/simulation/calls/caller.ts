@@ -45,6 +45,7 @@ export function openCaller(process: SimulatedProcess, { replicas, plan, report }
     createServicesClient({
       http: watch.attempts(http),
       probes: watch.probes(http),
+      lightSignals: true,
       endpointsOf: () => endpoints,
       strategy: plan.strategy,
       maxInFlight: plan.limit,

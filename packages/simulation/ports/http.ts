@@ -38,6 +38,7 @@ export function servicesHttp(simulation: Simulation, process: SimulatedProcess):
   const balanced = createServicesClient({
     http: watch.attempts(faultyHttp(simulation, process)),
     probes: watch.probes(faultyProbes(simulation, process)),
+    lightSignals: true,
     endpointsOf: (service) => endpoints[service],
     clock: process.clock,
     logger: simulation.logger,
