@@ -10,7 +10,7 @@ const ajv = new Ajv({ allErrors: true, format: false });
 const closeObjects = (_, value) =>
   value?.type === 'object' && value.properties ? { ...value, additionalProperties: false } : value;
 
-/** What the schema says against a resource, one line each. */
+/** Returns the schema violations of a resource, one line each. */
 function faults(resource) {
   const { kind, apiVersion, metadata } = resource;
   const schema = readFileSync(`${folder}/${kind.toLowerCase()}-${apiVersion.split('/')[1]}.json`, 'utf8');

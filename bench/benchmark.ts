@@ -1,14 +1,14 @@
 import type { BenchmarkResult } from './result.ts';
 
 export interface BenchmarkOptions {
-  /** Takes only seconds, to see that it works. Its figures mean little. */
+  /** Whether to run for only seconds, to see that the benchmark works. Its figures then mean little. */
   short: boolean;
-  /** Those that watch something for long take their whole time: `BENCH_LONG=1`. */
+  /** Whether long-running benchmarks take their whole time (`BENCH_LONG=1`). */
   long: boolean;
   say(line: string): void;
 }
 
-/** Undefined if what it needs is not there, of which it says a line. */
+/** Runs one benchmark. If a prerequisite is missing, it prints a line about that and returns undefined. */
 export type Benchmark = (
   options: BenchmarkOptions,
 ) => Promise<Omit<BenchmarkResult, 'name' | 'machine' | 'at'> | undefined>;

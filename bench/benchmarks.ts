@@ -26,7 +26,7 @@ import { reaction } from './scaling/reaction.ts';
 import { cycles } from './scaling/whole-cycles.ts';
 import { slowDisk } from './slow-disk.ts';
 
-/** By the name for `ONLY=`. */
+/** All benchmarks, by the name that `ONLY=` takes. */
 export const benchmarks: Record<string, Benchmark> = {
   'balancing/breaker': breaker,
   'balancing/full-load': fullLoad,

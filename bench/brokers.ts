@@ -8,7 +8,10 @@ import { measureOutbox } from './brokers/outbox.ts';
 import { measureRabbit } from './brokers/rabbit.ts';
 import type { BenchmarkRow } from './result.ts';
 
-/** Kafka and RabbitMQ in containers: our adapters beside plain loops on their clients, and the outbox. */
+/**
+ * Measures our Kafka and RabbitMQ adapters against plain loops on their clients, and the outbox, with brokers in
+ * containers.
+ */
 export const brokers: Benchmark = async (options) => {
   const runs = options.short ? 1 : 3;
   const folder = `/var/tmp/tradewind-bench-${process.pid}`;

@@ -7,7 +7,7 @@ import { measureInTurns } from './embedded/turns.ts';
 
 const PROGRAM = 'compose/tradewind.ts';
 
-/** The order saga in the compose topology, beside the newest release. */
+/** Measures the order saga in the compose topology, beside the newest release. */
 export const compose: Benchmark = async ({ short, say }) => {
   const options = sizes(short, [{ window: 80, warmUpMs: 10_000, measureMs: 10_000 }]);
   const theirs = await releasedSides(releases.slice(-1), PROGRAM, say);

@@ -12,7 +12,10 @@ const PHASES = [
   { window: 1, warmUpMs: 500, measureMs: 3_000 },
 ];
 
-/** The order saga on the embedded platform, beside the same saga on other workflow engines and on the newest release. */
+/**
+ * Measures the order saga on the embedded platform, beside the same saga on other workflow engines and on the newest
+ * release.
+ */
 export const embedded: Benchmark = async ({ short, long, say }) => {
   const options = sizes(short, PHASES);
   const sides = {

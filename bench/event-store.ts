@@ -9,7 +9,10 @@ import type { BenchmarkRow } from './result.ts';
 const FULL = { slices: 7, relays: 2, folds: 3 };
 const SHORT = { slices: 1, relays: 1, folds: 1 };
 
-/** Appends, relaying and rebuilding on one PostgreSQL, beside single-row INSERTs and Emmett's PostgreSQL store. */
+/**
+ * Measures appends, relaying and rebuilding on one PostgreSQL, against single-row INSERTs and Emmett's PostgreSQL
+ * store.
+ */
 export const eventStore: Benchmark = async (options) => {
   const runs = options.short ? SHORT : FULL;
   const folder = `/var/tmp/tradewind-bench-${process.pid}`;
@@ -30,7 +33,8 @@ export const eventStore: Benchmark = async (options) => {
       limits,
     };
   } catch (error) {
-    options.say(`  failed: ${error instanceof Error ? error.stack : String(error)}`); // stopping the server below may throw another error
+    // The error is printed now, since stopping the server below may throw another.
+    options.say(`  failed: ${error instanceof Error ? error.stack : String(error)}`);
     throw error;
   } finally {
     await server.stop();

@@ -6,11 +6,13 @@ import { measureInTurns, type Side } from './embedded/turns.ts';
 import { row, type BenchmarkRow, type Goal } from './result.ts';
 
 const PROGRAM = path.join(import.meta.dirname, 'embedded/tradewind.ts');
-/** Each measurement spans one round of autovacuum. */
+/** The phase of each measurement, which spans one round of autovacuum. */
 const PHASE = { window: 80, warmUpMs: 4_000, measureMs: 15_000 };
 const TEN_TIMES = 10;
 
-/** Whether an order costs the same when much is there already, and when all want the same product. */
+/**
+ * Measures whether an order costs the same when much data exists already, and when all orders want the same product.
+ */
 export const growth: Benchmark = async ({ short, say }) => {
   const options = { ...sizes(short, [PHASE]), ...(!short && { runs: 3 }) };
   const orders = short ? 20 : 1_000;

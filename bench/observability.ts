@@ -10,7 +10,7 @@ import { bars } from './balancing/bars.ts';
 const FULL = { rounds: 20, products: 1_000, customers: 500, sliceMs: 3_000 };
 const SHORT = { rounds: 1, products: 100, customers: 30, sliceMs: 500 };
 
-/** What tracing adds to the CPU time of an order, beside OpenTelemetry's automatic instrumentation. */
+/** Measures what tracing adds to an order's CPU time, against OpenTelemetry's automatic instrumentation. */
 export const observability: Benchmark = async ({ short, say }) => {
   const options = short ? SHORT : FULL;
   const folder = `/var/tmp/tradewind-bench-${process.pid}`;

@@ -5,9 +5,9 @@ import { compile, type TopLevelSpec } from 'vega-lite';
 
 /** A chart of a result, in Vega-Lite's terms: `results/NAME.json` holds it with its data. */
 export interface Picture {
-  /** Of the file in docs/images, without its ending. */
+  /** The name of the file in docs/images, without its extension. */
   name: string;
-  /** What it shows, for those who do not see it. */
+  /** The picture's alternative text. */
   alt: string;
   chart: TopLevelSpec;
 }

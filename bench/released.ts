@@ -7,7 +7,7 @@ import { measureInTurns } from './embedded/turns.ts';
 
 const PROGRAM = 'embedded/tradewind.ts';
 
-/** What an order costs, beside each release. */
+/** Measures the cost of an order, against each release. */
 export const released: Benchmark = async ({ short, say }) => {
   const options = sizes(short, [{ window: 80, warmUpMs: 5_000, measureMs: 7_000, counted: true }]);
   const theirs = await releasedSides(releases, PROGRAM, say);

@@ -8,7 +8,7 @@ const ONE = 'one process a service';
 const PER_SECOND = 25;
 const pods = (count: number) => ({ ...side('compose/tradewind.ts'), env: { PODS: String(count) } });
 
-/** What a second process of each service costs, at the same rate and on the same servers. */
+/** Measures the cost of a second process of each service, at the same rate and on the same servers. */
 export const replicas: Benchmark = async ({ short, say }) => {
   const options = sizes(short, [{ window: 500, perSecond: PER_SECOND, warmUpMs: 10_000, measureMs: 10_000 }]);
   const [steady] = await measureInTurns({ ...options, sides: { [OURS]: pods(2), [ONE]: pods(1) }, say });

@@ -27,24 +27,24 @@ export interface Headline {
   readme?: boolean;
 }
 
-/** What a benchmark found: the content of `results/NAME.json`. */
+/** The result of a benchmark, which is the content of `results/NAME.json`. */
 export interface BenchmarkResult {
   name: string;
   title: string;
-  /** How it was measured: a paragraph. */
+  /** A paragraph on how the figures were measured. */
   method: string;
   machine: string;
-  /** When it was measured: RFC 3339. */
+  /** When the figures were measured, in RFC 3339 format. */
   at: string;
   runs: number;
   rows: BenchmarkRow[];
   headlines?: Headline[];
   /** Sides whose own figures stand in another benchmark: `'ours'`, or names of peers. The page shows only their ratios. */
   ratiosOnly?: string[];
-  /** What is told in words: a row of titles, then the others. */
+  /** Results that are told in words, as a table with a header row. */
   table?: string[][];
   pictures?: Picture[];
-  /** What limits it: a paragraph. */
+  /** A paragraph on what limits the measured figures. */
   limits: string;
 }
 
@@ -54,7 +54,7 @@ export interface Measured {
   what: string;
   unit: string;
   better: Better;
-  /** One value a run, in the order of the turns. */
+  /** Our values, one for each run, in the order of the turns. */
   ours: number[];
   peer?: { name: string; values: number[] };
   /** A sentence on why a ratio would mislead: the peer was not measured, or its figure restates one of its settings. */
@@ -86,7 +86,7 @@ export function verdict({ goal, ours, ratio: times }: BenchmarkRow): Verdict | u
 }
 
 function reaches(goal: Goal, saved: number | null): boolean {
-  const value = saved ?? Infinity; // JSON saves Infinity as null
+  const value = saved ?? Infinity; // JSON saves Infinity as null.
   if ('atMost' in goal) return value <= goal.atMost;
   return value >= ('ratio' in goal ? goal.ratio : goal.atLeast);
 }

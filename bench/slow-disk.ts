@@ -11,7 +11,10 @@ const PHASES = [
   { window: 80, warmUpMs: 5_000, measureMs: 6_000 },
   { window: 1, warmUpMs: 500, measureMs: 2_500 },
 ];
-/** strace also reaches Restate's server, which is linked statically. Its filter in the kernel lets all other calls pass. */
+/**
+ * The strace command that delays each flush. Unlike a preloaded library, it also reaches Restate's server, which is
+ * linked statically. Its filter in the kernel lets all other calls pass.
+ */
 const DELAY_FLUSHES = [
   'strace',
   '--follow-forks',
@@ -21,7 +24,7 @@ const DELAY_FLUSHES = [
   '--inject=fsync,fdatasync:delay_exit=1ms',
 ];
 
-/** The order saga beside its peers, when each flush to the disk takes a millisecond longer. */
+/** Measures the order saga against its peers when each flush to the disk takes a millisecond longer. */
 export const slowDisk: Benchmark = async ({ short, say }) => {
   if (spawnSync('strace', ['--version']).status !== 0) {
     say('  left out: it needs strace');

@@ -1,14 +1,17 @@
-/** What several runs of the same measurement gave. */
+/** The median and range of several runs of one measurement. */
 export interface Spread {
   median: number;
   min: number;
   max: number;
 }
 
-/** Which way a figure should go. */
+/** Whether a higher or a lower value of a figure is better. */
 export type Better = 'higher' | 'lower';
 
-/** @param values at least one. */
+/**
+ * Returns the median and range.
+ * @param values at least one.
+ */
 export function summarize(values: number[]): Spread {
   const sorted = [...values].sort((a, b) => a - b);
   const middle = sorted.length / 2;

@@ -4,11 +4,11 @@ import { summarize } from '../statistics.ts';
 export interface BarsOptions {
   alt: string;
   unit: string;
-  /** One value a run, by the label of the bar; the first is ours. */
+  /** The values of each bar, one for each run, keyed by its label. The first bar is ours. */
   bars: Record<string, number[]>;
 }
 
-/** A bar for each side at the median, with a line from the least to the greatest. */
+/** Draws a bar for each side at the median, with a line from the minimum to the maximum. */
 export function bars(name: string, { alt, unit, bars: given }: BarsOptions): Picture {
   const labels = Object.keys(given);
   const values = labels.map((label, at) => ({ label, ours: at === 0, ...summarize(given[label] ?? []) }));

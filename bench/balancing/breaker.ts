@@ -15,7 +15,7 @@ const SHORT = { beforeMs: 500, failingMs: 1_500, afterMs: 1_000 };
 const PER_SECOND = 200;
 const BEHAVIOUR = { workers: 1_000, serviceMs: 5 };
 
-/** Those of the gateway, for all. */
+/** The gateway's breaker limits, which all sides use. */
 const LIMITS = { windowMs: 2_000, minCalls: 20, failureRate: 0.95, openMs: 500 };
 
 /** A caller of three replicas that has a breaker. */
@@ -25,7 +25,7 @@ interface Side {
   send(due: number): Promise<Answer>;
 }
 
-/** A service fails for ten seconds: what it is asked meanwhile. */
+/** Measures how many requests a service still gets while it fails for ten seconds. */
 export const breaker: Benchmark = ({ short }) =>
   withScratch(({ folder }) =>
     withStanding([{ name: OURS, start: startGateway, folder, behaviour: BEHAVIOUR }], async ([gateway]) => {
@@ -99,7 +99,7 @@ async function run({ replicas, send }: Side, { beforeMs, failingMs, afterMs }: t
   return { begun, failing, well, answers, seen };
 }
 
-/** When the stream of requests ended for the first time. */
+/** Returns the time of the last request before the first pause. */
 function lastBeforePause(times: number[], since: number): number {
   const pause = 20_000 / PER_SECOND;
   return times.find((at, index) => (times[index + 1] ?? Infinity) - at > pause) ?? since;
@@ -107,7 +107,7 @@ function lastBeforePause(times: number[], since: number): number {
 
 type Guard = (send: () => Promise<Answer>) => () => Promise<Answer>;
 
-/** A caller that goes to the replicas in turn, itself, behind a breaker of a library. */
+/** Builds a caller that does its own round robin over the replicas, behind a library's breaker. */
 async function guarded(name: string, guard: Guard): Promise<Side & { stop(): Promise<void> }> {
   const replicas = await startReplicas(3, BEHAVIOUR);
   const clients = replicas.map(({ origin }) => new Clients(origin));

@@ -9,10 +9,10 @@ import type { Replica } from './upstream/replica.ts';
 
 const RUNS = 5;
 const PER_SECOND = 200;
-/** A replica has taken up a change of its behaviour by then. */
+/** The time within which a replica has applied a change of its behaviour. */
 const CHANGE_MS = 50;
 
-/** One of three replicas passes its probes and answers 500; then all three do. */
+/** Measures what happens when one of three replicas passes its probes and answers 500, and then when all three do. */
 export const broken: Benchmark = ({ short, say }) =>
   withScratch(async ({ folder }) => {
     const runs = short ? 1 : RUNS;
@@ -79,7 +79,10 @@ async function breakOne(side: Standing, replica: Replica | undefined) {
   return { first, second, noticed: answers.filter(failed).length };
 }
 
-/** @returns how many replicas were ejected after a hundred reads */
+/**
+ * Makes all replicas answer 500.
+ * @returns how many were ejected after a hundred reads
+ */
 async function breakAll(side: Standing): Promise<number> {
   await untilActive(side, 3);
   for (const replica of side.replicas) replica.change({ mode: 'broken' });

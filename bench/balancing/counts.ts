@@ -7,7 +7,7 @@ import { withStanding, type Standing } from './standing.ts';
 
 /** `node bench/balancing/counts.ts` prints what one request takes of each proxy on Node. The counts do not vary with the machine. */
 const CLIENTS = 64;
-/** Compiled code allocates less. */
+/** The warm-up lets V8 compile the code, which then allocates less. */
 const WARM_UP = 8_000;
 const REQUESTS = 2_000;
 

@@ -9,7 +9,7 @@ const SECONDS = { short: 2, usual: 30, long: 600 };
 const CLIENTS = 32;
 const SLICE = 2_000;
 
-/** Healthy replicas on a machine whose processors are full: does anybody take one for ill? */
+/** Measures whether a proxy takes healthy replicas for failing when the machine's processors are saturated. */
 export const fullLoad: Benchmark = ({ short, long, say }) =>
   withScratch(({ folder }) => {
     const seconds = short ? SECONDS.short : long ? SECONDS.long : SECONDS.usual;

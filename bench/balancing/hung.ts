@@ -15,7 +15,7 @@ const SHORT = { beforeMs: 500, duringMs: 1_500 };
 const PER_SECOND = { hung: 300, listing: 100 };
 const WITHOUT = 'without its limit for each service';
 
-/** One service never answers: does the gateway still serve the others, and does it stay small? */
+/** Measures whether the gateway still serves other services, and stays small, while one service never answers. */
 export const hung: Benchmark = ({ short, say }) =>
   withScratch(async (scratch) => {
     const phases = short ? SHORT : FULL;
@@ -79,7 +79,7 @@ async function run(start: Start, { beforeMs, duringMs }: typeof FULL, { folder, 
   const ask = (forMs: number) => clients.sendAtRate(PER_SECOND.hung, forMs, anonymous);
   const memory = () => processTreeUsage([proxy.pid]).megabytes;
   try {
-    await Promise.all([list(beforeMs), ask(beforeMs)]); // warms up
+    await Promise.all([list(beforeMs), ask(beforeMs)]); // This first round warms the gateway up.
     const [before] = await Promise.all([list(beforeMs), ask(beforeMs)]);
     for (const replica of replicas) replica.change({ mode: 'silent' });
     const [at, megabytes] = [now(), memory()];
@@ -100,7 +100,7 @@ async function run(start: Start, { beforeMs, duringMs }: typeof FULL, { folder, 
   }
 }
 
-/** Of the clients' requests. */
+/** Returns the largest number of the clients' requests that were in flight at once. */
 function mostInFlight(answers: Answer[]): number {
   const changes = answers.flatMap(({ at, ms }) => [
     { at, by: 1 },

@@ -10,7 +10,7 @@ const SHORT = { kills: 2, hangs: 1 };
 const KILL = { signal: 'SIGKILL', perSecond: 1_500, beforeMs: 80, afterMs: 220 } as const;
 const HANG = { signal: 'SIGSTOP', perSecond: 500, beforeMs: 200, afterMs: 1_300 } as const;
 
-/** One of three replicas is killed, and hangs, under load. */
+/** Measures what clients notice when one of three replicas is killed, or hangs, under load. */
 export const killed: Benchmark = ({ short, say }) =>
   withScratch(({ folder }) => {
     const runs = short ? SHORT : FULL;
@@ -68,11 +68,11 @@ export const killed: Benchmark = ({ short, say }) =>
 interface Turns {
   failed: Found;
   lost: Found;
-  /** Each request around the last fault. */
+  /** The requests around the last fault, for the picture. */
   series: Series[];
 }
 
-/** Sides take turns, so that one's replica returns while the others are measured. */
+/** Measures the sides in turns, so that one side's replica returns while the others are measured. */
 async function inTurns(standing: Standing[], rounds: number, fault: typeof KILL | typeof HANG): Promise<Turns> {
   const found: Turns = { failed: new Map(), lost: new Map(), series: [] };
   for (let round = 0; round < rounds; round += 1)

@@ -4,7 +4,7 @@ import { failed, type Answer } from './load.ts';
 export interface Series {
   side: string;
   event: string;
-  /** When it happened. */
+  /** The time of the event that the series is about. */
   at: number;
   answers: Answer[];
 }
@@ -35,7 +35,7 @@ function visible(dots: Dot[]): Dot[] {
   return [...seen.values()];
 }
 
-/** A dot for each request: when it began, seen from the event, and how long it took. */
+/** Draws a dot for each request: when it began, relative to the event, and how long it took. */
 export function latencyPicture(name: string, alt: string, series: Series[]): Picture {
   const values = series.flatMap(({ side, event, at, answers }) =>
     visible(

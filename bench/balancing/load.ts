@@ -1,21 +1,21 @@
 import { Pool, type Dispatcher } from 'undici';
 
-/** Epoch ms with fractions: the same for all processes of a machine. */
+/** Returns the time in epoch ms with fractions, which is the same for all processes of a machine. */
 export const now = (): number => performance.timeOrigin + performance.now();
 
 export interface Answer {
   /** When the request was due, in epoch ms. */
   at: number;
-  /** From then until the whole answer was there. */
+  /** The time from when the request was due until the whole response was there. */
   ms: number;
-  /** 0 where the connection broke. */
+  /** The response's status; 0 if the connection broke. */
   status: number;
-  /** Who answered. */
+  /** The name of the replica that answered. */
   replica: string;
 }
 
 export interface Request {
-  /** Default `GET`. */
+  /** The HTTP method. Default `GET`. */
   method?: 'GET' | 'POST';
   path: string;
   headers?: Record<string, string>;
@@ -23,7 +23,7 @@ export interface Request {
 }
 
 /**
- * Open loop: something begins at this rate, whatever becomes of what began before.
+ * Runs an open loop: it calls `begin` at this rate, whether or not earlier calls have ended.
  * @param begin is given its number, and when it was due
  */
 export async function atRate<T>(
@@ -89,7 +89,7 @@ class Exchange implements Dispatcher.DispatchHandler {
   }
 
   onRequestStart(): void {
-    // undici wants it
+    // undici requires this handler, which has nothing to do.
   }
 
   onResponseStart(_: unknown, status: number, headers: Record<string, string | string[] | undefined>): void {
@@ -98,7 +98,7 @@ class Exchange implements Dispatcher.DispatchHandler {
   }
 
   onResponseData(): void {
-    // as above
+    // undici requires this handler too.
   }
 
   onResponseEnd(): void {
@@ -114,7 +114,10 @@ class Exchange implements Dispatcher.DispatchHandler {
 
 export const failed = ({ status }: Answer): boolean => status === 0 || status >= 500;
 
-/** @param share such as 0.99 */
+/**
+ * Returns a percentile of the values.
+ * @param share such as 0.99
+ */
 export function percentile(values: number[], share: number): number {
   const sorted = [...values].sort((one, other) => one - other);
   return sorted[Math.max(0, Math.ceil(share * sorted.length) - 1)] ?? NaN;

@@ -7,7 +7,7 @@ import { withStanding, type Standing } from './standing.ts';
 
 const SILENCE_MS = 1_000;
 
-/** What each proxy makes of requests that no well-behaved client sends. */
+/** Compares how each proxy handles requests that no well-behaved client sends. */
 export const malformed: Benchmark = ({ say }) =>
   withScratch(async ({ folder, issuer }) => {
     const token = await issuer.issue({ customer: 'c-1' });
@@ -38,7 +38,7 @@ export const malformed: Benchmark = ({ say }) =>
 
 interface Own {
   token: string;
-  /** Of the proxy that is asked. */
+  /** The port of the proxy under test. */
   port: string;
   replica: number;
 }
@@ -57,7 +57,10 @@ const SECOND = 'GET /products HTTP/1.1\r\nHost: x\r\n\r\n';
 const post = 'POST /orders HTTP/1.1';
 const get = 'GET /products HTTP/1.1';
 
-/** Each is sent as it is here. `SECOND` is in the body, and must not become a request of its own. */
+/**
+ * The malformed requests, each sent exactly as written. `SECOND` is in the body, and must not become a request of its
+ * own.
+ */
 const requests: Record<string, (own: Own) => string> = {
   'nothing wrong': (own) => head(get, own),
   '`Content-Length` and `Transfer-Encoding`': (own) =>
@@ -94,7 +97,7 @@ const requests: Record<string, (own: Own) => string> = {
   'a forged `X-Forwarded-For`': (own) => head(get, own, 'X-Forwarded-For: 192.0.2.7'),
 };
 
-/** Status, and what reached the replicas. */
+/** Sends a raw request, and describes the status and what reached the replicas. */
 async function describe({ proxy, replicas }: Standing, text: string): Promise<string> {
   for (const replica of replicas) await replica.seen();
   const answer = await exchange(Number(new URL(proxy.origin).port), text);
@@ -105,14 +108,14 @@ async function describe({ proxy, replicas }: Standing, text: string): Promise<st
   return `${statuses || (answer ? 'no HTTP/1.1' : 'no answer')}, ${reached}${forged === undefined ? '' : `; the replica is told ${forged}`}`;
 }
 
-/** All that comes back until the proxy closes the connection or is silent. */
+/** Sends raw text, and returns all that comes back until the proxy closes the connection or is silent. */
 function exchange(port: number, text: string): Promise<string> {
   return new Promise((resolve) => {
     let got = '';
     const socket = connect(port, '127.0.0.1', () => void socket.write(text));
     socket.setTimeout(SILENCE_MS, () => socket.destroy());
     socket.on('data', (chunk) => (got += chunk.toString()));
-    socket.on('error', () => undefined); // a proxy may reset the connection
+    socket.on('error', () => undefined); // A proxy may reset the connection.
     socket.on('close', () => resolve(got));
   });
 }

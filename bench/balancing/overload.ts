@@ -8,12 +8,12 @@ import { anonymous, withStanding, type Standing } from './standing.ts';
 const FULL = { peakRequests: 1_500, forMs: 30_000, calmMs: 5_000 };
 const SHORT = { peakRequests: 200, forMs: 1_000, calmMs: 500 };
 const REPLICA = { workers: 2, serviceMs: 20 };
-/** Of all three, in requests a second. */
+/** The capacity of all three replicas, in requests a second. */
 const CAPACITY = (3 * REPLICA.workers * 1_000) / REPLICA.serviceMs;
-/** As many clients keep every worker busy, and a few wait. */
+/** This many clients keep every worker busy, with a few waiting. */
 const PEAK_CLIENTS = 12;
 
-/** Ten times more requests than the replicas can answer. */
+/** Measures the proxies under ten times more requests than the replicas can answer. */
 export const overload: Benchmark = ({ short, say }) =>
   withScratch(async ({ folder }) => {
     const phases = short ? SHORT : FULL;

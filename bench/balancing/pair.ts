@@ -16,10 +16,13 @@ import { startReplicas } from './upstream/replica.ts';
 const FULL = { rounds: 10, afterMs: 1_500 };
 const SHORT = { rounds: 1, afterMs: 1_000 };
 const CLIENTS = 4;
-/** keepalived.conf(5): `advert_int` 1 s; the backup waits for three of them and its skew time, (256 - priority) / 256 s. */
+/**
+ * keepalived's takeover time by keepalived.conf(5): `advert_int` is 1 s, and the backup waits for three of them and its
+ * skew time, (256 - priority) / 256 s.
+ */
 const KEEPALIVED = { name: 'keepalived by its defaults, not measured', values: [3_609] };
 
-/** The active one of two gateways on one port is killed, and hangs. */
+/** Measures the takeover when the active one of two gateways on one port is killed, or hangs. */
 export const pair: Benchmark = ({ short, say }) =>
   withScratch(async ({ folder }) => {
     const { rounds, afterMs } = short ? SHORT : FULL;
@@ -83,7 +86,7 @@ export const pair: Benchmark = ({ short, say }) =>
     };
   });
 
-/** Clients that try again once, after 100 ms, while others show when there are answers. */
+/** Sends requests by clients that retry once after 100 ms, while other clients measure the gap without responses. */
 async function askWithoutPause(clients: Clients, until: number): Promise<{ gapMs: number; lost: number }> {
   const answered: number[] = [];
   let lost = 0;
@@ -139,7 +142,7 @@ class GatewayPair {
     return gateways;
   }
 
-  /** @returns the one that served */
+  /** Sends a signal to the serving gateway, and returns it. */
   fail(signal: 'SIGKILL' | 'SIGSTOP'): Member | undefined {
     const { pid } = JSON.parse(readFileSync(this.#file, 'utf8')) as { pid: number };
     const active = this.#members.find((each) => each.process.pid === pid);
@@ -147,7 +150,7 @@ class GatewayPair {
     return active;
   }
 
-  /** Resolves when another one stands by. */
+  /** Replaces a gateway, and resolves when another one stands by. */
   async replace(gone?: Member): Promise<void> {
     if (gone) {
       this.#members.splice(this.#members.indexOf(gone), 1);

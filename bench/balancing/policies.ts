@@ -18,7 +18,7 @@ import { OURS } from './sides.ts';
 const FULL = { runs: 9, calls: 200_000 };
 const SHORT = { runs: 1, calls: 20_000 };
 
-/** What the policies add to a call that succeeds at once. */
+/** Measures the overhead that the policies add to a call that succeeds at once. */
 export const policies: Benchmark = async ({ short, say }) => {
   const { runs, calls } = short ? SHORT : FULL;
   const same: Found = new Map();
@@ -30,7 +30,7 @@ export const policies: Benchmark = async ({ short, say }) => {
     const found = new Map<string, number>();
     for (const [name, stack] of Object.entries(stacks)) found.set(name, (await measure(stack, calls)) - bare);
     const complete = (await measure(whole, calls)) - bare;
-    if (run === 0) continue; // warms up
+    if (run === 0) continue; // The first run only warms up.
     for (const [name, micros] of found) {
       add(same, name, micros);
       add(all, name, name === OURS ? complete : micros);
@@ -67,7 +67,7 @@ const withoutOurs = (found: Found) => Object.fromEntries([...found].filter(([nam
 
 type Run = (operation: () => Promise<number>) => Promise<number>;
 
-/** @returns µs a call, of CPU time: what else runs on the machine does not count */
+/** Measures the CPU time of a call in µs, so that other work on the machine does not count. */
 async function measure(run: Run, calls: number): Promise<number> {
   let sum = 0;
   const operation = () => Promise.resolve(1);
@@ -83,7 +83,7 @@ const underDeadline =
   (operation) =>
     policy.run(operation, { deadline: clock.now() + 10_000 });
 
-/** As packages/resilience/README.md composes them. */
+/** Composes all policies as packages/resilience/README.md does. */
 function everything(): Run {
   const budget = new RetryBudget();
   return underDeadline(
@@ -122,7 +122,7 @@ function cockatielStack(): Run {
   return (operation) => policy.execute(operation);
 }
 
-/** It has no retry: `capacity` is its bulkhead. */
+/** Builds the same stack with opossum, which has no retry. `capacity` is its bulkhead. */
 function opossumStack(): Run {
   const breaker = new Opossum((operation: () => Promise<number>) => operation(), {
     timeout: 2_000,

@@ -3,13 +3,16 @@ import { COLOURS, type Picture } from '../picture.ts';
 
 export interface Rates {
   label: string;
-  /** Second since the beginning, and events in it. */
+  /** The number of events in each second since the beginning. */
   values: { second: number; rate: number }[];
 }
 
 const STEP_MS = 500;
 
-/** @param times epoch ms of the events */
+/**
+ * Counts events per second.
+ * @param times epoch ms of the events
+ */
 export function rates(times: number[], since: number): Rates['values'] {
   const counts = new Map<number, number>();
   for (const at of times) {
@@ -25,14 +28,14 @@ export function rates(times: number[], since: number): Rates['values'] {
 
 export interface RatesOptions {
   alt: string;
-  /** Of the vertical axis. */
+  /** The title of the vertical axis. */
   title: string;
   series: Rates[];
   reference?: { value: number; label: string };
   logarithmic?: boolean;
 }
 
-/** A line for each side: events a second over time. */
+/** Draws a line for each side, with events a second over time. */
 export function ratesPicture(name: string, { alt, title, series, reference, logarithmic }: RatesOptions): Picture {
   const labels = series.map(({ label }) => label);
   const { ours, first, second, third } = COLOURS;

@@ -8,7 +8,7 @@ import { anonymous, replace, untilActive, withStanding, type Standing } from './
 const FULL = { requests: 50_000, perSecond: 1_000 };
 const SHORT = { requests: 3_000, perSecond: 500 };
 
-/** All replicas are restarted under load, one after the other. */
+/** Measures what clients notice when all replicas are restarted under load, one after the other. */
 export const restarted: Benchmark = ({ short, say }) =>
   withScratch(async ({ folder }) => {
     const { requests, perSecond } = short ? SHORT : FULL;

@@ -1,14 +1,14 @@
 import { row, type BenchmarkRow, type Measured } from '../result.ts';
 import { OURS } from './sides.ts';
 
-/** By side: one value a run. */
+/** The measured values of each side, one for each run. */
 export type Found = Map<string, number[]>;
 
 export function add(found: Found, side: string, ...values: number[]): void {
   found.set(side, [...(found.get(side) ?? []), ...values]);
 }
 
-/** A row for each peer, or ours alone. A goal that names no peer stands in the first. */
+/** Builds a result row for each peer, or one for ours alone. A goal that names no peer goes into the first. */
 export function compare({ goal, ...figure }: Omit<Measured, 'ours' | 'peer'>, found: Found): BenchmarkRow[] {
   const { [OURS]: ours = [], ...peers } = Object.fromEntries(found);
   const names = Object.keys(peers);

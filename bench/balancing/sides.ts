@@ -36,7 +36,7 @@ export async function findReleasedGateway(say: (line: string) => void): Promise<
 
 export interface Scratch {
   folder: string;
-  /** Of the tokens that the gateway accepts. */
+  /** The issuer of the tokens that the gateway accepts. */
   issuer: LocalIssuer;
 }
 

@@ -10,7 +10,7 @@ const SHORT = { runs: 1, forMs: 500 };
 const PER_SECOND = 400;
 const NORMAL_MS = 5;
 
-/** One of three replicas becomes ten times slower. */
+/** Measures the latency when one of three replicas becomes ten times slower. */
 export const slow: Benchmark = ({ short, say }) =>
   withScratch(({ folder }) => {
     const { runs, forMs } = short ? SHORT : FULL;

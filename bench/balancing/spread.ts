@@ -56,7 +56,9 @@ export const spread: Benchmark = ({ short, say }) =>
     };
   });
 
-/** With writes: each reaches one replica, while the gateway makes a read that takes long again at another one. */
+/**
+ * Measures round robin with writes, since each reaches one replica, whereas the gateway hedges a slow read at another.
+ */
 function roundRobin(options: StandingOptions, requests: number, headers: Record<string, string>): Promise<number> {
   const write = () => ({ method: 'POST' as const, path: '/history/rebuild', headers });
   return withStanding([options], async ([side]) =>
@@ -64,7 +66,7 @@ function roundRobin(options: StandingOptions, requests: number, headers: Record<
   );
 }
 
-/** In per cent. */
+/** Measures in per cent how unevenly IP hashing spreads clients, and how many move when a replica leaves. */
 function ipHash(options: StandingOptions, requests: number): Promise<{ uneven: number; moved: number }> {
   return withStanding([{ ...options, balancing: 'ip-hash' }], async ([side]) => {
     if (!side) return { uneven: NaN, moved: NaN };
@@ -77,7 +79,7 @@ function ipHash(options: StandingOptions, requests: number): Promise<{ uneven: n
   });
 }
 
-/** Where each client is sent. */
+/** Returns the replica to which each client is sent. */
 async function homes({ clients }: Standing, count: number): Promise<Answer[]> {
   const answers: Answer[] = [];
   await clients.sendInTurns(CLIENTS, count, (client) => ({

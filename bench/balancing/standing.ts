@@ -4,7 +4,7 @@ import { ANONYMOUS_PATH } from './proxies/gateway.ts';
 import type { Proxy, StartProxy } from './proxies/proxy.ts';
 import { startReplicas, type Behaviour, type Replica } from './upstream/replica.ts';
 
-/** A proxy before replicas of its own, and its clients. */
+/** A running proxy with its own replicas and its clients. */
 export interface Standing {
   name: string;
   replicas: Replica[];
@@ -27,7 +27,7 @@ export interface StandingOptions {
 const WARM_UP = 2_000;
 export const anonymous = () => ({ path: ANONYMOUS_PATH });
 
-/** Three replicas behind the proxy, after some requests: a fresh process is slow. */
+/** Starts three replicas behind the proxy, and warms them up, since a fresh process is slow. */
 export async function stand({ name, start, behaviour, ...options }: StandingOptions): Promise<Standing> {
   const replicas = await startReplicas(3, behaviour);
   const proxy = await start({ ...options, replicas });
@@ -46,7 +46,7 @@ export async function stand({ name, start, behaviour, ...options }: StandingOpti
   };
 }
 
-/** Stands before any of them begins, so that a failure ends all processes. */
+/** Starts all sides before `use` runs, and ends all their processes even after a failure. */
 export async function withStanding<T>(sides: StandingOptions[], use: (sides: Standing[]) => Promise<T>): Promise<T> {
   const standing: Standing[] = [];
   try {
@@ -59,7 +59,10 @@ export async function withStanding<T>(sides: StandingOptions[], use: (sides: Sta
 
 const ACTIVE_WITHIN_MS = 60_000;
 
-/** Resolves when the proxy gives requests to so many of its replicas. The gateway takes new addresses with the next request. */
+/**
+ * Resolves when the proxy sends requests to this many of its replicas. The gateway takes new addresses with the next
+ * request.
+ */
 export async function untilActive({ name, proxy, clients }: Standing, count: number): Promise<void> {
   for (const until = now() + ACTIVE_WITHIN_MS; (await proxy.active()) !== count; await sleep(50)) {
     await clients.send(anonymous());
@@ -67,7 +70,10 @@ export async function untilActive({ name, proxy, clients }: Standing, count: num
   }
 }
 
-/** Starts a successor of a replica. @param signal SIGTERM for one that is well */
+/**
+ * Replaces a replica with a new one.
+ * @param signal SIGTERM for a healthy one
+ */
 export async function replace(
   { proxy }: Standing,
   replica: Replica,
@@ -79,7 +85,7 @@ export async function replace(
 }
 
 export interface Fault {
-  /** From the fault to the last request that was sent to the replica; 0 where none was. */
+  /** The time from the fault to the last request that was sent to the replica; 0 if none was. */
   lostMs: number;
   at: number;
   answers: Answer[];

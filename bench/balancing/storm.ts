@@ -19,7 +19,7 @@ const ATTEMPTS = 4;
 const TIMES = 3;
 const WITHOUT = 'without the budget';
 
-/** Too many requests, from clients that try again. */
+/** Measures a retry storm: too many requests, from clients that retry. */
 export const storm: Benchmark = ({ short }) =>
   withScratch(async ({ folder }) => {
     const phases = short ? SHORT : FULL;
@@ -61,7 +61,7 @@ export const storm: Benchmark = ({ short }) =>
     };
   });
 
-/** Half of the capacity, too much, and half of it again. */
+/** Runs the load in three phases: half of the capacity, an overload, and half of it again. */
 async function load({ clients }: Standing, budget: RetryBudget, { calmMs, overloadMs }: typeof FULL) {
   const policy = new Retry({ clock, random, budget, attempts: ATTEMPTS, judge, retryAfter: () => undefined });
   const attempts: number[] = [];

@@ -12,7 +12,7 @@ const SHORT = { runs: 1, sliceMs: 500, warmUpMs: 500 };
 const CLIENTS = 64;
 const BATCH = 1_000;
 
-/** What a request costs each proxy: how many one core carries. */
+/** Measures each proxy's cost per request, as the rate that one core carries. */
 export const throughput: Benchmark = ({ short, say }) =>
   withScratch(async ({ folder, issuer }) => {
     const { runs, sliceMs, warmUpMs } = short ? SHORT : FULL;
@@ -28,7 +28,7 @@ export const throughput: Benchmark = ({ short, say }) =>
         for (let run = 0; run <= runs; run += 1)
           for (const side of standing) {
             const measured = await slice(side, run === 0 ? warmUpMs : sliceMs, headers);
-            if (run === 0) continue; // Node compiles what runs often
+            if (run === 0) continue; // The first run only warms up Node's compiler.
             say(`  ${side.name} ${run}: ${measured.perCore.toFixed(0)} requests a second and core`);
             add(perCore, side.name, measured.perCore);
             add(p99, side.name, measured.p99);
@@ -81,7 +81,7 @@ async function slice(
     if (answers.some(failed)) throw new Error('a request failed');
     return answers;
   };
-  await send(); // connections have closed while the other sides had their turns
+  await send(); // Reopens the connections that closed while the other proxies were measured.
   const before = cpu();
   const times: number[] = [];
   for (const until = now() + forMs; now() < until;) for (const { ms } of await send()) times.push(ms);

@@ -16,7 +16,7 @@ export type Client = (typeof clients)[number];
 const PARTITIONS = 4;
 const PAGE = 500;
 
-/** One side of a comparison. */
+/** One side of the Kafka comparison: our adapter, or a plain client. */
 interface LogClient {
   publish(topic: string, page: Message[]): Promise<unknown>;
   /** Resolves when `count` records were handled and committed. */
@@ -31,7 +31,7 @@ interface Rates {
   read: number[];
 }
 
-/** Our adapters beside plain loops on the same clients with the same guarantees, in turns. */
+/** Measures our adapters against plain loops on the same clients with the same guarantees, in turns. */
 export async function measureKafka(
   brokers: string[],
   options: BenchmarkOptions,
@@ -71,7 +71,7 @@ async function measureClient(
       await admin.ensureTopics([{ name: topic, partitions: PARTITIONS }]);
       const published = await rate(count, () => publishAll(sides[side], topic, count));
       const read = await rate(count, () => sides[side].read(topic, count));
-      if (run === 0) continue; // warms both up
+      if (run === 0) continue; // The first run only warms both sides up.
       found[side].publish.push(published);
       found[side].read.push(read);
       tell(`  ${client} ${side} ${run}: published ${Math.round(published)}/s, read ${Math.round(read)}/s`);
@@ -113,7 +113,10 @@ function openPlain(brokers: string[], client: Client): Promise<LogClient> {
   return client === 'kafkajs' ? plainKafkajs(brokers) : plainPlatformatic(brokers);
 }
 
-/** Idempotent, all in-sync replicas, one request in flight; each batch committed after it was handled. */
+/**
+ * Opens plain kafkajs with our guarantees: idempotent, all in-sync replicas, one request in flight, and each batch
+ * committed after it was handled.
+ */
 async function plainKafkajs(brokers: string[]): Promise<LogClient> {
   const kafka = new Kafka({ brokers, clientId: 'plain', logLevel: logLevel.NOTHING });
   const producer = kafka.producer({ idempotent: true, maxInFlightRequests: 1 });

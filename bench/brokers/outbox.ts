@@ -15,10 +15,13 @@ import type { Client } from './kafka.ts';
 
 const TOPIC = 'bench-outbox';
 const PER_SECOND = 5_000;
-/** Events of one append: what an order's saga and its order write together. */
+/** The number of events in one append, as an order and its saga write together. */
 const TOGETHER = 5;
 
-/** From a commit in PostgreSQL to Kafka's acknowledgement, at a steady rate; and how fast a backlog drains. */
+/**
+ * Measures the time from a commit in PostgreSQL to Kafka's acknowledgement at a steady rate, and how fast a backlog
+ * drains.
+ */
 export async function measureOutbox(
   where: { url: string; brokers: string[]; client: Client },
   { short, say }: BenchmarkOptions,
@@ -50,7 +53,7 @@ export async function measureOutbox(
       tasks: { publish: async () => undefined },
     });
   const found: { p99: number[]; rate: number[]; drained: number[] } = { p99: [], rate: [], drained: [] };
-  await measureSteady(relay, log, store, steadyMs); // warms up
+  await measureSteady(relay, log, store, steadyMs); // This first measurement only warms up.
   for (let run = 1; run <= runs; run += 1) {
     const steady = await measureSteady(relay, log, store, steadyMs);
     found.p99.push(steady.p99);
@@ -59,7 +62,7 @@ export async function measureOutbox(
       `  outbox, ${client} ${run}: p50 ${steady.p50.toFixed(1)} ms, p99 ${steady.p99.toFixed(1)} ms at ${Math.round(steady.perSecond)}/s`,
     );
   }
-  // Afterwards: what a backlog leaves behind for PostgreSQL to clean up is no part of a steady rate.
+  // Backlogs are measured last, since PostgreSQL's cleanup after them would disturb a steady rate.
   for (let run = 1; run <= runs; run += 1) {
     found.drained.push(await measureDrain(relay, log, store, backlog));
     say(`  outbox, ${client} ${run}: drained ${Math.round(found.drained.at(-1) ?? NaN)}/s`);

@@ -12,7 +12,7 @@ import { rate } from './rate.ts';
 const PAGE = 500;
 const PREFETCH = 100;
 
-/** One side of a comparison. */
+/** One side of the RabbitMQ comparison: our adapter, or a plain client. */
 interface QueueClient {
   declare(queue: string): Promise<void>;
   /** Resolves when each message of the page is confirmed. */
@@ -22,7 +22,7 @@ interface QueueClient {
   close(): Promise<void>;
 }
 
-/** Our adapter beside a plain loop of amqplib with the same guarantees, in turns. */
+/** Measures our adapter against a plain loop of amqplib with the same guarantees, in turns. */
 export async function measureRabbit(
   { url, management }: { url: string; management: string },
   { short, say }: BenchmarkOptions,
@@ -42,7 +42,7 @@ export async function measureRabbit(
         for (let sent = 0; sent < count; sent += PAGE) await sides[side].publish(queue, page(queue));
       });
       const worked = await rate(count, () => sides[side].work(queue, count));
-      if (run === 0) continue; // warms both up
+      if (run === 0) continue; // The first run only warms both sides up.
       found[side].publish.push(published);
       found[side].work.push(worked);
       say(`  amqplib ${side} ${run}: published ${Math.round(published)}/s, handled ${Math.round(worked)}/s`);
@@ -102,7 +102,10 @@ async function openOurs(url: string, management: string): Promise<QueueClient> {
   };
 }
 
-/** A quorum queue with a dead-letter exchange; persistent, mandatory, confirmed; acknowledged one by one. */
+/**
+ * Opens plain amqplib with our guarantees: a quorum queue with a dead-letter exchange, and persistent, mandatory,
+ * confirmed messages, acknowledged one by one.
+ */
 async function openPlain(url: string): Promise<QueueClient> {
   const connection = await amqp.connect(url);
   const publishing = await connection.createConfirmChannel();

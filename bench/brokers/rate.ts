@@ -1,4 +1,4 @@
-/** How many of `count` a second the work does. */
+/** Times `work`, and returns its rate as `count` per second. */
 export async function rate(count: number, work: () => Promise<void>): Promise<number> {
   const began = performance.now();
   await work();

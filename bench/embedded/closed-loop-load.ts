@@ -13,11 +13,11 @@ export interface LoadOptions {
   steps: Iterator<WorkloadStep>;
 }
 
-/** How hard a load presses. */
+/** The intensity of a load. */
 export interface Pressure {
   /** Number of unsettled orders at any time. */
   window: number;
-  /** With this, no more orders than so many a second are placed. */
+  /** An optional cap on the orders placed per second. */
   perSecond?: number;
 }
 
@@ -34,7 +34,7 @@ export interface ShopOptions extends Omit<LoadOptions, 'steps'> {
   seed: number;
   products: number;
   customers: number;
-  /** This product is in every order. */
+  /** A product that is put into every order. */
   hotProduct?: string | undefined;
 }
 
@@ -59,7 +59,7 @@ export async function prepareLoad({
   return load;
 }
 
-/** Every order has a line of this product: in place of its first, so that no order is longer. */
+/** Puts this product into every order, in place of its first line, so that no order gets longer. */
 function* withProduct(steps: Iterable<WorkloadStep>, productId: string): Generator<WorkloadStep> {
   for (const step of steps) {
     if (step.type === 'place' && !step.order.lines.some((line) => line.productId === productId))
@@ -143,7 +143,10 @@ export class ClosedLoopLoad {
   }
 }
 
-/** Cards are accepted or declined. Slow, late and unavailable ones would measure the payment provider. */
+/**
+ * Maps a payment method to a plain accepted or declined card. Slow, late and unavailable ones would measure the payment
+ * provider.
+ */
 function plainCard(paymentMethod: string): string {
   return paymentMethod === 'card-declined' ? paymentMethod : 'card-ok';
 }

@@ -15,7 +15,7 @@ process.on('message', (command: ProgramCommand) => {
   process.send?.({ type: 'trips', trips } satisfies ProgramMessage);
 });
 
-/** A peer or a release may have its own copy of `pg`. */
+/** Finds every loaded copy of `pg`, since a peer or a release may have its own. */
 function loadedClients(): Client[] {
   return Object.entries(createRequire(import.meta.url).cache)
     .filter(([file]) => file.endsWith('/pg/lib/client.js'))

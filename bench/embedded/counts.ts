@@ -1,7 +1,7 @@
 import { activityPerOrder, readActivity, rowsWritten, type TableActivity } from './database-activity.ts';
 import type { MeasuredProgram } from './measured-program.ts';
 
-/** What one order makes PostgreSQL do. Unlike times, these counts hardly depend on the machine. */
+/** The database work for one order. Unlike times, these counts hardly depend on the machine. */
 export interface OrderCounts {
   commits: number;
   trips: number;
@@ -11,7 +11,7 @@ export interface OrderCounts {
   keptKilobytes: number;
 }
 
-/** The rows of these tables are deleted when their work is done, or by pruning. */
+/** Matches the tables whose rows are deleted when their work is done, or by pruning. */
 const TRANSIENT = /\.(outbox_\w+|timers|inbox|answers)$| tasks\./;
 
 /** Starts to count. @returns a function that ends the count, and divides it by the number of orders */

@@ -2,12 +2,12 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import pg from 'pg';
 
-/** What a PostgreSQL has done since it was made. Counts of rows are up to a second old; the others are exact. */
+/** A PostgreSQL server's cumulative activity. Counts of rows are up to a second old; the others are exact. */
 export interface DatabaseActivity {
   /** Transactions that have written. */
   commits: number;
   walKilobytes: number;
-  /** By database, schema and name. */
+  /** The activity of each table, keyed by database, schema and name. */
   tables: Map<string, TableActivity>;
 }
 

@@ -20,7 +20,10 @@ export interface MeasureOptions extends Omit<ShopOptions, 'client' | 'run'>, Sta
   folder: string;
   /** The program gets these loads one after the other, and settles all orders between them. */
   phases: Phase[];
-  /** Orders that are there before the warm-up, at least. The program restarts after them, so that they do not warm it up. */
+  /**
+   * The least number of orders that exist before the warm-up. The program restarts after them, so that they do not warm
+   * it up.
+   */
   ordersBefore?: number;
   /** Called when the measured part of a phase begins, and when it has ended. */
   begun?(subject: MeasuredProgram): Promise<void>;

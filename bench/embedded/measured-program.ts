@@ -3,7 +3,10 @@ import { once } from 'node:events';
 
 const NODE_FLAGS = ['--max-semi-space-size=8', '--import', import.meta.resolve('./count-trips.ts')];
 
-/** `servers`: ids of processes that it uses, but did not start itself, such as those of containers. */
+/**
+ * A measured program's message that it is ready. `servers` are the ids of processes that it uses but did not start,
+ * such as those of containers.
+ */
 interface ProgramReady {
   origin: string;
   token: string;
@@ -18,17 +21,17 @@ export type ProgramCommand = 'check' | 'count-trips' | 'stop';
 export interface MeasuredProgram {
   /** Process ids of the program and its `servers`. */
   pids: number[];
-  /** With its data. */
+  /** The program's data folder. */
   folder: string;
   process: ChildProcess;
   origin: string;
   token: string;
   /** Checks the program's data. @returns what is inconsistent */
   check(): Promise<string[]>;
-  /** The statements that it has sent to PostgreSQL since the first call. */
+  /** Counts the statements that the program has sent to PostgreSQL since the first call. */
   countTrips(): Promise<number>;
   stop(): Promise<void>;
-  /** Starts it anew on its data: its processes and its origin change. */
+  /** Restarts the program on its data. Its processes and its origin change. */
   restart(): Promise<void>;
 }
 

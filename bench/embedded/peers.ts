@@ -3,13 +3,16 @@ import { installRelease, isInHistory } from '../../compat/checkout.ts';
 import type { Release } from '../../compat/releases.ts';
 import type { Side } from './turns.ts';
 
-/** @param file a program, relative to bench/ */
+/**
+ * Builds a side from a program.
+ * @param file its path, relative to bench/
+ */
 export const side = (file: string): Side => ({ program: path.join(import.meta.dirname, '..', file) });
 
 /** Programs with the same HTTP API as the platform, by the names of their rows. */
 export const PEERS = { DBOS: side('dbos/main.ts'), Restate: side('restate/main.ts') };
 
-/** This peer is slower than Restate with tables, so only the long form of the benchmark has it. */
+/** A peer that only the long form of the benchmark has, since it is slower than Restate with tables. */
 export const RESTATE_OBJECTS = { 'Restate, objects': side('restate/objects/main.ts') };
 
 /** The same program of each release, by its version. A release that this copy's history lacks is left out. */

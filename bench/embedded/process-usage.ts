@@ -27,14 +27,14 @@ export function processTreeUsage(roots: number[]): ProcessTreeUsage {
 
 /** CPU of one thread, or of all children of a process that have ended. */
 export interface ThreadUsage {
-  /** The service that its process runs, or the name of that. */
+  /** The service that the thread's process runs, or else the process's name. */
   program: string;
-  /** Without the number that it has in its pool. */
+  /** The thread's name, without its number in its pool. */
   thread: string;
   ms: number;
 }
 
-/** Every thread of this machine, by its id: Docker's proxies and health checks cost CPU too. */
+/** Reads the CPU time of every thread on this machine, by id, since Docker's proxies and health checks cost CPU too. */
 export function cpuByThread(): Map<string, ThreadUsage> {
   const threads = new Map<string, ThreadUsage>();
   for (const pid of processTree([1])) {
@@ -46,13 +46,16 @@ export function cpuByThread(): Map<string, ThreadUsage> {
         threads.set(task, { program, thread, ms: cpuMsOf(task).own });
       }
     } catch {
-      // It has ended meanwhile.
+      // The thread has ended meanwhile.
     }
   }
   return threads;
 }
 
-/** @param task a process or a thread, by its path below /proc */
+/**
+ * Reads the CPU time of a task.
+ * @param task a process or a thread, by its path below /proc
+ */
 function cpuMsOf(task: string): { own: number; endedChildren: number } {
   const [user = 0, system = 0, waitedUser = 0, waitedSystem = 0] = stat(task)
     .slice(11, 15)
@@ -78,7 +81,7 @@ function processTree(roots: number[]): number[] {
   return [...parents.keys()].filter((each) => descends(each, roots, parents));
 }
 
-/** The fields after the name: state, parent, … */
+/** Returns the fields of /proc/PID/stat after the name: state, parent, and so on. */
 function stat(pid: string): string[] {
   try {
     const text = readFileSync(`/proc/${pid}/stat`, 'utf8');
@@ -93,7 +96,7 @@ function descends(pid: number, roots: number[], parents: Map<number, number>): b
   return false;
 }
 
-/** Processes of other users cannot be read, and do not count. */
+/** Whether a process runs Node. Those of other users cannot be read, and do not count. */
 function runsNode(pid: number): boolean {
   try {
     return path.basename(readlinkSync(`/proc/${pid}/exe`)) === 'node';

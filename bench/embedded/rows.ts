@@ -32,7 +32,10 @@ const METRICS = {
 /** The metrics to show, each with its goals by the name of the peer in whose row they stand. */
 export type Shown = Partial<Record<keyof typeof METRICS, Record<string, Goal>>>;
 
-/** One row for each metric and peer. @param load says under which load they were measured */
+/**
+ * Builds one result row for each metric and peer.
+ * @param load says under which load they were measured
+ */
 export function rows(results: PhaseResults | undefined, load: string, shown: Shown): BenchmarkRow[] {
   const { [OURS]: ours = [], ...peers } = Object.fromEntries(results ?? []);
   return Object.entries(shown).flatMap(([metric, goals]) => {
@@ -50,7 +53,7 @@ export function rows(results: PhaseResults | undefined, load: string, shown: Sho
   });
 }
 
-/** One sentence for each program: what limited it. */
+/** Describes what limited each program, in one sentence each. */
 export function describeLimits(results: PhaseResults | undefined): string {
   return [...(results ?? [])].map(([name, turns]) => describeLimit(name, turns)).join(' ');
 }

@@ -2,15 +2,15 @@ import { mkdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { measureProgram, type ProgramMeasurement, type MeasureOptions } from './measure-program.ts';
 
-/** A program to measure, with what is different for it. */
+/** A program to measure, with its own options. */
 export type Side = Pick<MeasureOptions, 'program'> & Partial<Omit<MeasureOptions, 'folder' | 'seed' | 'phases'>>;
 
-/** The measurements of one phase: for the name of each side, one a turn. */
+/** The measurements of one phase by side, one for each turn. */
 export type PhaseResults = Map<string, ProgramMeasurement[]>;
 
 interface TurnsOptions extends Omit<MeasureOptions, 'program' | 'folder' | 'seed'> {
   runs: number;
-  /** What is measured, by name. */
+  /** The programs to measure, by name. */
   sides: Record<string, Side>;
   say(line: string): void;
 }

@@ -25,7 +25,7 @@ export interface Databases {
   emmett: string;
 }
 
-/** Appends per second to new streams, by closed loops of writers in one process; the sides take turns. */
+/** Measures appends per second to new streams, by closed loops of writers in one process. The sides take turns. */
 export async function measureAppends(
   databases: Databases,
   { short, say }: BenchmarkOptions,
@@ -85,7 +85,7 @@ async function openOurs(url: string, more: { groupSize?: number; connections?: n
   };
 }
 
-/** The minimum that stores an event: one row, one index, a prepared statement. */
+/** Opens the minimal way to store an event: one row, one index, a prepared statement. */
 async function openInsert(url: string, connections: number): Promise<AppendTarget> {
   const pool = new pg.Pool({ connectionString: url, max: connections });
   await pool.query(

@@ -15,8 +15,8 @@ import { event, newStream } from './payload.ts';
 
 const PER_SECOND = 300;
 /**
- * Emmett's consumer waits up to a second after a page that was not full; small pages keep it awake at this
- * rate, and are its fastest setting here.
+ * The polling settings of Emmett's consumer, which waits up to a second after a page that was not full. Small pages
+ * keep it awake at this rate, and are its fastest setting here.
  */
 const EMMETT_PULLING = { batchSize: 10, pullingFrequencyInMs: 10 };
 

@@ -6,14 +6,14 @@ import { writePictures } from '../picture.ts';
 import { panelsPicture, type Point } from './panels-picture.ts';
 import { planScenes, type Figure, type Scene } from './scenes.ts';
 
-/** `make figures`: draws the queries of the dashboards, while processes hang and are killed. */
+/** The script of `make figures`, which draws the dashboards' queries while processes hang and are killed. */
 const SECONDS = 60;
-/** Lines of a panel that can be told apart; of more, those with the greatest values. */
+/** The most lines of a panel that can be told apart. If there are more, those with the greatest values are drawn. */
 const MAX_LINES = 6;
 
 const platform = await startObservedPlatform({ replicas: REPLICAS, perSecond: 20, readsPerSecond: 40 });
 try {
-  await sleep(6_000); // a rate needs some scrapes
+  await sleep(6_000); // The wait gives rates the scrapes that they need.
   const pictures = [];
   for (const { incidents, figures } of await planScenes(platform)) {
     await play(incidents);
@@ -33,7 +33,7 @@ async function play(incidents: Scene['incidents']): Promise<void> {
   for (const { from, to, action, process } of incidents) {
     await second(from);
     await platform.control(process, action).catch((error: unknown) => {
-      if (action !== 'kill') throw error; // a gateway may die before it passes the answer on
+      if (action !== 'kill') throw error; // A killed gateway may die before it passes the response on.
     });
     await second(to);
     if (action === 'hang') await platform.control(process, 'revive');
@@ -41,7 +41,7 @@ async function play(incidents: Scene['incidents']): Promise<void> {
   await second(SECONDS);
 }
 
-/** Lines of a panel; where it shows the replicas of all services, those of orders. */
+/** Reads the lines of a panel. If it shows the replicas of all services, only those of orders are kept. */
 async function readPanel(dashboard: Figure['dashboard'], panel: string): Promise<Point[]> {
   const begun = Date.now() / 1_000 - SECONDS;
   const queries = readQueries(dashboard).filter((each) => each.panel === panel);

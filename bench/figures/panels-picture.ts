@@ -6,7 +6,7 @@ export interface Point {
   value: number;
 }
 
-/** What happened meanwhile, marked in each panel. */
+/** A fault during the recording, which is marked in each panel. */
 export interface Incident {
   label: string;
   from: number;
@@ -14,7 +14,7 @@ export interface Incident {
 }
 
 const WIDTH = 330;
-/** About how many fit into a line of a legend. */
+/** About how many characters fit into a line of a legend. */
 const CHARACTERS = 66;
 const RANGE = [COLOURS.ours, COLOURS.first, COLOURS.second, COLOURS.third, '#e69f00', COLOURS.quiet];
 
@@ -68,7 +68,7 @@ export function panelsPicture(
   };
 }
 
-/** As many as show the longest label whole, up to three. */
+/** Returns the number of legend columns that still show the longest label whole, up to three. */
 function legendColumns(points: Point[]): number {
   const longest = points.reduce((most, { label }) => Math.max(most, label.length), 1);
   return Math.min(Math.max(Math.floor(CHARACTERS / longest), 1), 3);

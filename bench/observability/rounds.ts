@@ -22,7 +22,7 @@ interface RoundsOptions {
 const PROGRAM = path.join(import.meta.dirname, '../embedded/tradewind.ts');
 const RUN = 'traced';
 const WINDOW = 40;
-/** What follows the last order: the read model, notifications, spans on their way. */
+/** The wait for the work that follows the last order: the read model, notifications, and spans in flight. */
 const AFTERWARDS_MS = 300;
 
 /** Starts all sides, and gives each its share of the load in turn. */
@@ -37,7 +37,7 @@ export async function measureRounds({ sides, rounds, folder, say, ...options }: 
       const costs = new Map<SideName, number>();
       for (const { name, side } of round % 2 ? order : order.toReversed())
         costs.set(name, await side.measure(options.sliceMs));
-      if (round === 0) continue; // warms up
+      if (round === 0) continue; // The first round only warms up.
       found.push(Object.fromEntries(opened.map(({ name }) => [name, costs.get(name)])) as Round);
       say(`  ${round}: ${opened.map(({ name }) => `${name} ${costs.get(name)?.toFixed(2)} ms`).join(', ')}`);
     }
@@ -71,7 +71,10 @@ class Side {
     return new Side(program, client, load);
   }
 
-  /** @returns CPU per order, in ms */
+  /**
+   * Runs the load for `ms`.
+   * @returns CPU per order, in ms
+   */
   async measure(ms: number): Promise<number> {
     const settled = this.#load.settled;
     const before = this.#cpuMs();

@@ -18,7 +18,7 @@ export function programs(url: string): Record<SideName, StartOptions> {
         ...exported,
         OTEL_METRICS_EXPORTER: 'none',
         OTEL_LOGS_EXPORTER: 'none',
-        // The others ask the metadata servers of clouds.
+        // Only these detectors run, since the others query the metadata servers of clouds.
         OTEL_NODE_RESOURCE_DETECTORS: 'env,host,os,process',
       },
       flags: ['--import', path.join(import.meta.dirname, 'automatic.js')],

@@ -2,9 +2,9 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
 export interface Sink {
-  /** For `OTEL_EXPORTER_OTLP_ENDPOINT`. */
+  /** The sink's URL, for `OTEL_EXPORTER_OTLP_ENDPOINT`. */
   readonly url: string;
-  /** Received so far. */
+  /** The number of bytes received so far. */
   readonly bytes: number;
   stop(): void;
 }

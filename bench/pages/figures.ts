@@ -1,7 +1,7 @@
 import { verdict, type BenchmarkRow } from '../result.ts';
 import type { Spread } from '../statistics.ts';
 
-/** Formats three digits, or all that stand before the point. */
+/** Formats a number with three significant digits, or all digits before the point. */
 export function figure(value: number, moreDigits = 0): string {
   if (!Number.isFinite(value)) return '–';
   if (value === 0) return '0';

@@ -2,7 +2,7 @@ import { verdict, type BenchmarkResult, type BenchmarkRow, type Headline } from 
 import { figure, goalOf, ourFigure, ratioOf, tableRow, verdictOf } from './figures.ts';
 import { byTopic, topicOf } from './topics.ts';
 
-/** docs/benchmarks.md. */
+/** Generates docs/benchmarks.md. */
 export function overview(results: BenchmarkResult[]): string[] {
   return [
     '# Benchmarks',
@@ -41,12 +41,15 @@ function indexLine(result: BenchmarkResult, topic: string): string {
 }
 
 interface HeadlineOptions {
-  /** The way from the page with the table to docs/benchmarks. */
+  /** The relative path from the page with the table to docs/benchmarks. */
   folder: string;
   readmeOnly?: boolean;
 }
 
-/** @throws Error if a headline names a row that its benchmark does not have. */
+/**
+ * Renders the table of headline figures.
+ * @throws Error if a headline names a row that its benchmark does not have.
+ */
 export function headlineTable(results: BenchmarkResult[], { folder, readmeOnly = false }: HeadlineOptions): string[] {
   const lines = byTopic(results)
     .flatMap(([, own]) => own)

@@ -23,7 +23,7 @@ export function section(result: BenchmarkResult): string[] {
   ];
 }
 
-/** A further peer of the same figure does not repeat ours. */
+/** Renders a table row. A further peer of the same figure does not repeat our value. */
 function line(row: BenchmarkRow, previous: BenchmarkRow | undefined, ratiosOnly: string[]): string {
   const { what, unit, peer } = row;
   const ours = ratiosOnly.includes('ours') ? '' : ourFigure(row);

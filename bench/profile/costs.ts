@@ -5,7 +5,10 @@ export interface Cost {
   ms: number;
 }
 
-/** Self and inclusive CPU by function, self CPU by module; each from the greatest. Idle time is left out. */
+/**
+ * Computes self and inclusive CPU by function, and self CPU by module, each sorted from the greatest. Idle time is left
+ * out.
+ */
 export function costs({ nodes, samples = [], timeDeltas = [] }: Profile): {
   self: Cost[];
   inclusive: Cost[];
@@ -43,7 +46,7 @@ function place(url: string): string {
   return url.replace(/^.*\/(?=(packages|services|platform|bench)\/)/, '').replace(/^.*node_modules\//, '');
 }
 
-/** A folder of ours two deep, a package, or a part of Node. */
+/** Names a frame's module: one of our folders two levels deep, a package, or a part of Node. */
 function moduleOf({ functionName, url }: Frame): string {
   if (url === '') return functionName.startsWith('(') ? functionName : 'native';
   if (url.startsWith('node:')) return url.split('/').slice(0, 2).join('/');

@@ -2,7 +2,7 @@ import { createRequire } from 'node:module';
 import { Session } from 'node:inspector/promises';
 import type pg from 'pg';
 
-/** Loaded before the platform. Counts its SQL statements, and profiles its CPU between two messages. */
+/** Loaded before the platform, this module counts its SQL statements, and profiles its CPU between two messages. */
 export interface Profiled {
   type: 'profiled';
   statements: Statements;

@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { Pool } from 'undici';
 
 export interface RestateServer {
-  /** Where workflows and objects are called. */
+  /** The connections through which workflows and objects are called. */
   ingress: Pool;
   /** Registers the handlers that are served at `origin`. */
   register(origin: string): Promise<void>;
@@ -16,7 +16,10 @@ export interface RestateServer {
   stop(): Promise<void>;
 }
 
-/** Each record of its log is flushed before it is acknowledged, which is the default. `octocrab` looks for newer releases. */
+/**
+ * The server's settings. Each log record is flushed before it is acknowledged, which is the default. `octocrab` is the
+ * module that looks for newer releases.
+ */
 const SETTINGS = {
   RESTATE_LOG_SERVER__ROCKSDB_DISABLE_WAL_FSYNC: 'false',
   RESTATE_DISABLE_TELEMETRY: 'true',

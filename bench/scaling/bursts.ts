@@ -5,9 +5,9 @@ import type { TestCluster } from './test-cluster.ts';
 
 interface BurstOptions {
   bursts: number;
-  /** How long a scaler has time. */
+  /** The time that a scaler is given to react. */
   withinMs: number;
-  /** Where the one pod runs that is needed. */
+  /** The node on which the one needed pod runs. */
   node: string;
   say(line: string): void;
 }
@@ -16,8 +16,8 @@ const CALM_SECONDS = 1;
 const PAUSE_MS = 500;
 
 /**
- * Milliseconds from the acknowledgement of a burst's last record until the Deployment is set to the size that it needs, burst by
- * burst; `withinMs` where it was not.
+ * Measures, for each burst, the milliseconds from its last record's acknowledgement until the Deployment is set to the
+ * size that it needs; `withinMs` if it never was.
  */
 export async function measureReactions(
   test: TestCluster,
@@ -26,11 +26,13 @@ export async function measureReactions(
 ): Promise<number[]> {
   const target = `${GROUP_PREFIX}${name}`;
   await test.apply([consumer(name, node), scaler(name, { calmSeconds: CALM_SECONDS })]);
-  await sendRecords(test, target, 100, Date.now()); // a group that has read nothing has no lag
+  // Some records are sent first, since a group that has read nothing has no lag.
+  await sendRecords(test, target, 100, Date.now());
   const found: number[] = [];
   while (found.length < bursts) {
     await untilCalm(test, target);
-    await sleep(PAUSE_MS * (1 + Math.random())); // at any point of a scaler's own rhythm
+    // The random pause makes a burst come at any point of a scaler's own cycle.
+    await sleep(PAUSE_MS * (1 + Math.random()));
     const begun = Date.now();
     await sendRecords(test, target, BURST, begun + withinMs);
     const sent = Date.now();
@@ -38,19 +40,22 @@ export async function measureReactions(
     found.push(set === undefined ? withinMs : Math.max(0, set - sent));
     if (found.length % 10 === 0 || withinMs > 5_000) say(`  ${name}, burst ${found.length}: ${found.at(-1)} ms`);
   }
-  // Pods that wait to be scheduled can keep a scaler from shrinking again: what follows begins anew.
+  // The scaler is recreated, since pods that wait to be scheduled can keep it from scaling down again.
   await test.remove(scaler(name, { calmSeconds: CALM_SECONDS }));
   await kubectl(test.cluster, ['scale', 'deployment', target, '--replicas=1']);
   return found;
 }
 
-/** @param until epoch milliseconds; after that a record takes no time any more */
+/**
+ * Sends a burst of records.
+ * @param until epoch milliseconds, after which a record takes no time to handle
+ */
 export async function sendRecords(test: TestCluster, topic: string, count: number, until: number): Promise<void> {
   const value = String(until);
   await test.producer.send({ topic, messages: Array.from({ length: count }, () => ({ value })) });
 }
 
-/** Resolves when nothing is left to do, and one pod is left to do it. Kafka may not know at once. */
+/** Resolves when the lag is gone and the Deployment is back to one pod. Kafka may not know at once. */
 export async function untilCalm(test: TestCluster, target: string): Promise<void> {
   for (const end = Date.now() + 600_000; Date.now() < end; await sleep(100))
     if (test.sizes.of(target).at(-1)?.replicas === 1 && (await test.lag(target).catch(() => undefined)) === 0) return;

@@ -2,8 +2,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import kafkajs from 'kafkajs';
 
 /**
- * The consumer that is scaled, in its pods: it handles one record after another, each by 50 ms of waiting, since waiting grows
- * with the number of pods also where the machine does not. A record says until when it is worth that, so that a burst can end.
+ * The consumer that is scaled. It handles each record by 50 ms of waiting, so throughput grows with the pods even where
+ * the machine's CPU does not. A record says until when it takes that time, so that a burst can end.
  */
 const { BROKER, TOPIC } = process.env;
 const consumer = new kafkajs.Kafka({ brokers: [BROKER], logLevel: kafkajs.logLevel.ERROR }).consumer({

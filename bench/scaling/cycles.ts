@@ -4,19 +4,19 @@ import { BURST, consumer, GROUP_PREFIX, scaler, type ScalerName } from './object
 import type { Size } from '../../e2e/kind/harness/deployment-sizes.ts';
 import type { TestCluster } from './test-cluster.ts';
 
-/** What happened from a burst until all is as before, or for as long as it was watched. */
+/** One scaling cycle, from a burst until all is as before, or for as long as it was watched. */
 export interface Cycle {
   /** Seconds until the burst was worked off; undefined when it was not. */
   workedOff: number | undefined;
   /** How often the size grew again after it had shrunk. */
   relapses: number;
-  /** Every half second. */
+  /** The lag and the replicas, sampled every half second. */
   points: { second: number; lag: number; replicas: number }[];
 }
 
 interface CycleOptions {
   cycles: number;
-  /** Longer than that nobody watches. */
+  /** The longest time for which a cycle is watched. */
   withinMs: number;
   say(line: string): void;
 }
@@ -25,14 +25,14 @@ const CALM_SECONDS = 15;
 const LOOK_MS = 500;
 const FOREVER = Date.UTC(2100, 0, 1);
 
-/** Bursts of records that each take 50 ms, on a Deployment whose pods all run. */
+/** Measures scaling cycles for bursts of records that each take 50 ms, on a Deployment whose pods all run. */
 export async function measureCycles(
   test: TestCluster,
   name: ScalerName,
   { cycles, withinMs, say }: CycleOptions,
 ): Promise<Cycle[]> {
   const target = `${GROUP_PREFIX}${name}`;
-  await test.markAsRead(name); // partitions in which a group has no position do not count
+  await test.markAsRead(name); // The group gets positions first, since partitions without one do not count.
   await test.apply([consumer(name), scaler(name, { calmSeconds: CALM_SECONDS })]);
   await untilCalm(test, target);
   const found: Cycle[] = [];
@@ -64,7 +64,7 @@ async function watchCycle(test: TestCluster, target: string, withinMs: number): 
   return { workedOff, relapses: countRelapses(test.sizes.of(target).filter(({ at }) => at >= begun)), points };
 }
 
-/** How often it grew again after it had shrunk: with one burst, never is right. */
+/** Counts how often the size grew again after it had shrunk. With one burst, it never should. */
 export function countRelapses(sizes: readonly Size[]): number {
   const grows = sizes.slice(1).map(({ replicas }, at) => replicas > (sizes[at]?.replicas ?? 0));
   return grows.slice(1).filter((each, at) => each && !grows[at]).length;

@@ -9,22 +9,22 @@ import type { TestCluster } from './test-cluster.ts';
 import { withTestCluster } from './with-test-cluster.ts';
 
 interface ManyResources {
-  /** From a change of a resource until the operator has acted on it, change by change. */
+  /** The time from each change of a resource until the operator has reconciled it. */
   reconciledMs: number[];
-  /** Of the pod that leads, as Kubernetes counts it. */
+  /** The memory of the leader's pod, as Kubernetes counts it. */
   megabytes: number;
-  /** Of the process that leads, with the pages of Node.js that it shares with others. */
+  /** The resident memory of the leader's process, including the pages of Node.js that it shares with others. */
   residentMegabytes: number;
-  /** Thousandths of a core that it uses while nothing changes. */
+  /** The leader's CPU while nothing changes, in thousandths of a core. */
   cpu: number;
-  /** To the API server, of all its pods, while nothing changes. */
+  /** The requests of all the operator's pods to the API server while nothing changes. */
   requestsPerMinute: number;
 }
 
 const PAGE = 100;
 const WITHIN_MS = 120_000;
 
-/** What the operator takes to look after many Deployments. */
+/** Measures the resources that the operator needs to manage many Deployments. */
 export const many: Benchmark = ({ short, say }) =>
   withTestCluster(
     say,
@@ -67,10 +67,10 @@ const method =
 const limits =
   'With more than 20 resources, the operator reconciles each less than ten times a second: 200 reconciliations a second in all. Its memory is Node.js with the clients of Kubernetes and Kafka, the watched objects, and the garbage of those reconciliations.';
 
-/** Has the operator look after many Deployments of no pods, and changes some of their resources one after another. */
+/** Has the operator manage many Deployments without pods, and changes some of their resources one after another. */
 async function measureMany(test: TestCluster, resources: number, changes: number): Promise<ManyResources> {
   const names = Array.from({ length: resources }, (_, at) => `idle-${at}`);
-  await test.markAsRead('operator'); // a group that has never read might have work
+  await test.markAsRead('operator'); // The group gets positions first, since one that has never read might have work.
   for (let at = 0; at < resources; at += PAGE)
     await test.apply(names.slice(at, at + PAGE).flatMap((name) => [idle(consumer('operator'), name), watched(name)]));
   const watch = new Generations(test.cluster);
@@ -111,7 +111,7 @@ function watched(name: string): object {
   return { ...resource, metadata: { name }, spec: { ...resource.spec, deployment: name, minReplicas: 0 } };
 }
 
-/** When resources were changed, and when the operator said that it had seen that. */
+/** Tracks when resources were changed, and when the operator reported the new generation. */
 class Generations {
   readonly #stop = new AbortController();
   readonly #seen = new Map<string, { generation: string; changedAt: number; reconciledAt: number | undefined }>();
@@ -125,7 +125,7 @@ class Generations {
     return this.#seen.get(name)?.reconciledAt !== undefined;
   }
 
-  /** Of the last change. */
+  /** Returns the time that the last change took to be reconciled. */
   lastMs(name: string): number | undefined {
     const { changedAt, reconciledAt } = this.#seen.get(name) ?? { changedAt: 0 };
     return reconciledAt === undefined ? undefined : reconciledAt - changedAt;

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 
-/** What sets the size of a consumer. */
+/** The autoscaler that sets a consumer's size. */
 export type ScalerName = 'operator' | 'keda' | 'hpa';
 
 export const GROUP_PREFIX = 'scaled-by-';
@@ -25,7 +25,10 @@ const object = (apiVersion: string, kind: string, name: string, spec: object) =>
   spec,
 });
 
-/** One broker. @param outside port of this machine that leads to it */
+/**
+ * Builds the manifests of one Kafka broker.
+ * @param outside port of this machine that leads to it
+ */
 export function kafka(outside: number): object[] {
   const env = {
     KAFKA_NODE_ID: '1',
@@ -64,7 +67,10 @@ export function program(): object {
   return { apiVersion: 'v1', kind: 'ConfigMap', metadata: meta('consumer'), data: { 'consumer.js': text } };
 }
 
-/** @param node if given, one pod runs there, and the others wait to be scheduled, which costs nothing */
+/**
+ * Builds the consumer's Deployment.
+ * @param node if given, one pod runs there, and the others wait to be scheduled, which costs nothing
+ */
 export function consumer(scaler: ScalerName, node?: string): object {
   const name = `${GROUP_PREFIX}${scaler}`;
   const container = {
@@ -109,7 +115,7 @@ interface Behaviour {
   calmSeconds: number;
 }
 
-/** Each in its quickest configuration: KEDA and the HorizontalPodAutoscaler may grow tenfold in a step. */
+/** Builds a scaler in its quickest configuration: KEDA and the HorizontalPodAutoscaler may grow tenfold in a step. */
 export function scaler(name: ScalerName, { calmSeconds }: Behaviour): object {
   const target = `${GROUP_PREFIX}${name}`;
   const behavior = {

@@ -11,7 +11,10 @@ interface NodeSummary {
   pods: { podRef: { uid: string }; memory?: { workingSetBytes?: number } }[];
 }
 
-/** Requests are those of all pods together. CPU and memory are those of the pod that uses most, which is the leader. */
+/**
+ * Reads the operator's counters. Requests are summed over all pods; CPU and memory are those of the busiest pod, which
+ * is the leader.
+ */
 export async function readCounters(cluster: Cluster) {
   const pages = await Promise.all((await findPods(cluster)).map((pod) => readMetrics(cluster, pod)));
   const ofEach = (metric: string) => pages.map((page) => sumMetric(page, metric) ?? NaN);
@@ -23,7 +26,10 @@ export async function readCounters(cluster: Cluster) {
   };
 }
 
-/** Bytes of the pod that uses most. The kubelet has the figure that `kubectl top` shows, and needs no metrics-server. */
+/**
+ * Reads the memory of the pod that uses most, in bytes. The kubelet has the figure that `kubectl top` shows, and needs
+ * no metrics-server.
+ */
 export async function readWorkingSet(cluster: Cluster): Promise<number> {
   const sizes = (await findPods(cluster)).map(async ({ metadata, spec }) => {
     const summary = await kubectl(cluster, ['get', '--raw', `/api/v1/nodes/${spec.nodeName}/proxy/stats/summary`]);

@@ -15,7 +15,7 @@ const colour = {
   legend: null,
 } as const;
 
-/** A dot for each burst. */
+/** Draws the reaction times, with a dot for each burst. */
 export function reactionPicture(reactions: ReadonlyMap<ScalerName, number[]>): Picture {
   const values = [...reactions].flatMap(([name, times]) =>
     times.map((ms) => ({ scaler: TITLES[name], ms: Math.max(1, ms) })),
@@ -39,7 +39,7 @@ export function reactionPicture(reactions: ReadonlyMap<ScalerName, number[]>): P
   };
 }
 
-/** What waits, and how many pods there are, from a burst on. */
+/** Draws the lag and the number of pods, from a burst on. */
 export function cyclePicture(cycles: ReadonlyMap<ScalerName, Cycle[]>): Picture {
   const values = [...cycles].flatMap(([name, [first]]) =>
     (first?.points ?? []).map((point) => ({ scaler: TITLES[name], ...point })),

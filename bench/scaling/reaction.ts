@@ -8,10 +8,10 @@ import { findWorker, withTestCluster } from './with-test-cluster.ts';
 
 const FULL = { operator: 100, keda: 6 };
 const SHORT = { operator: 3, keda: 1 };
-/** Long enough for each, and no longer: all that time one pod is busy. */
+/** The time that each scaler is given. It is no longer than needed, since one pod is busy all that time. */
 const WITHIN_MS = { operator: 2_000, keda: 35_000 };
 
-/** How soon a Deployment has the size that its work needs, by the operator and by KEDA. */
+/** Measures how soon the operator and KEDA give a Deployment the size that its work needs. */
 export const reaction: Benchmark = ({ short, say }) =>
   withTestCluster(say, async (test) => {
     const bursts = short ? SHORT : FULL;

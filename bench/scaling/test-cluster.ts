@@ -66,7 +66,7 @@ export class TestCluster {
     return kubectl(this.cluster, ['delete', '--ignore-not-found', '--filename', '-'], JSON.stringify(object));
   }
 
-  /** Gives the group of a consumer that has not run its positions in the empty topic, as if it had. */
+  /** Commits positions in the empty topic for a consumer's group, as if the consumer had run. */
   async markAsRead(name: ScalerName): Promise<void> {
     const group = `${GROUP_PREFIX}${name}`;
     const partitions = Array.from({ length: PARTITIONS }, (_, partition) => ({ partition, offset: '0' }));

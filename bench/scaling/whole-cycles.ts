@@ -7,7 +7,9 @@ import { withTestCluster } from './with-test-cluster.ts';
 
 const WATCHED_MS = 240_000;
 
-/** How a Deployment grows and shrinks again with its work, by the operator, by KEDA and by a HorizontalPodAutoscaler. */
+/**
+ * Measures how a Deployment scales up and down with its work, under the operator, KEDA and a HorizontalPodAutoscaler.
+ */
 export const cycles: Benchmark = ({ short, say }) =>
   withTestCluster(say, async (test) => {
     const found = new Map<ScalerName, Cycle[]>();

@@ -4,7 +4,7 @@ import type { BenchmarkOptions } from '../benchmark.ts';
 import { TestCluster } from './test-cluster.ts';
 
 /**
- * Measures in a cluster, or says a line where there is none with all that it takes.
+ * Runs a measurement in a cluster, or prints a line if there is none with all that it needs.
  * @param peers whether KEDA and metrics-server are needed
  */
 export async function withTestCluster<Result>(

@@ -4,7 +4,7 @@ import type { NewOrder } from './saga.ts';
 /** The shop's data, wherever a peer stores it. Times are epoch ms, amounts minor units. */
 export interface ShopStore {
   addProduct(productId: string, price: number): Promise<void>;
-  /** Adds stock, once a key. */
+  /** Adds stock, once for each key. */
   receive(delivery: { key: string; productId: string; quantity: number }): Promise<void>;
   addCustomer(customerId: string, limit: number): Promise<void>;
   ordersSince(
@@ -12,11 +12,11 @@ export interface ShopStore {
   ): Promise<{ orderId: string; status: string; reason?: string; placedAt: number; settledAt?: number }[]>;
 }
 
-/** What runs the sagas. */
+/** The workflow engine that runs the sagas. */
 export interface SagaEngine {
-  /** Resolves when the saga is durably started; once a key. */
+  /** Starts a saga, once for each key, and resolves when that is durable. */
   start(order: NewOrder, key: string): Promise<void>;
-  /** How many have ended. */
+  /** Returns how many sagas have ended. */
   ended(): number;
 }
 

@@ -1,6 +1,6 @@
 import type { PaymentProvider } from '@tradewind/payments/provider/port.ts';
 
-/** What was ordered, priced. */
+/** A new order with its prices. */
 export interface NewOrder {
   orderId: string;
   customerId: string;
@@ -8,7 +8,7 @@ export interface NewOrder {
   total: number;
   productIds: string[];
   quantities: number[];
-  /** Epoch ms. */
+  /** When the order was placed, in epoch ms. */
   placedAt: number;
 }
 

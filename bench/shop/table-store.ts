@@ -15,7 +15,7 @@ interface Listed {
 export interface Tables {
   store: ShopStore;
   ask: AskTables;
-  /** What is inconsistent. */
+  /** Lists the inconsistencies in the tables. */
   imbalances(): Promise<string[]>;
   close(): Promise<void>;
 }
@@ -23,7 +23,7 @@ export interface Tables {
 /** Makes the tables in an empty database. */
 export async function openTables({ url, connections }: { url: string; connections: number }): Promise<Tables> {
   const pool = new pg.Pool({ connectionString: url, max: connections });
-  pool.on('error', () => undefined); // an idle connection that the server ends as it stops
+  pool.on('error', () => undefined); // The server ends idle connections as it stops, which is no error here.
   await pool.query(tables);
   return {
     store: storeOn(pool),

@@ -71,7 +71,7 @@ begin
 end $$;
 `;
 
-/** Each row is an inconsistency. */
+/** The query for inconsistencies, which returns a row for each. */
 export const imbalances = `
 select 'credit of ' || c.customer_id as breach from customers c
   left join (select customer_id, sum(total) as total from orders where status = 'confirmed' group by 1) o using (customer_id)

@@ -66,7 +66,8 @@ describeWith('helm', () => {
     );
     const missing = readBy(parseManifests(runHelm('template', [], ...ALL).out)).filter((each) => !keys.has(each));
     const kafkaUsers = ['customers', 'inventory', 'ledger', 'operator', 'order-history', 'orders', 'payments'];
-    const others = ['kafka-cluster-ca-cert/ca.crt', 'callers/accepted']; // The latter is there during a rotation only.
+    // The second key exists only during a rotation.
+    const others = ['kafka-cluster-ca-cert/ca.crt', 'callers/accepted'];
     expect(missing).toEqual([...kafkaUsers.map((user) => `${user}/password`), ...others].sort());
   });
 

@@ -42,7 +42,7 @@ describeWith('helm', () => {
     const { managed, postgresql } = findManifest<Cluster>(readManifests('cluster.yaml'), 'Cluster', 'database').spec;
     const databases = readManifests('databases.yaml').map(({ spec }) => spec);
     const urls = [...secrets.values()].flatMap(Object.values).filter((text: string) => text.startsWith('postgres://'));
-    expect(urls).toHaveLength(2 * databases.length); // those of the owners, and those of the ledger
+    expect(urls).toHaveLength(2 * databases.length); // Each database has a URL for its owner and one for the ledger.
     for (const { username, password, host, pathname } of urls.map((url: string) => new URL(url))) {
       const [role, name] = [managed.roles.find((each) => each.name === username), pathname.slice(1)];
       expect([host, secrets.get(role?.passwordSecret.name ?? '')]).toEqual([

@@ -22,15 +22,15 @@ const PER_SECOND = Number(load) || 10;
 const ACCEPTED_WITHIN_MS = 5_000;
 /** The time that a failover manager takes to notice the fault. */
 const PROMOTED_AFTER_MS = 4_000;
-/** By then a process that only reads, as the ledger's does here, has followed too. */
+/** Time after which even a process that only reads, such as the ledger, has moved to the new primary. */
 const READERS_FOLLOW_MS = 18_000;
 
-/** What happens to the primary. */
+/** The faults that hit the primary, by name. */
 const FAULTS: Record<string, (primary: Server) => unknown> = {
   killed: (primary) => signalAll(primary, 'SIGKILL'),
   silent: (primary) => signalAll(primary, 'SIGSTOP'),
   'read-only': (primary) => configure(primary, 'default_transaction_read_only', 'on'),
-  // It takes writes after the promotion, but its commits wait for a standby for ever.
+  // The old primary still takes writes after the promotion, but its commits wait for a standby for ever.
   unfenced: () => undefined,
 };
 
@@ -84,7 +84,7 @@ function kill(server: Server | undefined): void {
 
 interface Outcome {
   orders: number;
-  /** From the promotion to the first accepted order, and to the sending of the last attempt that failed. */
+  /** Time from the promotion to the first accepted order, and to the sending of the last failed attempt. */
   firstAcceptedMs: number;
   lastFailedMs: number;
 }

@@ -10,7 +10,7 @@ const RETRY_MS = 500;
 export class Orders {
   /** When each order was accepted, by its id. */
   readonly accepted = new Map<string, { sentAt: number; at: number }>();
-  /** When attempts were sent that were not accepted. */
+  /** The times at which failed attempts were sent. */
   readonly failed: number[] = [];
   readonly #platform: RunningServices;
   readonly #token: Promise<string>;
@@ -28,7 +28,10 @@ export class Orders {
       await this.#post('/customers', { customerId: `c-${n}`, name: 'Ada', creditLimit: money(100_000_000) });
   }
 
-  /** @returns what ends the load, and waits until each order has been accepted */
+  /**
+   * Starts the load.
+   * @returns a function that ends the load and waits until each order has been accepted
+   */
   start(perSecond: number): () => Promise<void> {
     const placed: Promise<void>[] = [];
     const timer = setInterval(() => placed.push(this.#place(`c-${placed.length % CUSTOMERS}`)), 1_000 / perSecond);
@@ -45,7 +48,10 @@ export class Orders {
     this.accepted.set(orderId, { sentAt, at: performance.now() });
   }
 
-  /** @returns when the attempt was sent that succeeded */
+  /**
+   * Sends a request until it succeeds.
+   * @returns when the successful attempt was sent
+   */
   async #post(target: string, body: object): Promise<number> {
     const headers = {
       authorization: `Bearer ${await this.#token}`,

@@ -50,14 +50,17 @@ export async function configure(server: Server, name: string, value: string): Pr
   await query(server, 'select pg_reload_conf()');
 }
 
-/** @returns the number of rows */
+/**
+ * Runs a statement on a server.
+ * @returns the number of rows
+ */
 export function query(server: Server, text: string): Promise<number | null> {
   return withClient(server.url('postgres'), async (client) => (await client.query(text)).rowCount);
 }
 
 /** Sends a signal to the server and to each of its processes. */
 export function signalAll({ pid }: Server, signal: NodeJS.Signals): void {
-  process.kill(pid, 'SIGSTOP'); // so that it starts no further process
+  process.kill(pid, 'SIGSTOP'); // Stopped, the server cannot start further processes.
   const processes = execFileSync('ps', ['-A', '-o', 'pid=,ppid='], { encoding: 'utf8' }).trim().split('\n');
   const children = processes.map((line) => line.trim().split(/\s+/).map(Number)).filter(([, parent]) => parent === pid);
   for (const each of [...children.flatMap(([child]) => child ?? []), pid]) process.kill(each, signal);

@@ -9,7 +9,7 @@ import { createServicesClient, type ServicesClientOptions } from './services-cli
 const reply = (status: number): HttpResponse => ({ status, headers: {}, body: Buffer.alloc(0) });
 const two: Endpoint[] = [{ origin: 'a' }, { origin: 'b' }];
 
-/** A service whose endpoints answer as `serve` says to the first attempt, the second, … */
+/** Creates a service whose endpoints answer each attempt as `serve` says. */
 function open(
   serve: (attempt: number, request: HttpRequest) => Promise<HttpResponse>,
   { endpoints = two, ...more }: { endpoints?: Endpoint[] } & Partial<ServicesClientOptions> = {},

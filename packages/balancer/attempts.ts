@@ -9,7 +9,7 @@ import type { Attempt, AttemptEnd, Balancer } from './balancer.ts';
 import { isActive } from './eligible.ts';
 import { isInternalError, isRefusal, isServerError } from './refusal.ts';
 
-/** How one attempt ended, and what may follow. */
+/** The result of one attempt, and whether the request may be retried. */
 export class Attempted {
   readonly result: { response: HttpResponse } | { error: CodedError };
   readonly next: Verdict;
@@ -27,15 +27,18 @@ export class Attempted {
 }
 
 export interface AttemptsOptions {
-  /** Sends to one endpoint: the `service` of its requests is an origin. */
+  /** The client that sends to a single endpoint: the `service` of its requests is an origin. */
   http: HttpClient;
   balancer: Balancer;
   budget: RetryBudget;
-  /** There is an attempt beside the first. */
+  /** Called for each attempt after the first. */
   onRepeat(reason: 'retry' | 'hedge'): void;
 }
 
-/** A pod that is replaced is connected to for a moment after it has gone: with nobody else there, the request waits so long. */
+/**
+ * The pause before retrying when there is no other endpoint. Connections still go to a replaced pod for a moment after
+ * it has gone.
+ */
 const PAUSE_MS = 100;
 
 export function noReplica(service: string): CodedError {
@@ -47,19 +50,21 @@ export function reads({ method }: HttpRequest): boolean {
 }
 
 /**
- * The attempts of one request, each at another endpoint. What was not sent goes elsewhere at once; what may have arrived,
- * only if it has no second effect.
+ * Runs the attempts of one request, each at another endpoint. A request that was never sent is retried at once; one
+ * that may have arrived, only if it is idempotent.
  */
 export class Attempts {
   readonly #request: HttpRequest;
   readonly #options: AttemptsOptions;
   readonly #repeatable: boolean;
   readonly #tried = new Set<string>();
-  /** The last one, while it runs. */
+  /** The latest attempt, while it is in flight. */
   #running: { attempt: Attempt; ended: Promise<Attempted> } | undefined;
-  /** Some attempt may have had its effect. */
+  /** Whether any attempt may have reached an endpoint and taken effect. */
   #mayHaveArrived = false;
-  /** The refusal or error after which the request went elsewhere. The caller gets it if no other answer comes. */
+  /**
+   * The refusal or error response after which the request was retried. The caller gets it if no other response comes.
+   */
   #refusal: HttpResponse | undefined;
   /** Origins that answered with a server error. */
   #erring: string[] | undefined;
@@ -71,13 +76,13 @@ export class Attempts {
     this.#repeatable = request.repeatable ?? reads(request);
   }
 
-  /** One more attempt. It rejects only when the request cannot be sent at all. */
+  /** Makes one more attempt. It rejects only when the request cannot be sent at all. */
   next(call: Call): Promise<Attempted> {
     if (this.#running && !this.#isAnotherActive({ standby: false })) return this.#running.ended;
     if (this.#tried.size > 0) this.#options.onRepeat(this.#running ? 'hedge' : 'retry');
     const { balancer } = this.#options;
     const attempt = balancer.choose(this.#request.client ?? '', this.#tried);
-    // The last replica went while this request was under way. `conclude` knows whether an earlier attempt may have arrived.
+    // The last replica disappeared during this request. `conclude` knows whether an earlier attempt may have arrived.
     if (!attempt) return Promise.resolve(new Attempted({ error: noReplica(this.#request.service) }));
     this.#tried.add(attempt.origin);
     const mayMove = this.#repeatable && balancer.endpoints.length > 1;
@@ -87,7 +92,8 @@ export class Attempts {
   }
 
   /**
-   * A refusal says that nothing was done, which no client may hear of a write that may have arrived.
+   * Turns the last attempt into the request's result. A refusal means that nothing was done, so it is never returned
+   * for a write that may have arrived.
    * @throws `http-unreachable` only where no attempt can have arrived
    */
   conclude({ result }: Attempted): HttpResponse {
@@ -100,8 +106,8 @@ export class Attempts {
   }
 
   /**
-   * Leaves an endpoint that hangs: it does nothing, so another one gets no more than its share, and that is free. One that
-   * fails may just be slow, like all the others: leaving it costs a retry.
+   * Sends an attempt, and abandons it if the endpoint gets stuck. Leaving a hung endpoint is free, since it does no
+   * work and so no load is added. A failing one may just be slow like all the others, so leaving it costs a retry.
    */
   #sendUnlessStuck(attempt: Attempt, call: Call): Promise<Attempted> {
     return new Promise((resolve, reject) => {
@@ -151,7 +157,10 @@ export class Attempts {
     if (this.#running?.attempt === attempt) this.#running = undefined;
   }
 
-  /** A good answer proves that the errors of other endpoints were their own, and not the request's. */
+  /**
+   * Records a response. A good one proves that earlier errors were the fault of their endpoints, and not of the
+   * request.
+   */
   #count(attempt: Attempt, response: HttpResponse): void {
     const end = isServerError(response) ? 'server-error' : isRefusal(response) ? 'refused' : 'answered';
     attempt.end(end);
@@ -160,7 +169,10 @@ export class Attempts {
     for (const origin of this.#erring.splice(0)) if (origin !== attempt.origin) this.#options.balancer.blame(origin);
   }
 
-  /** One other endpoint is asked, also one that stands by: a request that fails twice would fail everywhere. */
+  /**
+   * Decides whether to retry after a 500. One other endpoint is tried, even a standby: a request that fails twice would
+   * fail everywhere.
+   */
   #judgeInternalError(response: HttpResponse): Attempted {
     this.#mayHaveArrived = true;
     const isOpen = this.#repeatable && !response.rest && !this.#refusal;
@@ -171,7 +183,7 @@ export class Attempts {
 
   #judgeResponse(response: HttpResponse): Attempted {
     if (isInternalError(response)) return this.#judgeInternalError(response);
-    // Once is enough, unless an earlier attempt left open what became of it.
+    // A refusal is retried only once, unless an earlier attempt has an unknown outcome.
     const isOpen = isRefusal(response) && !response.rest && (!this.#refusal || this.#mayHaveArrived);
     if (!isOpen || !this.#repeatable || !this.#isAnotherActive({ standby: false })) return new Attempted({ response });
     this.#refusal = response;
@@ -192,14 +204,17 @@ export class Attempts {
     return this.#pauseOnce(error, 'never-sent');
   }
 
-  /** For the same endpoint again, or another one that is back by then. */
+  /** Pauses once, then retries at the same endpoint, or at another that is back by then. */
   #pauseOnce(error: CodedError, next: Verdict): Attempted {
     if (this.#paused) return new Attempted({ error });
     this.#paused = true;
     return new Attempted({ error }, next, PAUSE_MS);
   }
 
-  /** @param options `standby: false`: those that stand by do not count, since one that serves is only slow. */
+  /**
+   * Whether another endpoint could take the request.
+   * @param options with `standby: false`, standbys do not count, since the serving endpoint is only slow.
+   */
   #isAnotherActive({ standby = true } = {}): boolean {
     return this.#options.balancer.endpoints.some(
       (endpoint) => !this.#tried.has(endpoint.origin) && isActive(endpoint) && (standby || endpoint.tier === 0),
@@ -207,7 +222,7 @@ export class Attempts {
   }
 }
 
-/** Whoever loses against another attempt, or has nobody left who waits, must not keep its connection. */
+/** Closes a streamed response when its attempt loses against another or its caller leaves, to free the connection. */
 function destroyOnAbort(rest: Readable, signals: (AbortSignal | undefined)[]): void {
   if (signals.some((signal) => signal?.aborted)) rest.destroy();
   for (const signal of signals) signal?.addEventListener('abort', () => rest.destroy(), { once: true });
@@ -215,6 +230,6 @@ function destroyOnAbort(rest: Readable, signals: (AbortSignal | undefined)[]): v
 
 function endOf(error: unknown): AttemptEnd {
   if (httpErrors.is(error, 'http-unreachable') || httpErrors.is(error, 'http-interrupted')) return 'unreachable';
-  // Anything else is a request that cannot be sent, which says nothing about the endpoint.
+  // Any other error means that the request could not be sent, which says nothing about the endpoint.
   return httpErrors.is(error, 'http-timeout') ? 'timed-out' : 'given-up';
 }

@@ -20,7 +20,7 @@ function open(list: Endpoint[], policy = {}) {
     onDoubt: (origin) => doubts.push(origin),
     onChange: ({ origin, health }) => changes.push(`${origin} ${health.status}`),
   });
-  /** Who gets the next requests, each answered at once. */
+  /** Returns the endpoints chosen for the next requests, each of which is answered at once. */
   const chosen = (count: number): string[] =>
     Array.from({ length: count }, () => {
       const attempt = balancer.choose('');
@@ -121,7 +121,7 @@ test('endpoints that are gone get no request, and what is known of the others st
   ]);
 });
 
-/** Requests at a steady rate; each replica answers after its time, or never. */
+/** Sends requests at a steady rate. Each replica answers after its given time, or never. */
 function load(count: number, answersAfter: (at: number, origin: string) => number, forMs: number) {
   const opened = open(endpoints(count));
   const { balancer, time } = opened;

@@ -16,26 +16,31 @@ import { addOwnError, isOutlier } from './outliers.ts';
 import { FEW_WAITING, LivelyTime, seemsHung } from './silence.ts';
 import type { Candidate, Strategy } from './strategies/strategy.ts';
 
-/** Whoever had so long and did not answer has failed. With less, the caller came too late. */
+/**
+ * A timeout counts against an endpoint only if it had at least this long. With less, the caller's deadline was too
+ * short.
+ */
 const FAIR_MS = 200;
-/** So many answers without an error end the probation of a former outlier. */
+/** This many answers without an error end the probation of a former outlier. */
 const PROBATION = 20;
 const SIGNS_OF_LIFE = new Set<HealthEvent>(['answered', 'probe-passed', 'draining']);
 
 export type AttemptEnd =
   | Extract<HealthEvent, 'answered' | 'timed-out' | 'unreachable'>
-  /** Answered that it cannot do it now: that was quick, whatever the load. */
+  /** The endpoint refused the request. That is quick whatever the load, so it says nothing about latency. */
   | 'refused'
-  /** Answered with a server error. Its latency says nothing either. */
+  /** The endpoint answered with a server error, which says nothing about latency either. */
   | 'server-error'
-  /** Nobody waits for its answer any more. */
+  /** The caller stopped waiting for the answer. */
   | 'given-up';
 
-/** One request's stay with an endpoint. Each ends once. */
+/** One attempt of a request at one endpoint. It must be ended exactly once. */
 export interface Attempt {
   origin: string;
   end(event: AttemptEnd): void;
-  /** Tells once if the endpoint proves to hang, or is ejected, before the end: others may be faster now. */
+  /**
+   * Calls `tell` once if the endpoint hangs or is ejected during the attempt, so that the request can move to another.
+   */
   whenStuck(tell: (how: Stuck) => void): void;
 }
 
@@ -44,13 +49,13 @@ export interface BalancerOptions {
   strategy: Strategy;
   clock: Pick<Clock, 'elapsed'>;
   policy?: Partial<HealthPolicy & EligibilityPolicy>;
-  /** An endpoint was ejected, or came back. */
+  /** Called when an endpoint is ejected, or comes back. */
   onChange?(endpoint: EndpointStatus): void;
-  /** An endpoint fell silent, or may be about to stop: a probe tells more. */
+  /** Called when an endpoint has fallen silent or may be about to stop, and so should be probed. */
   onDoubt?(origin: string): void;
 }
 
-/** Spreads the requests for one service over its endpoints, and keeps away from those that are not well. */
+/** Spreads the requests for one service over its endpoints, and avoids those that are unhealthy. */
 export class Balancer {
   readonly #options: BalancerOptions;
   readonly #policy: HealthPolicy & EligibilityPolicy;
@@ -64,7 +69,7 @@ export class Balancer {
     this.update(options.endpoints);
   }
 
-  /** Takes new endpoints in, and gives those that are gone no further request. What is known of the others stays. */
+  /** Updates the list of endpoints. Removed ones get no further request, and the others keep their state. */
   update(endpoints: readonly Endpoint[]): void {
     this.#endpoints = new Map(
       endpoints.map((endpoint) => {
@@ -73,7 +78,7 @@ export class Balancer {
       }),
     );
     this.#all = [...this.#endpoints.values()];
-    // A single one is nobody's rival: it gets all requests, whatever was thought of it.
+    // A single endpoint gets all requests whatever its health, since there is no alternative.
     if (this.#all.length === 1)
       for (const endpoint of this.#all) Object.assign(endpoint, { health: neverAway, silent: false, hungUp: false });
   }
@@ -83,9 +88,9 @@ export class Balancer {
   }
 
   /**
-   * Gives the request to an endpoint.
+   * Chooses the endpoint for an attempt.
    * @param key the client, for a strategy that keeps each at its endpoint.
-   * @param tried origins that had this request already: they get it again only where there is no other.
+   * @param tried origins that had this request already: they get it again only if there is no other.
    */
   choose(key: string, tried: ReadonlySet<string> = nobody): Attempt | undefined {
     const endpoint = this.#pick(key, tried);
@@ -109,7 +114,7 @@ export class Balancer {
     };
   }
 
-  /** What a request or a probe met there. */
+  /** Records the outcome of a request or a probe at an endpoint. */
   observe(origin: string, event: HealthEvent): void {
     const endpoint = this.#endpoints.get(origin);
     if (!endpoint || this.#endpoints.size === 1) return;
@@ -121,7 +126,7 @@ export class Balancer {
     this.#options.onChange?.(endpoint);
     // A replica that returns is measured anew: the latency of its outage would keep requests away from it for minutes.
     if (endpoint.health.status === 'active') endpoint.latency = unknownLatency;
-    // An outlier does answer, so the requests that it has stay with it.
+    // An outlier still answers, so the requests in flight stay with it.
     else if (event !== 'outlier') tellWaiting(endpoint, event === 'unreachable' ? 'idle' : 'failing');
   }
 
@@ -138,9 +143,9 @@ export class Balancer {
   }
 
   /**
-   * A probe that began then has no answer. That says something only if others did answer meanwhile, and this one no request
-   * either: the machine may be busy, or this process have stood still.
-   * @param isOver the probe does not wait any longer.
+   * Records that a probe has got no answer. That counts only if other endpoints answered meanwhile and this one
+   * answered no request: otherwise the machine may be busy, or this process may have stalled.
+   * @param isOver whether the probe has timed out.
    */
   observeSilence(origin: string, begun: number, isOver: boolean): void {
     const hasAnswered = ({ answeredAt }: KnownEndpoint) => answeredAt >= begun;
@@ -163,13 +168,13 @@ export class Balancer {
     this.doubt(origin);
   }
 
-  /** What an endpoint says of itself. */
+  /** Records the load that an endpoint reports for itself. */
   report(origin: string, load: Load | undefined): void {
     const endpoint = this.#endpoints.get(origin);
     if (endpoint) endpoint.load = load;
   }
 
-  /** Something makes a probe worthwhile. */
+  /** Asks for a probe of an endpoint whose health is in doubt. */
   doubt(origin: string): void {
     if (this.#endpoints.size > 1) this.#options.onDoubt?.(origin);
   }
@@ -207,7 +212,7 @@ export class Balancer {
     return this.#endpoints.get(this.#options.strategy(candidates, key, tried.size > 0).id);
   }
 
-  /** A sign of life: it shows who is silent meanwhile. */
+  /** Records a sign of life from an endpoint, which also reveals the others that stayed silent meanwhile. */
   #hear(endpoint: KnownEndpoint, sign: HealthEvent, now: number): void {
     if (sign !== 'answered') endpoint.hungUp = false;
     this.#lively.beat(now);

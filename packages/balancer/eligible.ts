@@ -1,18 +1,21 @@
 import type { Health } from './health.ts';
 
-/** A replica of a service, as far as the choice of who may take a request needs it. */
+/** The fields of a replica that decide whether it may take a request. */
 export interface Replica {
-  /** 0 serves; the next tier takes over when nobody of those before can. */
+  /** The replica's tier. Tier 0 serves, and the next tier takes over when no replica of an earlier one can. */
   tier: number;
   health: Health;
-  /** It answers nothing at the moment, while others do. */
+  /** Whether the replica currently answers nothing, while others do. */
   silent: boolean;
 }
 
 export interface EligibilityPolicy {
-  /** With a smaller share of a tier active, its ejected replicas are used as well: too few would only fall over one by one. */
+  /**
+   * If a smaller share of a tier is active, its ejected replicas are used too, since too few would be overloaded one by
+   * one.
+   */
   minActiveShare: number;
-  /** So long a replica of an earlier tier has to be back before it takes over again, in ms. */
+  /** How long a replica of an earlier tier must be back before it takes over again, in ms. */
   failbackMs: number;
 }
 
@@ -23,7 +26,10 @@ export function isActive({ health, silent }: Pick<Replica, 'health' | 'silent'>)
   return health.status === 'active' && !health.draining && !silent;
 }
 
-/** Those among which a strategy chooses. When none is known to be well, those that may still answer, or else all. */
+/**
+ * Returns the replicas among which a strategy chooses. If none is known to be healthy, these are the ones that may
+ * still answer, or else all.
+ */
 export function eligible<R extends Replica>(
   replicas: readonly R[],
   now: number,

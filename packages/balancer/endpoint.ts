@@ -3,35 +3,37 @@ import { unknownLatency, type Latency } from './latency.ts';
 import { noAnswers, type Suspicion, type Tally } from './outliers.ts';
 
 export interface Endpoint {
-  /** Where it listens, such as `http://10.0.0.7:8080`. */
+  /** The endpoint's origin, such as `http://10.0.0.7:8080`. */
   origin: string;
-  /** Default 1. */
+  /** The endpoint's relative share of the traffic. Default 1. */
   weight?: number;
-  /** 0 serves, 1 stands by. Default 0. */
+  /** The endpoint's tier: 0 serves, and 1 is a standby. Default 0. */
   tier?: number;
 }
 
-/** What a replica says of itself when it is asked whether it is ready. */
+/** The load that a replica reports in its readiness response. */
 export interface Load {
   inFlight: number;
-  /** With so many in flight it refuses further requests. */
+  /** The number of requests in flight at which the replica refuses further ones. */
   limit: number;
 }
 
-/** What is known of an endpoint. */
+/** An endpoint with its health and request counts. */
 export interface EndpointStatus extends Required<Endpoint> {
   health: Health;
-  /** It answers nothing while others do, or has hung up: it gets no requests until it gives a sign of life. */
+  /** The endpoint answers nothing while others do, or has hung up. It gets no requests until it responds. */
   silent: boolean;
-  /** Requests of this caller that it has not answered yet. */
+  /** The number of this caller's requests that the endpoint has not answered yet. */
   inFlight: number;
-  /** Requests given to it so far. */
+  /** The number of requests sent to the endpoint so far. */
   requests: number;
   latency: Latency;
   load: Load | undefined;
 }
 
-/** An endpoint that does not answer a request does nothing for it, or may still be at it. */
+/**
+ * Why an endpoint is not answering: it does no work on the request (`idle`), or may still be working on it (`failing`).
+ */
 export type Stuck = 'idle' | 'failing';
 
 /**
@@ -40,22 +42,24 @@ export type Stuck = 'idle' | 'failing';
  */
 export interface Waiter {
   tell(how: Stuck): void;
-  /** Its index in `waiting`. */
+  /** The waiter's index in `waiting`. */
   place: number;
 }
 
 export interface KnownEndpoint extends EndpointStatus {
-  /** By `LivelyTime`: its last sign of life, or the last request that came while hardly any waited. */
+  /**
+   * The endpoint's last sign of life on the `LivelyTime` clock, or the last request that came while hardly any waited.
+   */
   heardAt: number;
-  /** By `Clock.elapsed`: its last sign of life. */
+  /** The endpoint's last sign of life, by `Clock.elapsed`. */
   answeredAt: number;
-  /** Told when it hangs or is ejected: one for each request in flight. */
+  /** Callbacks for when the endpoint hangs or is ejected, one for each request in flight. */
   waiting: Waiter[];
-  /** It closed a connection without notice, and has answered no probe since. */
+  /** The endpoint closed a connection without notice, and has answered no probe since. */
   hungUp: boolean;
   tally: Tally;
   suspicion: Suspicion | undefined;
-  /** After an ejection as an outlier, one own error ejects it again until it has given so many answers without an error. */
+  /** The error-free answers that a former outlier must still give. Until then, one error of its own ejects it again. */
   probation: number;
 }
 
@@ -84,7 +88,9 @@ export function newEndpoint({ origin, weight = 1, tier = 0 }: Endpoint): KnownEn
 const BUSY = 0.7;
 const MIN_ROOM = 0.05;
 
-/** Share of its weight that a replica gets for its load: callers ease off before it must refuse. */
+/**
+ * Returns the factor by which a replica's weight shrinks with its load, so that callers ease off before it must refuse.
+ */
 export function room(load: Load | undefined): number {
   if (!load || load.limit <= 0) return 1;
   return Math.min(1, Math.max(MIN_ROOM, (1 - load.inFlight / load.limit) / (1 - BUSY)));

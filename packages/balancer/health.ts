@@ -1,15 +1,15 @@
-/** What is known of a replica's health. Times are of `Clock.elapsed`. */
+/** The health state of a replica. Times are on `Clock.elapsed`. */
 export type Health =
   | {
       status: 'active';
-      /** When it came back; -Infinity for one that was never away. */
+      /** When the replica came back; -Infinity if it was never ejected. */
       since: number;
-      /** In a row, of requests and of probes. */
+      /** The numbers of consecutive failed requests and failed probes. */
       failures: number;
       failedProbes: number;
-      /** It is about to stop: it answers what it has, and wants no more. */
+      /** Whether the replica is about to stop: it finishes its requests, and wants no more. */
       draining: boolean;
-      /** How often it was ejected lately; each time it stays away longer. */
+      /** How often the replica was ejected recently. Each ejection lasts longer than the one before. */
       ejections: number;
     }
   | { status: 'ejected'; cause: EjectionCause; until: number; passedProbes: number; ejections: number };
@@ -19,11 +19,11 @@ export type EjectionCause = 'unreachable' | 'failing' | 'unready' | 'outlier';
 export type HealthEvent =
   /** A request was answered, whatever the answer says. */
   | 'answered'
-  /** No answer by the deadline. */
+  /** No answer came by the deadline. */
   | 'timed-out'
   /** The connection was refused, or broke. */
   | 'unreachable'
-  /** It answers with errors far more often than another replica. */
+  /** The replica answers with errors far more often than another one. */
   | 'outlier'
   | 'probe-passed'
   | 'probe-failed'
@@ -31,17 +31,17 @@ export type HealthEvent =
   | 'draining';
 
 export interface HealthPolicy {
-  /** Timeouts in a row that eject. */
+  /** The number of consecutive timeouts that ejects a replica. */
   maxFailures: number;
-  /** Probes in a row that eject, and that bring back. */
+  /** The numbers of consecutive probes that eject a replica, and that bring it back. */
   maxFailedProbes: number;
   probesToReturn: number;
-  /** First time away in ms; it doubles each time, up to `maxEjectionMs`. */
+  /** The duration of the first ejection, in ms. It doubles each time, up to `maxEjectionMs`. */
   ejectionMs: number;
   maxEjectionMs: number;
-  /** A replica that was well for so long is no repeat offender any more. */
+  /** A replica that has been healthy for this long has its earlier ejections forgotten. */
   forgiveMs: number;
-  /** How long the traffic of a replica that came back grows to its full share. */
+  /** How long a returning replica takes to ramp up to its full share of the traffic. */
   slowStartMs: number;
 }
 
@@ -64,7 +64,7 @@ export const neverAway: Health = {
   ejections: 0,
 };
 
-/** The state after an event. */
+/** Returns a replica's health state after an event. */
 export function observe(health: Health, event: HealthEvent, now: number, policy: HealthPolicy): Health {
   return health.status === 'active'
     ? whileActive(health, event, now, policy)
@@ -97,14 +97,17 @@ function ejectionsLately({ since, ejections }: Active, now: number, { forgiveMs 
   return now - since >= forgiveMs ? 0 : ejections;
 }
 
-/** One that stops as it said has done nothing wrong: it is back as soon as it is ready. */
+/** Ejects a replica. One that announced its stop gets no penalty, and is back as soon as it is ready. */
 function eject({ draining, ejections }: Active, cause: EjectionCause, now: number, policy: HealthPolicy): Ejected {
   if (draining) return { status: 'ejected', cause, until: now, passedProbes: 0, ejections };
   const away = Math.min(policy.ejectionMs * 2 ** ejections, policy.maxEjectionMs);
   return { status: 'ejected', cause, until: now + away, passedProbes: 0, ejections: ejections + 1 };
 }
 
-/** It comes back by probes, and not before its time is over: one that passes probes and fails requests must not flap. */
+/**
+ * Handles an event of an ejected replica. It returns after successful probes, but not before its time is over: one that
+ * passes probes and fails requests must not flap.
+ */
 function whileEjected(health: Ejected, event: HealthEvent, now: number, policy: HealthPolicy): Health {
   const passed = event === 'answered' || event === 'probe-passed';
   if (!passed) return { ...health, passedProbes: 0 };
@@ -113,7 +116,7 @@ function whileEjected(health: Ejected, event: HealthEvent, now: number, policy: 
   return { status: 'active', since: now, failures: 0, failedProbes: 0, draining: false, ejections: health.ejections };
 }
 
-/** Share of its weight that a replica gets: it grows over the slow start. */
+/** Returns the share of its weight that a replica gets, which grows during the slow start. */
 export function warmth(health: Health, now: number, { slowStartMs }: HealthPolicy): number {
   if (health.status === 'ejected' || slowStartMs === 0) return 1;
   return Math.min(1, Math.max(0.1, (now - health.since) / slowStartMs));

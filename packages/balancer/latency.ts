@@ -1,6 +1,6 @@
-/** How long a replica takes to answer lately. */
+/** A replica's recent response time. */
 export interface Latency {
-  /** Mean of the logarithms, so that a single slow answer among twenty hardly counts. */
+  /** The mean of the latencies' logarithms, so that a single slow answer among twenty hardly counts. */
   log: number;
   answers: number;
   at: number;
@@ -9,13 +9,16 @@ export interface Latency {
 export const unknownLatency: Latency = { log: 0, answers: 0, at: 0 };
 
 const ANSWERS = 20;
-/** Fewer answers say nothing. */
+/** A replica's latency counts as unknown until it has given this many answers. */
 const FEW = 10;
-/** What was measured so long ago hardly counts: whoever gets few requests must not look slow for ever. */
+/** Measurements of this age hardly count, so that a replica that gets few requests does not look slow for ever. */
 const FORGET_MS = 60_000;
-/** Replicas may differ that much: requests do, too. */
+/** Replicas may differ in latency by this factor without losing weight, since requests differ too. */
 const TOLERANCE = 3;
-/** One that is ten times slower than the others gets less than a hundredth of the requests, so their 99th percentile is not its. */
+/**
+ * How steeply a slow replica loses weight. One that is ten times slower gets under a hundredth of the requests, so it
+ * does not set the 99th percentile.
+ */
 const STEEPNESS = 6;
 const MIN_SPEED = 0.005;
 
@@ -24,12 +27,12 @@ export function observeLatency({ log, answers }: Latency, ms: number, now: numbe
   return { log: log + (Math.log(ms + 1) - log) * share, answers: answers + 1, at: now };
 }
 
-/** Of a request that was given up after `ms`: it tells only of a replica that usually answers by then. */
+/** Records a request that was abandoned after `ms`. It counts only for a replica that usually answers by then. */
 export function observeAtLeast(latency: Latency, ms: number, now: number): Latency {
   return Math.log(ms + 1) > latency.log ? observeLatency(latency, ms, now) : latency;
 }
 
-/** In ms; undefined as long as there are too few answers. */
+/** Returns a replica's typical latency in ms; undefined as long as there are too few answers. */
 export function latencyMs({ log, answers }: Latency): number | undefined {
   return answers < FEW ? undefined : Math.exp(log) - 1;
 }
@@ -46,7 +49,7 @@ export function speeds(latencies: readonly Latency[], now: number): number[] {
   });
 }
 
-/** As nearly always: a quick look, since this is asked for each request. */
+/** A fast path for the usual case that all replicas have similar latencies, since this runs for each request. */
 function areAlike(latencies: readonly Latency[]): boolean {
   let least = Infinity;
   let most = -Infinity;

@@ -9,7 +9,7 @@ interface Metric {
   name: string;
   help: string;
   labels: string[];
-  /** How a page that several callers share sums them up. Default: by addition. */
+  /** How the values of several callers are combined on a shared metrics page. Default: by addition. */
   aggregator?: 'min' | 'max';
   read(service: string, status: ServiceStatus): Sample[];
 }
@@ -101,7 +101,7 @@ const gauges: Metric[] = [
   },
 ];
 
-/** Shows how requests are spread over the replicas of other services, and what became of them. */
+/** Registers metrics that show how requests are spread over the replicas of other services, and their outcomes. */
 export function registerBalancerMetrics(registry: Registry, services: () => Record<string, ServiceStatus>): void {
   const samplesOf = ({ read }: Metric): [Record<string, string>, number][] =>
     Object.entries(services()).flatMap(([service, status]) =>

@@ -20,11 +20,11 @@ interface Counted {
   tally: Tally;
 }
 
-/** Evidence is dropped after so many answers of the suspect, so that old successes do not hide new errors. */
+/** Evidence is dropped after this many answers of the suspect, so that old successes do not hide new errors. */
 const WINDOW = 200;
-/** An outlier fails at least so many times as often as a peer. */
+/** An outlier fails at least this many times as often as a peer. */
 const FAR_MORE = 3;
-/** Two replicas that are alike exceed this G statistic in about two of a billion comparisons. */
+/** The significance threshold of the G-test. Two equal replicas exceed it in about two of a billion comparisons. */
 const SIGNIFICANT = 36;
 
 export const noAnswers: Tally = { answers: 0, errors: 0 };

@@ -9,22 +9,22 @@ export interface ProberOptions {
   http: HttpClient;
   clock: Clock;
   random: Random;
-  /** Between two probes of an endpoint, in ms, give or take a fifth. Default 250. */
+  /** The interval between two probes of an endpoint, in ms, give or take a fifth. Default 250. */
   intervalMs?: number;
-  /** How long the answer may take, in ms. Default 500. */
+  /** The timeout of a probe, in ms. Default 500. */
   timeoutMs?: number;
 }
 
 const PATH = '/health/ready';
-/** Whoever has not answered by then while others did gets no requests until it does. */
+/** An endpoint that has not answered a probe within this time, while others did, gets no requests until it does. */
 const SILENT_MS = 200;
-/** However many doubts there are, probes of an endpoint begin so far apart. */
+/** The minimum interval between two probes of an endpoint, however often its health is in doubt. */
 const MIN_INTERVAL_MS = 50;
-/** Endpoints that are well, and got no request for so many intervals, are asked in one of `UNUSED_EVERY` only. */
+/** Healthy endpoints that got no request for this many intervals are probed only once in `UNUSED_EVERY` intervals. */
 const UNUSED_AFTER = 40;
 const UNUSED_EVERY = 8;
 
-/** Asks each of several endpoints whether it is ready: now and then, and at once where there is a doubt. */
+/** Probes the readiness of a service's endpoints, periodically and at once when one's health is in doubt. */
 export class Prober implements Stoppable {
   readonly #balancer: Balancer;
   readonly #options: Required<ProberOptions>;
@@ -46,12 +46,18 @@ export class Prober implements Stoppable {
     return this.#running;
   }
 
-  /** The service is called. To ask for its readiness is no use of it: a gateway does that whenever it is probed itself. */
+  /**
+   * Records that the service is in use. A readiness check does not count, since a gateway makes one whenever it is
+   * probed itself.
+   */
   noteCall(path: string): void {
     if (path !== PATH) this.#unusedIntervals = 0;
   }
 
-  /** After a probe that failed the next follows at once: the endpoint is either well or soon out of the way. */
+  /**
+   * Probes an endpoint. After a failed probe the next follows at once, so the endpoint is soon either confirmed or
+   * ejected.
+   */
   ask(origin: string): void {
     const now = this.#options.clock.elapsed();
     if (this.#asking.has(origin) || now - (this.#asked.get(origin) ?? -Infinity) < MIN_INTERVAL_MS) return;
@@ -77,7 +83,10 @@ export class Prober implements Stoppable {
     }
   }
 
-  /** @returns whether the endpoints are asked in it */
+  /**
+   * Starts the next probe interval.
+   * @returns whether the endpoints are probed in it
+   */
   #beginInterval(): boolean {
     const areWell = this.#balancer.endpoints.every(({ health }) => health.status === 'active');
     this.#unusedIntervals = areWell ? this.#unusedIntervals + 1 : 0;
@@ -98,7 +107,7 @@ export class Prober implements Stoppable {
     await answer.then(
       (response) => this.#take(origin, response),
       (error: unknown) => {
-        // This process itself stood still: the answer may wait unread.
+        // If the timeout fired late, this process itself stalled, and the answer may be waiting unread.
         const late = clock.elapsed() - begun > 1.2 * timeoutMs;
         if (this.#stopping.signal.aborted || late) return;
         if (httpErrors.is(error, 'http-timeout')) this.#balancer.observeSilence(origin, begun, true);

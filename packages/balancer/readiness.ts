@@ -8,7 +8,9 @@ const body = z.object({
   load: z.object({ inFlight: z.number(), limit: z.number() }).optional().catch(undefined),
 });
 
-/** What `/health/ready` says. Its status is enough; a replica of another kind may answer anything. */
+/**
+ * Interprets a response of `/health/ready`. Its status is enough, since a replica of another kind may send any body.
+ */
 export function readReadiness(answer: HttpResponse): { event: HealthEvent; load: Load | undefined } {
   const { reasons, load } = body.catch({ reasons: [], load: undefined }).parse(parseJson(answer.body));
   if (answer.status === 200) return { event: 'probe-passed', load };

@@ -4,8 +4,8 @@ import { generalProblems } from '@tradewind/chassis/http/problem.ts';
 const REFUSALS = [429, 502, 503, 504];
 
 /**
- * Whether a replica answers that it cannot do this now: another one may. A problem of the service's own, such as
- * `read-model-behind`, says nothing about its replica.
+ * Whether a replica refused the request for now, so that another one may take it. A problem of the service's own, such
+ * as `read-model-behind`, says nothing about its replica.
  */
 export function isRefusal(response: HttpResponse): boolean {
   if (!REFUSALS.includes(response.status)) return false;
@@ -13,7 +13,7 @@ export function isRefusal(response: HttpResponse): boolean {
   return code === undefined || Object.hasOwn(generalProblems, code);
 }
 
-/** A refusal of which a client's rate is not the cause. */
+/** Whether a response is a refusal for a reason other than the client's rate limit. */
 export function isFailure(response: HttpResponse): boolean {
   return response.status !== 429 && isRefusal(response);
 }

@@ -16,16 +16,16 @@ import type { Balancer } from './balancer.ts';
 import type { EndpointStatus } from './endpoint.ts';
 import { isFailure, isInternalError } from './refusal.ts';
 
-/** Requests to one service at a time; `adaptive` follows its latency. */
+/** The limit on concurrent requests to one service; `adaptive` follows its latency. */
 export type InFlightLimit = number | 'adaptive';
 
 export interface ServiceCallsOptions {
-  /** Sends to one endpoint: the `service` of its requests is an origin. */
+  /** The client that sends to a single endpoint: the `service` of its requests is an origin. */
   http: HttpClient;
   balancer: Balancer;
   clock: Clock;
   random: Random;
-  /** Default: no limit. */
+  /** The limit on concurrent calls. Default: no limit. */
   maxInFlight?: InFlightLimit | undefined;
   /** Whether `http` accepts a LightSignal. */
   lightSignals?: boolean | undefined;
@@ -34,17 +34,17 @@ export interface ServiceCallsOptions {
 
 const refusalReasons = ['breaker-open', 'bulkhead-full', 'overloaded'] as const;
 
-/** What becomes of the calls to a service. */
+/** The state of the breaker and the limits for calls to a service, with counts of their outcomes. */
 export interface CallStatus {
   breaker: BreakerState['status'];
   inFlight: number;
-  /** How many may be in flight. */
+  /** The number of calls that may be in flight. */
   limit: number;
-  /** Calls that were not made. */
+  /** The number of calls that were rejected without being sent, by reason. */
   refused: Record<(typeof refusalReasons)[number], number>;
-  /** Attempts beside the first. */
+  /** The numbers of retries and hedged attempts. */
   repeats: Record<'retry' | 'hedge', number>;
-  /** Repeats that are left at the moment. */
+  /** The number of retries that the budget currently allows. */
   budget: number;
 }
 
@@ -56,7 +56,10 @@ export interface ServiceStatus extends CallStatus {
   openings: number;
 }
 
-/** What a replica that dies had in flight must fit in: it is repeated at once. */
+/**
+ * The reserve of the retry budget. It must cover all requests that a dying replica had in flight, since they are
+ * retried at once.
+ */
 export const RESERVE = 200;
 /**
  * The breaker opens when hardly any call succeeds: a service that answers some of them is better than none. It tries again
@@ -64,7 +67,7 @@ export const RESERVE = 200;
  */
 export const BREAKER = { windowMs: 2_000, minCalls: 20, failureRate: 0.95, openMs: 500, maxOpenMs: 1_000 };
 
-/** The calls to one service: so many at a time, none while it is down, each with as many attempts as help. */
+/** Applies the policies to the calls to one service: a concurrency limit, a circuit breaker, and retries. */
 export class ServiceCalls {
   readonly #attemptsOptions: AttemptsOptions;
   readonly #lightSignals: boolean;
@@ -118,7 +121,11 @@ export class ServiceCalls {
     };
   }
 
-  /** @throws as `HttpClient`, and CodedError `breaker-open` · `bulkhead-full` · `overloaded` for a call that was not made. */
+  /**
+   * Sends a request.
+   * @throws as `HttpClient`, and CodedError `breaker-open` · `bulkhead-full` · `overloaded` for a call that was not
+   * made.
+   */
   async send(request: HttpRequest): Promise<HttpResponse> {
     try {
       // The signals of the attempts are of the same kind as that of the call.
@@ -147,7 +154,7 @@ function isAnswer(outcome: Outcome): boolean {
   );
 }
 
-/** No answer, or one that says that there is none. */
+/** Whether a call counts as failed for the breaker: it got no response, or one that says the service is unavailable. */
 function hasFailed(outcome: Outcome): boolean {
   if (outcome.status === 'rejected') return outcome.reason instanceof CodedError;
   return isFailure(outcome.value as HttpResponse);

@@ -193,7 +193,7 @@ test('a write that may have arrived is not reported as unsent when the last repl
   const interrupt = () => Promise.reject(httpErrors.error('http-interrupted'));
   const { clock, client, ask } = open(0, interrupt, { endpointsOf: () => endpoints });
   const write = ask({ method: 'POST', repeatable: true });
-  await clock.sleep(10); // it pauses before its second attempt
+  await clock.sleep(10); // The request pauses before its second attempt.
   endpoints = [];
   expect([await ask(), await write]).toEqual(['http-unreachable', 'http-timeout']);
   await client.close();

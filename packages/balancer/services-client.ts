@@ -12,11 +12,11 @@ import { createStrategy } from './strategies/create.ts';
 import type { StrategyName } from './strategies/strategy.ts';
 
 export interface ServicesClientOptions extends Omit<ServiceRuntime, 'metrics'> {
-  /** Where a service listens, which may change; undefined for one nobody knows. */
+  /** Returns a service's current endpoints; undefined for an unknown service. */
   endpointsOf(service: string): readonly Endpoint[] | undefined;
-  /** Default `round-robin`. */
+  /** The balancing strategy. Default `round-robin`. */
   strategy?: StrategyName | undefined;
-  /** Requests to one service at a time. Default: no limit. */
+  /** The limit on concurrent requests to one service. Default: no limit. */
   maxInFlight?: InFlightLimit | undefined;
   metrics?: ServiceRuntime['metrics'];
 }
@@ -24,21 +24,24 @@ export interface ServicesClientOptions extends Omit<ServiceRuntime, 'metrics'> {
 /** Clients that send to one endpoint: the `service` of their requests is an origin. */
 export interface EndpointClients {
   http: HttpClient;
-  /** Of their own connections: a probe must not wait for one that requests have in use. */
+  /** A client with separate connections, so that a probe does not wait for one that requests have in use. */
   probes: HttpClient;
   /** Gives `http` a LightSignal, which is far cheaper than Node's own but not accepted by `fetch`. Default false. */
   lightSignals?: boolean;
 }
 
 export interface ServicesClient extends HttpClient {
-  /** What is known of each endpoint, by service. */
+  /** Returns the state of each endpoint, by service. */
   endpoints(): Record<string, readonly EndpointStatus[]>;
-  /** The same, and what becomes of the calls. */
+  /** Returns the state of each service: its endpoints, and the outcomes of its calls. */
   services(): Record<string, ServiceStatus>;
   close(): Promise<void>;
 }
 
-/** HTTP to services by name: balanced over their endpoints, and kept within limits. `close` ends the probes. */
+/**
+ * Creates an HTTP client that calls services by name, balanced over their endpoints and kept within limits. `close`
+ * ends the probes.
+ */
 export function createServicesClient({
   http,
   probes,
@@ -90,7 +93,7 @@ export function createServicesClient({
 
 type PeerOptions = Omit<ServicesClientOptions, 'endpointsOf' | 'metrics' | 'tracer'> & EndpointClients;
 
-/** A service that is called. */
+/** The balancer, prober and call policies for one called service. */
 class Peer {
   readonly #calls: ServiceCalls;
   readonly #balancer: Balancer;
@@ -98,7 +101,7 @@ class Peer {
   #endpoints: readonly Endpoint[];
   #ejections = 0;
   #openings = 0;
-  /** A single endpoint is not asked: there is nobody else to turn to. */
+  /** The prober. A single endpoint is not probed, since there is no alternative to it. */
   #prober: Prober | undefined;
 
   constructor(service: string, endpoints: readonly Endpoint[], options: PeerOptions) {

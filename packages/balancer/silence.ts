@@ -1,14 +1,14 @@
-/** Fewer requests that wait at a replica say nothing: they may just take long. */
+/** A replica can count as hung only with at least this many requests waiting. Fewer may just be slow ones. */
 export const FEW_WAITING = 3;
 const SILENT_MS = 200;
-/** A replica is silent after so many times what it usually takes. */
+/** A replica counts as silent after this many times its usual latency. */
 const FAR_LONGER = 5;
-/** Two signs of life count for so much time at most. */
+/** The most time that the interval between two signs of life counts for. */
 const BEAT_MS = 25;
 
 /**
- * Time that passes only while some replica answers. When this process itself stood still, or all replicas wait for the
- * same database, nobody is silent for longer than the others.
+ * A clock that advances only while some replica answers. When this process stalls, or all replicas wait for the same
+ * database, no replica looks silent for longer than the others.
  */
 export class LivelyTime {
   #ms = 0;
@@ -18,7 +18,7 @@ export class LivelyTime {
     return this.#ms;
   }
 
-  /** Some replica gave a sign of life. */
+  /** Advances the clock, because some replica gave a sign of life. */
   beat(now: number): void {
     this.#ms += Math.min(now - this.#last, BEAT_MS);
     this.#last = now;

@@ -1,6 +1,9 @@
 import { Gauge, type Registry } from 'prom-client';
 
-/** Shows which of several processes of a service take requests: of gateways that share a port, one does. */
+/**
+ * Registers a gauge that shows whether this process takes requests. Of several gateways that share a port, only one
+ * does.
+ */
 export function registerActivity(registry: Registry, isActive: () => boolean): void {
   new Gauge({
     name: 'service_active',

@@ -1,6 +1,6 @@
 /** Port for time: the system clock in real topologies, virtual time in the simulation. */
 export interface Clock {
-  /** Milliseconds since the epoch. */
+  /** Returns the current time in milliseconds since the epoch. */
   now(): number;
   /**
    * Monotonic milliseconds: a change of the system clock does not affect them. For timeouts and leases within a

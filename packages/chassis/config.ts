@@ -5,7 +5,7 @@ export const configErrors = errorCatalogue('config', {
   'config-invalid': { title: 'An environment variable is missing or invalid', canRetry: false },
 });
 
-/** A whole number of at least 1, as an environment variable. */
+/** The schema of an environment variable that holds a whole number of at least 1. */
 export const count = z.coerce
   .number('must be a whole number')
   .int('must be a whole number')

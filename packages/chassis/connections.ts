@@ -1,19 +1,19 @@
 import { Counter, Gauge, type Registry } from 'prom-client';
 
-/** Connections of one client to a server. */
+/** The connection counts of one client of a server. */
 export interface ConnectionCounts {
   busy: number;
   idle: number;
-  /** Callers that wait for one to become free. */
+  /** The number of callers that wait for a free connection. */
   waiting: number;
-  /** Those that broke so far: the client replaces them by itself. */
+  /** The number of connections that broke so far. The client replaces them by itself. */
   lost: number;
 }
 
-/** Takes in a client whose connections are to be shown. */
+/** Registers a client whose connections are to be shown in the metrics. */
 export type WatchConnections = (server: 'postgres' | 'kafka' | 'rabbitmq', read: () => ConnectionCounts) => void;
 
-/** Shows the connections of a service's clients, added up by server. */
+/** Registers metrics for the connections of a service's clients, summed by server. */
 export function watchConnections(registry: Registry): WatchConnections {
   const clients: { server: string; read: () => ConnectionCounts }[] = [];
   const registers = [registry];

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { KeyedQueue } from './keyed-queue.ts';
 
-/** Work that says when it begins and ends, and ends when told. */
+/** Creates tasks that record when they begin and end, and that end when the test says so. */
 function steps() {
   const story: string[] = [];
   const gates = new Map<string, () => void>();

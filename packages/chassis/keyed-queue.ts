@@ -19,7 +19,7 @@ export class KeyedQueue {
       for (const key of keys) if (this.#tails.get(key) === settled) this.#tails.delete(key);
     }
   }
-  /** Resolves when the tasks of these keys have ended that are there now. */
+  /** Resolves when the currently queued tasks of these keys have ended. */
   async settled(keys: readonly string[]): Promise<void> {
     if (this.#tails.size > 0) await Promise.all(keys.flatMap((key) => this.#tails.get(key) ?? []));
   }

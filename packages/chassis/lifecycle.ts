@@ -1,7 +1,7 @@
 import type { Logger } from './logger.ts';
 import type { Stoppable } from './service.ts';
 
-/** A part of a process. In a list of them, each starts after the one before it, and stops before it. */
+/** A component of a process. In a list, each starts after the one before it, and stops before it. */
 export interface LifecycleComponent {
   name: string;
   start(): Promise<void>;
@@ -19,7 +19,8 @@ export async function startAll(parts: LifecycleComponent[], logger: Logger): Pro
       await part.start();
     } catch (error) {
       logger.error({ err: error, part: part.name }, 'did not start');
-      await stopAll([...started, part], logger).catch(() => undefined); // it may have started partly
+      // The failed component is stopped too, since it may have started partly.
+      await stopAll([...started, part], logger).catch(() => undefined);
       throw error;
     }
     started.push(part);

@@ -9,7 +9,7 @@ export interface TraceFields {
 const TRACE_ID = '00-'.length;
 const SPAN_ID = TRACE_ID + 32 + 1;
 
-/** What a line about a request says of its trace. */
+/** Returns the trace fields for a log line about a request. */
 export function traceFields(traceparent: string | undefined): TraceFields {
   if (traceparent === undefined) return {};
   return {
@@ -18,7 +18,7 @@ export function traceFields(traceparent: string | undefined): TraceFields {
   };
 }
 
-/** What a line about an event or a command says of its trace and its order. */
+/** Returns the trace and correlation fields for a log line about an event or a command. */
 export function messageFields({
   traceparent,
   correlationid,

@@ -4,18 +4,18 @@ import type { Logger } from './logger.ts';
 export const logLevelNames = ['debug', 'info', 'warn', 'error', 'silent'] as const;
 export type LogLevel = (typeof logLevelNames)[number];
 
-/** What a service logs now, and until when, if that is not its usual level. */
+/** A service's current log level and, if that is a temporary change, when it ends. */
 export interface LogLevelStatus {
   level: string;
   usual: string;
-  /** RFC 3339. */
+  /** When the usual level returns, in RFC 3339 format. */
   until?: string;
 }
 
 export interface LogLevelChange {
-  /** `usual` takes back what was changed. */
+  /** The new level. `usual` undoes an earlier change. */
   level: LogLevel | 'usual';
-  /** Default: all of the process. */
+  /** The service to change. Default: all services of the process. */
   service?: string | undefined;
   /** After this time the usual level applies again. */
   forMs: number;
@@ -28,7 +28,7 @@ interface Entry {
   cancel(): void;
 }
 
-/** Changes for a while what the services of this process log. A restart takes any change back. */
+/** Changes the log levels of this process's services for a limited time. A restart undoes any change. */
 export class LogLevels {
   readonly #clock: Clock;
   readonly #entries = new Map<string, Entry>();
@@ -37,7 +37,10 @@ export class LogLevels {
     this.#clock = clock;
   }
 
-  /** @returns the logger. It must have no children that outlive a change: they keep their level. */
+  /**
+   * Registers a service's logger.
+   * @returns the logger. It must have no children that outlive a change: they keep their level.
+   */
   add(service: string, logger: Logger): Logger {
     this.#entries.set(service, { logger, usual: logger.level, cancel: () => undefined });
     return logger;
@@ -47,7 +50,7 @@ export class LogLevels {
     return [...this.#entries.keys()];
   }
 
-  /** By service. */
+  /** Returns the current log level of each service. */
   status(): Record<string, LogLevelStatus> {
     return Object.fromEntries(
       [...this.#entries].map(([service, { logger, usual, until }]) => [
@@ -57,7 +60,7 @@ export class LogLevels {
     );
   }
 
-  /** Takes all changes back, and holds no timer any more. */
+  /** Undoes all changes of level, and cancels their timers. */
   close(): void {
     this.change({ level: 'usual', forMs: 0 });
   }

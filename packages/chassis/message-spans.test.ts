@@ -26,7 +26,7 @@ function message(orderId: string, traceparent?: string): { envelope: Envelope } 
   return { envelope: { ...event, subject: 's' } };
 }
 
-/** Keeps what it is told. */
+/** Creates a tracer that records its spans. */
 function recorder() {
   const spans: { name: string; start: SpanStart; end?: SpanEnd | undefined }[] = [];
   const tracer: Tracer = {

@@ -2,20 +2,20 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { withoutTexts } from './private-texts.ts';
 import { endWith, UnrecordedSpan, type Span, type Tracer } from './tracer.ts';
 
-/** What is done with messages at a broker. */
+/** Describes a publish or process operation at a broker, for its span. */
 export interface MessagingOperation {
   type: 'publish' | 'process';
-  /** The adapter, such as `kafka`. */
+  /** The name of the broker's adapter, such as `kafka`. */
   system: string;
-  /** Topic, exchange or queue: one of a few, since spans are named for it. */
+  /** The topic, exchange or queue. It must have few distinct values, since spans are named after it. */
   destination: string;
-  /** Consumer group. */
+  /** The consumer group that processes the message. */
   group?: string;
 }
 
 /**
- * Starts the span of one message. What it leads to belongs under the span: see `continueUnder`. An error that ends it is
- * recorded without the texts of the message.
+ * Starts the span of one message. Use `continueUnder` to make the work that follows its child. An error that ends the
+ * span is recorded without the message's data.
  */
 export function startMessageSpan(tracer: Tracer, message: Envelope, operation: MessagingOperation): Span {
   const { traceparent } = message;
@@ -28,7 +28,9 @@ export function startMessageSpan(tracer: Tracer, message: Envelope, operation: M
   };
 }
 
-/** The message as its handler gets it: what follows from it has the span as its parent. */
+/**
+ * Returns the message with the span's `traceparent`, so that the work that follows from it becomes the span's child.
+ */
 export function continueUnder<Message extends Pick<Envelope, 'traceparent'>>(
   { traceparent }: Span,
   message: Message,
@@ -37,8 +39,8 @@ export function continueUnder<Message extends Pick<Envelope, 'traceparent'>>(
 }
 
 /**
- * Runs `work` on messages that are published or handled together, with a span for each trace that they belong to. Its parent
- * is that of its first message, and it is linked to those of its others.
+ * Runs `work` on a batch of messages, with one span for each trace in the batch. A span's parent is the trace's first
+ * message, and it links to the others.
  */
 export async function inBatchSpans<Message extends { envelope: Envelope }>(
   tracer: Tracer,

@@ -1,16 +1,16 @@
-/** Stands for what logs and traces must not have. */
+/** The placeholder for redacted text in logs and traces. */
 export const HIDDEN = '[hidden]';
 
-/** Keys of texts that are no secret: logs are searched for ids, and currencies are few. */
+/** Matches the keys whose values are not redacted: logs are searched for ids, and currencies are few. */
 const PUBLIC_KEY = /(^id|Ids?|^currency)$/;
-/** Beyond these, a message is hidden as a whole. */
+/** If the data has more strings than this, an error's message is hidden as a whole. */
 const MAX_TEXTS = 2_000;
-/** Shorter texts are often a part of other words. */
+/** Strings shorter than this are redacted only as whole words, since they are often part of other words. */
 const MIN_PART_LENGTH = 5;
 
 /**
- * User and password in a URL, bearer tokens, JSON Web Tokens, e-mail addresses. None may begin anywhere within a long word: that
- * would take time by the square of its length.
+ * Patterns for credentials in URLs, bearer tokens, JSON Web Tokens and e-mail addresses. None may start in the middle
+ * of a long word, which would take quadratic time.
  */
 const CREDENTIALS: [RegExp, string][] = [
   [/:\/\/[^\s/@:]*:\S{0,1000}@/g, `://${HIDDEN}@`],
@@ -18,19 +18,19 @@ const CREDENTIALS: [RegExp, string][] = [
   [/\beyJ[\w-]+\.[\w-]+(\.[\w-]*)?/g, HIDDEN],
   [/(?<![\w.+-])[\w.+-]+@[\w-]+(\.[\w-]+)+/g, HIDDEN],
 ];
-/** `JSON.parse` quotes what it could not read. */
+/** Matches the input that an error of `JSON.parse` quotes. */
 const QUOTED_JSON = /(\.\.\.)?".*"(\.\.\.)? is not valid JSON/gs;
 const NOT_JSON = ' is not valid JSON';
-/** An error may be its own cause, by way of others. */
+/** Limit on following an error's causes, since they may form a cycle. */
 const MAX_CAUSES = 8;
 
-/** Hides what is a secret by its form, wherever it comes from. */
+/** Redacts everything in a text that looks like a credential or an e-mail address. */
 export function hideCredentials(text: string): string {
   const hidden = CREDENTIALS.reduce((left, [form, instead]) => left.replace(form, instead), text);
   return hidden.includes(NOT_JSON) ? hidden.replace(QUOTED_JSON, HIDDEN + NOT_JSON) : hidden;
 }
 
-/** Hides in a text all texts that `given` has, such as the data of a message. Ids stay. */
+/** Redacts from a text every string that occurs in `given`, such as the data of a message. Ids stay. */
 export function hideTexts(text: string, given: unknown): string {
   const texts = new Set<string>();
   collectTexts(given, texts);
@@ -41,8 +41,8 @@ export function hideTexts(text: string, given: unknown): string {
 }
 
 /**
- * The error as logs and traces may have it: a failure may quote what a client or another service sent. Type, code and
- * stack stay.
+ * Returns a redacted copy of an error for logs and traces, since it may quote what a client or another service sent.
+ * Type, code and stack stay.
  */
 export function withoutTexts(error: unknown, given: unknown, causes = MAX_CAUSES): unknown {
   if (typeof error === 'string') return hideTexts(error, given);
@@ -60,12 +60,12 @@ export function withoutTexts(error: unknown, given: unknown, causes = MAX_CAUSES
   }) as Error;
 }
 
-/** Errors of another realm too. */
+/** Whether a value is an error, including one from another JavaScript realm. */
 export function isErrorLike(error: unknown): error is Error {
   return typeof error === 'object' && error !== null && 'message' in error && typeof error.message === 'string';
 }
 
-/** Also as JSON writes them: a message may quote the whole. */
+/** Collects all strings in a value, also in their JSON-escaped form, since a message may quote the whole value. */
 function collectTexts(value: unknown, texts: Set<string>): void {
   if (typeof value === 'string') {
     if (value.trim() === '') return;
@@ -75,7 +75,9 @@ function collectTexts(value: unknown, texts: Set<string>): void {
   }
 }
 
-/** Finds a short text only as a word, so that little of the message is lost. */
+/**
+ * Builds the pattern that finds a string. A short one matches only as a word, so that little of the message is lost.
+ */
 function toPattern(text: string): string {
   const escaped = text.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&');
   return text.length < MIN_PART_LENGTH ? `(?<![\\p{L}\\p{N}])${escaped}(?![\\p{L}\\p{N}])` : escaped;

@@ -1,7 +1,7 @@
 /** Port for randomness: the system's in real topologies, seeded in the simulation. */
 export interface Random {
-  /** At least 0, less than 1. */
+  /** Returns a number that is at least 0 and less than 1. */
   next(): number;
-  /** A UUID. Later ids sort after earlier ones, if the adapter supports it. */
+  /** Returns a new UUID. Later ids sort after earlier ones, if the adapter supports it. */
   id(): string;
 }

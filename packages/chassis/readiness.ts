@@ -3,7 +3,10 @@ import type { Clock } from './clock.ts';
 import type { Service } from './service.ts';
 import type { MissingPart } from './service-report.ts';
 
-/** Remembers since when a service has lacked what it lacks. It finds out when somebody asks, as Kubernetes does every few seconds. */
+/**
+ * Tracks since when each reason for a service's unreadiness has applied. It checks when it is asked, as Kubernetes does
+ * every few seconds.
+ */
 export class Readiness {
   readonly #service: Pick<Service, 'unreadyReasons'>;
   readonly #clock: Clock;
@@ -15,7 +18,10 @@ export class Readiness {
     this.#clock = clock;
   }
 
-  /** Never rejects. @param options `readyForMs`: how long a service that was found ready is not asked again */
+  /**
+   * Returns the reasons why the service is not ready, and never rejects.
+   * @param options `readyForMs`: how long a service that was found ready is not asked again
+   */
   async unreadyReasons({ readyForMs = 0 } = {}): Promise<string[]> {
     const askedAt = this.#clock.elapsed();
     if (askedAt - this.#readyAt < readyForMs) return [];

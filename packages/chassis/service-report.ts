@@ -1,15 +1,15 @@
 import type { Registry } from 'prom-client';
 
-/** How a service is, at a glance: at its admin port, and in `tradewind status`. What it does not have is empty. */
+/** A summary of a service's state, for its admin port and `tradewind status`. Sections that do not apply are empty. */
 export interface ServiceReport {
   ready: boolean;
   /** Whether this process takes requests: others of its service may serve while it stands by. */
   active: boolean;
-  /** What it lacks to be ready. */
+  /** The dependencies that keep the service from being ready. */
   missing: MissingPart[];
   /** Open connections to databases and brokers, and callers that wait for one. */
   connections: { server: string; busy: number; idle: number; waiting: number }[];
-  /** Other services that it asks. */
+  /** The other services that this one calls, with the state of their breakers and replicas. */
   calls: { service: string; breaker: string; replicas: number; ejected: string[] }[];
   /** Consumer groups of the log, and work queues. `partitions`: those that this process reads. */
   consumers: { name: string; behind: number; parked: number; partitions?: number }[];
@@ -19,18 +19,18 @@ export interface ServiceReport {
 
 export interface MissingPart {
   reason: string;
-  /** RFC 3339: since when it has been found missing. */
+  /** Since when the dependency has been missing, in RFC 3339 format. */
   since: string;
 }
 
 type Labels = Partial<Record<string, string | number>>;
 
-/** Metrics of one service by their names. */
+/** Returns the samples of one of a service's metrics, by the metric's name. */
 type Samples = (metric: string) => { labels: Labels; value: number }[];
 
 /**
- * Reads the report from the service's metrics, so that a dashboard and a person see the same. A server that does not answer
- * leaves out what only it knows.
+ * Builds the report from the service's metrics, so that it agrees with the dashboards. Figures from a server that does
+ * not answer are left out.
  */
 export async function readServiceReport(registry: Registry, missing: MissingPart[]): Promise<ServiceReport> {
   const metrics = new Map((await registry.getMetricsAsJSON()).map(({ name, values }) => [name, values]));
@@ -92,7 +92,7 @@ function groupBy(samples: ReturnType<Samples>, label: string): [string, ReturnTy
   return [...Map.groupBy(samples, ({ labels }) => String(labels[label]))];
 }
 
-/** Of the samples that have these labels. */
+/** Sums the samples that have these labels. */
 function sumOf(samples: ReturnType<Samples>, wanted: Labels): number {
   return samples
     .filter(({ labels }) => Object.entries(wanted).every(([name, value]) => labels[name] === value))

@@ -6,13 +6,13 @@ import type { Route } from './http/route.ts';
 import type { Random } from './random.ts';
 import type { Tracer } from './tracer.ts';
 
-/** What every service gets, in addition to its own ports. */
+/** The clock, randomness, logger, metrics and tracer that every service gets besides its own ports. */
 export interface ServiceRuntime {
   clock: Clock;
   random: Random;
   logger: Logger;
   metrics: Registry;
-  /** Default: `noTracer`. */
+  /** The tracer that records spans. Default: `noTracer`. */
   tracer?: Tracer | undefined;
 }
 
@@ -20,19 +20,19 @@ export interface ServiceRuntime {
 export interface Service {
   name: string;
   routes: Route[];
-  /** Problems of its routes, by code. */
+  /** The problems that the service's routes can answer with, by code. */
   problems: ProblemKinds;
-  /** The parameter of its paths whose value the logs of a request show as `correlation_id`. */
+  /** The path parameter whose value is logged as a request's `correlation_id`. */
   correlatedBy?: string | undefined;
-  /** How long it keeps idempotency keys, as its OpenAPI document says. Default `24h`. */
+  /** How long the service keeps idempotency keys, for its OpenAPI document. Default `24h`. */
   keysKept?: string;
   /** Subscribes and starts background work. Rejects if a port does not answer. */
   start(): Promise<void>;
   /** Accepts no new work, finishes what is in progress, and releases leases. */
   stop(): Promise<void>;
-  /** Answers the requests that wait for news, so that they do not delay the closing of its port. */
+  /** Ends pending long polls, so that they do not delay closing the service's port. */
   interruptWaits?(): void;
-  /** Why it cannot handle requests now; empty if it can. */
+  /** Returns the reasons why the service is not ready; empty if it is. */
   unreadyReasons(): Promise<string[]>;
   /** More fields for the response of `/health/ready`. Never rejects. */
   readinessDetails?(): Promise<object>;

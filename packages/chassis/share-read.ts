@@ -1,11 +1,11 @@
 import type { Clock } from './clock.ts';
 
-/** A server that does not answer must not hold up the other metrics. */
+/** The timeout of a read for metrics. A server that does not answer must not hold up the other metrics. */
 const ANSWER_WITHIN_MS = 1_000;
 
 /**
- * Lets calls at the same time share one read, as the gauges of a scrape do.
- * @returns undefined where the read fails, or takes too long: then those that come meanwhile wait for the same one.
+ * Lets concurrent calls share one read, as the gauges of a scrape do.
+ * @returns undefined if the read fails or times out. Calls that come while it is pending wait for the same read.
  */
 export function shareRead<Result>(
   clock: Pick<Clock, 'sleep'>,

@@ -22,7 +22,7 @@ class Tallies {
     return tally;
   }
 
-  /** For a counter and a gauge alike. */
+  /** Copies the tallies into a prom-client metric, which may be a counter or a gauge. */
   showIn(metric: { reset(): void; inc(labels: LabelValues<string>, value: number): void }): void {
     metric.reset();
     for (const { labels, value } of this.#series.values()) metric.inc(labels, value);

@@ -4,7 +4,10 @@ import { traceFields } from './log-fields.ts';
 
 const BATCH = 256;
 
-/** Observes values in batches, and at the latest when it is scraped: prom-client's work is several times faster in a row. */
+/**
+ * A histogram that observes values in batches, at the latest when it is scraped. prom-client is several times faster on
+ * a batch.
+ */
 class BatchingHistogram<Label extends string> extends Histogram<Label> {
   readonly #children: Histogram.Internal<Label>[] = [];
   readonly #values = new Float64Array(BATCH);
@@ -31,7 +34,7 @@ class BatchingHistogram<Label extends string> extends Histogram<Label> {
   }
 }
 
-/** A histogram that shows a recorded trace for each of its buckets, as an exemplar: to scrapers that ask for OpenMetrics. */
+/** A histogram that attaches a sampled trace to each bucket as an exemplar, for scrapers that ask for OpenMetrics. */
 export class TracedHistogram<Label extends string> {
   readonly #histogram: BatchingHistogram<Label>;
 
@@ -46,13 +49,13 @@ export class TracedHistogram<Label extends string> {
     registry.registerMetric(this.#histogram);
   }
 
-  /** Shows these labels from the start. */
+  /** Initialises the series with these labels to zero, so that it exists before the first observation. */
   zero(labels: LabelValues<Label>): void {
     this.#histogram.flush();
     this.#histogram.zero(labels);
   }
 
-  /** Finds the labels once, for what is observed often. */
+  /** Binds the labels once, and returns a faster function for frequent observations. */
   labels(labels: LabelValues<Label>): (value: number, traceparent?: string) => void {
     const child = this.#histogram.labels(labels);
     return (value, traceparent) => {
@@ -61,7 +64,10 @@ export class TracedHistogram<Label extends string> {
     };
   }
 
-  /** @param traceparent of what took that long */
+  /**
+   * Records a value.
+   * @param traceparent the trace of the measured operation, for the exemplar
+   */
   observe(labels: LabelValues<Label>, value: number, traceparent: string | undefined): void {
     const { trace_id } = traceFields(isSampled(traceparent) ? traceparent : undefined);
     this.#histogram.observe({

@@ -1,41 +1,44 @@
-/** By OpenTelemetry's semantic conventions. What is undefined is left out. */
+/** A span's attributes, named by OpenTelemetry's semantic conventions. Undefined values are left out. */
 export type SpanAttributes = Record<string, string | number | boolean | undefined>;
 
 export interface SpanStart {
-  /** Default: `internal`. */
+  /** The span's kind. Default: `internal`. */
   kind?: 'internal' | 'server' | 'client' | 'producer' | 'consumer';
-  /** `traceparent` of what led to it. Without one, it begins a trace. */
+  /** The `traceparent` of the parent span. Without one, the span begins a new trace. */
   parent?: string | undefined;
   /** The `tracestate` that came with `parent`. Samplers and collectors read it. */
   tracestate?: string | undefined;
-  /** `traceparent` of whatever else it follows from. */
+  /** The `traceparent` of each other span that this one follows from. */
   links?: string[];
   attributes?: SpanAttributes;
 }
 
 export interface SpanEnd {
-  /** What went wrong: an error, or the name of its kind. */
+  /** The error that ended the span, or the name of its kind. */
   error?: unknown;
   attributes?: SpanAttributes;
 }
 
-/** Something that took time, as one line of a trace. */
+/** One timed operation in a trace. */
 export interface Span {
-  /** For all that is sent and stored under it. Undefined if it has no parent, and nothing is traced. */
+  /**
+   * The `traceparent` for everything sent or stored under this span. It is undefined if tracing is off and the span has
+   * no parent.
+   */
   readonly traceparent: string | undefined;
   end(end?: SpanEnd): void;
 }
 
-/** Port for traces. The parent of a span is always named: nothing follows it through asynchronous calls. */
+/** Port for traces. A span's parent is always passed explicitly: no context propagates through asynchronous calls. */
 export interface Tracer {
   start(name: string, start?: SpanStart): Span;
-  /** Whether a span under this parent may be recorded: for a caller that would prepare a lot for nothing. */
+  /** Whether a span under this parent may be recorded, so that a caller can skip expensive preparation. */
   mayRecord(parent: string | undefined): boolean;
 }
 
 /**
  * Ends a span when `work` is done, with the error if it fails.
- * @param describe what the span says of the result.
+ * @param describe returns the span's attributes for the result.
  */
 export async function endWith<Result>(
   span: Pick<Span, 'end'>,
@@ -52,7 +55,7 @@ export async function endWith<Result>(
   }
 }
 
-/** A span that nobody records: what happens under it belongs to its parent. */
+/** A span that is not recorded. Its children attach to its parent. */
 export class UnrecordedSpan implements Span {
   readonly traceparent: string | undefined;
 
@@ -61,11 +64,11 @@ export class UnrecordedSpan implements Span {
   }
 
   end(): void {
-    // nobody is told
+    // There is nothing to record.
   }
 }
 
-/** Records nothing. */
+/** A tracer that records nothing. */
 export const noTracer: Tracer = {
   start: (_, { parent } = {}) => new UnrecordedSpan(parent),
   mayRecord: () => false,

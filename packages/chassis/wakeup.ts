@@ -8,7 +8,7 @@ export interface Wakeup {
   listen(channel: string, task: () => void): () => void;
 }
 
-/** Wakeups within one process. */
+/** Creates a `Wakeup` that works within one process. */
 export function localWakeup(): Wakeup {
   const channels = new Map<string, Set<() => void>>();
   return {

@@ -196,7 +196,7 @@ test('a database that was put back to an earlier state is believed', async () =>
 
 describe('a command', () => {
   const encode = (events: Counted[]) => events.map(({ n }) => newEvent(n));
-  /** Adds up to ten, and no further. */
+  /** A test command that adds to a sum, and refuses to go above ten. */
   const add = (n: number) => (sum: Sum) => {
     if (sum + n > 10) throw new Refusal('too-much', `${sum} and ${n} are over 10`);
     return [{ n }];

@@ -6,7 +6,7 @@ import { CacheTrust } from './cache-trust.ts';
 import type { AppendEffects, EventStore, LoadedStream, StreamRead, Version } from './port.ts';
 import { retryOnConflict } from './retry-on-conflict.ts';
 
-/** A state and the version of the stream it was folded from: what an append is checked against. */
+/** An aggregate's state with the stream version that it was folded from, which the next append expects. */
 export interface VersionedState<State> {
   stream: string;
   version: Version;
@@ -19,23 +19,26 @@ interface AggregatesOptions<State, Event> {
   random: Random;
   decider: Pick<Decider<never, Event, State>, 'evolve' | 'initial'>;
   decode(envelope: Envelope): Event;
-  /** Name of the state's shape; change it with the shape, and old snapshots are ignored. */
+  /** The name of the state's shape. Change it whenever the shape changes, so that old snapshots are ignored. */
   snapshotSchema: string;
-  /** Events between two snapshots. Default 200. */
+  /** The number of events between two snapshots. Default 200. */
   snapshotEvery?: number;
-  /** States kept in memory. Default 10,000. */
+  /** The number of states that are cached in memory. Default 10,000. */
   cacheSize?: number;
 }
 
 interface CommandHandler<State, Event> {
-  /** The events that follow from the state; throws a `Refusal` where it does not allow the command. */
+  /** Returns the events that the command produces, or throws a `Refusal` if the state does not allow it. */
   decide(state: State, version: Version): Event[];
   encode(events: Event[]): NewEvent[];
-  /** What is committed with the events, even if there are none. */
+  /** Returns the effects to commit with the events, even if there are none. */
   effects?: ((after: VersionedState<State>, events: Event[]) => AppendEffects) | undefined;
-  /** Decide on what the store holds now, not on memory: for callers that act on a refusal. */
+  /** Whether to load the state from the store instead of the cache, for callers that act on a refusal. */
   fresh?: boolean | undefined;
-  /** The stream nearly always begins with this command: it is first decided without asking the store, and the append checks it. */
+  /**
+   * Set if the stream nearly always begins with this command. It is then decided without a load, and the append checks
+   * that.
+   */
   begins?: boolean | undefined;
 }
 
@@ -46,8 +49,8 @@ export interface CommandResult<State, Event> {
 }
 
 /**
- * States of one kind of aggregate. The cache may be behind the store: that is safe as long as whatever
- * was decided is appended at the version it was decided on, even if only as a check (`events: []`).
+ * Loads, caches and updates the states of one kind of aggregate. The cache may be stale. That is safe as long as each
+ * decision is appended at the version it was made on, even if only as a check (`events: []`).
  */
 export class Aggregates<State, Event> {
   readonly #options: AggregatesOptions<State, Event>;
@@ -97,7 +100,8 @@ export class Aggregates<State, Event> {
         ? await this.#options.store.load(wanted.map((stream) => this.#wanted(stream, known.get(stream))))
         : [];
     if (loaded.some(({ stream, version }) => version < (known.get(stream)?.version ?? 0))) {
-      for (const stream of streams) this.#cache.delete(stream); // the database was put back to an earlier state
+      // The database was restored to an earlier state, so the cached states are invalid.
+      for (const stream of streams) this.#cache.delete(stream);
       return this.load(streams, true);
     }
     const folded = new Map(loaded.map((each) => [each.stream, this.#fold(each, known.get(each.stream))]));
@@ -106,23 +110,26 @@ export class Aggregates<State, Event> {
     return streams.map((stream) => folded.get(stream) ?? known.get(stream) ?? this.#initial(stream));
   }
 
-  /** The cached state, or the initial one without asking the store: for streams that nearly always begin with this append, which checks it. */
+  /**
+   * Returns the cached state, or else the initial one, without asking the store. It suits streams that nearly always
+   * begin with this append, which checks the version.
+   */
   cachedOrInitial(stream: string): VersionedState<State> {
     return this.#cache.get(stream) ?? this.#initial(stream);
   }
 
-  /** The state that events make of another. */
+  /** Applies events to a state, and returns the new state. */
   evolve(before: VersionedState<State>, events: Event[]): VersionedState<State> {
     const { decider } = this.#options;
     return { ...before, version: before.version + events.length, state: fold(decider, events, before.state) };
   }
 
-  /** Keeps what an append of `events` made of a state. */
+  /** Caches the state that results from an append of `events`. */
   cacheAppended(before: VersionedState<State>, events: Event[]): void {
     this.cacheCommitted(before, this.evolve(before, events));
   }
 
-  /** As `cacheAppended`, for a caller that has the new state already. */
+  /** Like `cacheAppended`, for a caller that already has the new state. */
   cacheCommitted(before: VersionedState<State>, { stream, version, state }: VersionedState<State>): void {
     const { store, snapshotSchema: schema, snapshotEvery = 200 } = this.#options;
     this.#remember({ stream, version, state });
@@ -138,7 +145,10 @@ export class Aggregates<State, Event> {
     return known ? { stream, after: known.version } : { stream, snapshotSchema: this.#options.snapshotSchema };
   }
 
-  /** @param known the state that the loaded events follow; the cache may hold another one by now. */
+  /**
+   * Folds loaded events into a state.
+   * @param known the state that they follow; the cache may hold another one by now.
+   */
   #fold(loaded: LoadedStream, known: VersionedState<State> | undefined): VersionedState<State> {
     const { decider, decode } = this.#options;
     const start = loaded.snapshot ? (loaded.snapshot.state as State) : known ? known.state : decider.initial;
@@ -160,7 +170,7 @@ export class Aggregates<State, Event> {
     this.#cache.delete(loaded.stream);
     this.#cache.set(loaded.stream, loaded);
     if (this.#cache.size <= (this.#options.cacheSize ?? 10_000)) return;
-    // Deleting is slow where many keys before were deleted, so only when the cache is full.
+    // An entry is evicted only when the cache is full, since finding a Map's first key is slow after many deletions.
     const oldest = this.#cache.keys().next().value;
     if (oldest !== undefined) this.#cache.delete(oldest);
   }

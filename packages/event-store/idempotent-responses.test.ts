@@ -19,7 +19,7 @@ beforeEach(() => {
   worked = 0;
 });
 
-/** Appends one event, taking its time. */
+/** Handles a test request that appends one event slowly. */
 function place(once: IdempotentResponses, given: IdempotencyKey = key): Promise<RouteResponse> {
   return once.respondOnce(given, clock.now(), async (keep) => {
     worked += 1;
@@ -101,7 +101,7 @@ test('keys of another scope, and other keys, are others', async () => {
 });
 
 const quoted = { ...key, alias: '"k"' };
-/** What a release up to 0.2.0 makes of the header `"k"`. */
+/** The key as releases up to 0.2.0 store the header `"k"`, with its quotes. */
 const quotedAsReleased = { ...key, key: '"k"' };
 
 test.each([

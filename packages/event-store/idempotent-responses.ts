@@ -16,8 +16,9 @@ export class IdempotentResponses {
   }
 
   /**
-   * @param work must append its events together with `keep(response)`, so that both commit or neither, and have no other
-   *   effect: it runs again for a request that was answered before. If it throws, the key stays free.
+   * Runs `work` and stores its response, or returns the stored response.
+   * @param work must append its events together with `keep(response)`, so that both commit or neither, and have no
+   * other effect: it runs again for a request that was answered before. If it throws, the key stays free.
    */
   respondOnce(
     key: IdempotencyKey,
@@ -35,8 +36,9 @@ export class IdempotentResponses {
       try {
         return await work(keep);
       } catch (error) {
-        // The key is used, or this request met what an equal one had done. Most requests are new: only now is it worth a look.
-        // If that fails, the request may have been answered before: whatever was wrong with it now is no answer.
+        // Either the key is used, or this request conflicted with an equal one. Most requests are new, so the stored
+        // response is looked up only now. If that lookup fails, its error is thrown, since the request may have been
+        // answered before.
         const first = await this.#findResponse(key);
         if (first) return first;
         throw error;
@@ -45,7 +47,7 @@ export class IdempotentResponses {
   }
 
   async #findResponse({ scope, key, alias, fingerprint }: IdempotencyKey): Promise<RouteResponse | undefined> {
-    // An earlier release may have given alias and key a response each.
+    // An earlier release may have stored one response under the alias and another under the key.
     const ofAlias = alias === undefined ? undefined : await this.#store.findResponse(scope, alias);
     const answer = ofAlias ?? (await this.#store.findResponse(scope, key));
     if (!answer) return undefined;

@@ -1,6 +1,9 @@
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 
-/** The rows for one broker. Each has a lane of its own, so that an outage of one does not stop the other. */
+/**
+ * The part of the outbox for one broker. Each broker has its own lane, so that an outage of one does not stop the
+ * other.
+ */
 export type OutboxLane = 'log' | 'tasks';
 
 /** The `Wakeup` channel that tells a lane's relay of new rows. @param name of the store. */
@@ -9,8 +12,8 @@ export function outboxChannel(name: string, lane: OutboxLane): string {
 }
 
 /**
- * Whether parts of an event are published too, as events of their own: `made` by the relay, or not, since they are `stored`.
- * Without either, it is up to the service.
+ * Whether an event's parts are published as events of their own: `made` by the relay, or not, because they are already
+ * `stored`. Without either, the service decides.
  */
 export type EventParts = 'made' | 'stored';
 
@@ -33,14 +36,14 @@ export interface Outbox {
   /** Rows with an id above `floor`, in the order of ids; without those that a call of `removePublished` right before removes, even if it is not awaited. */
   scan(lane: OutboxLane, floor: number, limit: number): Promise<OutboxRow[]>;
   /**
-   * The id up to which no new row can appear: every transaction that was given a lower one has ended. A scan that begins
-   * there skips nothing. It never falls.
+   * Returns the id up to which no new row can appear: every transaction that was given a lower one has ended. A scan
+   * that begins there skips nothing. It never decreases.
    */
   highWaterMark(lane: OutboxLane): Promise<number>;
   /** Takes published rows out of the outbox if `epoch` still leads. @returns whether it leads. */
   removePublished(lane: OutboxLane, epoch: number, ids: number[]): Promise<boolean>;
   /**
-   * Stores over how many partitions of the log the keys of the events are spread, unless a number is stored already.
+   * Stores the number of log partitions over which event keys are spread, unless a number is stored already.
    * @returns the stored number.
    */
   pinPartitions(partitions: number): Promise<number>;

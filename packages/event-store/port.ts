@@ -4,7 +4,7 @@ import { errorCatalogue } from '@tradewind/messages/errors.ts';
 /** Number of events in a stream, and so the position of its last event; 0 if it has none. */
 export type Version = number;
 
-/** The database of one service: its streams, and what commits together with them. */
+/** The port to one service's event store: its streams, and the effects that commit together with them. */
 export interface EventStore {
   /**
    * Appends events to streams, with effects that commit with them: all or none, in one round trip.
@@ -19,19 +19,22 @@ export interface EventStore {
    */
   append(writes: StreamWrite[], effects?: AppendEffects): Promise<Version[]>;
 
-  /** Streams with their events after `after`, or since the newest snapshot of `snapshotSchema`. One round trip. */
+  /**
+   * Loads streams in one round trip, each with its events after `after`, or since its newest snapshot of
+   * `snapshotSchema`.
+   */
   load(wanted: StreamRead[]): Promise<LoadedStream[]>;
 
-  /** Saves a state, so that a load need not read all events. Safe to lose, safe to repeat. */
+  /** Saves a snapshot, so that a load need not read all events. Losing or repeating this write does no harm. */
   saveSnapshot(stream: string, snapshot: Snapshot): Promise<void>;
 
-  /** Levels by name, as they are now. Those that there are not are left out. */
+  /** Reads the current levels with these names. Levels that do not exist are left out. */
   findLevels(names: string[]): Promise<Level[]>;
 
   /** Levels whose names start with `prefix` and follow `after`, in the order of names. */
   listLevels(prefix: string, after: string, limit: number): Promise<Level[]>;
 
-  /** The first response under an idempotency key, while it is kept. */
+  /** Returns the response stored under an idempotency key, unless it has been pruned. */
   findResponse(scope: string, key: string): Promise<StoredResponse | undefined>;
 
   /** Timers that are due at `now` (epoch ms), earliest first. They stay until an append clears them. */
@@ -43,7 +46,7 @@ export interface EventStore {
   /** Moves timers that are due after `latest` to `dueAt`: a clock that was ahead set them too late. */
   rescheduleTimersAfter(latest: number, dueAt: number): Promise<void>;
 
-  /** All events after `after`, in pages, in an order that keeps the order of each stream: for audits and rebuilds. */
+  /** Reads a page of all events after a position, keeping each stream's order. Audits and rebuilds use it. */
   readAll(after: number, limit: number): Promise<{ position: number; event: Envelope }[]>;
 
   /** Streams whose names start with `prefix` and follow `after`, in the order of names. */
@@ -62,11 +65,11 @@ export interface StreamWrite {
   stream: string;
   /** Version that the stream must have, or `'any'`. A version ahead of the stream is a conflict too. */
   expected: Version | 'any';
-  /** Empty if the write only checks the version. */
+  /** The events to append; empty if the write only checks the version. */
   events: NewEvent[];
 }
 
-/** What commits with the events, or not at all. */
+/** The effects that commit atomically with an append's events. */
 export interface AppendEffects {
   /** The message being handled: a second append with the same pair fails with `already-handled`. */
   inbox?: { consumer: string; messageId: string };
@@ -76,40 +79,42 @@ export interface AppendEffects {
   response?: StoredResponse;
   /** Timers to set (a timer replaces one of the same id) and to clear. */
   timers?: { set?: Timer[]; clear?: string[] };
-  /** What the events change in levels, at most once each. An append that would take more than there is fails with `level-short`. */
+  /**
+   * The changes to levels, at most one for each. An append that would take more than there is fails with `level-short`.
+   */
   levels?: LevelChange[];
 }
 
 /**
- * How much there is of something: a projection that is committed with the events that change it. Many may change a level at
- * the same time without a conflict, as long as there is enough.
+ * A quantity, such as a product's stock, that is updated in the same commit as the events that change it. Many appends
+ * may change a level concurrently without a conflict, as long as there is enough.
  */
 export interface Level extends LevelAmounts {
   name: string;
-  /** Number of changes so far. */
+  /** The number of changes to the level so far. */
   revision: Version;
-  /** JSON. */
+  /** Arbitrary JSON that is stored with the level. */
   data: unknown;
 }
 
-/** None is ever negative. */
+/** The three amounts of a level. None is ever negative. */
 export interface LevelAmounts {
-  /** What may be taken. */
+  /** The amount that is available. */
   free: number;
-  /** What is set aside. */
+  /** The amount that is reserved. */
   held: number;
-  /** What is gone. */
+  /** The amount that is used up. */
   spent: number;
 }
 
-/** What is added to a level, or taken from it. One without amounts and data only checks the level. */
+/** The amounts to add to a level, or to take from it. A change without amounts and data only checks the level. */
 export interface LevelChange extends Partial<LevelAmounts> {
   name: string;
-  /** Revision that the level must have, or `'any'`. With 0 and `data`, the change makes it. */
+  /** The revision that the level must have, or `'any'`. With 0 and `data`, the change creates the level. */
   expected: Version | 'any';
-  /** The append conflicts unless less than this is free, whatever else has changed. */
+  /** The append conflicts unless the free amount is below this number, whatever else has changed. */
   below?: number;
-  /** JSON that replaces what it had. */
+  /** JSON that replaces the level's data. */
   data?: unknown;
 }
 
@@ -122,43 +127,43 @@ export interface OutgoingTask {
 export interface StoredResponse {
   scope: string;
   key: string;
-  /** A second key to keep it under. Both must be free. What `findResponse` gives has none. */
+  /** A second key to store the response under. Both must be unused. `findResponse` does not return it. */
   alias?: string;
-  /** Hash of the request. */
+  /** A hash of the request, to detect a different request under the same key. */
   fingerprint: string;
   status: number;
   headers: Record<string, string>;
-  /** JSON. */
+  /** The response body, as a JSON value. */
   body: unknown;
-  /** Epoch milliseconds. */
+  /** When the response was stored, in epoch milliseconds. */
   at: number;
 }
 
 export interface Timer {
   id: string;
-  /** Epoch milliseconds. */ dueAt: number;
+  /** When the timer is due, in epoch milliseconds. */ dueAt: number;
   data: unknown;
 }
 
-/** Places in the data of timers, as the keys and indexes that lead there. */
+/** Paths into the data of timers, each a list of keys and indexes. */
 export interface TimerPlaces {
   text: string[];
-  /** An instant in epoch milliseconds. Where there is none, the one at which the timer is due counts. */
+  /** The path of a time in epoch milliseconds. If a timer has none there, its due time counts. */
   since: string[];
 }
 
 export interface TimerCount {
   text: string;
   timers: number;
-  /** The earliest of them, in epoch milliseconds. */
+  /** The earliest time among the counted timers, in epoch milliseconds. */
   since: number;
 }
 
 export interface StreamRead {
   stream: string;
-  /** Only events after this version, without a snapshot: the caller has the state up to it. */
+  /** Loads only events after this version, and no snapshot, since the caller has the state up to it. */
   after?: Version;
-  /** Accept a snapshot of this schema. */
+  /** The schema name of the snapshots that the caller accepts. */
   snapshotSchema?: string;
 }
 
@@ -173,7 +178,7 @@ export interface Snapshot {
   version: Version;
   /** Names the shape of `state`; a snapshot of another shape is ignored. */
   schema: string;
-  /** JSON. */
+  /** The aggregate's state, as a JSON value. */
   state: unknown;
 }
 

@@ -11,7 +11,7 @@ export interface PruningSettings {
   responseRetentionMs: number;
   /** How long the id of a handled message is kept: longer than any broker delivers it again. Default 7 days. */
   inboxRetentionMs: number;
-  /** Default 10 minutes. */
+  /** The interval between two prunings. Default 10 minutes. */
   intervalMs: number;
 }
 

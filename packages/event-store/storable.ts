@@ -1,16 +1,19 @@
 import type { AppendEffects, StoredResponse, StreamWrite } from './port.ts';
 import { storeErrors } from './port.ts';
 
-/** Below the log's own limit, which leaves room for what its adapter adds: every stored event can be published. */
+/**
+ * The largest event or task. It is below the log's own limit, leaving room for what its adapter adds, so every stored
+ * event can be published.
+ */
 const MAX_MESSAGE_BYTES = 900_000;
 const MAX_NAME = 256;
 
-/** NUL or half a surrogate pair as JSON.stringify escapes them: after an even number of backslashes. */
+/** Matches NUL or half a surrogate pair as JSON.stringify escapes them, after an even number of backslashes. */
 const UNSTORABLE = /(?<!\\)(?:\\\\)*\\u(?:0000|d[89a-f][0-9a-f]{2})/;
 
 /**
- * JSON of a value (null for undefined).
- * @throws CodedError `event-invalid` if the value is no JSON, or a database cannot store it.
+ * Serialises a value as JSON, with null for undefined.
+ * @throws CodedError `event-invalid` if the value is not JSON, or a database cannot store it.
  */
 export function storableJson(value: unknown, what: string): string {
   const json = stringify(value, what);
@@ -19,7 +22,10 @@ export function storableJson(value: unknown, what: string): string {
   return json;
 }
 
-/** JSON of an event or task. @throws CodedError `event-invalid` also if it is over the size limit. */
+/**
+ * Serialises an event or task as JSON.
+ * @throws CodedError `event-invalid` also if it is over the size limit.
+ */
 export function storableMessageJson(value: unknown, what: string): string {
   const json = storableJson(value, what);
   if (json.length * 3 > MAX_MESSAGE_BYTES && Buffer.byteLength(json) > MAX_MESSAGE_BYTES)
@@ -27,7 +33,10 @@ export function storableMessageJson(value: unknown, what: string): string {
   return json;
 }
 
-/** @throws CodedError `event-invalid` if a name in the append cannot be stored, or a stream is written twice. */
+/**
+ * Validates the names in an append.
+ * @throws CodedError `event-invalid` if one cannot be stored, or a stream is written twice.
+ */
 export function checkNames(writes: StreamWrite[], effects: AppendEffects): void {
   for (const { stream } of writes) checkName(stream, 'stream name');
   if (new Set(writes.map((write) => write.stream)).size < writes.length)

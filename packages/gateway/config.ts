@@ -12,7 +12,10 @@ import { isProxyList } from './http/client-address.ts';
 import { parsePathPrefix } from './http/path-prefix.ts';
 import type { GatewaySettings } from './service.ts';
 
-/** Origins as browsers send them. Mobile apps have schemes of their own, such as `capacitor://localhost`. */
+/**
+ * The schema of CORS origins as browsers send them. Mobile apps have their own schemes, such as
+ * `capacitor://localhost`.
+ */
 const corsOrigins = z
   .string()
   .transform((text) => text.split(',').map((each) => each.trim()))
@@ -156,7 +159,7 @@ export function gatewayConfigOf({ services }: { services: { name: string }[] }) 
 
 export type AdmissionConfig = z.infer<z.ZodObject<typeof admissionConfig>>;
 
-/** The settings of `gateway` that these variables give. */
+/** Converts the admission variables into the gateway's settings. */
 export function toGatewaySettings(config: AdmissionConfig): Omit<GatewaySettings, 'bodyLimit'> {
   return {
     timeoutMs: config.DEADLINE_MS,

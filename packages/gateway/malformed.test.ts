@@ -11,7 +11,7 @@ import { Registry } from 'prom-client';
 import { sampleManifest } from './contract/sample-manifest.ts';
 import { gateway } from './service.ts';
 
-/** What reached the service behind the gateway: method, path and length of the body. */
+/** The requests that reached the service behind the gateway: method, path and length of the body. */
 let reached: string[] = [];
 let headers: Record<string, unknown> = {};
 let respond: (response: ServerResponse) => void;
@@ -51,7 +51,7 @@ afterAll(async () => {
   await once(service.close(), 'close');
 });
 
-/** All that comes back until the gateway closes the connection. */
+/** Sends raw bytes, and returns all that comes back until the gateway closes the connection. */
 function send(bytes: string): Promise<string> {
   return new Promise((resolve) => {
     let got = '';

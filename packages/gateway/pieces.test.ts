@@ -13,7 +13,7 @@ import { Registry } from 'prom-client';
 import { sampleManifest } from './contract/sample-manifest.ts';
 import { gateway } from './service.ts';
 
-/** A service that answers as the test says, behind a gateway. */
+/** The handler of the service behind the gateway, which each test sets. */
 let answer: (request: IncomingMessage, response: ServerResponse) => void;
 const service = createServer((request, response) =>
   request.url === '/health/ready' ? response.end() : answer(request, response),
@@ -109,7 +109,8 @@ test('after many aborts nothing is left: no request in flight, here or at the se
   for (let round = 0; round < 10; round += 1) {
     const sent = Array.from({ length: 50 }, () => send('GET', '/orders').on('error', () => undefined));
     for (const each of sent) each.end();
-    await clock.sleep(5 * random.next()); // some have an answer, some wait, some have not arrived
+    // After this pause, some requests have a response, some are waiting, and some have not arrived.
+    await clock.sleep(5 * random.next());
     for (const each of sent) each.destroy();
   }
   while (open > 0 || (await load()).inFlight > 0) await clock.sleep(2);

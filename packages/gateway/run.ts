@@ -67,7 +67,9 @@ function acceptsPlatformTokens(settings: Settings): settings is Settings & { OPE
   return settings.OPERATIONS_JWKS_URL !== undefined && settings.OPERATIONS_ISSUER !== settings.TOKENS_ISSUER;
 }
 
-/** The gateway starts and serves without that database, too. */
+/**
+ * Opens the rate limit that all gateways share in a database. The gateway starts and serves even while that is down.
+ */
 async function openSharedRate(
   { RATE_LIMIT_DATABASE_URL: url }: Settings,
   rate: Rate,

@@ -40,7 +40,7 @@ const LINKS = {
   link: '</orders?cursor=a,b>; rel="next"; title="</b>", <https://elsewhere.test/>; rel="help", <7>; rel="item"',
 };
 
-/** A route that says what reached it. */
+/** Creates a route that echoes the request it received. */
 function recording(definition: Pick<Route, 'method' | 'path' | 'operationId'> & Partial<Route>): Route {
   return defineRoute({
     summary: '',
@@ -106,7 +106,7 @@ beforeEach(() => {
   reached = [];
 });
 
-/** A gateway before those services, for as long as `use` takes. */
+/** Runs `use` with a gateway in front of the test services. */
 async function standing<T>(
   use: (url: string, port: number) => Promise<T>,
   { hasConsole, ...settings }: Partial<GatewaySettings> & { hasConsole?: true } = {},
@@ -143,7 +143,7 @@ async function get(url: string, init: RequestInit = {}) {
   return { status: answer.status, code: json['code'], json, text, headers: answer.headers };
 }
 
-/** Status and body of an answer to bytes that no well-behaved client would send. */
+/** Sends raw bytes that no well-behaved client would send, and returns the response's status and body. */
 function raw(port: number, head: string): Promise<string> {
   return new Promise((resolve) => {
     let got = '';
@@ -551,7 +551,7 @@ test('it is ready once a service was, and stays ready when all are down: a 503 t
     graceMs: 50,
   });
   services.set('late', late);
-  const untilAsked = () => clock.sleep(1_100); // it asks once a second at most
+  const untilAsked = () => clock.sleep(1_100); // The gateway checks readiness at most once a second.
   await standing(
     async (url) => {
       expect(await get(`${url}/health/ready`)).toMatchObject({

@@ -25,7 +25,7 @@ import { createPathPrefix, prefixLinks, type PathPrefix } from './http/path-pref
 import { Places } from './http/places.ts';
 import { createReadinessCheck } from './http/readiness.ts';
 
-/** What the gateway reads of a system's manifest. */
+/** The parts of a system's manifest that the gateway reads. */
 export type GatewayManifest = PublicApi & { services: Pick<ServiceManifest, 'name' | 'correlatedBy'>[] };
 
 export interface GatewayPorts {
@@ -33,18 +33,18 @@ export interface GatewayPorts {
   tokens: TokenVerifier;
   /** Counts each caller's requests for all gateways. By default each gateway counts for itself. */
   sharedRate?: SharedRateLimit | undefined;
-  /** Without it, the routes are those of the manifest. */
+  /** The source of routes that are discovered at run time. Without it, the routes are those of the manifest. */
   directory?: Directory | undefined;
 }
 
 export interface GatewaySettings {
   /** Deadline of each request, in ms from its arrival. */
   timeoutMs: number;
-  /** For each caller. */
+  /** The rate limit of each caller. */
   rate: Rate;
   /** Concurrent requests of all callers; those with a priority may take a tenth more. */
   maxInFlight: number;
-  /** In bytes. */
+  /** The largest request body, in bytes. */
   bodyLimit: number;
   /** Proxies whose headers are trusted, as in `createClientAddress`. */
   proxies: string[];
@@ -141,8 +141,8 @@ export function gateway(
   });
 
   /**
-   * Until a service was ready, the gateway may be misconfigured, and is not ready. Later it stays ready when all
-   * services are down: its 503 tells callers more than a refused connection.
+   * Whether any service has been ready yet. Until then the gateway may be misconfigured, and is not ready. Later it
+   * stays ready when all services are down: its 503 tells callers more than a refused connection.
    */
   let reached = false;
   return {
@@ -166,7 +166,7 @@ export function gateway(
   };
 }
 
-/** A router that is made anew whenever the routes are another array. */
+/** Creates a router that is rebuilt whenever `current` returns a different array. */
 function createChangingRouter(current: () => readonly FoundRoute[]) {
   const compile = (routes: readonly FoundRoute[]) => ({
     routes,
@@ -179,7 +179,7 @@ function createChangingRouter(current: () => readonly FoundRoute[]) {
   };
 }
 
-/** A listener has no OpenAPI document. */
+/** Returns the routes for the OpenAPI document. Those of listeners are left out, since they have no document. */
 function publicApiOf(manifest: PublicApi, directory: Directory | undefined): PublicApi {
   return {
     ...manifest,
@@ -189,7 +189,10 @@ function publicApiOf(manifest: PublicApi, directory: Directory | undefined): Pub
   };
 }
 
-/** @returns a function that throws Problem `forbidden` for a caller of another role. */
+/**
+ * Creates the function that forwards a request to a listener. It throws Problem `forbidden` for a caller without the
+ * listener's roles.
+ */
 function createAskListener(http: HttpClient, runtime: ServiceRuntime) {
   const ask = createAsk(http, runtime);
   return (request: HttpRequest, caller: Caller, { origin, roles }: NonNullable<FoundRoute['listener']>) => {
@@ -228,7 +231,7 @@ function rejectDistrust({ status, rest }: HttpResponse, { role }: Caller): void 
   throw httpErrors.error('http-unreachable', 'it does not trust the gateway: check that CALLERS_SECRET is the same');
 }
 
-/** What the gateway answers itself. */
+/** The operations that the gateway answers itself. */
 const ownOperations = [
   { method: 'GET', path: '/openapi.json' },
   { method: 'GET', path: '/calls' },
@@ -251,7 +254,10 @@ function toClientResponse({ status, headers, body, cookies, rest }: HttpResponse
   return response;
 }
 
-/** When the client leaves, what only reads is aborted. A write goes on, so that its effect is not left half known. */
+/**
+ * Builds the request to a service. If the client disconnects, a read is aborted, but a write goes on, so that its
+ * outcome is not left unknown.
+ */
 function toServiceRequest(
   { service, idempotent, priority }: PublicRoute,
   { method, path, body, signal }: RawRequest,

@@ -8,45 +8,48 @@ import type { SagaProgress } from './saga-progress.ts';
 import type { LedgerSources, StoreRow } from './sources.ts';
 import type { StateTable } from './states.ts';
 
-/** One or more invariants that are written by hand, for what a keyed fold cannot say. */
+/** One or more hand-written invariants, for checks that a keyed fold cannot express. */
 export interface Audit extends SystemInvariant, AuditDefinition<readonly Contract[], Named> {
   readonly kind: 'audit';
 }
 
 interface AuditDefinition<From extends readonly Contract[], Event> {
-  /** The services whose stores and topics it is shown. */
+  /** The services whose stores and topics the audit reads. */
   readonly from: From;
   /** A service of `from` whose store must be read before the others. */
   readonly first?: From[number];
-  /** Beginnings of the names of the levels that it is shown. */
+  /** The name prefixes of the levels that the audit reads. */
   readonly levels?: readonly string[];
-  /** Called once for each check. */
+  /** Creates the audit's state, once for each check. */
   begin(context: AuditContext): AuditRun<Event>;
 }
 
 export interface AuditContext extends Omit<LedgerSources, 'store'> {
   readonly system: System;
-  /** Makes a table for states. Only what is kept in tables can leave memory. */
+  /** Creates a table for states. Only states in tables can be spilled to disk. */
   table<State>(): StateTable<State>;
   /** Whether something with this timestamp (epoch ms) was certainly committed before the check began to read. */
   predatesCheck(at: number): boolean;
   /**
-   * How far the sagas with this id are; undefined if there are none. `ended` means that they had ended before any store was
-   * read, so that every store shows all that they did. Only for `findings`.
+   * Returns the progress of the sagas with this id; undefined if there are none. `ended` means that they had ended
+   * before any store was read, so that every store shows all their effects. Call it only in `findings`.
    */
   sagaProgress(id: string): SagaProgress | undefined;
 }
 
 export interface AuditRun<Event = Named> {
-  /** Shown in this order: the acknowledged ids, each store as of one instant, the log. */
+  /** Handlers for the data, called in this order: the acknowledged ids, each store as of one instant, the log. */
   on?: Handlers<Event>;
-  /** Called once, after the log. What lies further downstream, such as a read model, is read here. */
+  /**
+   * Returns the audit's findings, once, after the log was read. Data further downstream, such as a read model, is read
+   * here.
+   */
   findings(): Finding[] | Promise<Finding[]>;
   /** Called after `findings`. `lines` replace the summary of the report, and `fields` are added to its JSON. */
   summarize?(result: CheckResult): { lines: string[]; fields?: object };
 }
 
-/** One thing that was read. `event` is absent if the service's contract does not list its type. */
+/** One item that the ledger has read. `event` is absent if the service's contract does not list its type. */
 export type Observation<Event = Named> = { service: string } & (
   | Exclude<StoreRow, { type: 'event' }>
   | (Extract<StoreRow, { type: 'event' }> & { event: Event | undefined })
@@ -56,16 +59,19 @@ export type Observation<Event = Named> = { service: string } & (
 export type Handlers<Event = Named> = {
   [Type in Observation['type']]?: (seen: Extract<Observation<Event>, { type: Type }>) => void;
 } & {
-  /** An id that a client was told is accepted. An audit that listens to these judges them in the place of the ledger. */
+  /**
+   * Called with each id that a client was told is accepted. An audit with this handler checks these ids instead of the
+   * ledger.
+   */
   acknowledged?: (id: string) => void;
 };
 
-/** What was found of one invariant. */
+/** The result of checking one invariant in an audit. */
 export interface Finding extends Omit<InvariantResult, 'holds' | 'breaches'> {
   breaches: Breaches;
 }
 
-/** Any event of any of some contracts. */
+/** The union of all events of the given contracts. */
 export type EventFrom<C extends Contract> = C extends Contract ? EventIn<C> : never;
 
 /** Declares invariants that are written by hand. @throws CodedError `declaration-invalid` */

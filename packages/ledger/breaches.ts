@@ -5,7 +5,10 @@ export class Breaches {
   readonly first: { subject: string; detail: string }[] = [];
   count = 0;
 
-  /** @param subject the stream, key or id that is wrong. */
+  /**
+   * Records a breach.
+   * @param subject the stream, key or id that is wrong.
+   */
   add(subject: string, detail: string): void {
     this.count += 1;
     if (this.first.length < KEPT) this.first.push({ subject, detail });

@@ -30,7 +30,7 @@ beforeEach(async () => {
 });
 afterEach(() => bed.stop());
 
-/** One booking is confirmed, one finds its room taken, one is declined. */
+/** Makes three bookings: one is confirmed, one finds its room taken, and one is declined. */
 async function bookThree() {
   await bed.book('ada', 'r1');
   await bed.settle();
@@ -39,7 +39,7 @@ async function bookThree() {
   return bed.settle();
 }
 
-/** Puts what `change` gives in the place of each event of a store. */
+/** Replaces each event of a store with the events that `change` returns. */
 function rewrite(service: string, change: (event: Envelope) => Envelope[]): void {
   const { events } = bed.memory.of(service).store;
   events.splice(

@@ -14,7 +14,7 @@ import { viewsEqualFold } from './general/views/views.ts';
 import type { LedgerSources } from './sources.ts';
 import { States } from './states.ts';
 
-/** How much later than its timestamp an event may be committed, with the difference between two machines' clocks. */
+/** How much later than its timestamp an event may be committed, including the skew between two machines' clocks. */
 const MARGIN_MS = 30_000;
 
 export interface CheckOptions {
@@ -22,13 +22,14 @@ export interface CheckOptions {
   now: number;
   /** Ids that clients were told are accepted. Called before anything is read. */
   acknowledged?: (() => Iterable<string>) | undefined;
-  /** Keeps the states of this one check. Default: all in memory. */
+  /** The storage for this check's states. Default: all in memory. */
   states?: States;
 }
 
 /**
  * Checks the general invariants and those that the system declares. Everything is read once, in the order in which data
- * flows: acknowledged ids, stores, log, views. So what moves on meanwhile is met again further down, or was seen waiting.
+ * flows: acknowledged ids, stores, log, views. So data that moves on meanwhile is either found further down, or was
+ * seen waiting.
  * @throws CodedError `declaration-invalid`, and what a source throws when it does not answer.
  */
 export async function check(system: System, sources: LedgerSources, options: CheckOptions): Promise<CheckResult> {
@@ -76,7 +77,7 @@ function auditsOf({ name, invariants = [] }: System): Audit[] {
   return refuseDeclaration(`the invariants of ${name} must each be made by invariant(…) or audit(…)`);
 }
 
-/** The services that have a store. */
+/** Lists the services that have a store, in the order in which they must be read. */
 function inReadingOrder({ name, services }: System, audits: Audit[]): DeclaredService[] {
   const [first, second] = new Set(audits.flatMap((each) => each.first?.service ?? []));
   if (second) refuseDeclaration(`the audits of ${name} want both ${first} and ${second} to be read first: choose one`);

@@ -2,7 +2,7 @@ import type { InvariantResult, CheckResult } from './check-result.ts';
 
 const SHOWN = 3;
 
-/** One line per invariant, then the summary, then the conclusion; no line break at the end. */
+/** Formats a check's result: one line per invariant, the summary, and the conclusion, without a final line break. */
 export function formatCheckResult(result: CheckResult): string {
   const width = Math.max(...result.invariants.map((each) => each.name.length));
   const judged = Math.max(...result.invariants.map((each) => counted(each).length));
@@ -22,7 +22,7 @@ function counted({ judged, of }: InvariantResult): string {
   return formatCount(judged, of);
 }
 
-/** `1 stream`, `1,200 streams`. */
+/** Formats a count with its noun, such as `1 stream` or `1,200 streams`. */
 export function formatCount(count: number, plural: string): string {
   return `${number(count)} ${count === 1 ? plural.replace(/s$/, '') : plural}`;
 }
@@ -36,7 +36,7 @@ function broken({ breaches: { count, first } }: InvariantResult): string {
   return `${number(count)} ${count === 1 ? 'breach' : 'breaches'}: ${shown}${more}`;
 }
 
-/** The summary of a system whose audits give none. */
+/** Returns the report's summary lines for a system whose audits provide none. */
 export function defaultSummary({ duplicatesDelivered, parkedRecords }: CheckResult): string[] {
   return [
     `Duplicates delivered: ${number(duplicatesDelivered)}.`,
@@ -45,8 +45,9 @@ export function defaultSummary({ duplicatesDelivered, parkedRecords }: CheckResu
 }
 
 /**
- * @param keysAre what the keys of the group's records name, in the plural.
- * @param listedBy how a person sees them.
+ * Formats the report's line about a group's parked records.
+ * @param keysAre what the records' keys name, in the plural.
+ * @param listedBy how a user can list the records.
  */
 export function formatParked(
   { group, keys, records }: CheckResult['parkedRecords'][number],
@@ -69,7 +70,7 @@ function number(value: number): string {
   return value.toLocaleString('en-US');
 }
 
-/** Keys and details come from stored data, which must neither begin a line nor command the terminal. */
+/** Escapes keys and details from stored data, which must neither begin a line nor control the terminal. */
 function printable(text: string): string {
   return text.replaceAll(/[\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}]/gu, (character) => {
     const code = character.charCodeAt(0).toString(16);

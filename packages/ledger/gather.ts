@@ -8,14 +8,14 @@ import type { Handlers, Observation } from './audit.ts';
 import { readPartition } from './read-partition.ts';
 import type { LedgerSources } from './sources.ts';
 
-/** Handlers, and what they are shown. Without `services` that is every service. */
+/** A set of handlers, and the services whose data they get. Without `services`, that is every service. */
 export interface Listener {
   on: Handlers;
   services?: readonly string[];
   levels?: readonly string[];
 }
 
-/** Shows a service's store to those that listen to the service, in their order. */
+/** Reads a service's store, and passes each row to the service's listeners in their order. */
 export async function gatherStore(declared: DeclaredService, sources: LedgerSources, all: Listener[]): Promise<void> {
   const { name: service } = declared;
   const listeners = listenersOf(service, all);
@@ -32,7 +32,10 @@ function showLevel(seen: Extract<Observation, { type: 'level' }>, listeners: Lis
     if (levels.some((prefix) => seen.level.name.startsWith(prefix))) on.level?.(seen);
 }
 
-/** Shows a service's topic, up to the end that it had at the start: a running system keeps writing. */
+/**
+ * Passes a service's topic to its listeners, up to the end that it had at the start, since a running system keeps
+ * writing.
+ */
 export async function gatherTopic(declared: DeclaredService, { log }: LedgerSources, all: Listener[]): Promise<void> {
   const { name: service } = declared;
   const show = createDispatcher(listenersOf(service, all));

@@ -1,7 +1,10 @@
 const PRIME = 0x01000193;
 const BASIS = 0x811c9dc5 | 0;
 
-/** 32-bit hash of JSON, independent of the order of fields. @param hash what to continue from */
+/**
+ * Computes a 32-bit hash of a JSON value, independent of the order of fields.
+ * @param hash the hash to continue from
+ */
 export function hashOf(value: unknown, hash = BASIS): number {
   if (typeof value === 'string') return hashOfText(value, hash);
   if (typeof value === 'number' && (value | 0) === value) return Math.imul(hash ^ value, PRIME);
@@ -21,7 +24,7 @@ function hashOfFields(fields: Record<string, unknown>, hash: number): number {
   return Math.imul(hash ^ sum, PRIME);
 }
 
-/** FNV-1a. */
+/** Hashes a string with FNV-1a. */
 export function hashOfText(text: string, hash: number): number {
   for (let at = 0; at < text.length; at += 1) hash = Math.imul(hash ^ text.charCodeAt(at), PRIME);
   return hash;

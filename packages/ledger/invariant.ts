@@ -13,30 +13,39 @@ import { KeyedRun, type KeyedFold } from './keyed-run.ts';
 
 type Key = string | number;
 
-/** It is conditional so that a literal such as 'open' stays one in the body of a handler. */
+/**
+ * The type of an invariant's handler. It is conditional so that a literal such as 'open' does not widen to string in
+ * the handler's body.
+ */
 type Step<State, Data> = [State] extends [unknown]
   ? (state: State, data: Data, event: EventFacts & { key: string }) => State
   : never;
 
 export interface InvariantDefinition<C extends Contract, State, Name extends string> {
-  /** The contracts whose stored events it folds. Those of one service come in order; services come in no set order. */
+  /**
+   * The contracts whose stored events the invariant folds. Those of one service come in order; services come in no set
+   * order.
+   */
   from: readonly C[];
   /** A field that all handled events have, or a function that gives an event's key, its keys, or none. */
   key: NoInfer<
     | FieldsOf<DataNamed<C, Name>, Key>
     | ((data: DataNamed<C, Name>, event: EventFacts) => Key | readonly Key[] | undefined)
   >;
-  /** JSON. Each key gets a copy of its own. */
+  /** The initial state, as a JSON value. Each key gets its own copy. */
   initial: State;
   /** Gives the state of a key after an event. Other events are skipped. */
   on: { [N in Name]: Step<NoInfer<State>, DataNamed<C, N>> };
-  /** True, or else false or a sentence that says what is wrong. */
+  /** Checks a key's state. It returns true, or else false or a sentence that says what is wrong. */
   holds(state: NoInfer<State>): boolean | string;
-  /** A key is judged once the sagas with which its events correlate have ended, and this, if given, is true as well. */
+  /**
+   * An extra condition for checking a key. A key is checked once the sagas that its events correlate with have ended,
+   * and this is true.
+   */
   settled?(state: NoInfer<State>): boolean;
-  /** Judges each key after each of its events instead. All events must be of one service. */
+  /** Checks each key after each of its events, instead of once it has settled. All events must be of one service. */
   always?: boolean;
-  /** For reports and scripts. Default: the sentence, with hyphens. */
+  /** The invariant's name in reports and scripts. Default: the sentence, with hyphens. */
   name?: string;
   /** What the keys name, in the plural. Default `keys`. */
   of?: string;

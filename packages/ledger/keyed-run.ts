@@ -12,7 +12,7 @@ type Handle = (state: unknown, data: unknown, event: EventFacts & { key: string 
 
 /** An invariant as it was declared, without its types. */
 export interface KeyedFold extends Pick<Finding, 'name' | 'says' | 'of'> {
-  /** Names it in a refusal. */
+  /** The invariant's description for error messages. */
   subject: string;
   key: string | ((data: unknown, event: EventFacts) => unknown);
   initial: unknown;
@@ -22,10 +22,10 @@ export interface KeyedFold extends Pick<Finding, 'name' | 'says' | 'of'> {
   always: boolean;
 }
 
-/** A key is folded up to its first problem. */
+/** A key's folded state, or the first problem that stopped its fold. */
 type Entry = { state: unknown } | { problem: string };
 
-/** So many first states are checked for being JSON, so that the mistake shows long before a state is spilled. */
+/** This many initial states are checked for being JSON, so that the mistake shows long before a state is spilled. */
 const STATES_CHECKED = 200;
 const MAX_DETAIL = 300;
 

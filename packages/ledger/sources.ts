@@ -5,12 +5,12 @@ import type { Log } from '@tradewind/log/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
 
-/** Everything that the ledger reads: data at rest, never an answer of a service. */
+/** The data that the ledger reads. It is all stored data, never a response of a service. */
 export interface LedgerSources {
   store(service: string): StoreSource;
   log: Pick<Log, 'read' | 'ends' | 'lag'>;
   tasks: Pick<Tasks, 'depths' | 'deadLetters'>;
-  /** What the consumer groups of all services have parked or dropped. */
+  /** Lists the records that the consumer groups of all services have parked or dropped. */
   setAside(): AsyncIterable<ExcludedRecord & { group: string }>;
   open<Reader>(source: OwnSource<Reader>): Reader;
 }
@@ -18,8 +18,8 @@ export interface LedgerSources {
 /** The event store of one service. */
 export interface StoreSource {
   /**
-   * The whole content as of one instant. Events come in the order of their commits.
-   * @param levels beginnings of the names of the levels to read.
+   * Reads the whole store as of one instant. Events come in the order of their commits.
+   * @param levels the name prefixes of the levels to read.
    */
   read(levels?: readonly string[]): AsyncIterable<StoreRow>;
   /** The streams whose names start with `prefix`, as of one instant. */
@@ -39,8 +39,11 @@ export type StoreRow =
 
 /** Data outside of the event stores and the log, such as tables of your own, with a way to read it in each topology. */
 export interface OwnSource<Reader> {
-  /** @param url of a database, by its name. Its user may be one that only reads. */
+  /**
+   * Opens the reader on PostgreSQL.
+   * @param url gives a database's URL by its name. Its user may be read-only.
+   */
   postgres(url: (database: string) => string): Reader;
-  /** `memory.keptBy` gives the state of a port's simulated adapter. */
+  /** Opens the reader on memory ports. `memory.keptBy` gives the state of a port's simulated adapter. */
   memory(memory: SystemMemory): Reader;
 }

@@ -1,21 +1,21 @@
 /** States by key. A state is JSON, since it may leave memory at any time and come back as a copy. */
 export interface StateTable<State> {
-  /** A change to the state counts only once it is `set`. */
+  /** Returns a key's state. A change to it counts only once it is `set`. */
   get(key: string): State | undefined;
   set(key: string, state: State): void;
-  /** In the order in which the keys were first set. Do not `set` in this table meanwhile. */
+  /** Lists the entries in the order in which the keys were first set. Do not `set` in this table meanwhile. */
   entries(): Iterable<[key: string, state: State]>;
 }
 
 /** Keeps the states of one table that do not fit into memory, as JSON text. */
 export interface SpilledTable {
   get(key: string): string | undefined;
-  /** A key that is there already keeps its place in `entries`. */
+  /** Stores states. A key that exists already keeps its position in `entries`. */
   put(entries: [key: string, json: string][]): void;
   entries(): Iterable<[key: string, json: string]>;
 }
 
-/** Where states go that do not fit into memory. */
+/** The storage for states that do not fit into memory. */
 export interface Spill {
   createTable(): SpilledTable;
 }
@@ -87,7 +87,10 @@ class Table<State> implements StateTable<State> {
     for (const [key, json] of this.#spilled.entries()) yield [key, JSON.parse(json) as State];
   }
 
-  /** @returns how many states left memory */
+  /**
+   * Moves the older half of the table's states out of memory.
+   * @returns how many were moved
+   */
   spillHalf(spill: Spill): number {
     const half = Math.ceil(this.#memory.size / 2);
     const oldest: [string, string][] = [];

@@ -1,6 +1,6 @@
 import type { LogRecord } from './port.ts';
 
-/** What keeps its sequence across topics: all events with one correlation id, such as those of a saga. */
+/** Returns the key by which records stay in order across topics: their correlation id, such as that of a saga. */
 export function correlationKey({ key, envelope }: LogRecord): string {
   return envelope.correlationid ?? key;
 }

@@ -1,10 +1,10 @@
 import { logErrors, MAX_MESSAGE_BYTES, type Message } from './port.ts';
 
-/** A shorter string cannot exceed the limit in UTF-8, so most messages need no byte count. */
+/** A string shorter than this cannot exceed the limit in UTF-8, so most messages need no byte count. */
 const MAX_UNCOUNTED_LENGTH = Math.floor(MAX_MESSAGE_BYTES / 3);
 
 /**
- * A message as one line of JSON: any key and any data, without line breaks or NUL in it.
+ * Encodes a message as one line of JSON, without line breaks or NUL whatever its key and data.
  * @throws CodedError `message-too-large`
  */
 export function encodeMessage({ key, envelope }: Message): string {
@@ -17,12 +17,12 @@ export function encodeMessage({ key, envelope }: Message): string {
   return line;
 }
 
-/** The message in a line of `encodeMessage`. */
+/** Decodes a line that `encodeMessage` wrote. */
 export function decodeMessage(line: string): Message {
   return JSON.parse(line) as Message;
 }
 
-/** The messages in lines of `encodeMessage` joined by commas. */
+/** Decodes several lines of `encodeMessage` that are joined by commas. */
 export function decodeMessages(lines: string): Message[] {
   return JSON.parse(`[${lines}]`) as Message[];
 }

@@ -3,7 +3,7 @@ import { shareRead } from '@tradewind/chassis/share-read.ts';
 import { Gauge, type Registry } from 'prom-client';
 import type { GroupLag, Log, Subscription } from './port.ts';
 
-/** Subscribes as the log does, and shows how far the consumer groups are behind, and what this process reads for them. */
+/** Wraps the log's `subscribe` with metrics for each consumer group's lag and this process's partitions. */
 export function measureConsumers(
   log: Pick<Log, 'subscribe' | 'lag'>,
   { clock, metrics }: { clock: Clock; metrics: Registry },

@@ -1,6 +1,9 @@
 import { logErrors, type PublishOptions, type TopicSpec } from './port.ts';
 
-/** @throws CodedError `topic-differs` unless the spec accepts a topic with `actual` partitions. */
+/**
+ * Checks an existing topic's number of partitions.
+ * @throws CodedError `topic-differs` unless the spec accepts `actual`.
+ */
 export function requireAcceptedCount({ name, partitions, acceptExisting }: TopicSpec, actual: number): void {
   if (actual !== partitions && !acceptExisting)
     throw logErrors.error('topic-differs', `${name} has ${actual} partitions, not ${partitions}`);

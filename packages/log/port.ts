@@ -1,11 +1,17 @@
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { errorCatalogue } from '@tradewind/messages/errors.ts';
 
-/** The log: retained, ordered by key, read by consumer groups, and replayed. Kafka or a replacement for it. */
+/**
+ * The port to the event log, which is retained, ordered by key, read by consumer groups, and replayable. It is Kafka or
+ * a replacement for it.
+ */
 export interface Log {
   readonly features: LogFeatures;
 
-  /** Creates what is missing. @throws CodedError `topic-differs` when a topic exists with other partitions, unless `acceptExisting`. */
+  /**
+   * Creates the topics that do not exist.
+   * @throws CodedError `topic-differs` when a topic exists with other partitions, unless `acceptExisting`.
+   */
   ensureTopics(topics: TopicSpec[]): Promise<void>;
 
   /**
@@ -25,13 +31,15 @@ export interface Log {
   /** Reads one partition outside of any group: replays, audits, rebuilds. Empty at the end. */
   read(topic: string, partition: number, from: number, limit: number): Promise<LogRecord[]>;
 
-  /** First retained offset and next offset to be given, by partition. A partition that was added shows within seconds. */
+  /**
+   * Returns each partition's first retained offset and next offset. A partition that was added shows within seconds.
+   */
   ends(topic: string): Promise<PartitionEnds[]>;
 
   /** How far a group lags, for each partition in which it has a position. */
   lag(group: string): Promise<GroupLag[]>;
 
-  /** Groups that have positions. */
+  /** Lists the consumer groups that have positions. */
   groups(): Promise<string[]>;
 
   /** Moves a group's positions, so that it reads on from there. @throws CodedError `group-active` while it has members. */
@@ -42,9 +50,9 @@ export interface Log {
 
 export interface LogFeatures {
   adapter: string;
-  /** Survives a restart of the process. */
+  /** Whether the log survives a restart of the process. */
   durable: boolean;
-  /** Consumers of one group may run in several processes. */
+  /** Whether the consumers of one group may run in several processes. */
   processes: boolean;
   retention: boolean;
 }
@@ -52,13 +60,15 @@ export interface LogFeatures {
 export interface TopicSpec {
   name: string;
   partitions: number;
-  /** A topic that exists is accepted with the number of partitions that it has. */
+  /** Whether to accept an existing topic with the number of partitions that it has. */
   acceptExisting?: boolean;
-  /** Older records may be deleted; undefined keeps all. */
+  /** How long records are kept; undefined keeps them for ever. */
   retentionMs?: number;
 }
 export interface PublishOptions {
-  /** Spreads keys over the first so many partitions. A topic that has fewer is `log-unavailable`. Default: all that it has. */
+  /**
+   * Spreads keys over only this many partitions. A topic that has fewer is `log-unavailable`. Default: all that it has.
+   */
   partitions?: number | undefined;
 }
 export interface Message {
@@ -73,7 +83,7 @@ export interface LogRecord extends Position {
   topic: string;
   key: string;
   envelope: Envelope;
-  /** When the log appended it, in epoch milliseconds. */
+  /** When the log appended the record, in epoch milliseconds. */
   at: number;
 }
 export interface PartitionEnds {
@@ -97,7 +107,7 @@ export type SeekTarget = 'beginning' | 'end' | { partition: number; offset: numb
 export interface SubscribeOptions {
   group: string;
   topics: string[];
-  /** Default 500 records. */
+  /** The most records in one batch. Default 500. */
   maxBatchSize?: number;
   /**
    * For a consumer whose batches cost about the same whatever their size. While records keep coming, its batches begin this
@@ -106,7 +116,10 @@ export interface SubscribeOptions {
   gatherMs?: number;
   /** Where a group without a position starts. Default `beginning`. */
   from?: 'beginning' | 'end';
-  /** For a consumer that stores its position together with its effects: the next offset to read. It overrides the group's position. */
+  /**
+   * Returns the next offset to read, for a consumer that stores its position together with its effects. It overrides
+   * the group's position.
+   */
   loadPosition?: (topic: string, partition: number) => Promise<number | undefined>;
 }
 
@@ -130,5 +143,5 @@ export const logErrors = errorCatalogue('log', {
   'log-unavailable': { title: 'The log does not answer', canRetry: true },
 });
 
-/** Largest message, encoded, in bytes: Kafka's own default. */
+/** The largest encoded message in bytes, which is Kafka's own default. */
 export const MAX_MESSAGE_BYTES = 1_000_000;

@@ -4,14 +4,17 @@ import { logErrors, type LogRecord } from './port.ts';
 const UNREADABLE_TYPE = 'tradewind.log.unreadable.v1';
 
 interface UnreadableRecord extends Pick<LogRecord, 'topic' | 'partition' | 'offset' | 'at'> {
-  /** Undefined where the key cannot be decoded either: the record then has a key of its own. */
+  /** The record's key; undefined if that cannot be decoded either, in which case the record gets a unique key. */
   key: string | undefined;
   reason: string;
   /** The original bytes. */
   value: Buffer | null;
 }
 
-/** What consumers receive in place of a record that cannot be decoded, so that they can park it in sequence. */
+/**
+ * Builds the placeholder that consumers receive for a record that cannot be decoded, so that they can park it in
+ * sequence.
+ */
 export function unreadableRecord({ key, reason, value, ...place }: UnreadableRecord): LogRecord {
   const id = `${place.topic}/${place.partition}@${place.offset}`;
   const subject = key ?? id;
@@ -35,7 +38,10 @@ export function isUnreadable({ envelope }: Pick<LogRecord, 'envelope'>): boolean
   return envelope.type === UNREADABLE_TYPE;
 }
 
-/** @throws CodedError `record-unreadable` */
+/**
+ * Throws the error for an unreadable record.
+ * @throws CodedError `record-unreadable`
+ */
 export function refuseUnreadable({ envelope }: LogRecord): never {
   const { reason } = envelope.data as { reason: string };
   throw logErrors.error('record-unreadable', `${envelope.id} is no message: ${reason}`);

@@ -13,7 +13,7 @@ test('more calls than the limit wait, and what exceeds the queue is refused', as
   expect(await Promise.all([first, second, third])).toEqual(['ok', 'ok', 'ok']);
 });
 
-/** A server that answers so many calls at a time, each after a random time, and lets the others queue without end. */
+/** Simulates a server with this many workers. Each call takes a random time, and the others queue without limit. */
 function openServer(workers: number, meanMs: number, seed: number) {
   const clock = new VirtualClock();
   const random = seededRandom(seed);
@@ -31,7 +31,7 @@ function openServer(workers: number, meanMs: number, seed: number) {
     else busy -= 1;
   };
   const policy = new AdaptiveLimit({ clock });
-  /** @param load calls, as a share of those that it can answer */
+  /** @param load the rate of calls, as a share of the server's capacity */
   return async (load: number, forMs: number) => {
     const [start, workedBefore] = [clock.now(), workedMs];
     const latencies: number[] = [];

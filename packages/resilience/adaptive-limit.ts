@@ -7,15 +7,15 @@ import { isRejected, resultOf, settle, type Call, type Operation, type Outcome, 
 
 export interface AdaptiveLimitOptions {
   clock: Pick<Clock, 'now' | 'elapsed' | 'after'>;
-  /** Calls under way at a time, until latencies tell better. Default 50. */
+  /** The concurrency limit until latencies have been measured. Default 50. */
   initialLimit?: number;
-  /** It never falls below this. Default 1. */
+  /** The lowest concurrency limit. Default 1. */
   minLimit?: number;
-  /** Default 1,000. */
+  /** The highest concurrency limit. Default 1,000. */
   maxLimit?: number;
-  /** Calls that may wait for a place. Default: as many as the limit, and at least 20. */
+  /** The number of calls that may wait for a slot. Default: as many as the limit, and at least 20. */
   queue?: number;
-  /** A quick failure says nothing about the load. Default: what rejects. */
+  /** Whether an outcome is a failure, whose latency says nothing about the load. Default: a rejection is. */
   isFailure?(outcome: Outcome): boolean;
 }
 
@@ -23,8 +23,8 @@ const MIN_QUEUE = 20;
 const RETRY_AFTER_MS = 1_000;
 
 /**
- * Lets as many calls through at a time as keep the other side busy, by what latency and throughput tell. The others wait
- * here, where those of the lowest priority are shed first.
+ * A concurrency limit that adapts to measured latency and throughput, admitting just enough calls to keep the server
+ * busy. The others queue here, and those of the lowest priority are shed first.
  */
 export class AdaptiveLimit implements Policy {
   readonly #options: AdaptiveLimitOptions;
@@ -46,7 +46,10 @@ export class AdaptiveLimit implements Policy {
     return this.#admission.state;
   }
 
-  /** @throws CodedError `overloaded` */
+  /**
+   * Runs an operation once there is a slot.
+   * @throws CodedError `overloaded`
+   */
   run<T>(operation: Operation<T>, call: Call): Promise<T> {
     this.#meter.arrive(this.#admission.isFree);
     const place = this.#admission.enter(call);
@@ -79,7 +82,7 @@ export class AdaptiveLimit implements Policy {
     const limit = Math.max(minLimit, Math.min(Math.round(estimate.limit), maxLimit));
     this.#estimate = estimate;
     this.#admission.resize(limit, queue ?? Math.max(MIN_QUEUE, limit));
-    // After it fell, calls of before are under way for a while.
+    // After the limit has fallen, earlier calls stay in flight for a while, so the next window starts later.
     this.#meter.restart(limit < before ? now + meanMs : now);
   }
 }

@@ -7,11 +7,11 @@ export type AdmissionState = { status: 'free' | 'queueing' | 'full'; limit: numb
 
 export interface AdmissionOptions {
   clock: Pick<Clock, 'now' | 'elapsed' | 'after'>;
-  /** Calls under way at a time. */
+  /** The most calls in flight at a time. */
   limit: number;
-  /** Calls that may wait for a place. */
+  /** The most calls that may wait for a slot. */
   queue: number;
-  /** For a call that gets no place. */
+  /** Creates the error for a call that gets no slot. */
   refuse(): CodedError;
 }
 
@@ -22,7 +22,7 @@ interface Waiting extends Alarm {
   enter(): void;
 }
 
-/** Places for calls, and a bounded queue before them: higher priorities first, then those that came first. */
+/** A semaphore with a bounded queue: higher priorities go first, then those that came first. */
 export class Admission {
   readonly #options: AdmissionOptions;
   readonly #timer: SharedTimer;
@@ -41,7 +41,7 @@ export class Admission {
     return { status, limit, inFlight: this.#inFlight, queued };
   }
 
-  /** Whether the next call gets a place at once. */
+  /** Whether the next call gets a slot at once. */
   get isFree(): boolean {
     return this.#inFlight < this.#options.limit && this.#waiting.length === 0;
   }
@@ -55,8 +55,8 @@ export class Admission {
   }
 
   /**
-   * Takes a place, which `leave` gives back.
-   * @returns undefined if the place is there at once; else what to wait for, which rejects with the refusal
+   * Takes a slot, which `leave` releases.
+   * @returns undefined if a slot was free; otherwise a promise for one, which rejects with the refusal
    */
   enter(call: Call): Promise<void> | undefined {
     if (this.isFree) {
@@ -71,7 +71,7 @@ export class Admission {
     this.#admitWaiting();
   }
 
-  /** Calls under way, and calls that wait already, stay. */
+  /** Changes the limits. Calls that are in flight or already waiting are kept. */
   resize(limit: number, queue: number): void {
     Object.assign(this.#options, { limit, queue });
     this.#admitWaiting();
@@ -87,7 +87,7 @@ export class Admission {
     }
   }
 
-  /** The last one of a lower priority makes room for this one. */
+  /** If the queue is full, evicts the last waiting call of a lower priority to make room. */
   #makeRoom(priority: number): void {
     if (this.#waiting.length < this.#options.queue) return;
     const last = this.#waiting.at(-1);

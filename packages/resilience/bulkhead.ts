@@ -5,16 +5,16 @@ import type { Call, Operation, Policy } from './policy.ts';
 
 export interface BulkheadOptions {
   clock: Pick<Clock, 'now' | 'elapsed' | 'after'>;
-  /** Calls under way at a time. */
+  /** The most calls in flight at a time. */
   limit: number;
-  /** Calls that may wait for a place. Default 0. */
+  /** The most calls that may wait for a slot. Default 0. */
   queue?: number;
 }
 
-/** Where a call is refused, others have just been waiting in vain: it makes no sense to come back at once. */
+/** The retry delay suggested to a refused call. The bulkhead is full, so retrying at once would be pointless. */
 const RETRY_AFTER_MS = 1_000;
 
-/** Keeps one dependency from taking everything: it gets so many calls at a time, and no more. */
+/** Limits the concurrent calls to one dependency, so that it cannot use up all of the caller's resources. */
 export class Bulkhead implements Policy {
   readonly #admission: Admission;
 
@@ -26,7 +26,10 @@ export class Bulkhead implements Policy {
     return this.#admission.state;
   }
 
-  /** @throws CodedError `bulkhead-full` */
+  /**
+   * Runs an operation once there is a slot.
+   * @throws CodedError `bulkhead-full`
+   */
   async run<T>(operation: Operation<T>, call: Call): Promise<T> {
     const place = this.#admission.enter(call);
     if (place) await place;

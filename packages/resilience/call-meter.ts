@@ -1,20 +1,20 @@
-/** Calls of some time. */
+/** The mean latency and the throughput of the calls in one time window. */
 export interface CallWindow {
   meanMs: number;
   perMs: number;
-  /** How many found no place at once. Only if it was most of them, the limit decides about latency and throughput. */
+  /** How many calls found no free slot at once. Only if most did does the limit determine latency and throughput. */
   refused: 'none' | 'some' | 'most';
 }
 
-/** A window lasts until so many calls have ended; for a slow service, until fewer have in a longer time. */
+/** A window lasts until this many calls have ended or, for a slow service, until fewer have in a longer time. */
 const ENOUGH_CALLS = 50;
 const MIN_MS = 20;
 const LONG_MS = 500;
 const FEW_CALLS = 20;
 
 /**
- * Measures throughput and latency by Little's law: the mean latency is the time that calls spent under way, divided by
- * their number. An average over the calls that ended would miss those that take long.
+ * Measures throughput and latency by Little's law: the mean latency is the total time that calls spent in flight,
+ * divided by their number. An average over the calls that ended would miss those that take long.
  */
 export class CallMeter {
   #since: number;
@@ -28,20 +28,23 @@ export class CallMeter {
     this.#since = this.#countedUntil = now;
   }
 
-  /** Notes whether a call found a place at once. */
+  /** Records whether a call found a free slot at once. */
   arrive(placed: boolean): void {
     if (placed) this.#admitted += 1;
     else this.#refused += 1;
   }
 
-  /** Notes how many calls were under way until now. */
+  /** Records how many calls have been in flight until now. */
   pass(now: number, underWay: number): void {
     if (now <= this.#countedUntil) return;
     this.#totalMs += underWay * (now - this.#countedUntil);
     this.#countedUntil = now;
   }
 
-  /** @returns the window, if this call completes one */
+  /**
+   * Records the end of a call.
+   * @returns the window's measurements, if this call completes one
+   */
   end(now: number, times = 1): CallWindow | undefined {
     if (now < this.#since) return undefined;
     this.#ended += 1;
@@ -53,7 +56,7 @@ export class CallMeter {
     return { meanMs, perMs: this.#ended / spanMs, refused };
   }
 
-  /** Begins the next window; one in the future leaves out what comes before. */
+  /** Begins the next window. If `at` is in the future, everything before it is ignored. */
   restart(at: number): void {
     this.#since = this.#countedUntil = at;
     this.#totalMs = this.#ended = this.#admitted = this.#refused = 0;

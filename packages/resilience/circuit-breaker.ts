@@ -4,27 +4,27 @@ import { refusal } from './errors.ts';
 import { isRejected, resultOf, settle, type Call, type Operation, type Outcome, type Policy } from './policy.ts';
 import { SlidingWindow, type Tally } from './sliding-window.ts';
 
-/** Times are of `Clock.elapsed`; `openings` counts those in a row. */
+/** The state of a circuit breaker. Times are on `Clock.elapsed`; `openings` counts consecutive openings. */
 export type BreakerState =
   | { status: 'closed'; since: number; openings: number }
   | { status: 'open'; until: number; openings: number }
-  /** `until`: when a probe without an outcome counts as failed. */
+  /** The breaker lets a few trial calls through. A trial without an outcome by `until` counts as failed. */
   | { status: 'half-open'; probing: number; passed: number; until: number; openings: number };
 
 export interface BreakerLimits {
-  /** Time over which calls are counted. */
+  /** The length of the sliding window over which calls are counted. */
   windowMs: number;
-  /** With fewer calls in that time it stays closed. */
+  /** The breaker stays closed while the window has fewer calls than this. */
   minCalls: number;
-  /** Shares of failed and of slow calls that open it. */
+  /** The shares of failed calls and of slow calls that open the breaker. */
   failureRate: number;
   slowRate: number;
   /** A call that takes this long is slow. */
   slowMs: number;
-  /** How long it stays open at first; twice as long each time, up to `maxOpenMs`. */
+  /** How long the breaker stays open at first. The time doubles with each opening, up to `maxOpenMs`. */
   openMs: number;
   maxOpenMs: number;
-  /** Calls that pass while it is half-open. It closes when all succeed. */
+  /** The number of trial calls while the breaker is half-open. It closes when all succeed. */
   probes: number;
 }
 
@@ -41,17 +41,19 @@ export const defaultBreakerLimits: BreakerLimits = {
 
 export interface CircuitBreakerOptions extends Partial<BreakerLimits> {
   clock: Pick<Clock, 'now' | 'elapsed'>;
-  /** Default: what rejects. */
+  /** Whether an outcome counts as a failure. Default: a rejection does. */
   isFailure?(outcome: Outcome): boolean;
   onChange?(state: BreakerState, before: BreakerState): void;
 }
 
-/** Makes no calls for a while when too many fail or are slow, then tries a few. */
+/**
+ * A circuit breaker: it rejects calls for a while when too many fail or are slow, then lets a few trial calls through.
+ */
 export class CircuitBreaker implements Policy {
   readonly #options: Required<CircuitBreakerOptions>;
   readonly #window: SlidingWindow;
   #state: BreakerState = { status: 'closed', since: -Infinity, openings: 0 };
-  /** Counts changes of the status. */
+  /** The number of status changes so far, used to ignore the outcomes of older calls. */
   #phase = 0;
 
   constructor(options: CircuitBreakerOptions) {
@@ -63,20 +65,26 @@ export class CircuitBreaker implements Policy {
     return this.#state;
   }
 
-  /** @throws CodedError `breaker-open`, with the time until the next probe */
+  /**
+   * Runs an operation unless the breaker is open.
+   * @throws CodedError `breaker-open`, with the time until the next probe
+   */
   run<T>(operation: Operation<T>, call: Call): Promise<T> {
     const begun = this.#options.clock.elapsed();
     const refused = this.#state.status === 'closed' ? undefined : this.#probe(begun, call);
     if (refused) return Promise.reject(refused);
     const phase = this.#phase;
     return settle(operation, call, (outcome) => {
-      // What began before the last change says nothing about the time since.
+      // A call that began before the last status change says nothing about the time since.
       if (phase === this.#phase) this.#record(outcome, begun, call);
       return resultOf(outcome);
     });
   }
 
-  /** @returns the refusal, if the call may not be a probe */
+  /**
+   * Tries to admit a call as a trial.
+   * @returns the refusal, if it is not admitted
+   */
   #probe(now: number, { deadline }: Call): CodedError | undefined {
     const before = this.#state;
     this.#change(probe(before, { now, deadline: now + deadline - this.#options.clock.now() }, this.#options));
@@ -112,7 +120,7 @@ export class CircuitBreaker implements Policy {
 type Closed = Extract<BreakerState, { status: 'closed' }>;
 type HalfOpen = Extract<BreakerState, { status: 'half-open' }>;
 
-/** The state after a call asked to be a probe: the same one if it may not. */
+/** Returns the state after admitting a trial call, or the same state if the call is not admitted. */
 export function probe(
   state: BreakerState,
   { now, deadline }: { now: number; deadline: number },
@@ -137,7 +145,7 @@ export function afterFailure(state: Closed, tally: Tally, now: number, limits: B
   const { calls, failures, slow } = tally;
   const bad = failures / calls >= limits.failureRate || slow / calls >= limits.slowRate;
   if (calls < limits.minCalls || !bad) return state;
-  // One that held for long starts anew.
+  // A breaker that stayed closed for long starts again with the shortest open time.
   return open(now - state.since < limits.maxOpenMs ? state.openings : 0, now, limits);
 }
 
@@ -145,7 +153,7 @@ function open(openings: number, now: number, { openMs, maxOpenMs }: BreakerLimit
   return { status: 'open', until: now + Math.min(openMs * 2 ** openings, maxOpenMs), openings: openings + 1 };
 }
 
-/** Its caller left before the deadline, which says nothing about the other side. */
+/** Whether the caller abandoned the call before its deadline, which says nothing about the server. */
 function isGivenUp({ signal, deadline }: Call, now: number): boolean {
   return signal?.aborted === true && now < deadline;
 }

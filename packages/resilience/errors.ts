@@ -1,6 +1,6 @@
 import { CodedError, errorCatalogue } from '@tradewind/messages/errors.ts';
 
-/** All but `timed-out` mean that the operation was not begun. */
+/** The errors of the policies. All but `timed-out` mean that the operation was not begun. */
 export const policyErrors = errorCatalogue('resilience', {
   'timed-out': { title: 'The call took longer than it may; the outcome is unknown', canRetry: true },
   'breaker-open': { title: 'Calls fail too often at the moment; this one was not made', canRetry: true },
@@ -9,7 +9,10 @@ export const policyErrors = errorCatalogue('resilience', {
   'rate-limited': { title: 'More calls than the rate allows; this one was not made', canRetry: true },
 });
 
-/** An error after which a retry makes sense in `ms`. Without a stack: under overload there are thousands a second. */
+/**
+ * Creates a refusal after which a retry makes sense in `ms`. It has no stack trace, since under overload there are
+ * thousands a second.
+ */
 export function refusal(code: Exclude<keyof typeof policyErrors.kinds, 'timed-out'>, ms: number): CodedError {
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = 0;
@@ -18,7 +21,7 @@ export function refusal(code: Exclude<keyof typeof policyErrors.kinds, 'timed-ou
   return error;
 }
 
-/** In how many ms a retry makes sense, if the error says so: what a server tells by `Retry-After`. */
+/** Returns the retry delay in ms that an error suggests, if any. A server sends it as `Retry-After`. */
 export function retryAfterMs(error: unknown): number | undefined {
   const ms = error instanceof CodedError ? error.details?.['retryAfterMs'] : undefined;
   return typeof ms === 'number' ? ms : undefined;

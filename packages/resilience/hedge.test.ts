@@ -3,7 +3,7 @@ import { VirtualClock } from '../../test/virtual-clock.ts';
 import { Hedge, type HedgeOptions } from './hedge.ts';
 import { RetryBudget } from './retry-budget.ts';
 
-/** Attempts that take so many ms each, and fail if that is negative. */
+/** Creates a hedge whose attempts take the given milliseconds each, and fail if that number is negative. */
 function open(takes: number[], options: Partial<HedgeOptions> = {}) {
   const clock = new VirtualClock();
   const begun = clock.now();

@@ -6,20 +6,29 @@ import { SharedTimer } from '@tradewind/chassis/shared-timer.ts';
 
 export interface HedgeOptions {
   clock: Pick<Clock, 'elapsed' | 'after'>;
-  /** When the second attempt follows, in ms. By default it learns a time within which 95 % of the calls end. */
+  /**
+   * The delay before the second attempt, in ms. By default the policy learns the time within which 95 % of the calls
+   * end.
+   */
   delayMs?: number;
-  /** One that is shared earns by itself, see there. By default this policy has its own. */
+  /**
+   * A shared retry budget, which must also be composed as a policy so that it counts calls. By default this policy has
+   * its own.
+   */
   budget?: RetryBudget;
-  /** A failed attempt does not win while the other one runs. Default: what rejects. */
+  /** Whether an outcome is a failure, which does not win while the other attempt runs. Default: a rejection is. */
   isFailure?(outcome: Outcome): boolean;
 }
 
 export type HedgeState = { status: 'idle'; delayMs: number } | { status: 'hedging'; delayMs: number; calls: number };
 
 const FIRST_DELAY_MS = 100;
-/** Nobody notices less, and a second attempt costs as much as the first. */
+/** The shortest hedging delay. Users notice nothing shorter, and a second attempt costs as much as the first. */
 const LEAST_DELAY_MS = 20;
-/** Up for a late call, down for one in time: they balance where one in twenty is late. */
+/**
+ * The factors by which the delay grows after a late call and shrinks after a timely one. They balance where one call in
+ * twenty is late.
+ */
 const UP = 1.095;
 const DOWN = 0.995;
 
@@ -76,7 +85,8 @@ export class Hedge implements Policy {
         dueAt: begun + this.#delayMs,
         place: -1,
         ring: () => {
-          // A timer rings before sockets are read: where this process was busy, the answer is there in the next turn.
+          // Timers fire before sockets are read, so if this process was busy, the response may be there in the next
+          // turn.
           const mayBeThere = !isLate;
           isLate = true;
           if (mayBeThere) return this.#timer.set(alarm);

@@ -1,19 +1,22 @@
 import type { CallWindow } from './call-meter.ts';
 
-/** What calls so far say about how many the other side answers at a time. */
+/** An estimate, from the calls so far, of how many calls the server can handle at a time. */
 export type LimitEstimate = {
   limit: number;
-  /** Mean latency without a queue on the other side; undefined while nobody knows. */
+  /** The mean latency while the server has no queue; undefined until it has been measured. */
   unloadedMs: number | undefined;
 } & (
-  | { status: 'steady'; /** Windows with a queue there since that latency was measured. */ age: number }
-  /** Fewer calls pass for a moment, so that the queue there empties. */
+  | { status: 'steady'; /** Windows with a queue since `unloadedMs` was measured. */ age: number }
+  /** The limit is lowered for a moment, so that the server's queue empties and its unloaded latency can be measured. */
   | { status: 'measuring'; before: CallWindow; lastMs: number }
 );
 type Steady = Extract<LimitEstimate, { status: 'steady' }>;
 type Measuring = Extract<LimitEstimate, { status: 'measuring' }>;
 
-/** So many times the calls that are answered at once: a short queue there keeps all workers busy. */
+/**
+ * The limit is this many times the server's estimated concurrency, since a short queue there keeps all its workers
+ * busy.
+ */
 const TOLERANCE = 1.8;
 const MEASURE_EVERY = 100;
 
@@ -39,7 +42,7 @@ function whileSteady(estimate: Steady, window: CallWindow): LimitEstimate {
 
 function whileMeasuring(estimate: Measuring, { meanMs, refused }: CallWindow): LimitEstimate {
   const { limit, before, lastMs, unloadedMs: known = 0 } = estimate;
-  // Much quicker than with more calls: there may be a queue yet.
+  // Latency fell a lot with fewer calls, so the server may still have a queue.
   if (refused === 'most' && meanMs > 1.25 * known && meanMs < 0.7 * lastMs && limit > 1)
     return { ...estimate, limit: Math.max(1, limit / 2), lastMs: meanMs };
   const measured = Math.min(meanMs, lastMs);
@@ -47,7 +50,7 @@ function whileMeasuring(estimate: Measuring, { meanMs, refused }: CallWindow): L
   return { status: 'steady', limit: limitFor(before, unloadedMs), unloadedMs, age: 0 };
 }
 
-/** By Little's law, calls under way are throughput times latency. */
+/** Computes the limit by Little's law: the calls in flight are throughput times latency. */
 function limitFor({ perMs }: CallWindow, unloadedMs: number): number {
   return Math.max(1, TOLERANCE * perMs * unloadedMs);
 }

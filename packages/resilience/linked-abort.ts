@@ -1,10 +1,15 @@
 import { LightSignal } from '@tradewind/chassis/light-signal.ts';
 
-/** Where a signal's own LinkedAbort is found: an event listener for each link would cost more than all policies. */
+/**
+ * The key under which a signal stores its own LinkedAbort. An event listener for each link would cost more than all
+ * policies.
+ */
 const source = Symbol('source');
 type LinkedSignal = AbortSignal & { [source]?: LinkedAbort };
 
-/** An AbortController that aborts with a signal of others, too. Its signal is a LightSignal if that one is. */
+/**
+ * An AbortController that also aborts when a given signal does. Its own signal is a LightSignal if the given one is.
+ */
 export class LinkedAbort {
   readonly signal: AbortSignal;
   readonly #controller: AbortController;
@@ -29,7 +34,7 @@ export class LinkedAbort {
     for (const each of this.#inner?.splice(0) ?? []) each.abort(reason);
   }
 
-  /** Ends the link: the outer signal may live on for long. */
+  /** Removes the link to the outer signal, which may live much longer than this one. */
   unlink(): void {
     const owner = this.#outer?.[source];
     if (!owner) return this.#outer?.removeEventListener('abort', this);

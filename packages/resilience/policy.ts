@@ -1,8 +1,8 @@
-/** What the policies know of one call. */
+/** The deadline, abort signal and priority of one call, which the policies read. */
 export interface Call {
-  /** In ms of `Clock.now`: after it, nobody wants the result. */
+  /** The time, on `Clock.now`, after which the result is no longer wanted. */
   deadline: number;
-  /** Aborts as soon as nobody waits for the result. */
+  /** Aborts when the caller stops waiting for the result. */
   signal?: AbortSignal;
   /** Calls of a lower priority are shed first. Default 0. */
   priority?: number;
@@ -10,10 +10,10 @@ export interface Call {
 
 export type Operation<T> = (call: Call) => Promise<T>;
 
-/** How an operation ended, for those who judge it. */
+/** The settled result of an operation, which the policies classify. */
 export type Outcome<T = unknown> = PromiseSettledResult<T>;
 
-/** Runs an operation, and gives how it ended to `next`, whose result it takes. Never throws. */
+/** Runs an operation, passes its outcome to `next`, and returns what that returns. It never throws. */
 export function settle<T, Result>(
   operation: Operation<T>,
   call: Call,
@@ -42,12 +42,12 @@ export function isRejected({ status }: Outcome): boolean {
   return status === 'rejected';
 }
 
-/** Runs an operation in its own way: later, again, for a limited time, or not at all. */
+/** A resilience policy, which may delay, repeat, time out or refuse an operation. */
 export interface Policy {
   run<T>(operation: Operation<T>, call: Call): Promise<T>;
 }
 
-/** One policy out of several. The first is the outermost: it sees a call first, and its result last. */
+/** Combines several policies into one. The first is the outermost: it sees a call first, and its result last. */
 export function compose(...policies: Policy[]): Policy {
   return policies.reduceRight((inner, outer) => ({
     run: (operation, call) => outer.run((next) => inner.run(operation, next), call),

@@ -3,22 +3,25 @@ import { refusal } from './errors.ts';
 import type { Call, Operation, Policy } from './policy.ts';
 import { TokenBuckets, type Rate, type RateLimit } from './token-buckets.ts';
 
-/** Port: one count for several processes. */
+/** The port to a rate limit that several processes share. */
 export interface SharedRateLimit {
-  /** Counts a call. @throws when it cannot tell at once */
+  /**
+   * Counts a call.
+   * @throws when the shared count is not available at once
+   */
   take(caller: string): Promise<RateLimit>;
 }
 
 export interface RateLimiterOptions {
   clock: Pick<Clock, 'elapsed'>;
   rate: Rate;
-  /** Callers that are remembered in memory. Default 10,000. */
+  /** The most callers that are remembered in memory. Default 10,000. */
   maxCallers?: number;
-  /** By default, and whenever it cannot tell, this process counts by itself. */
+  /** The shared count. Without it, or while it is unavailable, this process counts by itself. */
   shared?: SharedRateLimit;
 }
 
-/** Limits how many calls a caller may make in a time. As a policy, all calls are of one caller. */
+/** Limits the rate of each caller's calls. When it is used as a policy, all calls count for one caller. */
 export class RateLimiter implements Policy {
   readonly #clock: Pick<Clock, 'elapsed'>;
   readonly #own: TokenBuckets;
@@ -32,7 +35,7 @@ export class RateLimiter implements Policy {
     this.#state = { status: 'allowed', limit: rate.burst, remaining: rate.burst, resetMs: 0 };
   }
 
-  /** After the last call that it ran as a policy. */
+  /** The limit's state after the last call that it ran as a policy. */
   get state(): RateLimit {
     return this.#state;
   }
@@ -43,13 +46,16 @@ export class RateLimiter implements Policy {
       try {
         return await this.#shared.take(caller);
       } catch {
-        // A limit for each process is better than none, and than no answer.
+        // The shared count is unavailable. A limit for each process is better than no limit or no answer.
       }
     }
     return this.#own.take(caller, this.#clock.elapsed());
   }
 
-  /** @throws CodedError `rate-limited` */
+  /**
+   * Runs an operation if the rate limit allows it.
+   * @throws CodedError `rate-limited`
+   */
   async run<T>(operation: Operation<T>, call: Call): Promise<T> {
     this.#state = await this.take('');
     if (this.#state.status === 'limited') throw refusal('rate-limited', this.#state.retryAfterMs);

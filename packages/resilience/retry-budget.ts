@@ -1,17 +1,19 @@
 import type { Call, Operation, Policy } from './policy.ts';
 
 export interface RetryBudgetOptions {
-  /** A call earns this much of a retry. Default 0.2: in an outage of everything the load grows by a fifth, not without end. */
+  /** The fraction of a retry that each call earns. Default 0.2, so a total outage raises the load by only a fifth. */
   share?: number;
-  /** What may be spent at once, such as on the calls that a server had in flight when it died. Default 50. */
+  /**
+   * The most retries that can be spent at once, as for the calls that a server had in flight when it died. Default 50.
+   */
   reserve?: number;
 }
 
 export type RetryBudgetState = { status: 'available'; retries: number } | { status: 'spent' };
 
 /**
- * Limits retries to a share of the calls, so that they cannot become a storm. One that several policies share stands
- * before them in `compose`, so that it counts each call once.
+ * Limits retries to a share of the calls, to prevent a retry storm. A budget that several policies share goes before
+ * them in `compose`, so that it counts each call once.
  */
 export class RetryBudget implements Policy {
   readonly #share: number;
@@ -33,12 +35,15 @@ export class RetryBudget implements Policy {
     return operation(call);
   }
 
-  /** Of each call, not of its retries. */
+  /** Adds one call's share to the budget. Retries earn nothing. */
   earn(): void {
     this.#balance = Math.min(this.#reserve, this.#balance + this.#share);
   }
 
-  /** @returns whether a retry is left; it counts as made. */
+  /**
+   * Spends one retry.
+   * @returns false if none was left
+   */
   spend(): boolean {
     if (this.#balance < 1) return false;
     this.#balance -= 1;

@@ -13,7 +13,7 @@ function open(verdict: Verdict, options: Partial<RetryOptions> = {}) {
   const judge = ({ status }: { status: string }) => (status === 'rejected' ? verdict : 'final');
   const retry = new Retry({ clock, random: seededRandom(1), judge, backoff: { firstMs: 10, maxMs: 100 }, ...options });
   const at: number[] = [];
-  /** Fails so many times first. */
+  /** Runs an operation that first fails this many times. */
   const run = (failures: number, call = { deadline: begun + 10_000 }, error: Error = new Error('down')) =>
     retry.run(async () => {
       at.push(clock.now() - begun);

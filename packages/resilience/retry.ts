@@ -6,8 +6,8 @@ import { resultOf, settle, type Call, type Operation, type Outcome, type Policy 
 import { RetryBudget } from './retry-budget.ts';
 
 /**
- * What may become of a call after an outcome: it is over; it may be made again though it may have arrived, within the
- * budget; it reached nobody, so another try adds no load and is free.
+ * Whether a call may be retried. `final`: no. `repeatable`: yes, within the budget, though it may have arrived.
+ * `never-sent`: yes, and for free, since it reached no server.
  */
 export type Verdict = 'final' | 'repeatable' | 'never-sent';
 
@@ -15,12 +15,17 @@ export interface RetryOptions {
   clock: Clock;
   random: Random;
   judge(outcome: Outcome): Verdict;
-  /** Of each call, the first one included. Default 3. */
+  /** The most attempts of each call, the first one included. Default 3. */
   attempts?: number;
   backoff?: Backoff;
-  /** One that is shared earns by itself, see there. By default this policy has its own. */
+  /**
+   * A shared retry budget, which must also be composed as a policy so that it counts calls. By default this policy has
+   * its own.
+   */
   budget?: RetryBudget;
-  /** In how many ms the other side wants the next attempt, from `Retry-After` or the like. Default: what the error says. */
+  /**
+   * Returns the delay in ms that the server asks for, as by `Retry-After`. Default: the delay that the error suggests.
+   */
   retryAfter?(outcome: Outcome): number | undefined;
 }
 
@@ -28,7 +33,7 @@ export type RetryState = { status: 'idle' } | { status: 'pausing'; calls: number
 
 const DEFAULT_BACKOFF: Backoff = { firstMs: 50, maxMs: 2_000 };
 
-/** Makes a call again after a failure, if that can help: in time, within the budget, and only if it may be repeated. */
+/** Retries a failed call if that can help: before its deadline, within the budget, and only if it may be repeated. */
 export class Retry implements Policy {
   readonly #options: Required<RetryOptions>;
   readonly #earns: boolean;
@@ -64,7 +69,7 @@ export class Retry implements Policy {
     });
   }
 
-  /** In ms; undefined when there is no next attempt. */
+  /** Returns the pause before the next attempt, in ms; undefined if there is no next attempt. */
   #pauseBeforeNext(attempt: number, outcome: Outcome, call: Call): number | undefined {
     const { judge, attempts, budget, clock, random, backoff, retryAfter } = this.#options;
     const verdict = judge(outcome);
@@ -74,7 +79,10 @@ export class Retry implements Policy {
     return verdict === 'never-sent' || budget.spend() ? pause : undefined;
   }
 
-  /** @returns whether somebody still waits for the result */
+  /**
+   * Waits before a retry.
+   * @returns whether the caller still waits for the result
+   */
   async #pause(ms: number, { signal }: Call): Promise<boolean> {
     this.#pausing += 1;
     await this.#options.clock.sleep(ms, signal);

@@ -1,2 +1,2 @@
-// Release 0.2.0 has this import path.
+// Re-exported because release 0.2.0 published this import path.
 export { SharedTimer, type Alarm } from '@tradewind/chassis/shared-timer.ts';

@@ -9,7 +9,7 @@ const SLICES = 10;
 /** Counts calls over the last `ms`, in steps of a tenth. */
 export class SlidingWindow {
   readonly #sliceMs: number;
-  /** The latest is the last. */
+  /** The counts of each time slice, with the latest last. */
   #slices: (Tally & { until: number })[] = [];
   #latest = { ...nothing, until: -Infinity };
 

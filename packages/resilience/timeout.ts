@@ -6,13 +6,15 @@ import { SharedTimer } from '@tradewind/chassis/shared-timer.ts';
 
 export interface TimeoutOptions {
   clock: Clock;
-  /** Longest time of a call. One with an earlier deadline keeps that. */
+  /** The longest time that a call may take. A call with an earlier deadline keeps that. */
   ms: number;
 }
 
 export type TimeoutState = { status: 'idle' } | { status: 'waiting'; calls: number };
 
-/** Gives each call a deadline, which travels on with it. When it passes, the call is aborted, and rejects by then at the latest. */
+/**
+ * Gives each call a deadline, which is passed on with it. When the deadline passes, the call is aborted and rejects.
+ */
 export class Timeout implements Policy {
   readonly #clock: Clock;
   readonly #ms: number;
@@ -29,7 +31,10 @@ export class Timeout implements Policy {
     return this.#calls === 0 ? { status: 'idle' } : { status: 'waiting', calls: this.#calls };
   }
 
-  /** @throws CodedError `timed-out` */
+  /**
+   * Runs an operation with the deadline.
+   * @throws CodedError `timed-out`
+   */
   run<T>(operation: Operation<T>, call: Call): Promise<T> {
     const now = this.#clock.now();
     const deadline = Math.min(call.deadline, now + this.#ms);

@@ -4,7 +4,7 @@ import { TokenBuckets } from './token-buckets.ts';
 
 const rate = { perSecond: 10, burst: 3 };
 
-/** Buckets whose `take` gives the ms to wait. */
+/** Creates buckets whose `take` returns the milliseconds to wait. */
 function buckets(limits = rate, maxCallers = 100) {
   const all = new TokenBuckets(limits, maxCallers);
   return {

@@ -5,13 +5,13 @@ export interface Rate {
   burst: number;
 }
 
-/** Where a caller stands after a call: what the `RateLimit` headers tell. */
+/** The state of a caller's rate limit after a call, as the `RateLimit` headers report it. */
 export type RateLimit = {
   /** Calls that may come at once after a pause. */
   limit: number;
-  /** Calls that may follow at once. */
+  /** The number of calls that may still follow at once. */
   remaining: number;
-  /** When `remaining` is `limit` again, in ms. */
+  /** The time until `remaining` equals `limit` again, in ms. */
   resetMs: number;
 } & ({ status: 'allowed' } | { status: 'limited'; retryAfterMs: number });
 

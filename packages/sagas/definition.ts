@@ -11,11 +11,11 @@ import type { Conclusion } from './domain/transition.ts';
 export interface SagaDefinition {
   name: string;
   contract: Contract;
-  /** Schema and versions of its input. */
+  /** The schema and versions of the saga's input. */
   input: EventType;
-  /** The field of the input that names the saga. */
+  /** The field of the input that holds the saga's id. */
   id: string;
-  /** For new sagas. */
+  /** The plan of steps that new sagas get. */
   plan: Plan;
   /** Steps and compensations by name, the retired ones too. */
   steps: ReadonlyMap<string, StepDefinition>;
@@ -30,7 +30,7 @@ export interface SagaDefinition {
 }
 
 export type StepDefinition = (CommandStep | EventStep | TimeStep) & {
-  /** The step comes after the confirmation. */
+  /** Whether the step comes after the saga's confirmation. */
   afterwards?: boolean;
 };
 
@@ -64,31 +64,48 @@ export interface TimeStep {
   timeoutMs: number;
 }
 
-/** An event that starts or cancels a saga. `read` returns undefined for one that does not. */
+/** An event that starts or cancels a saga. `read` returns undefined for an occurrence that should be ignored. */
 export type Trigger =
   | { type: 'start'; event: EventType; read(data: unknown, facts: { time: string }): unknown }
   | { type: 'cancel'; event: EventType; read(data: unknown): ({ id: string } & Cancellation) | undefined };
 
 /** An aggregate of the saga's own service that is confirmed or cancelled in the same commit as the saga. */
 export interface SagaSubject {
-  /** @param fresh from the store, not from memory. */
+  /**
+   * Loads the aggregate.
+   * @param fresh whether to read from the store instead of the cache.
+   */
   load(id: string, fresh: boolean): Promise<LoadedSubject>;
 }
 
 export interface LoadedSubject {
-  /** Why it is cancelled already, if it is. The saga is then cancelled for that reason, and never confirmed. */
+  /**
+   * The reason, if the aggregate is already cancelled. The saga is then cancelled for that reason, and never confirmed.
+   */
   cancelledFor?: string | undefined;
-  /** What commits with the saga's outcome. The write expects the version that was loaded, even if it has no events. */
+  /**
+   * Returns the write and tasks that commit with the saga's outcome. The write expects the loaded version, even if it
+   * has no events.
+   */
   conclude(conclusion: Conclusion, lineage: Lineage): { write: StreamWrite; tasks: OutgoingTask[]; committed(): void };
 }
 
-/** For a saga that was stored by other code before: it goes on writing what that code and its readers know. */
+/**
+ * A custom storage format for a saga that other code stored before. It keeps writing the events that that code and its
+ * readers know.
+ */
 export interface SagaFormat<Event extends Named = Named> {
-  /** The events to store: some of the service's contract, and `event` itself where they cannot say all of it. */
+  /**
+   * Returns the events to store for an engine event: some of the service's contract, and `event` itself if they cannot
+   * express all of it.
+   */
   write(event: SagaEvent, id: string): (Event | SagaEvent)[];
-  /** What a stored event of the contract means to the engine. */
+  /** Translates a stored event of the contract into an engine event. */
   read(event: Event): SagaEvent | undefined;
-  /** Id and `subject` of a step's command, if not the engine's. Its answers are then found by the step's `key`. */
+  /**
+   * Returns the id and `subject` of a step's command, if they differ from the engine's. Its answers are then found by
+   * the step's `key`.
+   */
   command(step: string, input: never, resumed: number): { id: string; subject: string } | undefined;
   timerId(id: string): string;
 }

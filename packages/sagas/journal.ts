@@ -36,7 +36,10 @@ export class Journal {
     return { message: eventTypeOf(this.#definition.contract, event), event };
   }
 
-  /** @throws CodedError as `Decoder.decode` */
+  /**
+   * Decodes a stored event of a saga.
+   * @throws CodedError as `Decoder.decode`
+   */
   decode(envelope: Pick<Envelope, 'type' | 'data'>): JournalEntry {
     const message = engineDecoder.find(envelope);
     return message ? { message, event: engineDecoder.decode(envelope) } : this.ofContract(this.#own.decode(envelope));
@@ -48,7 +51,7 @@ export class Journal {
   }
 }
 
-/** Folds the stream of a saga into its state, for those who read a store from outside. */
+/** Returns the fold from a saga's stream to its state, for external readers of a store, such as the ledger. */
 export function sagaFold({ definition }: { definition: SagaDefinition }) {
   const journal = new Journal(definition);
   return {

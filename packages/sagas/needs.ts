@@ -4,7 +4,10 @@ import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import type { SagaDefinition, StepDefinition } from './definition.ts';
 import { engine } from './domain/events.ts';
 
-/** What a saga sends, reads and stores. @throws CodedError `declaration-invalid` */
+/**
+ * Derives the commands, events and streams that a saga needs.
+ * @throws CodedError `declaration-invalid`
+ */
 export function sagaNeeds(definition: SagaDefinition, { service }: Contract): Needs {
   const { name, contract, plan } = definition;
   if (contract.service !== service) refuseDeclaration(`${service} lists the saga ${name} of ${contract.service}`);
@@ -31,7 +34,7 @@ export function answersTo(step: StepDefinition): EventType[] {
   return step.kind === 'event' ? [step.event] : [];
 }
 
-/** `SERVICE.SAGA`: the consumer group of a saga, and the beginning of the ids of its commands. */
+/** Returns `SERVICE.SAGA`, which is the saga's consumer group and the prefix of its command ids. */
 export function qualifiedName({ contract, name }: SagaDefinition): string {
   return `${contract.service}.${name}`;
 }

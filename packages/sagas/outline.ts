@@ -2,7 +2,7 @@ import type { SagaOutline, StepOutline } from '@tradewind/declaration/outline-ty
 import { nameOf } from '@tradewind/messages/contract.ts';
 import type { SagaDefinition, StepDefinition, Trigger } from './definition.ts';
 
-/** The steps that a new saga gets, as JSON. */
+/** Describes the steps that a new saga gets, as JSON for the console. */
 export function sagaOutline({ contract, name, plan, steps, triggers }: SagaDefinition): SagaOutline {
   const describe = (stepName: string | undefined): StepOutline[] => {
     const step = steps.get(stepName ?? '');

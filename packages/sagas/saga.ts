@@ -29,9 +29,9 @@ import { timerIdOf } from './runtime/timer.ts';
 import { addCompensation, addStep, commandStep, eventStep, timeStep, type Draft } from './steps.ts';
 
 export interface SagaOptions<C extends Contract, Schema extends z.ZodType, Started, Confirmed, Cancelled> {
-  /** What the saga is started with. Sagas in flight keep theirs, so a change needs `versions`. */
+  /** The schema of the saga's input. Sagas in flight keep their input, so a change needs `versions`. */
   input: Schema | Versioned<Schema>;
-  /** The field of the input that names the saga. */
+  /** The field of the input that holds the saga's id. */
   id: TextField<z.output<Schema>>;
   /** Events of the service's contract to publish when the saga starts, is confirmed, or is cancelled. */
   started?(input: z.output<Schema>): Started;
@@ -46,11 +46,14 @@ export interface SagaOptions<C extends Contract, Schema extends z.ZodType, Start
 }
 
 export interface PlacementOptions {
-  /** Unique in the saga, and stored with it. Default: the name of the command or event, such as `reserve-stock`. */
+  /**
+   * The step's name, which is unique in the saga and stored with it. Default: the name of the command or event, such as
+   * `reserve-stock`.
+   */
   name?: string;
-  /** Runs side by side with the step before. */
+  /** Runs the step in parallel with the previous one. */
   alongside?: boolean;
-  /** New sagas leave the step out. Those in flight still do it, and undo it. */
+  /** Retires the step: new sagas leave it out, while those in flight still do it, and undo it. */
   retired?: boolean;
 }
 
@@ -60,27 +63,35 @@ type AnswerOf<Command extends CommandType> = EventType<string, DataOf<EventType>
 interface CommandOptions<Done extends EventType, Rejected extends EventType> {
   done: OneOrMore<Done>;
   rejected?: OneOrMore<Rejected>;
-  /** For answers that the command does not cause itself, as after a callback: their field that has the id of the saga. */
+  /** The field with the saga's id in answers that the command does not cause itself, as after a callback. */
   key?: TextField<DataOf<Done | Rejected>>;
-  /** Says why it was rejected. Default: the event's `detail` or `reason`, or else its name. */
+  /** Extracts why the step was rejected. Default: the event's `detail` or `reason`, or else its name. */
   detail?(event: DataOf<Rejected>): string;
   /** How long to wait for an answer before the command is sent again. Default: `STEP_TIMEOUT_MS`. */
   timeout?: Duration;
 }
 
 export interface StepOptions extends PlacementOptions {
-  /** Attempts without an answer after which the saga is cancelled. Default 3; `Infinity` for a step that cannot be undone. */
+  /**
+   * The number of unanswered attempts after which the saga is cancelled. Default 3; `Infinity` for a step that cannot
+   * be undone.
+   */
   attempts?: number;
   /** The reason of the cancellation if the step is rejected. Default: `STEP-rejected`. */
   reason?: string;
 }
 
-/** The saga's input is the data of the command, unless `data` makes that. It must where the input does not fit. */
+/**
+ * The option `data`, which builds a command's data. It is required unless the saga's input already fits the command.
+ */
 type DataOption<Input, Answers, Command extends CommandType> = [Input] extends [DataOf<Command>]
   ? { data?(input: Input, answers: Answers): DataOf<Command> }
   : { data(input: Input, answers: Answers): DataOf<Command> };
 
-/** A step that is retired, or had nothing to do, leaves no answer. */
+/**
+ * Adds a step's answers to the known ones. They are optional, since a step that is retired or had nothing to do leaves
+ * none.
+ */
 type With<Answers, Event extends EventType> = Answers & { [Each in Event as Each['type']]?: DataOf<Each> };
 
 /** A saga as a part of its service. Each method returns a new one. */
@@ -107,7 +118,10 @@ export class Saga<Input = unknown, Answers = unknown, Emits extends string = str
     return new Saga(addStep(this.definition, commandStep(this.name, send, options), options));
   }
 
-  /** Undoes the step before, if the saga is cancelled. It is sent until it is done, or rejected: then a person must look. */
+  /**
+   * Compensates the previous step if the saga is cancelled. The command is sent until it is done; if it is rejected,
+   * the saga waits for an operator.
+   */
   undo<Command extends CommandType, Done extends AnswerOf<Command>, Rejected extends AnswerOf<Command> = never>(
     send: Command,
     options: CommandOptions<Done, Rejected> &
@@ -130,13 +144,13 @@ export class Saga<Input = unknown, Answers = unknown, Emits extends string = str
     return new Saga(addStep(this.definition, timeStep(this.name, duration, options), options));
   }
 
-  /** The saga is confirmed here, and not at its end. Later steps cannot cancel it: they are sent until they are done. */
+  /** Confirms the saga here instead of at its end. Later steps cannot cancel it: they are sent until they are done. */
   confirm(): Saga<Input, Answers, Emits> {
     if (this.definition.section === 'afterwards') refuseDeclaration(`the saga ${this.name} is confirmed twice`);
     return new Saga({ ...this.definition, section: 'afterwards', last: undefined });
   }
 
-  /** Starts a saga for each such event for which `toInput` returns an input, once for an id. Past events count too. */
+  /** Starts a saga, once for each id, whenever `toInput` returns an input for such an event. Past events count too. */
   startOn<Event extends EventType>(
     event: Event,
     toInput: (event: DataOf<Event>, facts: { time: string }) => Input | undefined,
@@ -152,7 +166,7 @@ export class Saga<Input = unknown, Answers = unknown, Emits extends string = str
     return this.#withTrigger({ type: 'cancel', event, read: which });
   }
 
-  /** For `post('/bookings/{id}/cancel', booking.cancel)`. */
+  /** The target for a route that cancels the saga, as in `post('/bookings/{id}/cancel', booking.cancel)`. */
   get cancel(): Writable {
     return { post: (route) => cancelRoute(this, route) };
   }

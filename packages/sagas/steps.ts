@@ -45,7 +45,10 @@ function checkCommand(saga: string, send: CommandType): void {
 
 const OPTIONS = 'done rejected data timeout attempts alongside key reason detail name retired'.split(' ');
 
-/** Node.js runs a file whatever its types say, and a misspelt option would change the saga in silence. */
+/**
+ * Refuses unknown options. Node.js runs a file whatever its types say, and a misspelt option would silently change the
+ * saga.
+ */
 function checkOptions(what: string, options: object): void {
   const unknown = Object.keys(options).find((option) => !OPTIONS.includes(option));
   if (unknown) refuseDeclaration(`${what} has the option ${unknown}: there are ${OPTIONS.join(', ')}`);

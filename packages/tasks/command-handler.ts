@@ -8,12 +8,14 @@ import { noTracer, type Tracer } from '@tradewind/chassis/tracer.ts';
 import type { Delivery, DeliveryOutcome } from './port.ts';
 import { retryAfterError } from './settlement.ts';
 
-/** Errors such as `store-unavailable` are not the message's fault: they use up none of its attempts. */
+/**
+ * Matches outage errors such as `store-unavailable`. They are not the message's fault, and use up none of its attempts.
+ */
 const OUTAGE_CODE = /-unavailable$/;
 
 /**
- * Makes a queue's handler out of a command's: decodes the command, and turns errors into outcomes. A message that
- * no schema knows is dead at once. All other errors are retried; an outage uses up no attempt.
+ * Wraps a command handler as a queue handler: it decodes the command, and turns errors into outcomes. A message that no
+ * schema knows is dead-lettered at once. All other errors are retried; an outage uses up no attempt.
  * @param decode such as `Decoder.parse`.
  * @param handle gets the envelope with the trace context of its span.
  */

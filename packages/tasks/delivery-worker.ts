@@ -1,14 +1,14 @@
 import type { Delivery, DeliveryOutcome } from './port.ts';
 import { retryAfterError } from './settlement.ts';
 
-/** A delivery that a consumer has, and has not settled. */
+/** A delivery that a consumer has received and not yet settled. */
 export interface InFlightDelivery {
-  /** Unique in its broker. */
+  /** The delivery's id, which is unique in its broker. */
   id: number;
-  /** The session that it was given to. */
+  /** The session that received the delivery. */
   session: number;
   delivery: Delivery;
-  /** Retries so far, the uncounted ones too. */
+  /** The number of retries so far, including the uncounted ones. */
   retries: number;
 }
 
@@ -46,7 +46,7 @@ export class DeliveryWorker<Item extends InFlightDelivery = InFlightDelivery> {
     void this.#run(item);
   }
 
-  /** Accepts no more; resolves when no handler runs. */
+  /** Stops accepting deliveries, and resolves when no handler is running. */
   stop(): Promise<void> {
     this.#stopping ??=
       this.#inFlight.size === 0

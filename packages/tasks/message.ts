@@ -6,7 +6,7 @@ import { MAX_TASK_BYTES, tasksErrors, type Task } from './port.ts';
 const ALWAYS_FITS_LENGTH = Math.floor(MAX_TASK_BYTES / 3);
 
 /**
- * A message as one line of JSON: any name and any data, without line breaks or NUL in it.
+ * Encodes a task as one line of JSON, without line breaks or NUL whatever its names and data.
  * @throws CodedError `message-too-large`
  */
 export function encodeTask({ exchange, routingKey, envelope }: Task): string {
@@ -19,7 +19,7 @@ export function encodeTask({ exchange, routingKey, envelope }: Task): string {
   return line;
 }
 
-/** Reads a line of `encodeTask`. */
+/** Decodes a line that `encodeTask` wrote. */
 export function decodeTask(line: string): Task {
   return JSON.parse(line) as Task;
 }

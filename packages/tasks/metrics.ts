@@ -3,7 +3,7 @@ import { shareRead } from '@tradewind/chassis/share-read.ts';
 import { Gauge, type Registry } from 'prom-client';
 import type { QueueSpec, Tasks } from './port.ts';
 
-/** Shows how many messages these queues hold. Every consumer of a queue tells the same. */
+/** Registers gauges for the depth of these queues. Every consumer of a queue reports the same values. */
 export function registerQueueMetrics(
   queues: readonly QueueSpec[],
   { tasks, clock, metrics }: { tasks: Pick<Tasks, 'depths'>; clock: Clock; metrics: Registry },

@@ -1,14 +1,17 @@
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { errorCatalogue } from '@tradewind/messages/errors.ts';
 
-/** Work queues: one consumer handles each message, and then it is gone. RabbitMQ, or a stand-in. */
+/**
+ * The port to the work queues, in which one consumer handles each message, and then it is gone. It is RabbitMQ or a
+ * replacement for it.
+ */
 export interface Tasks {
   readonly features: TasksFeatures;
 
   /**
-   * Creates what does not exist yet.
+   * Creates the exchanges, queues and bindings that do not exist yet.
    * @throws CodedError `topology-differs`, with the difference, when something exists with other settings ·
-   *   `exchange-unknown`, `queue-unknown` when a binding names what nobody has declared
+   * `exchange-unknown`, `queue-unknown` when a binding names something undeclared
    */
   declare(topology: Topology): Promise<void>;
 
@@ -31,7 +34,10 @@ export interface Tasks {
   ): Promise<Consumer>;
 
   depths(): Promise<QueueDepth[]>;
-  /** Oldest first. @throws CodedError `queue-unknown` */
+  /**
+   * Lists a queue's dead letters, oldest first.
+   * @throws CodedError `queue-unknown`
+   */
   deadLetters(queue: string, limit: number): Promise<DeadLetter[]>;
   /**
    * Puts dead letters back at the end of their queue, as if never tried: all, or those with these ids.
@@ -45,12 +51,12 @@ export interface TasksFeatures {
   adapter: string;
   durable: boolean;
   processes: boolean;
-  /** A delayed retry keeps its place in the order of its queue. */
+  /** Whether a delayed retry keeps its place in the order of its queue. */
   retryKeepsOrder: boolean;
-  /** A batch with an unroutable message is not published at all; else its other messages may be. */
+  /** Whether a batch with an unroutable message is not published at all. Otherwise its other messages may be. */
   wholeBatches: boolean;
   /**
-   * `depths` tells the present state; else it may be some seconds old, and leave out messages that are moving between
+   * Whether `depths` is exact. Otherwise it may be some seconds old, and leave out messages that are moving between
    * queues.
    */
   exactDepths: boolean;
@@ -63,9 +69,15 @@ export interface Topology {
 }
 export interface QueueSpec {
   name: string;
-  /** Default: 8 attempts, delays 200 ms × 2^n with jitter, 30 s at most; then the message is dead. */
+  /**
+   * The queue's retry policy. Default: 8 attempts, delays of 200 ms × 2^n with jitter, 30 s at most; then the message
+   * is dead.
+   */
   retry?: RetryPolicy;
-  /** Belongs to one client, and is deleted with its consumer or client: a replica's own copy of a broadcast. */
+  /**
+   * Whether the queue belongs to one client, and is deleted with its consumer or client, as for a replica's own copy of
+   * a broadcast.
+   */
   temporary?: boolean;
 }
 export interface RetryPolicy {
@@ -74,7 +86,10 @@ export interface RetryPolicy {
   factor: number;
   maxDelayMs: number;
 }
-/** `pattern`: the routing key (direct), ignored (fanout), or words with `*` for one and `#` for any number (topic). */
+/**
+ * A binding of a queue to an exchange. `pattern` is the routing key (direct), ignored (fanout), or words with `*` for
+ * one and `#` for any number (topic).
+ */
 export interface Binding {
   exchange: string;
   queue: string;
@@ -92,9 +107,9 @@ export interface Delivery {
   exchange: string;
   routingKey: string;
   envelope: Envelope;
-  /** Counted from 1; grows with each retry. */
+  /** The number of this attempt, counted from 1. */
   attempt: number;
-  /** A consumer that died may have handled it already. */
+  /** Whether a consumer that died may have handled the message already. */
   redelivered: boolean;
 }
 
@@ -102,7 +117,7 @@ export interface Delivery {
 export type DeliveryOutcome =
   | { type: 'done' }
   /**
-   * It comes again after `delayMs`, by default after what the queue's policy says, until its attempts are used up. An
+   * The message is delivered again after `delayMs`, or the policy's delay, until its attempts are used up. An
    * `uncounted` retry uses up none.
    */
   | { type: 'retry'; reason: string; delayMs?: number; uncounted?: boolean }
@@ -113,7 +128,10 @@ export interface Consumer {
   stop(): Promise<void>;
 }
 
-/** Messages in a queue, by what happens to them. `null`: the broker cannot tell at the moment, so there may be some. */
+/**
+ * The numbers of a queue's messages in each state. `null` means that the broker cannot tell at the moment, so there may
+ * be some.
+ */
 export interface QueueDepth {
   queue: string;
   ready: number | null;
@@ -125,7 +143,7 @@ export interface DeadLetter {
   id: string;
   reason: string;
   attempts: number;
-  /** Epoch ms. */ at: number;
+  /** When the message was dead-lettered, in epoch milliseconds. */ at: number;
   exchange: string;
   routingKey: string;
   envelope: Envelope;
@@ -144,5 +162,5 @@ export const tasksErrors = errorCatalogue('tasks', {
   'tasks-forbidden': { title: 'The user may not do this on the task broker', canRetry: false },
 });
 
-/** Largest message, encoded, in bytes: the log's own limit, since commands follow from events there. */
+/** The largest encoded message in bytes. It equals the log's limit, since commands follow from events there. */
 export const MAX_TASK_BYTES = 1_000_000;

@@ -9,7 +9,7 @@ const patternWords = fc
   .array(fc.oneof(word, fc.constantFrom('*', '#')), { maxLength: 6 })
   .filter((each) => each.join('.') !== '' || each.length === 0);
 
-/** The definition, word by word. */
+/** A reference implementation of topic matching, word by word. */
 function fits([part, ...parts]: string[], [next, ...rest]: string[]): boolean {
   if (part === undefined) return next === undefined;
   if (part === '#')

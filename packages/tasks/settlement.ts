@@ -2,18 +2,18 @@ import type { Random } from '@tradewind/chassis/random.ts';
 import type { RetryPolicy, DeliveryOutcome } from './port.ts';
 import { retryDelay } from './routing.ts';
 
-/** What happens to a delivery's message. */
+/** The decision about a delivered message: done, retry or dead letter. */
 export type Settlement =
   | { type: 'done' }
-  /** Comes again after `delayMs`, with these counts. */
+  /** The message is delivered again after `delayMs`, with these counts. */
   | { type: 'again'; delayMs: number; attempt: number; retries: number; reason: string }
   | { type: 'dead'; attempts: number; reason: string };
 
 /** How often a message has been tried. */
 export interface AttemptCounts {
-  /** Counted from 1, up to the policy's limit. */
+  /** The number of the attempt, counted from 1, up to the policy's limit. */
   attempt: number;
-  /** All retries so far, the uncounted ones too: delays grow with them. */
+  /** The number of retries so far, including the uncounted ones. Delays grow with it. */
   retries: number;
 }
 
@@ -53,7 +53,9 @@ export function retryAfterError(error: unknown): DeliveryOutcome {
   return { type: 'retry', reason: error instanceof Error ? error.message : String(error) };
 }
 
-/** A database stores neither NUL nor half a surrogate pair, and an error's text may have both. */
+/**
+ * Makes a failure's reason storable. An error's text may have NUL or half a surrogate pair, which a database refuses.
+ */
 function sanitizeReason(reason: string): string {
   return reason.slice(0, MAX_REASON_LENGTH).replaceAll('\0', '').toWellFormed();
 }

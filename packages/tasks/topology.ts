@@ -82,21 +82,28 @@ export function routeToQueues(known: DeclaredTopology, exchange: string, routing
   return queues;
 }
 
-/** @throws CodedError `queue-unknown` */
+/**
+ * Looks up a queue.
+ * @throws CodedError `queue-unknown`
+ */
 export function requireQueue<Queue>(known: { queues: Map<string, Queue> }, name: string): Queue {
   const queue = known.queues.get(name);
   if (!queue) throw queueUnknownError(name);
   return queue;
 }
 
-/** @throws CodedError `queue-unknown` for a temporary queue of another session */
+/**
+ * Checks that a session may use a queue.
+ * @throws CodedError `queue-unknown` for a temporary queue of another session
+ */
 export function assertOwnQueue(name: string, { owner }: DeclaredQueue, session: number): void {
   if (owner !== undefined && owner !== session)
     throw queueUnknownError(name, 'is temporary and belongs to another process');
 }
 
 /**
- * Each temporary queue with its bindings: they are deleted with their session, and the next one declares them again.
+ * Extracts each temporary queue with its bindings. They are deleted with their session, and the next one declares them
+ * again.
  */
 export function splitTemporaryQueues({ queues, bindings }: Topology): Map<string, Topology> {
   return new Map(

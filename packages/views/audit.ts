@@ -8,8 +8,8 @@ import { openLiveSnapshot } from './store/postgres/snapshot.ts';
 type Audited = Pick<View, 'name' | 'version'>;
 
 /**
- * The live rows of a view and their positions in the log, at one moment. The caller closes the snapshot. Nothing is
- * written or migrated: the user of `url` needs `usage` on the schema `views`, and `select` on its tables.
+ * Opens a snapshot of a view's live rows and their log positions, which the caller must close. Nothing is written or
+ * migrated: the user of `url` needs `usage` on the schema `views`, and `select` on its tables.
  * @returns undefined while this version of the view has not been built
  * @throws CodedError `view-unavailable`; the driver's error if the schema is missing or may not be read
  */
@@ -17,7 +17,7 @@ export function snapshotInDatabase(url: string, { name, version }: Audited): Pro
   return openLiveSnapshot(url, { view: name, version });
 }
 
-/** As `snapshotInDatabase`, for a service that runs on memory ports. */
+/** Opens a snapshot as `snapshotInDatabase` does, for a service that runs on memory ports. */
 export async function snapshotInMemory(
   memory: SystemMemory,
   service: string,

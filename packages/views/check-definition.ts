@@ -5,7 +5,10 @@ import { RESERVED_FIELDS } from './reading/routes.ts';
 
 const MAX_VERSION = 1_000_000;
 
-/** Checks what types cannot, and what they would if they were checked. @throws CodedError `declaration-invalid` */
+/**
+ * Validates a view's definition at run time, including what types cover, since Node.js does not check them.
+ * @throws CodedError `declaration-invalid`
+ */
 export function checkDefinition(name: string, definition: AnyDefinition): void {
   checkName('a view', name);
   const refuse = (fault: string) => refuseDeclaration(`the view ${name} ${fault}`);

@@ -6,7 +6,7 @@ import type { Fold } from './fold/fold.ts';
 
 export type AnyRow = Record<string, unknown>;
 
-/** A view as it is declared: a part of a service, and something that a `GET` can show. */
+/** A declared view. It is a part of a service, and a target for `get`. */
 export interface View<Row = AnyRow, By extends string = string> extends Part<ViewReader<Row, By>, never>, Readable {
   readonly kind: 'view';
   readonly name: string;
@@ -19,34 +19,34 @@ export interface View<Row = AnyRow, By extends string = string> extends Part<Vie
 }
 
 /**
- * What other parts get from `context.use(view)`.
- * Its methods throw CodedError `view-behind`, `view-rebuilding` and `view-unavailable` (all canRetry).
+ * Reads a view's rows; other parts get it from `context.use(view)`. Its methods throw CodedError `view-behind`,
+ * `view-rebuilding` and `view-unavailable` (all canRetry).
  */
 export interface ViewReader<Row = AnyRow, By extends string = string> {
   get(key: string | number, options?: ReadOptions<By>): Promise<Row | undefined>;
-  /** Rows in the order of their keys. */
+  /** Lists rows in the order of their keys. */
   list(options?: ListOptions<By>): Promise<Page<Row>>;
 }
 
 export interface ReadOptions<By extends string = string> {
-  /** Only rows that have these values. */
+  /** Returns only rows that have these field values. */
   where?: { [Field in By]?: FieldValue | undefined };
-  /** The token of a write that the answer must show. */
+  /** The token of a write that the result must include, for read-your-writes. */
   after?: string | undefined;
   /** Epoch milliseconds at which to stop waiting for `after`, if that is before the usual limit. */
   deadline?: number;
 }
 
 export interface ListOptions<By extends string = string> extends ReadOptions<By> {
-  /** `nextCursor` of the previous page. */
+  /** The `nextCursor` of the previous page. */
   cursor?: string | undefined;
-  /** Default 50. */
+  /** The most rows to return. Default 50. */
   limit?: number;
 }
 
 export interface Page<Row> {
   items: Row[];
-  /** Absent on the last page. */
+  /** The cursor of the next page; absent on the last page. */
   nextCursor?: string;
 }
 

@@ -11,10 +11,16 @@ export type FieldValue = string | number | boolean;
 /** The fields of a row that can be listed in `by`. */
 export type LookupField<Row> = FieldsOf<Row, FieldValue | null | undefined>;
 
-/** A field that all handled events have, or a function. If the function returns `undefined`, the event is skipped. */
+/**
+ * Selects an event's row key: a field that all handled events have, or a function. If that returns `undefined`, the
+ * event is skipped.
+ */
 type KeyOf<Data> = FieldsOf<Data, string | number> | ((data: Data, event: EventFacts) => string | number | undefined);
 
-/** TypeScript resolves a conditional type before it checks a handler's body, so a literal such as 'pending' stays one. */
+/**
+ * The type of a view's handler. The conditional type is resolved before the handler's body is checked, which keeps a
+ * literal such as 'pending' from widening to string.
+ */
 type HandlerOf<Schema, Data> = [Schema] extends [z.ZodType] ? RowHandler<z.output<Schema>, Data> : never;
 
 export interface ViewDefinition<C extends Contract, Schema extends z.ZodObject, Name extends string, By> {
@@ -26,13 +32,16 @@ export interface ViewDefinition<C extends Contract, Schema extends z.ZodObject, 
   key: NoInfer<KeyOf<DataNamed<C, Name>>>;
   /** Fields of the row that lists can be filtered by. Each has an index. */
   by?: readonly By[];
-  /** Raise it when a handler, `key`, `row` or `by` changes: the view is then built again from the log. Default 1. */
+  /**
+   * The view's version. Raise it when a handler, `key`, `row` or `by` changes: the view is then built again from the
+   * log. Default 1.
+   */
   version?: number;
   /** A pure function for each event that changes a row. Other events are skipped. */
   on: { [N in Name]: HandlerOf<Schema, DataNamed<C, N>> };
 }
 
-/** A definition without its types. */
+/** A view's definition without its type parameters. */
 export interface AnyDefinition {
   from: readonly Contract[];
   row: z.ZodObject;

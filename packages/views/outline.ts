@@ -2,7 +2,7 @@ import type { ViewOutline } from '@tradewind/declaration/outline-types.ts';
 import { nameOf } from '@tradewind/messages/contract.ts';
 import { groupOf, type View } from './declared-view.ts';
 
-/** What a view reads and what its rows have, as JSON. */
+/** Describes a view's events and row fields, as JSON for the console. */
 export function viewOutline(service: string, view: View): ViewOutline {
   const { name, version, keyField, row, by, fold } = view;
   return {

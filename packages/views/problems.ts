@@ -6,7 +6,7 @@ import { rebuildErrors } from './rebuild/errors.ts';
 
 const AGAIN = 'Send the same request after Retry-After.';
 
-/** What the routes of a view answer with, besides the general problems. */
+/** The problems that a view's routes can answer with, besides the general ones. */
 export const viewProblems: ProblemKinds = {
   'row-unknown': {
     status: 404,

@@ -6,14 +6,14 @@ import type { View } from './declared-view.ts';
 import type { Catalogues } from './rebuild/catalogues.ts';
 import type { ViewStore } from './store/port.ts';
 
-/** A view in one process: what its consumer and its rebuilds work with. */
+/** The state of a view in one process, shared by its consumer and its rebuilds. */
 export interface RunningView extends WriterParts {
   view: Pick<View, 'name' | 'version' | 'by' | 'fold' | 'row'>;
   service: string;
   store: ViewStore;
   catalogues: Catalogues;
   log: Log;
-  /** Has the name of the consumer group, and the parking lot. */
+  /** The view's parking lot, with the name of its consumer group. */
   parking: Parking;
   runtime: ServiceRuntime;
 }

@@ -7,7 +7,10 @@ import type { Announcement } from './connection-info.ts';
 
 const ANNOUNCEMENT = 'platform.json';
 const LOCK = 'platform.lock';
-/** Says which folder the lock was taken on, so that a copy of the lock holds nothing. The releases compare the whole lock, so it stands apart. */
+/**
+ * A file that records which folder the lock was taken on, so that a copied lock is not honoured. It is separate because
+ * earlier releases compare the whole lock file.
+ */
 const LOCKED_FOLDER = 'platform.lock.folder';
 /** The file in a data folder that names the system whose data it holds. */
 const MARK = 'system-name';

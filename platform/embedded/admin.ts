@@ -8,14 +8,17 @@ import { readServiceReport } from '@tradewind/chassis/service-report.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import type { ComposedService } from './compose-services.ts';
 
-/** Levels of the services, which get loggers of their own, and of what they share: `platform`. */
+/**
+ * Creates the adjustable log levels of the services, which get their own loggers, and of the shared code, named
+ * `platform`.
+ */
 export function createLogLevels(logger: Logger): LogLevels {
   const levels = new LogLevels(clock);
   levels.add('platform', logger);
   return levels;
 }
 
-/** Opens the admin port of a process that has all services: how each of them is, and what it logs. */
+/** Opens the admin port of a process that runs all services, which serves their status and log levels. */
 export async function openAdminPort(
   served: ComposedService[],
   levels: LogLevels,

@@ -1,4 +1,7 @@
-/** Goes on past one that fails, since PostgreSQL and the folder must be let go of in any case; the first error comes out. */
+/**
+ * Runs all cleanup functions even if one fails, since PostgreSQL and the folder must be released in any case. It throws
+ * the first error.
+ */
 export async function closeAll(closing: (() => Promise<void> | void)[]): Promise<void> {
   let failure: { error: unknown } | undefined;
   for (const close of closing) {

@@ -19,14 +19,14 @@ import type { Tasks } from '@tradewind/tasks/port.ts';
 import type { Registry } from 'prom-client';
 import { closeAll } from './close-all.ts';
 
-/** A service with the handler that its port is served by. */
+/** A service with the HTTP handler that serves its routes. */
 export interface ComposedService {
   service: Service;
   handler: Handler;
   metrics: Registry;
 }
 
-/** What all services of the process share. */
+/** The adapters that all services of the process share. */
 export interface SharedPorts {
   log: Log;
   tasks: Tasks;
@@ -37,10 +37,10 @@ export interface SharedPorts {
 
 /** Gives the services of one process their ports, and closes those at the end. */
 export class ServiceComposer {
-  /** Where each service listens, once it does. */
+  /** The origin of each service, once it listens. */
   readonly origins = new Map<string, string>();
   readonly #shared: SharedPorts;
-  /** Services prove with it who calls them. */
+  /** The secret with which services prove who calls them. */
   readonly #secret = randomBytes(32).toString('base64url');
   readonly #opened: { close(): Promise<void> }[] = [];
 
@@ -68,7 +68,7 @@ export class ServiceComposer {
     return { ...storage, declared, service, handler, metrics: runtime.metrics };
   }
 
-  /** What one service calls the others with, so that its calls are counted and traced as its own. */
+  /** Opens one service's HTTP client for calling the others, so that its calls are counted and traced as its own. */
   openHttp(runtime: ServiceRuntime): HttpClient {
     const endpointsOf = (service: string) => {
       const origin = this.origins.get(service);

@@ -9,20 +9,20 @@ const HOLD_BACK_MS = 30_000;
 const MAX_LENGTH = 500;
 
 interface Fault {
-  /** Faults of one service with the same key are repeats. */
+  /** The fault's identity. Faults of one service with the same key count as repeats. */
   key: string;
   text: string;
 }
 
 /**
- * Picks from the log what the author of a system must see: errors of their code, parked records and failed compensations.
- * Each is one line, and its repeats are left to the log for half a minute.
+ * Picks the log entries that a system's author must see: errors of their code, parked records and failed compensations.
+ * Each is printed as one line, and its repeats go only to the log for half a minute.
  */
 export function createFaultLines(
   say: (line: string) => void,
   clock: Pick<Clock, 'elapsed'>,
 ): (entry: LogEntry) => void {
-  /** When each fault was told, oldest first. */
+  /** When each fault was last printed, oldest first. */
   const told = new Map<string, number>();
   return (entry) => {
     const fault = toFault(entry);
@@ -58,7 +58,7 @@ function toFault(entry: LogEntry): Fault | undefined {
 
 function toErrorFault(entry: LogEntry): Fault | undefined {
   const { err } = entry.fields;
-  // An outage is no fault of the code, and what ends the start is told by the command.
+  // An outage is not a bug in the code, and the command itself reports a failed start.
   if (err === undefined || (err instanceof CodedError && err.canRetry) || entry.message === 'did not start') return;
   const place = findInStack(err);
   const handling = describeHandling(entry);
@@ -68,7 +68,10 @@ function toErrorFault(entry: LogEntry): Fault | undefined {
   return { key: place ? `${what} ${place}` : text, text };
 }
 
-/** These entries are about the user's handlers even where the stack has none of their files, as for a result that fits no schema. */
+/**
+ * Names the handler that a log entry is about. These entries concern the user's handlers even if the stack has none of
+ * their files, as for a result that fits no schema.
+ */
 function describeHandling({ message, fields: { queue, group } }: LogEntry): string | undefined {
   switch (message) {
     case 'a request failed unexpectedly':

@@ -4,7 +4,7 @@ import { assertGatewayPortAvailable } from '@tradewind/access/gateway-port.ts';
 import { closeAll } from './close-all.ts';
 import { supervisePostgres } from './postgres/supervise.ts';
 
-/** A locked data folder with its PostgreSQL. Services come and go on it. */
+/** A locked data folder with its running PostgreSQL, on which services can be started and stopped. */
 export interface Host {
   folder: string;
   /** Creates the databases that are missing. @returns the connection string of each. */
@@ -15,14 +15,17 @@ export interface Host {
 
 interface HostOptions {
   data: string;
-  /** The name of the system whose data it keeps. */
+  /** The name of the system whose data the folder holds. */
   system: string;
-  /** Of the gateway: if it is taken, no server is started. */
+  /** The gateway's port. If it is taken, no server is started. */
   port: number;
   say(line: string): void;
 }
 
-/** @throws FolderInUse, or an Error in one line for a user. */
+/**
+ * Locks a data folder, and starts its PostgreSQL.
+ * @throws FolderInUse, or an Error in one line for a user.
+ */
 export async function openHost({ data, system, port, say }: HostOptions): Promise<Host> {
   const { folder, announce, release } = lockDataFolder(data, system);
   try {

@@ -3,7 +3,10 @@ import type { Express } from 'express';
 import { AggregatorRegistry, Registry } from 'prom-client';
 import type { ComposedService } from './compose-services.ts';
 
-/** `/metrics` of all services, each line with the label `service`. @param brokers what belongs to none of them */
+/**
+ * Serves `/metrics` of all services, each line with the label `service`.
+ * @param brokers the metrics that belong to no service
+ */
 export function mountMetrics(
   app: Express,
   served: { service: Pick<ComposedService['service'], 'name'>; metrics: Registry }[],
@@ -11,7 +14,8 @@ export function mountMetrics(
 ): void {
   for (const { service, metrics } of served) {
     metrics.setDefaultLabels({ service: service.name });
-    registerActivity(metrics, () => true); // this page is served once all have started
+    // Every service counts as active, since this page is served only once all have started.
+    registerActivity(metrics, () => true);
   }
   brokers.setDefaultLabels({ service: 'brokers' });
   const registries = [...served.map(({ metrics }) => metrics), brokers];

@@ -44,26 +44,26 @@ import { mountMetrics } from './metrics.ts';
 import { storageSources } from './status.ts';
 import { openTracers } from './tracers.ts';
 
-/** Of platform.log, and of platform.log.1 with the lines before. */
+/** Size limit of platform.log, and of platform.log.1, which holds the earlier lines. */
 const MAX_LOG_BYTES = 50_000_000;
 
 export interface OneProcessOptions {
   system: System;
   /** Port of the gateway; 0 picks a free one. */
   port: number;
-  /** The issuer's key and platform.log go here. */
+  /** The folder for the issuer's key and platform.log. */
   folder: string;
   /** The connection string of each database of `embeddedDatabasesOf`. */
   databases: Record<string, string>;
-  /** What is logged into the data folder. Default `warn`. */
+  /** The level of the log file in the data folder. Default `warn`. */
   logLevel?: 'info' | 'warn' | 'error' | 'silent';
   /** Settings of the services and the gateway, and the variables of OpenTelemetry. Default: none. */
   env?: Environment;
-  /** Gets a line for each error of the system's own code, parked record and failed compensation. */
+  /** Called with a line for each error of the system's own code, parked record and failed compensation. */
   sayFault?: ((line: string) => void) | undefined;
 }
 
-/** What was opened, in that order. */
+/** The cleanup functions of everything that was opened, in the order of opening. */
 type Closing = (() => Promise<void> | void)[];
 
 /** Starts all services of a system, and its gateway, in this process. */
@@ -72,7 +72,7 @@ export async function startInOneProcess(options: OneProcessOptions): Promise<Run
   let { sayFault } = options;
   const observe = sayFault && createFaultLines((line) => sayFault?.(line), clock);
   const stop = () => {
-    sayFault = undefined; // What the stop interrupts is no fault.
+    sayFault = undefined; // Errors from work that the stop interrupts are not reported as faults.
     return closeAll(closing.splice(0).reverse());
   };
   try {
@@ -185,13 +185,16 @@ async function openSharedBrokers(url: string, logger: Logger, closing: Closing) 
   return { log, tasks, wakeup, metrics };
 }
 
-/** As `Promise.all`, but it fails only when all have ended, so that nothing is opened after the rest was closed. */
+/**
+ * Works like `Promise.all`, but rejects only when all have settled, so that nothing is opened after the rest was
+ * closed.
+ */
 async function allEnded<T>(promises: Promise<T>[]): Promise<T[]> {
   await Promise.allSettled(promises);
   return Promise.all(promises);
 }
 
-/** A service and the port it is served on: requests come only once it has started. */
+/** Wraps a service and its HTTP port as one component. The port opens only once the service has started. */
 function toComponent(
   { service, handler }: ComposedService,
   origins: Map<string, string>,

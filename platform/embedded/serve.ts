@@ -7,15 +7,15 @@ import { startEmbedded } from './start.ts';
 import { formatUp, type Serving } from './welcome.ts';
 
 export interface ServeOptions extends ServingTerminal {
-  /** Whether errors of the system's own code are said too, and not only logged. */
+  /** Whether errors of the system's own code are printed too, and not only logged. */
   saysFaults?: boolean;
   /** Called once, when the platform serves. */
   onReady?(serving: Serving): void;
 }
 
 /**
- * Starts the system that a file declares, as the environment says, and serves until it is told to end.
- * @throws Error in one line where it cannot. A fault of the file or of a setting is found before anything is changed.
+ * Starts the system that a file declares, configured by the environment, and serves until it is told to stop.
+ * @throws Error in one line if it cannot. A mistake in the file or in a setting is found before anything is changed.
  */
 export async function servePlatform(
   file: string,

@@ -7,7 +7,9 @@ import type { OneProcessOptions } from './one-process.ts';
 
 export interface ServicesOptions extends OneProcessOptions {
   system: LoadedSystem;
-  /** With these, each service is a process of its own, so that one of several replicas can fail. */
+  /**
+   * The number of replicas of each service. If given, each runs as its own process, so that one of several can fail.
+   */
   replicas?: Replicas;
   say(line: string): void;
 }
@@ -30,7 +32,7 @@ export async function startServices({
   });
 }
 
-/** What tells the command line how to reach the services of this process. */
+/** Builds the announcement that tells the command line how to reach the services of this process. */
 export function toAnnouncement(
   { file, name, counts, services }: LoadedSystem,
   { origin, admin }: RunningServices,

@@ -5,7 +5,7 @@ import { openHost } from './host.ts';
 import { startServices, toAnnouncement, type ServicesOptions } from './services.ts';
 
 export interface EmbeddedOptions extends Omit<ServicesOptions, 'folder' | 'databases'> {
-  /** Data folder. One live platform at a time. */
+  /** The data folder, used by one running platform at a time. */
   data: string;
 }
 

@@ -2,7 +2,7 @@ import { parks, type StatusSources } from '@tradewind/access/read-status.ts';
 import type { ServicePorts } from '@tradewind/declaration/runtime/create-service.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 
-/** What the console shows of the services' databases, read from their ports. */
+/** Builds the console's sources for the services' databases, read through their ports. */
 export function storageSources(
   services: (Pick<ServicePorts, 'store' | 'lot'> & { declared: DeclaredService })[],
 ): Pick<StatusSources, 'outboxes' | 'parkedRecords'> {

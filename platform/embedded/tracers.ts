@@ -2,13 +2,16 @@ import type { Tracer } from '@tradewind/chassis/tracer.ts';
 import { openTracer, type TracerOptions } from '@tradewind/tracing/open-tracer.ts';
 import type { Registry } from 'prom-client';
 
-/** A tracer for each service of this process, so that each span says whose it is. */
+/** A tracer for each service of this process, so that each span names its service. */
 export interface Tracers {
   of(service: string): Tracer | undefined;
   close(): Promise<void>;
 }
 
-/** @param registries of the services, which show what their tracers lose */
+/**
+ * Opens a tracer for each service.
+ * @param registries the services' metrics, which count the spans that their tracers lose
+ */
 export async function openTracers(
   registries: Map<string, Registry>,
   options: Omit<TracerOptions, 'service' | 'metrics'>,

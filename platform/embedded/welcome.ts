@@ -13,7 +13,10 @@ export function formatUp(origin: string): string {
   return `Tradewind is up: ${origin}/console  (API documents at ${origin}/docs, Ctrl-C stops)`;
 }
 
-/** What a newcomer needs to call a system: its routes, a token, and where to look when something goes wrong. */
+/**
+ * Formats the welcome text after a start: the system's routes, how to get a token, and where to look when something
+ * goes wrong.
+ */
 export function formatWelcome({ origin, folder, manifest, inOneProcess }: Serving): string {
   const { name, services } = manifest;
   const generated = manifest.routes.filter((route) => isForOperators(route, manifest));
@@ -51,13 +54,13 @@ function rootsOf(routes: PublicRoute[]): string {
   return [...new Set(routes.map((route) => `/${route.path.split('/')[1]}`))].sort().join(', ');
 }
 
-/** A `GET`, if possible one that can be called as it is. */
+/** Picks a `GET` route for the example, if possible one without parameters. */
 function samplePath(routes: PublicRoute[]): string {
   const paths = routes.filter(({ method }) => method === 'GET').map((route) => route.path);
   return withPlaceholders(paths.find((each) => !each.includes('{')) ?? paths[0] ?? '/PATH');
 }
 
-/** Parameters become capitals, which the user replaces. */
+/** Replaces a path's parameters with placeholders in capitals, for the user to fill in. */
 function withPlaceholders(template: string): string {
   return template.replaceAll(/\{\W*(\w+)\W*?\}/g, (_, name: string) => name.toUpperCase());
 }

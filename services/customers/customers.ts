@@ -14,15 +14,15 @@ export type LoadedCustomer = VersionedState<Customer>;
 
 interface ChangeOptions {
   lineage: Lineage;
-  /** What is committed with the events; gets the customer as they leave it. */
+  /** Returns the effects to commit with the events, given the customer's state after them. */
   effects?: (after: LoadedCustomer) => AppendEffects;
-  /** Decide on what the store holds now, not on memory: for callers that act on a refusal. */
+  /** Whether to load the state from the store instead of the cache, for callers that act on a refusal. */
   fresh?: boolean;
-  /** Throws if this version must not be changed. */
+  /** Checks the request's precondition, and throws if this version must not be changed. */
   checkVersion?: VersionCheck | undefined;
 }
 
-/** Customers by id. */
+/** Loads and changes customers by id. */
 export class Customers {
   readonly #world: { clock: Clock; random: Random };
   readonly #customers: Aggregates<Customer, CustomerEvent>;
@@ -40,17 +40,21 @@ export class Customers {
     });
   }
 
-  /** As the store holds it now. */
+  /** Loads a customer's current state from the store. */
   load(customerId: string): Promise<LoadedCustomer> {
     return this.#customers.loadOne(streamName.customer(customerId), true);
   }
 
-  /** As `load`, in the order of the ids. */
+  /** Loads several customers from the store, in the order of the ids. */
   loadAll(customerIds: string[]): Promise<LoadedCustomer[]> {
     return this.#customers.load(customerIds.map(streamName.customer), true);
   }
 
-  /** @returns the customer after the change. @throws Refusal */
+  /**
+   * Handles a command for a customer.
+   * @returns the customer after the change.
+   * @throws Refusal
+   */
   async change(
     command: CustomerCommand,
     { lineage, effects, fresh, checkVersion }: ChangeOptions,

@@ -24,7 +24,7 @@ const credit = handler(
     create({ use }) {
       const all = use(accounts);
       return (command, { lineage, inbox }) => {
-        // Credit is used only while it is reserved, so the customer's state tells a second UseCredit.
+        // Credit can be used only while it is reserved, so the customer's state reveals a duplicate UseCredit.
         const effects = () => (command.type === 'UseCredit' ? {} : { inbox });
         return all.change(command, { lineage: ofOrder(lineage, command.data), effects });
       };
@@ -32,5 +32,8 @@ const credit = handler(
   },
 );
 
-/** Customers and their credit, which the saga of an order reserves, uses and releases, and a refund restores. */
+/**
+ * The service that holds customers and their credit, which an order's saga reserves, uses and releases, and a refund
+ * restores.
+ */
 export default service(customers, [accounts, credit]);

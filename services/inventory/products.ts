@@ -13,7 +13,7 @@ export interface KeptProduct {
   state: Product;
 }
 
-/** What the level of a product holds besides its units. */
+/** The data that a product's level holds besides its units. */
 interface LevelData {
   name: string;
   price: Money;
@@ -22,7 +22,7 @@ interface LevelData {
 
 const PREFIX = streamName.product('');
 
-/** Products by id, in the order of `productIds`, also those that there are not. */
+/** Reads products in the order of `productIds`, including those that do not exist. */
 export async function findProducts(store: EventStore, productIds: readonly string[]): Promise<KeptProduct[]> {
   const levels = productIds.length > 0 ? await store.findLevels(productIds.map(streamName.product)) : [];
   const found = new Map(levels.map((level) => [level.name, toProduct(level)]));
@@ -31,7 +31,7 @@ export async function findProducts(store: EventStore, productIds: readonly strin
   );
 }
 
-/** The products after one, in the order of their ids. */
+/** Lists the products after a given id, in the order of their ids. */
 export async function listProducts(store: EventStore, after: string, limit: number): Promise<KeptProduct[]> {
   return (await store.listLevels(PREFIX, streamName.product(after), limit)).map(toProduct);
 }
@@ -41,7 +41,10 @@ function toProduct({ name: key, revision, free, held, spent, data }: Level): Kep
   return { productId: key.slice(PREFIX.length), version: revision, state };
 }
 
-/** What makes the level of one product into another state. The append fails if the product has changed since it was read. */
+/**
+ * Builds the level change that gives a product a new state. The append fails if the product has changed since it was
+ * read.
+ */
 export function productChange({ productId, version, state: before }: KeptProduct, after: Product): LevelChange {
   if (after.status === 'absent') throw new Error(`product ${productId} is absent after its change`);
   const { name, price, writtenOff, available } = after;
@@ -50,7 +53,7 @@ export function productChange({ productId, version, state: before }: KeptProduct
   return { name: streamName.product(productId), expected: version, data, ...(free !== 0 && { free }) };
 }
 
-/** What the events of a reservation change in the levels of their products, which are committed with them. */
+/** Builds the changes that a reservation's events make to their products' levels, to be committed with them. */
 export function levelChanges(events: readonly ReservationEvent[]): LevelChange[] {
   return events.flatMap(movementsOf).map(({ productId, available, reserved, sold }) => ({
     name: streamName.product(productId),

@@ -3,8 +3,8 @@ import type { Line } from './domain/lines.ts';
 const MAX_PRODUCTS = 10_000;
 
 /**
- * The products of which there was too little when they were last read. An order for one of them will probably be rejected,
- * so it is not worth trying to reserve it unread. Only a hint: no decision depends on it.
+ * Remembers the products that were short of stock when last read. An order for one of them will probably be rejected,
+ * so the stock is read before reserving. It is only a hint: no decision depends on it.
  */
 export class ScarceProducts {
   readonly #ids = new Set<string>();
@@ -13,7 +13,10 @@ export class ScarceProducts {
     return lines.some(({ productId }) => this.#ids.has(productId));
   }
 
-  /** @param short those of the lines that could not be reserved */
+  /**
+   * Updates the set after a reservation.
+   * @param short those of the lines that could not be reserved
+   */
   record(lines: readonly Line[], short: readonly Line[]): void {
     for (const { productId } of lines) this.#ids.delete(productId);
     if (this.#ids.size >= MAX_PRODUCTS) this.#ids.clear();

@@ -55,5 +55,8 @@ const quantityEvents = part({
   },
 });
 
-/** Products and their stock, which the saga of an order reserves, sells and releases for whole orders, and a refund returns. */
+/**
+ * The service that holds products and their stock, which an order's saga reserves, sells and releases, and a refund
+ * returns.
+ */
 export default service(inventory, [products, reservations, quantityEvents]);

@@ -23,14 +23,14 @@ import { findProducts, levelChanges, productChange, stillShort, type KeptProduct
 import { ScarceProducts } from './scarce-products.ts';
 
 /**
- * Products and reservations. An event changes the units of its products in the same commit, which fails if there are too few.
- * Then it is decided again on what the store holds.
+ * Changes products and reservations. An event changes its products' units in the same commit, which fails if there are
+ * too few; the command is then decided again on the stored state.
  */
 export class Stock {
   readonly #store: EventStore;
   readonly #world: { clock: Clock; random: Random };
   readonly #reservations: Aggregates<Reservation, ReservationEvent>;
-  /** Changes of a product, by its id: they need it as it was read, so orders for it wait. */
+  /** Serialises the changes of each product. They need it as it was read, so orders for it wait. */
   readonly #changing = new KeyedQueue();
   readonly #scarce = new ScarceProducts();
 
@@ -48,8 +48,9 @@ export class Stock {
   }
 
   /**
+   * Handles a command for a product.
    * @param checkVersion throws if this version must not be changed.
-   * @param effects what is committed with the events; gets the product as they leave it.
+   * @param effects returns what to commit with the events, given the product's state after them.
    * @throws Refusal
    */
   async change(

@@ -4,7 +4,7 @@ import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { Sender } from './sender.ts';
 import { notificationsService } from './service.ts';
 
-/** The service notifications with a sender of your own. In the simulation and in tests, nothing is sent. */
+/** Builds the notifications service with a sender of your own. In the simulation and in tests, nothing is sent. */
 export function notificationsThrough({
   uses = [],
   open,

@@ -23,7 +23,10 @@ export const notificationModel = port('notification-model', {
 
 const consumerSettings = settings({ PREFETCH: count.default(50).describe('Messages handled at the same time') });
 
-/** Notifies customers when an order is confirmed, cancelled or refunded. It only stores what it tells them. */
+/**
+ * The service that notifies customers when an order is confirmed, cancelled or refunded. By default it only stores the
+ * messages.
+ */
 export default notificationsService();
 
 export function notificationsService(sender?: Port<Sender>): DeclaredService {

@@ -432,7 +432,7 @@ test('a rebuild whose process ends continues in the next, and every replica can 
   await clock.sleep(20_000);
   expect(await told()).toMatchObject({ state: 'running' });
   expect(await shown(world.metrics, metrics)).toEqual(['1,1', '1,0']);
-  await lost.close(); // its process is gone
+  await lost.close(); // Closing this model simulates the end of its process.
   await clock.until(async () => (await told()).state !== 'running');
   expect(await told()).toMatchObject({ state: 'done', comparison: { equal: true } });
   expect(await shown(metrics)).toEqual(['0,0']);

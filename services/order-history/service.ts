@@ -39,7 +39,7 @@ const historySettings = settings({
   BATCH: count.default(1_000).describe('Most records folded in one transaction'),
 });
 
-/** Folds the log into the live read model. Its value tells a waiting read that a version has arrived. */
+/** The part that folds the log into the live read model. Its value wakes a waiting read when a version has arrived. */
 const projection = part({
   uses: [readModel, historySettings],
   reads: Object.values(events),
@@ -69,7 +69,10 @@ const projection = part({
   },
 });
 
-/** A read asks orders for the events that its view lacks. Without that address, it shows the view as it is. */
+/**
+ * The part with the read routes. A read asks the service orders for the events that its view lacks; without that
+ * address, it shows the view as it is.
+ */
 const reads = part({
   uses: [readModel, historySettings, projection],
   calls: [{ service: 'orders', optional: true }],
@@ -102,5 +105,5 @@ const rebuild = part({
   },
 });
 
-/** Orders as their readers see them, with an audit trail of each, folded from all topics of the log. */
+/** The service that serves orders and their audit trails to readers, folded from all topics of the log. */
 export default service(orderHistory, [projection, reads, rebuild], { correlatedBy: 'orderId' });

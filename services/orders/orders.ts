@@ -22,7 +22,7 @@ interface Parts {
   store: EventStore;
   clock: Clock;
   random: Random;
-  /** In minor units. */
+  /** The largest total of an order, in minor units. */
   largestTotal: number;
   /** Called with events after their commit. */
   count(events: OrderEvent[]): void;
@@ -31,7 +31,7 @@ interface Parts {
 /** Makes the response to store from the order after the append. `changed`: whether the append changed it. */
 export type CreateResponse = (after: LoadedOrder, changed: boolean) => StoredResponse;
 
-/** Orders by id, as customers and operators see them. */
+/** Places, cancels and loads orders by id. */
 export class Orders {
   readonly #parts: Parts;
   readonly #orders: Aggregates<Order, OrderEvent>;
@@ -111,8 +111,8 @@ export class Orders {
   }
 
   /**
-   * From memory, unless `fresh` or the order is not there. Memory may be outdated: append decisions at the version they
-   * were made on.
+   * Loads an order from the cache, unless `fresh` is set or it is not there. The cache may be stale, so append
+   * decisions at the version they were made on.
    */
   async load(orderId: string, fresh: boolean): Promise<LoadedOrder> {
     const stream = streamName.order(orderId);
@@ -120,14 +120,14 @@ export class Orders {
     return loaded.version === 0 && !fresh ? this.#orders.loadOne(stream, true) : loaded;
   }
 
-  /** Caches and counts what an append made of an order. */
+  /** Caches an order's state after an append, and counts its events. */
   cacheAppended(before: LoadedOrder, events: OrderEvent[]): void {
     this.#orders.cacheAppended(before, events);
     this.#parts.count(events);
   }
 }
 
-/** The orders of a process, which its routes and its saga share. */
+/** The part that holds a process's `Orders`, which its routes and its saga share. */
 export const allOrders = part({
   uses: [switches],
   create: ({ store, runtime, use }) => ({

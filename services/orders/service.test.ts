@@ -111,7 +111,7 @@ const inventory: Handler = async () => ({
 
 type Store = TestPorts['store'];
 type Options = Pick<ReplicaOptions, 'settings'> & { change?: (store: Store) => Store; held?: () => boolean };
-/** `held`: while true, committed events do not reach the log. */
+/** Builds a replica's options. While `held` returns true, committed events do not reach the log. */
 const make = ({ change = (store) => store, held = () => false, settings = {} }: Options = {}): ReplicaOptions => ({
   settings,
   http: createInProcessHttpClient(() => inventory, platform.clock),
@@ -189,7 +189,7 @@ test('metrics tell what becomes of orders, and at which step a saga has waited f
   await platform.start(make());
   await place();
   await platform.clock.until(() => asked.includes('o1:take-payment'));
-  await platform.clock.sleep(15_000); // sent again by now
+  await platform.clock.sleep(15_000); // By now the command has been sent again.
   const at = async (name: string, step: string) =>
     (await metric(name))?.filter(({ labels, value }) => labels['step'] === step && value > 0);
   expect(await at('sagas_in_progress', 'take-payment')).toEqual([
@@ -367,7 +367,8 @@ test('a refund that fails permanently parks the saga until an operator resumes i
       complete: true,
     },
   });
-  const parkings = await metric('sagas_parked_total'); // 0 for every step, so that the first one is an increase
+  // Every step's counter starts at 0, so that Prometheus sees the first event as an increase.
+  const parkings = await metric('sagas_parked_total');
   expect([parkings?.length, parkings?.filter(({ value }) => value !== 0)]).toEqual([
     everyStep.length + refundSaga.definition.steps.size,
     [{ value: 1, labels: { step: 'refund-payment' } }],

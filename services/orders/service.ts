@@ -47,5 +47,5 @@ const api = part({
   },
 });
 
-/** Orders, the saga that confirms or cancels each, and the saga of a refund. */
+/** The service that holds orders, the saga that confirms or cancels each, and the saga of a refund. */
 export default service(orders, [orderSaga, refundSaga, api, refundRoutes], { correlatedBy: 'orderId' });

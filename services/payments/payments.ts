@@ -16,8 +16,8 @@ import { paymentKey, refundKey, type ProviderCallback, type ProviderAdapter } fr
 export type LoadedPayment = VersionedState<Payment>;
 
 /**
- * Payments by order. Calls the provider first and records its answer afterwards, on the state that the payment has
- * then.
+ * Charges and refunds the payments of orders. It calls the provider first, and then records the answer on the payment's
+ * state at that time.
  */
 export class Payments {
   readonly #provider: ProviderAdapter;
@@ -46,13 +46,18 @@ export class Payments {
     return this.#payments.loadOne(streamName.payment(orderId), true);
   }
 
-  /** @throws CodedError as the provider's `charge` */
+  /**
+   * Charges an order, and records the outcome.
+   * @throws CodedError as the provider's `charge`
+   */
   take({ orderId, amount, paymentMethod }: CommandOf<'TakePayment'>['data'], context: CommandContext): Promise<void> {
     return this.#queue.run([orderId], async () => {
       const stream = streamName.payment(orderId);
-      // A charge nearly always begins its payment. If it does not, the provider knows, and so does the append.
+      // A charge nearly always begins its payment's stream. If it does not, the provider and the append both detect
+      // that.
       const known = this.#payments.cachedOrInitial(stream);
-      // What memory holds does not spare the call: a database that was put back has forgotten the charge, and would decline it.
+      // The cached state is not trusted to skip the call: a restored database has forgotten the charge, and would
+      // decline it.
       const { state } =
         context.redelivered || !needsProvider('TakePayment', known.state)
           ? await this.#payments.loadOne(stream, true)
@@ -60,13 +65,16 @@ export class Payments {
       const result = needsProvider('TakePayment', state)
         ? await chargeOnce(this.#provider, { orderId, amount, paymentMethod }, context.redelivered)
         : { status: 'closed' as const };
-      // A payment is taken or declined once, so its state tells a duplicate without an inbox row.
+      // A payment is taken or declined once, so its state reveals a duplicate without an inbox row.
       const cause = { lineage: context.lineage };
       await this.#record({ type: 'TakePayment', data: { orderId, amount, result } }, cause, { begins: true });
     });
   }
 
-  /** @throws CodedError as the provider's `refund`, except `refund-refused`, which is recorded. */
+  /**
+   * Refunds a cancelled order, and records the outcome.
+   * @throws CodedError as the provider's `refund`, except `refund-refused`, which is recorded.
+   */
   refund(orderId: string, context: CommandContext): Promise<void> {
     return this.#queue.run([orderId], async () => {
       const { state } = await this.#payments.loadOne(streamName.payment(orderId), true);
@@ -77,7 +85,11 @@ export class Payments {
     });
   }
 
-  /** Pays a refund. The provider gives one answer for its key, so to ask again resolves an unknown outcome. @throws CodedError as `take` */
+  /**
+   * Pays a refund of a confirmed order. The provider gives one answer for each key, so asking again resolves an unknown
+   * outcome.
+   * @throws CodedError as `take`
+   */
   giveBack(refund: CommandOf<'ReturnPayment'>['data'], context: CommandContext): Promise<void> {
     const { refundId, orderId, amount } = refund;
     return this.#queue.run([orderId], async () => {

@@ -19,7 +19,7 @@ const refund = (orderId: string): CommandOf<'RefundPayment'> => ({ type: 'Refund
 let platform: ServiceTestBed;
 let book: ChargeStore;
 let provider: SimulatedProvider;
-/** The order of each charge that the provider was asked for. */
+/** The order id of each charge that the provider was asked for. */
 let charged: string[];
 /** Replaces calls of the provider. */
 let instead: Partial<PaymentProvider>;

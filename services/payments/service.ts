@@ -17,7 +17,10 @@ import { migrate } from './provider/postgres/migrate.ts';
 import { createSimulatedProvider } from './provider/simulated.ts';
 import { withTimeout } from './provider/with-timeout.ts';
 
-/** No money moves in either adapter: the provider keeps its records in a database of its own, or in memory. */
+/**
+ * The port to the simulated provider. No money moves in either adapter: it keeps its records in its own database, or in
+ * memory.
+ */
 export const provider = port<PaymentProvider>('provider', {
   database: 'own',
   migrate,
@@ -39,10 +42,10 @@ const providerSettings = settings({
   PROVIDER_TIMEOUT_MS: count.default(3_000).describe('Timeout of each call to the payment provider'),
 });
 
-/** Charges and refunds orders through a payment provider, as their sagas ask. */
+/** The service that charges and refunds orders through a payment provider, as their sagas ask. */
 export default paymentsService(provider);
 
-/** The service payments with a provider of your own. The simulation and tests still get the simulated one. */
+/** Builds the payments service with a provider of your own. The simulation and tests still get the simulated one. */
 export function paymentsThrough({
   uses = [],
   open,

@@ -1,7 +1,7 @@
 import { createServer } from 'node:http';
 import { Pool } from 'undici';
 
-/** The least that a proxy on node:http and undici does: it checks nothing, tries nothing again, and holds small answers whole. */
+/** A minimal proxy on node:http and undici: it checks nothing, never retries, and buffers small responses whole. */
 const [, , port = '0', , ...targets] = process.argv;
 const pools = targets.map((target) => new Pool(target, { pipelining: 1, headersTimeout: 0, bodyTimeout: 0 }));
 let turn = 0;
@@ -12,7 +12,7 @@ createServer({ keepAliveTimeout: 65_000 }, ({ method = 'GET', url: path = '/', h
   pools[turn++ % pools.length]?.dispatch(
     { method, path, headers },
     {
-      onRequestStart: () => undefined, // undici wants it
+      onRequestStart: () => undefined, // undici requires this handler.
       onResponseStart: (_, status, given) => void response.writeHead(status, given),
       onResponseData: (_, chunk) => void chunks.push(chunk),
       onResponseEnd: () => void response.end(Buffer.concat(chunks).toString('latin1'), 'latin1'),

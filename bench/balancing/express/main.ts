@@ -8,7 +8,10 @@ import { RateLimiter } from '@tradewind/resilience/rate-limiter.ts';
 import express, { type NextFunction, type Request, type Response } from 'express';
 import { createProxyMiddleware } from 'http-proxy-middleware';
 
-/** What one would write with Express and http-proxy-middleware: the gateway's own checks, then the proxy, over kept connections. */
+/**
+ * A typical gateway with Express and http-proxy-middleware: our gateway's checks, then the proxy, over keep-alive
+ * connections.
+ */
 const [, , port = '0', folder = '', ...targets] = process.argv;
 const jwks = JSON.parse(readFileSync(path.join(folder, 'keys.json'), 'utf8')) as { keys: object[] };
 const tokens = createJoseTokenVerifier({ keys: { jwks }, issuer: 'bench', audience: 'tradewind', clock });

@@ -55,7 +55,7 @@ export async function startEnvoy({
   };
 }
 
-/** Lines of the access log: microseconds, attempts, status. */
+/** Finds the last retried request in the access log, whose lines have microseconds, attempts and status. */
 function lastRetried(log: string, since: number): number | undefined {
   const times = [...log.matchAll(/^(\d+) (\d+) (\d+)$/gm)]
     .filter(([, , attempts, status]) => Number(attempts) > 1 || Number(status) >= 500 || Number(status) === 0)
@@ -74,7 +74,7 @@ interface Settings {
   adminPort: number;
   log: string | undefined;
   policy: string;
-  /** Whether it limits what is under way: it finds out by itself how much that may be. */
+  /** Whether Envoy limits the requests in flight, adaptively. */
   limited: boolean;
 }
 
@@ -90,7 +90,7 @@ function configuration(replicas: Replica[], { port, adminPort, log, policy, limi
   };
 }
 
-/** As its documentation has it. */
+/** The adaptive concurrency filter, configured as in Envoy's documentation. */
 const adaptiveConcurrency = {
   name: 'adaptive_concurrency',
   ...typed('envoy.extensions.filters.http.adaptive_concurrency.v3.AdaptiveConcurrency', {
@@ -147,7 +147,8 @@ function cluster(replicas: Replica[], policy: string): object {
     name: 'service',
     connect_timeout: '1s',
     lb_policy: policy,
-    common_lb_config: { healthy_panic_threshold: { value: 30 }, update_merge_window: '0s' }, // by default ejections wait up to 1 s
+    // The merge window is off, since by default ejections wait up to 1 s.
+    common_lb_config: { healthy_panic_threshold: { value: 30 }, update_merge_window: '0s' },
     circuit_breakers: {
       thresholds: [{ max_connections: many, max_pending_requests: many, max_requests: many, max_retries: many }],
     },

@@ -23,7 +23,7 @@ export interface GatewayOptions extends ProxyOptions {
   root?: string;
 }
 
-/** The gateway as it is released. */
+/** Starts the gateway as it is released. */
 export async function startGateway({ replicas, others = {}, ...options }: GatewayOptions): Promise<Proxy> {
   const [port = 0, adminPort = 0] = await findFreePorts(2);
   const addresses = path.join(options.folder, `replicas-${port}`);
@@ -65,7 +65,7 @@ export interface GatewayProcessOptions extends Pick<
   settings?: Record<string, string>;
 }
 
-/** The limits for a caller are raised: one process sends all requests here. */
+/** Starts a gateway process with raised rate limits, since one process sends all requests here. */
 export function forkGateway(options: GatewayProcessOptions): ChildProcess {
   const { port, adminPort, folder, service, balancing = 'round-robin', settings = {} } = options;
   return fork(path.join(options.root ?? ROOT, MAIN), {

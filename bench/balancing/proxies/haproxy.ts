@@ -12,8 +12,9 @@ const BALANCE = {
 };
 
 /**
- * HAProxy with the same probes as ours. It marks a server down by the first broken connection, and tries all again that can be.
- * `timeout server` is the only way to take a request back from a server that hangs, so it is as short as the answers allow.
+ * Starts HAProxy with the same probes as ours. It marks a server down at the first broken connection, and retries
+ * whatever it can. `timeout server` is the only way to take a request back from a server that hangs, so it is as short
+ * as the responses allow.
  */
 export async function startHaproxy({
   replicas,
@@ -42,7 +43,10 @@ export async function startHaproxy({
   };
 }
 
-/** Lines of `log-format`: seconds, ms, time until the request was there, retries, status. */
+/**
+ * Finds the last retried request in the log, whose lines have seconds, ms, time until the request was there, retries
+ * and status.
+ */
 function lastRetried(log: string, since: number): number | undefined {
   const times = [...log.matchAll(/^request (\d+) (\d+) (\d+) \+?(\d+) (-?\d+)$/gm)]
     .filter(([, , , , retries, status]) => Number(retries) > 0 || Number(status) >= 500 || Number(status) < 0)

@@ -10,7 +10,7 @@ export const BARE = 'node:http with undici alone';
 /** Express 5 with http-proxy-middleware, and the same checks as the gateway. */
 export const startExpress = (options: ProxyOptions): Promise<Proxy> => startNode('express', options);
 
-/** Only what Node and undici cost. */
+/** Starts the minimal proxy, which shows what Node and undici alone cost. */
 export const startBare = (options: ProxyOptions): Promise<Proxy> => startNode('bare', options);
 
 /** A proxy on Node that knows nothing of the replicas' health. */

@@ -5,18 +5,18 @@ import type { Replica } from '../upstream/replica.ts';
 
 export interface ProxyOptions {
   replicas: Replica[];
-  /** For its files; exists. */
+  /** An existing folder for the proxy's files. */
   folder: string;
-  /** Limits what is under way. This many requests a replica works on at a time, for a proxy that has to be told. */
+  /** Turns on a concurrency limit. The value is a replica's capacity, for a proxy that has to be told it. */
   capacity?: number;
-  /** Keeps the account for `lastLost`, which costs a little. */
+  /** Whether to record the data for `lastLost`, which costs a little. */
   watched?: boolean;
   balancing?: 'round-robin' | 'least-connections' | 'ip-hash';
   /** URL of a module that a proxy on Node loads first. */
   preload?: string;
 }
 
-/** What stands before the replicas, in a process of its own. */
+/** A proxy in front of the replicas, in its own process. */
 export interface Proxy {
   origin: string;
   pid: number;

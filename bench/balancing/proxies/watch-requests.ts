@@ -1,6 +1,9 @@
 import { subscribe } from 'node:diagnostics_channel';
 
-/** Loaded into the gateway: remembers when its HTTP client last sent a request to each origin. Probes do not count. */
+/**
+ * Loaded into the gateway, this module records when its HTTP client last sent a request to each origin. Probes do not
+ * count.
+ */
 const last = new Map<string, number>();
 
 subscribe('undici:request:create', (message) => {

@@ -2,8 +2,8 @@ import { createServer, type ServerResponse } from 'node:http';
 import type { Behaviour, UpstreamCommand, UpstreamMessage } from './replica.ts';
 
 /**
- * A replica of a service, whose capacity is known: `workers` requests at a time take `serviceMs` each, and others queue. As
- * in most servers, work that has begun is finished when its caller has gone. On SIGTERM it is unready first, then closes.
+ * A replica with a known capacity: `workers` requests at a time take `serviceMs` each, and others queue. As in most
+ * servers, work that has begun is finished even if its caller has gone. On SIGTERM it turns unready first, then closes.
  */
 const DRAIN_MS = 1_000;
 const [, , name = '', port = '0', given = '{}'] = process.argv;

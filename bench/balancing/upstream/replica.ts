@@ -5,11 +5,13 @@ import path from 'node:path';
 import { now } from '../load.ts';
 
 export interface Behaviour {
-  /** Requests that it works on at the same time; others queue. */
+  /** The number of requests that the replica works on at a time. Others queue. */
   workers: number;
-  /** How long each takes; 0 answers at once. */
+  /** How long each request takes; 0 answers at once. */
   serviceMs: number;
-  /** `failing` answers 503, `broken` 500, `silent` not at all, `unready` only says so to probes. */
+  /**
+   * The replica's fault: `failing` answers 503, `broken` 500, `silent` not at all, and `unready` fails only its probes.
+   */
   mode?: 'well' | 'failing' | 'broken' | 'silent' | 'unready';
 }
 
@@ -36,7 +38,7 @@ export class Replica {
     return `http://127.0.0.1:${this.#port}`;
   }
 
-  /** Where it listened before, or, as a new pod does, at an address of its own. */
+  /** Starts the replica at its previous address or, as a new pod does, at a new one. */
   async start(where: 'there' | 'elsewhere' = 'there'): Promise<void> {
     if (where === 'elsewhere') this.#port = 0;
     const args = [this.name, String(this.#port), JSON.stringify(this.#behaviour)];
@@ -45,7 +47,7 @@ export class Replica {
     this.#port = message.port;
   }
 
-  /** Until it is started again. */
+  /** Changes the replica's behaviour until it is started again. */
   change(behaviour: Partial<Behaviour>): void {
     this.#process?.send(behaviour satisfies UpstreamCommand);
   }
@@ -59,8 +61,9 @@ export class Replica {
   }
 
   /**
-   * @returns when it took effect, in epoch ms: a killed process has to give back its memory before its connections close,
-   *   which is the first that anybody can know of its death.
+   * Kills or freezes the replica.
+   * @returns when that took effect, in epoch ms: a killed process releases its memory before its connections close,
+   * which is the first sign of its death.
    */
   async fail(signal: 'SIGKILL' | 'SIGSTOP'): Promise<number> {
     const socket = connect(this.#port, '127.0.0.1').on('error', () => undefined);
@@ -73,7 +76,10 @@ export class Replica {
     return at;
   }
 
-  /** @param signal SIGTERM lets it finish its requests. */
+  /**
+   * Stops the replica.
+   * @param signal SIGTERM lets it finish its requests.
+   */
   async stop(signal: 'SIGKILL' | 'SIGTERM' = 'SIGKILL'): Promise<void> {
     const child = this.#process;
     this.#process = undefined;

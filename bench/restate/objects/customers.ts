@@ -1,6 +1,6 @@
 import { object, type ObjectContext } from '@restatedev/restate-sdk';
 
-/** `limit` is never less than what is reserved and used. */
+/** A customer's credit. `limit` is never less than what is reserved and used. */
 export interface Credit {
   limit: number;
   reserved: number;
@@ -13,7 +13,7 @@ async function creditOf(ctx: Context): Promise<Credit> {
   return (await ctx.get('credit')) ?? { limit: 0, reserved: 0, used: 0 };
 }
 
-/** A virtual object a customer. */
+/** The virtual objects of customers, one for each. */
 export const customers = object({
   name: 'customers',
   handlers: {

@@ -1,6 +1,9 @@
 import type { ObjectStates } from './object-states.ts';
 
-/** @returns what is inconsistent. @param accepted ids of all orders that got a 202 */
+/**
+ * Lists the inconsistencies in the objects' states.
+ * @param accepted ids of all orders that got a 202
+ */
 export function imbalances({ customers, products, orders }: ObjectStates, accepted: Iterable<string>): string[] {
   const lost = [...accepted].filter((id) => !orders.has(id)).map((id) => `order ${id} is lost`);
   const unsettled = [...orders]

@@ -16,11 +16,11 @@ const restate = await serveHandlers(
   `${folder}/restate`,
 );
 const store: ShopStore = {
-  addProduct: async () => undefined, // a product is there with its first delivery
+  addProduct: async () => undefined, // A product needs no registration, since it exists with its first delivery.
   receive: ({ key, productId, quantity }) => restate.call(`/products/${productId}/receive`, quantity, key),
   addCustomer: (customerId, limit) => restate.call(`/customers/${customerId}/register`, limit),
   async ordersSince(time) {
-    await restate.countInFlight(); // a workflow that has returned may not have ended yet
+    await restate.countInFlight(); // A workflow that has returned may not have ended yet.
     return [...(await readObjectStates(restate)).orders.values()]
       .filter(({ placedAt }) => placedAt > time)
       .map(({ orderId, status, reason, placedAt, settledAt }) => ({

@@ -19,7 +19,7 @@ export async function readObjectStates(server: RestateServer): Promise<ObjectSta
   return { customers, products, orders };
 }
 
-/** Each of them has one value. */
+/** Reads the state of a service's objects, each of which has one value. */
 async function stateOf<Value>({ query }: RestateServer, service: string): Promise<Map<string, Value>> {
   const rows = await query<{ id: string; value: string }>(
     `select service_key as id, value_utf8 as value from state where service_name = '${service}'`,

@@ -1,6 +1,6 @@
 import { object, type ObjectContext } from '@restatedev/restate-sdk';
 
-/** `received` is never less than what is reserved and sold. */
+/** A product's stock. `received` is never less than what is reserved and sold. */
 export interface Stock {
   received: number;
   reserved: number;
@@ -13,7 +13,7 @@ async function stockOf(ctx: Context): Promise<Stock> {
   return (await ctx.get('stock')) ?? { received: 0, reserved: 0, sold: 0 };
 }
 
-/** A virtual object a product. */
+/** The virtual objects of products, one for each. */
 export const products = object({
   name: 'products',
   handlers: {

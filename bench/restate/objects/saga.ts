@@ -8,7 +8,7 @@ import { products } from './products.ts';
 export interface Order extends NewOrder {
   status: 'placed' | Outcome;
   reason?: 'credit-rejected' | 'stock-rejected' | 'payment-declined';
-  /** Epoch ms. */
+  /** When the order was settled, in epoch ms. */
   settledAt?: number;
 }
 

@@ -1,11 +1,11 @@
 import { fileURLToPath } from 'node:url';
 
-/** Where endpoints of a service are found. Those of tier 1 stand by. */
+/** A source of a service's endpoints. Endpoints of tier 1 are standbys. */
 export type Address = { tier: number } & (
   | { type: 'origin'; origin: string }
-  /** Each address behind the name is an endpoint. */
+  /** A DNS name, each of whose addresses is an endpoint. */
   | { type: 'dns'; host: string; port: string }
-  /** A list that is read again and again. */
+  /** A file that lists the endpoints, and is polled. */
   | { type: 'file'; path: string }
 );
 
@@ -16,7 +16,10 @@ const FORMS = 'must be http://host:8080, dns+http://name:8080 or file:/path, sep
 const NAME_NOT_VERIFIED =
   'dns+https:// is not supported, since a certificate is for the name and not for its addresses: use https://';
 
-/** @throws RangeError that says what is wrong without the value: it may be secret. */
+/**
+ * Parses a list of service addresses.
+ * @throws RangeError that says what is wrong without the value: it may be secret.
+ */
 export function parseAddresses(text: string): Address[] {
   return text.split(',').map((each) => parseAddress(each.trim()));
 }
@@ -30,7 +33,10 @@ function parseAddress(text: string): Address {
   return { type: 'dns', host: hostname.replace(/^\[|\]$/g, ''), port: port || '80', tier: 0 };
 }
 
-/** @throws RangeError */
+/**
+ * Parses and normalises an HTTP origin.
+ * @throws RangeError
+ */
 export function parseOrigin(text: string): string {
   const url = URL.parse(text);
   const isOrigin = url && /^https?:$/.test(url.protocol) && url.pathname === '/' && !url.search && !url.hash;

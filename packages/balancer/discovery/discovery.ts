@@ -12,24 +12,24 @@ export interface DiscoveryOptions {
   logger: Logger;
 }
 
-/** Between two lookups of an address. */
+/** The interval between two lookups of an address. */
 const INTERVAL_MS = 1_000;
 
 interface Source {
   address: Address;
-  /** What it had last. */
+  /** The endpoints from the address's last lookup. */
   endpoints: Endpoint[];
   /** How the last lookup ended, so that each change is logged once. */
   last?: 'found' | 'empty' | 'failed';
 }
 
-/** Knows the endpoints of a service, and looks for them again and again. */
+/** Keeps the endpoints of a service up to date, by looking up its addresses periodically. */
 export class Discovery {
   readonly #options: DiscoveryOptions;
   readonly #closing = new AbortController();
   readonly #sources: Source[];
   #endpoints: readonly Endpoint[] = [];
-  /** Resolves when each address was looked up once, whatever came of it. */
+  /** Resolves when each address has been looked up once, successfully or not. */
   readonly started: Promise<unknown>;
 
   constructor(addresses: Address[], options: DiscoveryOptions) {
@@ -49,7 +49,7 @@ export class Discovery {
     );
   }
 
-  /** The same array until something changes. */
+  /** The current endpoints. It is the same array until something changes. */
   get endpoints(): readonly Endpoint[] {
     return this.#endpoints;
   }
@@ -66,8 +66,8 @@ export class Discovery {
   }
 
   /**
-   * A name without addresses has no ready replica, and its old addresses may go to pods of another service. A name
-   * server that fails says nothing about the replicas, and neither does an empty file, which may be half written.
+   * Looks up one address. A name without addresses clears its endpoints, since the old ones may go to pods of another
+   * service. A failing name server or an empty file, which may be half written, changes nothing.
    */
   async #look(address: ChangingAddress, source: Source): Promise<void> {
     const { look, logger } = this.#options;
@@ -87,7 +87,7 @@ export class Discovery {
   }
 }
 
-/** An endpoint that several addresses name serves if one of them does. */
+/** Merges the endpoints of all addresses. One that several addresses name is a standby only if all of them say so. */
 function merge(sources: Source[]): Endpoint[] {
   const merged = new Map<string, Endpoint>();
   const all = sources.flatMap(({ address: { tier }, endpoints }) => endpoints.map((each) => ({ ...each, tier })));

@@ -8,12 +8,12 @@ const entry = z.union([
 ]);
 
 /**
- * The endpoints that a file names: origins, one a line, `#` begins a comment; or a JSON list of origins or of
- * `{ "origin", "weight" }`.
- * @throws where it is neither: a file that is half written must not take endpoints away.
+ * Parses an endpoint file: one origin on each line, with `#` for comments; or a JSON list of origins or of `{ "origin",
+ * "weight" }`.
+ * @throws if it is neither: a file that is half written must not take endpoints away.
  */
 export function parseEndpointList(content: string): Endpoint[] {
-  const text = content.trim(); // a byte order mark, too
+  const text = content.trim(); // Trimming also removes a byte order mark.
   const entries = text.startsWith('[') ? z.array(entry).parse(JSON.parse(text)) : linesOf(text);
   return entries.map(({ origin, ...more }) => ({ ...more, origin: parseOrigin(origin) }));
 }

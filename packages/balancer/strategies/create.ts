@@ -4,7 +4,7 @@ import { leastConnections } from './least-connections.ts';
 import { roundRobin } from './round-robin.ts';
 import type { Strategy, StrategyName } from './strategy.ts';
 
-/** A strategy of its own for each balancer: some keep a state. */
+/** Creates a balancing strategy. Each balancer needs its own, since some keep state. */
 export function createStrategy(name: StrategyName, random: Random): Strategy {
   switch (name) {
     case 'round-robin':

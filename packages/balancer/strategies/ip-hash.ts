@@ -3,7 +3,7 @@ import type { Candidate, Strategy } from './strategy.ts';
 
 /** No replica takes more than this times its share of the requests in flight; its further clients go to their next choice. */
 const BOUND = 1.25;
-/** Fewer requests in flight than this are no load that a client should move for. */
+/** A client is never moved away from a replica with fewer requests in flight than this. */
 const ALWAYS_ROOM = 10;
 
 /**
@@ -12,7 +12,7 @@ const ALWAYS_ROOM = 10;
  */
 export function ipHash(random: Random): Strategy {
   return (candidates, client) => {
-    const key = client || random.id(); // a service that asks for nobody has no replica of its own
+    const key = client || random.id(); // A request without a client gets a random key, and so any replica.
     const inFlight = candidates.reduce((sum, candidate) => sum + candidate.inFlight, 1);
     const weights = candidates.reduce((sum, candidate) => sum + candidate.weight, 0);
     const hasRoom = ({ inFlight: own, weight }: Candidate) =>
@@ -24,12 +24,14 @@ export function ipHash(random: Random): Strategy {
   };
 }
 
-/** Exponentially distributed by weight, so that each candidate wins its share of all keys. */
+/**
+ * Computes a rendezvous score, exponentially distributed by weight, so that each candidate wins its share of all keys.
+ */
 function score(text: string, weight: number): number {
   return -weight / Math.log((hash(text) + 0.5) / 2 ** 32);
 }
 
-/** 32 bits: FNV-1a, and the last step of MurmurHash3, without which similar texts stay close. */
+/** A 32-bit hash: FNV-1a, followed by the last step of MurmurHash3, without which similar texts stay close. */
 function hash(text: string): number {
   let value = 0x811c9dc5;
   for (let at = 0; at < text.length; at++) value = Math.imul(value ^ text.charCodeAt(at), 0x01000193);

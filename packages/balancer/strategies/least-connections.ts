@@ -1,10 +1,13 @@
 import type { Random } from '@tradewind/chassis/random.ts';
 import type { Candidate, Strategy } from './strategy.ts';
 
-/** From so many on, the better of two drawn ones is as good as the best of all, and clients do not all choose the same. */
+/**
+ * With this many candidates or more, the better of two random ones is as good as the best of all, and clients do not
+ * all choose the same.
+ */
 const MANY = 8;
 
-/** The candidate with the fewest requests in flight for its weight. */
+/** The strategy that chooses the candidate with the fewest requests in flight for its weight. */
 export function leastConnections(random: Random): Strategy {
   return (candidates) => {
     const start = Math.floor(random.next() * candidates.length);
@@ -14,7 +17,7 @@ export function leastConnections(random: Random): Strategy {
   };
 }
 
-/** Of equal ones the first. */
+/** Returns the least loaded candidate; the first, if several are equal. */
 function leastLoaded(candidates: Candidate[]): Candidate {
   const load = ({ inFlight, weight }: Candidate) => (inFlight + 1) / weight;
   return candidates.reduce((best, candidate) => (load(candidate) < load(best) ? candidate : best));

@@ -1,12 +1,12 @@
 import type { Strategy } from './strategy.ts';
 
-/** Replicas that have gone are forgotten when there are so many more than candidates. */
+/** The credits of departed replicas are dropped once there are this many more entries than candidates. */
 const GONE = 100;
 
 /**
  * Smooth weighted round robin, as nginx does it: each candidate earns its weight, the richest is chosen and pays the
- * sum of all weights. A heavy replica's turns are spread out, and one that comes back does not get a burst. A further
- * attempt of a request goes to whoever is next, and changes no turn.
+ * sum of all weights. A heavy replica's turns are spread out, and one that comes back does not get a burst. A retry
+ * goes to the next candidate without changing the rotation.
  */
 export function roundRobin(): Strategy {
   const credits = new Map<string, number>();

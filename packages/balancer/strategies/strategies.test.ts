@@ -7,7 +7,7 @@ import { strategyNames, type Candidate, type Strategy } from './strategy.ts';
 const replicas = (...weights: number[]): [Candidate, ...Candidate[]] =>
   weights.map((weight, at) => ({ id: `http://10.0.0.${at}:8080`, weight, inFlight: 0 })) as [Candidate, ...Candidate[]];
 
-/** How often each was chosen. */
+/** Counts how often each candidate is chosen. */
 function spread(choose: () => Candidate, times: number, among: Candidate[]): number[] {
   const counts = new Map(among.map(({ id }) => [id, 0]));
   for (let at = 0; at < times; at += 1) {

@@ -1,16 +1,16 @@
-/** What a strategy knows of a replica that may take the request. */
+/** The data that a strategy gets about a replica that may take the request. */
 export interface Candidate {
   id: string;
-  /** Share of the traffic relative to the others'; above 0. */
+  /** The replica's share of the traffic relative to the others'; above 0. */
   weight: number;
-  /** Requests that it has not answered yet. */
+  /** The number of requests that the replica has not answered yet. */
   inFlight: number;
 }
 
 /**
  * Chooses one of the candidates, of which there is at least one.
- * @param key the client, where that matters
- * @param again it is for a further attempt of a request, whose first one had its turn
+ * @param key the client, for strategies that use it
+ * @param again whether this is a retry, whose first attempt already had its turn
  */
 export type Strategy = (candidates: readonly [Candidate, ...Candidate[]], key: string, again?: boolean) => Candidate;
 

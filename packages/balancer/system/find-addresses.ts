@@ -10,8 +10,8 @@ import { readFile } from 'node:fs/promises';
 export async function findAddresses(host: string): Promise<LookupAddress[]> {
   const found = await ask(host, 0);
   if (found.length > 0) return found;
-  // getaddrinfo also reports "not found" if one of its questions failed and another one found nothing. Asked one at a
-  // time, the question that fails shows.
+  // getaddrinfo also reports "not found" if one of its queries failed and another found nothing. Querying one name at a
+  // time reveals the failure.
   for (const name of await toFullNames(host))
     for (const family of [4, 6]) {
       const addresses = await ask(name, family);
@@ -20,7 +20,10 @@ export async function findAddresses(host: string): Promise<LookupAddress[]> {
   return [];
 }
 
-/** @param family 0 for both */
+/**
+ * Resolves a host name.
+ * @param family 0 for both IPv4 and IPv6
+ */
 function ask(host: string, family: number): Promise<LookupAddress[]> {
   return lookup(host, { all: true, family }).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOTFOUND') return [];
@@ -28,7 +31,7 @@ function ask(host: string, family: number): Promise<LookupAddress[]> {
   });
 }
 
-/** The name in each search domain of the resolver, and by itself. */
+/** Lists the name in each search domain of the resolver, and by itself. */
 async function toFullNames(host: string): Promise<string[]> {
   if (host.endsWith('.')) return [host];
   const settings = await readFile('/etc/resolv.conf', 'utf8').catch(() => '');

@@ -6,7 +6,10 @@ import type { Scene } from '../../../test/discovery-scenes.ts';
 import { NODE_IMAGE, runNodeInContainer } from '../../../test/node-container.ts';
 import type { DnsAnswer, DnsRecords } from '../../../test/small-dns-server.ts';
 
-/** As in a pod. The system's resolver cannot be pointed at another server, so these tests need a container. */
+/**
+ * A resolver configuration like a pod's. The system's resolver cannot be pointed at another server, so these tests need
+ * a container.
+ */
 const RESOLV_CONF = `nameserver 127.0.0.1
 search shop.svc.cluster.local svc.cluster.local cluster.local
 options ndots:5 timeout:1 attempts:1

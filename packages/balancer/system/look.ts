@@ -5,8 +5,9 @@ import { parseEndpointList } from '../discovery/endpoint-list.ts';
 import { findAddresses } from './find-addresses.ts';
 
 /**
- * Finds the endpoints of an address by the system's resolver, which knows search domains and /etc/hosts, or in its file.
- * One name at a time: a lookup keeps a thread until a dead name server's time is over, and connections need one too.
+ * Creates the lookup that finds an address's endpoints in its file, or by the system's resolver, which knows search
+ * domains and /etc/hosts. Names are resolved one at a time: a lookup blocks a thread until a dead name server times
+ * out, and connections need threads too.
  */
 export function createLook(): DiscoveryOptions['look'] {
   let last: Promise<unknown> = Promise.resolve();
@@ -19,8 +20,8 @@ export function createLook(): DiscoveryOptions['look'] {
 }
 
 /**
- * In an order of their own, since name servers change theirs. A replica with addresses of both families is one endpoint:
- * IPv4 counts.
+ * Converts resolved addresses to sorted endpoints, since name servers vary their order. A replica with addresses of
+ * both families is one endpoint, by its IPv4 address.
  */
 export function toEndpoints(found: { address: string; family: number }[], port: string): Endpoint[] {
   const family = Math.min(...found.map((each) => each.family));

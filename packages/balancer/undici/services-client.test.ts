@@ -98,7 +98,7 @@ test('a replica that is gone costs no request, whatever its method, and is asked
   await waitUntil('the new one gets requests', async () => (await ask(client)) === 'back', { withinMs: 15_000 });
 }, 30_000);
 
-/** Takes connections, and does this with each that sends something. */
+/** Starts a server that accepts connections, and calls `onData` for each that sends something. */
 async function misbehaving(onData: (socket: Socket) => void): Promise<{ url: string }> {
   const sockets = new Set<Socket>();
   const server = createServer((socket) => {

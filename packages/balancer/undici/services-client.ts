@@ -1,10 +1,13 @@
 import { createUndiciHttpClient } from '@tradewind/chassis/http/undici/client.ts';
 import { createServicesClient, type ServicesClient, type ServicesClientOptions } from '../services-client.ts';
 
-/** To one replica. Event streams and slow downloads keep theirs: only the limits for requests may bound them. */
+/**
+ * The most connections to one replica. It is high because event streams and slow downloads hold theirs, and only the
+ * request limits should bound them.
+ */
 const MAX_CONNECTIONS = 10_000;
 
-/** HTTP to the replicas of services, over kept connections. */
+/** Opens an HTTP client for the replicas of services, with keep-alive connections. */
 export function openServicesClient(options: ServicesClientOptions): ServicesClient {
   const { clock } = options;
   const onHangUp = (origin: string): void => client.observeHangUp(origin);

@@ -4,12 +4,12 @@ import { subjectToId } from './subject.ts';
 /** The claims that identify a token's bearer: names, or JSON pointers (RFC 6901) such as `/realm_access/roles`. */
 export interface ClaimMapping {
   id: string;
-  /** The claim holds one role, or a list of roles. */
+  /** The claim that holds the bearer's role, or a list of roles. */
   role: string;
   /** Role that makes the bearer a customer; `*` makes everyone with a valid token a customer. */
   customer: string;
   operator: string;
-  /** Default: `LISTENER_ROLE`. */
+  /** The role that makes the bearer a listener. Default: `LISTENER_ROLE`. */
   listener?: string;
 }
 
@@ -19,8 +19,8 @@ export const LISTENER_ROLE = 'tradewind-listener';
 export const defaultClaims: ClaimMapping = { id: 'sub', role: 'role', customer: 'customer', operator: 'operator' };
 
 /**
- * The caller that a token names: of several roles, operator counts first and customer last. Undefined if a claim is
- * missing or has no known role.
+ * Derives the caller from a token's claims. Of several roles, operator counts first and customer last. The result is
+ * undefined if a claim is missing or has no known role.
  */
 export function callerFromClaims(payload: object, mapping: ClaimMapping): Caller | undefined {
   const { id, role, customer, operator, listener = LISTENER_ROLE } = mapping;

@@ -14,7 +14,10 @@ export interface TokenVerifier {
   keys?(): Record<string, KeysState>;
 }
 
-/** `outdated`: fetching fails, and the cached keys are still used. `missing`: there are no usable keys. */
+/**
+ * The state of an issuer's keys. `outdated`: fetching fails, and the cached keys are still used. `missing`: there are
+ * no usable keys.
+ */
 export type KeysState = 'current' | 'outdated' | 'missing';
 
 /** Claims about the bearer, in addition to `iss`, `aud` and `exp`. */

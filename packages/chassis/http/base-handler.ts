@@ -10,14 +10,17 @@ import { splitTarget } from './router.ts';
 import { startServerSpan } from './spans.ts';
 import { newTraceparent, readTraceContext, type TraceContext } from './trace-context.ts';
 
-/** What answers a request, and the operation that it is, if there is one. */
+/** The result of routing a request: the function that answers it, and the matched operation, if any. */
 export interface RoutedRequest {
   operation?: { method: string; path: string };
-  /** The order that it is about, where its path names one. */
+  /** The correlation id from the request's path, if it has one. */
   correlationId?: string | undefined;
-  /** @param now epoch milliseconds at which the request came. */
+  /**
+   * Produces the response.
+   * @param now epoch milliseconds at which the request came.
+   */
   respond(trace: TraceContext, now: number): Promise<RawResponse>;
-  /** Added to the response, also to a problem. May be filled until then. */
+  /** Headers to add to the response, even if that is a problem. They may be filled in until it is sent. */
   headers?: Record<string, string>;
 }
 
@@ -112,8 +115,8 @@ function finalizeResponse(
   headersOnly: boolean,
 ): RawResponse {
   if (status === 204 || status === 304) {
-    rest?.destroy(); // there must be nothing
-    if (status === 204) delete all['content-length']; // RFC 9110, 8.6
+    rest?.destroy(); // This response must not have a body, so any streamed part is discarded.
+    if (status === 204) delete all['content-length']; // A 204 must not have a Content-Length (RFC 9110, 8.6).
     return { status, headers: all, body: '' };
   }
   if (rest) return { status, headers: all, body, rest };

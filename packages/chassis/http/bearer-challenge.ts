@@ -1,5 +1,5 @@
 interface Challenge {
-  /** Leave it out if the request had no token: RFC 6750 wants no error then. */
+  /** The error code. Leave it out if the request had no token, as RFC 6750 asks. */
   error?: 'invalid_token' | 'insufficient_scope';
   description?: string;
   /** Roles that are allowed to make the request. */

@@ -7,7 +7,7 @@ import type { Handler, RawRequest } from './raw.ts';
 
 const clock = new VirtualClock();
 const SECRET = 'known to the services';
-/** Says who asks, and what else the service hears of it. */
+/** A fake service that echoes the caller, and the other caller headers that reach it. */
 const service: Handler = ({ headers }) =>
   Promise.resolve({ status: 200, headers: {}, body: headers['x-caller'] ?? 'nobody' });
 

@@ -6,7 +6,7 @@ import type { HttpClient } from './client.ts';
 import type { Handler, RawRequest } from './raw.ts';
 import { parseTraceparent } from './trace-context.ts';
 
-/** An HMAC over `x-caller` and `x-deadline`, by the secret that gateway and services share. */
+/** The header with an HMAC over `x-caller` and `x-deadline`, keyed by the secret that gateway and services share. */
 const PROOF = 'x-caller-proof';
 const LOG_INTERVAL_MS = 60_000;
 
@@ -29,7 +29,10 @@ export function signCallers(http: HttpClient, secret: string): HttpClient {
 }
 
 export interface CallerVerification {
-  /** If undefined, every caller is trusted except web pages: they send `origin`, which no service does. */
+  /**
+   * The shared secret. If it is undefined, every caller is trusted except web pages: they send `origin`, which no
+   * service does.
+   */
   secret: string | undefined;
   /** A further secret whose signatures count, while `secret` is being rotated. */
   accepted?: string | undefined;
@@ -68,7 +71,7 @@ export function verifyCallers(
   };
 }
 
-/** A stranger may write anything there: only a well-formed caller is logged. */
+/** Returns the caller's name for the log. The header is untrusted, so only a well-formed caller is logged. */
 function nameOf(header: string): string {
   try {
     return encodeCaller(decodeCaller(header)) ?? 'anonymous';

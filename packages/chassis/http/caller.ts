@@ -18,7 +18,7 @@ export function encodeCaller(caller: Caller): string | undefined {
 }
 
 /**
- * The caller in `x-caller`, which the gateway or another service sent.
+ * Parses the caller from the `x-caller` header, which the gateway or another service sent.
  * @throws Problem `token-invalid` if the header is malformed
  */
 export function decodeCaller(header: string | undefined): Caller {
@@ -31,7 +31,10 @@ export function decodeCaller(header: string | undefined): Caller {
   throw new Problem('token-invalid', 'The header x-caller is malformed.');
 }
 
-/** @throws Problem `token-missing` · `forbidden` */
+/**
+ * Checks that the caller has one of the route's roles.
+ * @throws Problem `token-missing` · `forbidden`
+ */
 export function authorize(caller: Caller, route: Pick<Route, 'roles'>): void {
   if (route.roles.length === 0 || caller.role === 'service' || route.roles.includes(caller.role)) return;
   if (caller.role === 'anonymous') throw new Problem('token-missing', 'This needs a bearer token.');

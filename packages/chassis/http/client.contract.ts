@@ -9,7 +9,7 @@ export interface HttpClientUnderTest {
   close(): Promise<void>;
 }
 
-/** What every adapter of `HttpClient` guarantees. */
+/** The contract suite that every adapter of `HttpClient` must pass. */
 export function httpClientContract(adapter: string, open: (shop: Handler) => Promise<HttpClientUnderTest>): void {
   describe(`HTTP out by ${adapter}`, () => {
     const seen: RawRequest[] = [];

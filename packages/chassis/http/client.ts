@@ -4,8 +4,9 @@ import { errorCatalogue } from '@tradewind/messages/errors.ts';
 /** Port for requests to other services: undici in real topologies, calls within the process in the simulation. */
 export interface HttpClient {
   /**
-   * @throws CodedError `http-unreachable` (canRetry; nothing was sent) · `http-timeout`, `http-interrupted`
-   *   (canRetry; the deadline passed, or the connection broke: the outcome is unknown) · `http-aborted`
+   * Sends a request to a service.
+   * @throws CodedError `http-unreachable` (canRetry; nothing was sent) · `http-timeout`, `http-interrupted` (canRetry;
+   * the deadline passed, or the connection broke: the outcome is unknown) · `http-aborted`
    */
   send(request: HttpRequest): Promise<HttpResponse>;
 }
@@ -14,22 +15,24 @@ export interface HttpRequest {
   /** Name of the service; the adapter knows its address. */
   service: string;
   method: string;
-  /** With query string. */
+  /** The request path, including the query string. */
   path: string;
-  /** Lower-case names. */
+  /** The request headers, with lower-case names. */
   headers: Record<string, string>;
   body?: Buffer | string;
-  /** Epoch milliseconds; sent on as `x-deadline`. */
+  /** The request's deadline in epoch milliseconds. It is passed on as `x-deadline`. */
   deadline: number;
-  /** It has one effect however often it arrives. By default only what reads. */
+  /** Whether the request is idempotent, and so may be sent again. By default only reads are. */
   repeatable?: boolean;
-  /** Address of the client it is sent for: a balancer may keep each client at one replica. */
+  /**
+   * The address of the client on whose behalf the request is sent, for balancers that keep each client at one replica.
+   */
   client?: string;
   /** Aborts as soon as nobody waits for the answer: the adapter then closes the connection, and rejects. It may be a LightSignal. */
   signal?: AbortSignal;
   /** Requests of a lower priority are refused first when there are too many. Default 0. */
   priority?: number;
-  /** Larger answers may come in pieces, as `rest`: this request reads or cancels it. */
+  /** Whether a large response may be streamed as `rest`. The caller must then read or cancel that stream. */
   acceptsRest?: boolean;
 }
 
@@ -39,7 +42,7 @@ export interface HttpResponse {
   /** The values of `Set-Cookie`, which cannot be joined as those of other headers are (RFC 9110, 5.3). */
   cookies?: string[];
   body: Buffer;
-  /** What follows `body` of a large or endless answer. */
+  /** The streamed remainder, after `body`, of a large or endless response. */
   rest?: Readable;
 }
 

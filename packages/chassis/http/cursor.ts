@@ -2,17 +2,23 @@ import { Problem, type ProblemKinds } from './problem.ts';
 
 interface CursorFormat<Position> {
   write(position: Position): string;
-  /** @returns undefined for text that `write` does not make */
+  /**
+   * Parses a position.
+   * @returns undefined for text that `write` does not produce
+   */
   read(text: string): Position | undefined;
 }
 
 export interface CursorCodec<Position> {
   encode(position: Position): string;
-  /** @throws Problem `cursor-invalid` */
+  /**
+   * Decodes a cursor into a position.
+   * @throws Problem `cursor-invalid`
+   */
   decode(cursor: string): Position;
 }
 
-/** For the routes whose lists go on by a cursor. */
+/** The problems of routes that paginate by a cursor. */
 export const cursorProblems: ProblemKinds = {
   'cursor-invalid': {
     status: 422,
@@ -22,8 +28,8 @@ export const cursorProblems: ProblemKinds = {
 };
 
 /**
- * A position in a list, as text that clients send back unread. It says where the next page begins and nothing else, so
- * it needs no signature.
+ * Creates a codec for opaque pagination cursors. A cursor only says where the next page begins, so it needs no
+ * signature.
  */
 export function createCursorCodec<Position>({ write, read }: CursorFormat<Position>): CursorCodec<Position> {
   const encode = (position: Position) => Buffer.from(write(position)).toString('base64url');

@@ -24,7 +24,7 @@ export function endToEndHeaders<Value extends string | string[] | undefined>(
   return kept;
 }
 
-/** The names in `connection`, which are for the next hop only. */
+/** Returns the header names listed in `Connection`, which apply to the next hop only. */
 export function connectionOptions({ connection }: Record<string, string | string[] | undefined>): string[] {
   if (connection === undefined || connection === 'keep-alive') return [];
   return String(connection)

@@ -18,7 +18,7 @@ const stopped: Clock = {
   after: () => () => undefined,
 };
 
-/** A small shop, the requests that reached it, and what it logged. */
+/** Creates a small test service, and records its requests and log lines. */
 function shop() {
   const requests: RouteRequest[] = [];
   const lines: string[] = [];

@@ -4,7 +4,7 @@ import type { Handler, RawResponse } from './raw.ts';
 import { jsonResponse } from './json-response.ts';
 
 export interface Health extends Pick<Service, 'unreadyReasons' | 'readinessDetails'> {
-  /** What only a restart cures. Without it, a process that answers is live. */
+  /** Returns the failures that only a restart fixes. Without this method, a process that answers is live. */
   stuckReasons?(): string[];
 }
 

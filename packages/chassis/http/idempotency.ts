@@ -5,15 +5,18 @@ import type { RawRequest } from './raw.ts';
 import type { Caller, IdempotencyKey, Route, RouteRequest } from './route.ts';
 
 const BARE_KEY = /^[\x21-\x7e]{1,128}$/;
-/** A String of RFC 9651, as the IETF's draft writes a key. Its parameters, which the draft gives no meaning, are ignored. */
+/**
+ * Matches an idempotency key in quotes (an RFC 9651 String), as the IETF's draft writes it. Its parameters have no
+ * meaning, and are ignored.
+ */
 const QUOTED_KEY = /^"((?:[\x20\x21\x23-\x5b\x5d-\x7e]|\\["\\]){1,128})"(?:; *[a-z*][a-z0-9_.*-]*(?:=[^\s,;]+)?)*$/;
 
 /** How long the response to a request is kept under its key, unless a setting says otherwise. */
 export const DEFAULT_KEYS_KEPT = '24h';
 
 /**
- * The key with its scope (caller and operation) and a fingerprint of method, path and body. The order of the body's
- * fields does not matter.
+ * Reads a request's idempotency key, with its scope (caller and operation) and a fingerprint of method, path and body.
+ * The order of the body's fields does not matter.
  * @throws Problem `idempotency-key-missing`
  */
 export function readIdempotencyKey(route: Route, caller: Caller, raw: RawRequest, body: unknown): IdempotencyKey {
@@ -43,7 +46,7 @@ export function requireIdempotencyKey({ idempotency }: RouteRequest): Idempotenc
   return idempotency;
 }
 
-/** JSON with sorted keys: equal values give equal texts. `''` for undefined. */
+/** Serialises a value as JSON with sorted keys, so that equal values give equal texts. Undefined gives `''`. */
 export function canonicalJson(value: unknown): string {
   return (
     JSON.stringify(value, (_, inner: unknown) =>

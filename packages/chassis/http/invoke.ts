@@ -9,17 +9,17 @@ import type { RawRequest } from './raw.ts';
 import type { RouteResponse, Route } from './route.ts';
 import type { TraceContext } from './trace-context.ts';
 
-/** What is known of a request when its route is found. */
+/** The context of a request once its route has been found. */
 export interface Invocation {
   route: Route;
   /** Decoded path parameters. */
   params: Record<string, string>;
-  /** Without the question mark. */
+  /** The query string, without the question mark. */
   query: string;
   trace: TraceContext;
-  /** Epoch milliseconds. */
+  /** When the request arrived, in epoch milliseconds. */
   now: number;
-  /** In ms, for requests without `x-deadline`. */
+  /** The timeout for requests without `x-deadline`, in milliseconds. */
   defaultTimeoutMs: number;
 }
 
@@ -57,12 +57,12 @@ function withNativeSignal(raw: RawRequest): RawRequest {
   return raw.signal ? { ...raw, signal: toNativeSignal(raw.signal) } : raw;
 }
 
-/** In epoch ms; undefined without the header, or if it is malformed. */
+/** Parses `x-deadline` into epoch milliseconds; undefined if the header is missing or malformed. */
 export function readDeadline(header: string | undefined): number | undefined {
   return header !== undefined && /^\d{1,15}$/.test(header) ? Number(header) : undefined;
 }
 
-/** A parameter that is repeated becomes a list, which the schema of a single value refuses. */
+/** Parses a query string. A repeated parameter becomes a list, which the schema of a single value refuses. */
 function parseQuery(text: string): Record<string, string | string[]> {
   const query: Record<string, string | string[]> = {};
   const given = new URLSearchParams(text);
@@ -75,7 +75,7 @@ function parseQuery(text: string): Record<string, string | string[]> {
   return query;
 }
 
-/** Undefined if there is no body; the schema decides whether one is required. */
+/** Parses the JSON body; undefined if there is none. The schema decides whether one is required. */
 function parseBody({ headers, body }: RawRequest): unknown {
   if (body.length === 0) return undefined;
   if ((headers['content-encoding'] ?? 'identity').toLowerCase() !== 'identity')
@@ -87,7 +87,10 @@ function parseBody({ headers, body }: RawRequest): unknown {
   return parseJson(body);
 }
 
-/** @param accepted header that names what is supported (RFC 9110, 15.5.16). */
+/**
+ * Creates the 415 problem.
+ * @param accepted header that names what is supported (RFC 9110, 15.5.16).
+ */
 function unsupported(accepted: Record<string, string>): Problem {
   return new Problem('media-type-unsupported', 'Send application/json in UTF-8, not compressed.', {
     headers: accepted,

@@ -1,6 +1,6 @@
 import type { RawResponse } from './raw.ts';
 
-/** An answer of an admin port: how things are now. */
+/** Builds a JSON response for an admin port, which reports current state. */
 export function jsonResponse(status: number, body: object): RawResponse {
   return {
     status,

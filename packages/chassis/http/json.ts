@@ -1,7 +1,10 @@
 import { requestInvalid, jsonPointer } from './validation.ts';
 import { Problem } from './problem.ts';
 
-/** Deeper than any schema. The limit keeps recursive functions safe from stack overflow. */
+/**
+ * The deepest nesting that JSON may have, which is more than any schema needs. It keeps recursive functions from
+ * overflowing the stack.
+ */
 const MAX_DEPTH = 32;
 /** Keys that can lead to prototype pollution. */
 const RESERVED = new Set(['__proto__', 'constructor', 'prototype']);
@@ -26,7 +29,10 @@ export function parseJson(bytes: Uint8Array): unknown {
   return value;
 }
 
-/** @throws Problem `request-invalid` if a string, key or number in the value cannot be stored */
+/**
+ * Checks that every string, key and number in a value can be stored.
+ * @throws Problem `request-invalid`
+ */
 export function checkStorable(value: unknown, root: string): void {
   const fault = findUnstorable(value);
   if (fault) throw requestInvalid([{ pointer: jsonPointer([root, ...fault.at]), detail: fault.detail }]);
@@ -62,10 +68,10 @@ function decode(bytes: Uint8Array): string {
   }
 }
 
-/** For each object around the current position the keys so far; undefined for each array. */
+/** The stack of open JSON containers: for each object its keys so far, and undefined for each array. */
 type OpenContainers = (Set<string> | undefined)[];
 
-/** Scans valid JSON. A string after `{`, or after `,` in an object, is a key. */
+/** Scans valid JSON for duplicate and reserved keys. A string after `{`, or after `,` in an object, is a key. */
 function checkKeys(text: string): void {
   const open: OpenContainers = [];
   let keyNext = false;
@@ -79,7 +85,7 @@ function checkKeys(text: string): void {
   }
 }
 
-/** Undefined if `mark` is neither a bracket nor a comma. */
+/** Whether the next string is an object key; undefined if `mark` is neither a bracket nor a comma. */
 function isKeyNext(mark: string | undefined, open: OpenContainers): boolean | undefined {
   if (mark === ',') return open.at(-1) !== undefined;
   if (mark === '{' || mark === '[') {

@@ -37,7 +37,10 @@ export function withLogLevels(handler: Handler, levels: LogLevels): Handler {
   };
 }
 
-/** @throws Problem `forbidden` · `malformed-json` · `request-invalid` */
+/**
+ * Applies a `PUT /log-levels` request.
+ * @throws Problem `forbidden` · `malformed-json` · `request-invalid`
+ */
 function applyChange({ remote = '', headers, body }: RawRequest, levels: LogLevels): void {
   if (!LOOPBACK.includes(remote) || headers['origin'] !== undefined)
     throw new Problem('forbidden', 'Levels are changed from the same machine or pod only.');

@@ -17,7 +17,7 @@ const PROBLEM_CODES: Record<string, string> = {
 
 export interface MappedProblem {
   response: RawResponse;
-  /** A bug rather than a known error: log it. */
+  /** Whether the error is a bug rather than a known error, and so must be logged. */
   unexpected: boolean;
 }
 
@@ -78,7 +78,7 @@ function defaultHeaders({ code, status, detail: description }: ProblemDetails, e
   return status === 503 || status === 429 ? { 'retry-after': String(secondsToWait(error)) } : {};
 }
 
-/** What an error of a stability pattern says, or a second. */
+/** Returns the seconds for Retry-After: those that a rate limiter's or breaker's error gives, or else 1. */
 function secondsToWait(error: unknown): number {
   const ms = error instanceof CodedError ? error.details?.['retryAfterMs'] : undefined;
   return typeof ms === 'number' ? Math.max(1, Math.ceil(ms / 1000)) : 1;

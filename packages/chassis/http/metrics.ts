@@ -17,7 +17,7 @@ const SECONDS = [0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10];
 
 /**
  * Counts and times requests by service and route template. Services in one process may share a registry.
- * @returns what to call when a request comes; and what that returns, with its answer.
+ * @returns a function to call when a request arrives, which returns one to call with its response.
  */
 export function createRequestMetrics(registry: Registry, service: string): () => (seen: AnsweredRequest) => void {
   const observe = createAnswerMetrics(registry, service);

@@ -9,15 +9,15 @@ export type VersionCheck = (version: number) => void;
 type TagCondition = '*' | string[] | undefined;
 
 /**
- * What a proxy appends to the tag of a body that it compresses, such as Apache's `-gzip`. Others, such as NGINX, make the
- * tag weak. A tag is compared without either, also in `If-Match`, where RFC 9110 compares strongly: ours name a version
- * and a body before any coding, and no route serves ranges of bytes.
+ * Matches the suffix that a proxy appends to the entity tag of a body that it compresses, such as Apache's `-gzip`.
+ * Others, such as NGINX, make the tag weak. Tags are compared without either, even in `If-Match`, where RFC 9110
+ * compares strongly: ours name a version and a body before any coding, and no route serves byte ranges.
  */
 const CODING = '(?:--?|[;+])(?:gzip|br|zstd|deflate)';
 const CODING_SUFFIX = new RegExp(`^(?:${CODING})*$`);
 const VERSION = new RegExp(String.raw`^(\d+)(?:$|\.|${CODING}$)`);
 
-/** They describe a body, which a 304 does not have. */
+/** Headers that describe a body, which a 304 does not have. */
 const CONTENT_HEADERS = ['content-type', 'content-length'];
 
 /**
@@ -38,7 +38,7 @@ function answerRead(conditions: Record<string, string>, { headers, ...rest }: Ra
   const [wanted, had] = [parseCondition(conditions['if-match']), parseCondition(conditions['if-none-match'])];
   const isCurrent = (given: string) => given.startsWith(tag) && CODING_SUFFIX.test(given.slice(tag.length));
   if (Array.isArray(wanted) && !wanted.some(isCurrent)) throw wanted.length > 0 ? changed() : noEntityTag();
-  // A client may cache it, but must revalidate it each time.
+  // A client may cache the response, but must revalidate it each time.
   const cached = { 'cache-control': 'private, no-cache', ...headers };
   const matched = had === '*' ? tag : had?.find(isCurrent);
   if (matched === undefined) return { ...rest, headers: cached };
@@ -48,7 +48,8 @@ function answerRead(conditions: Record<string, string>, { headers, ...rest }: Ra
 }
 
 /**
- * The conditions of a write. Version 0 meets them all: a missing resource is the route's own error, usually a 404.
+ * Reads the preconditions of a write. Version 0 meets them all: a missing resource is the route's own error, usually a
+ * 404.
  * @throws Problem `precondition-failed` if `If-Match` has entity tags, and the route cannot check them
  */
 export function readVersionCheck(
@@ -93,7 +94,7 @@ function createEntityTag({ headers, body }: RawResponse): string {
   return version === undefined ? digest : `${version}.${digest}`;
 }
 
-/** Malformed tags are left out, and so match nothing. */
+/** Parses an `If-Match` or `If-None-Match` header. Malformed tags are left out, and so match nothing. */
 function parseCondition(header: string | undefined): TagCondition {
   if (header === undefined) return undefined;
   if (/^\s*\*[\s,*]*$/.test(header)) return '*';

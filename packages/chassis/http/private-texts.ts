@@ -3,7 +3,7 @@ import { splitTarget } from './router.ts';
 
 const SECRET_HEADERS = ['authorization', 'cookie', 'idempotency-key', 'x-caller-proof'];
 
-/** What a request brought and no log may repeat, for `withoutTexts`. */
+/** Collects the parts of a request that must not appear in logs, for `withoutTexts`. */
 export function privateTextsOf({ path, headers, body }: RawRequest): unknown {
   return [
     SECRET_HEADERS.map((name) => headers[name]),

@@ -18,7 +18,7 @@ export interface ProblemDetails {
   errors?: { pointer: string; detail: string }[];
 }
 
-/** Throw it in a route's `handle` to respond with a problem. */
+/** An error that a route's `handle` throws to respond with an RFC 9457 problem. */
 export class Problem extends Error {
   override readonly name = 'Problem';
   readonly code: string;

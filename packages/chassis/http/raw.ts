@@ -3,9 +3,9 @@ import type { Readable } from 'node:stream';
 /** A request and its response as bytes and headers: the interface between handlers and sockets or the simulation. */
 export interface RawRequest {
   method: string;
-  /** With the query string, not decoded. */
+  /** The request path with its query string, not decoded. */
   path: string;
-  /** Lower-case names. */
+  /** The request headers, with lower-case names. */
   headers: Record<string, string>;
   body: Buffer;
   /** IP address of the client, if the request came over a socket. */
@@ -20,7 +20,7 @@ export interface RawResponse {
   /** The values of `Set-Cookie`, which cannot be joined as those of other headers are (RFC 9110, 5.3). */
   cookies?: string[];
   body: Buffer | string;
-  /** What follows `body` of a large or endless answer. Whoever gets the response reads or destroys it. */
+  /** The streamed remainder, after `body`, of a large or endless response. The receiver must read or destroy it. */
   rest?: Readable;
 }
 

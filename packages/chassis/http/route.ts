@@ -2,7 +2,10 @@ import type { z } from 'zod';
 import type { VersionCheck } from './preconditions.ts';
 import type { RawRequest } from './raw.ts';
 
-/** Who calls. `service` is another service of the platform; `listener` is a program that reads the log. */
+/**
+ * The identity of a request's sender. `service` is another service of the platform; `listener` is a program that reads
+ * the log.
+ */
 export type Caller =
   | { role: 'anonymous' }
   | { role: 'customer'; customerId: string }
@@ -16,10 +19,10 @@ export interface RouteRequest<Params = unknown, Query = unknown, Body = unknown>
   params: Params;
   query: Query;
   body: Body;
-  /** Lower-case names. */
+  /** The request headers, with lower-case names. */
   headers: Record<string, string>;
   caller: Caller;
-  /** Epoch milliseconds by which the caller stops waiting. */
+  /** The time at which the caller stops waiting, in epoch milliseconds. */
   deadline: number;
   /** Set on routes with `idempotent: true`: key, scope and fingerprint of the request. */
   idempotency?: IdempotencyKey;
@@ -28,30 +31,36 @@ export interface RouteRequest<Params = unknown, Query = unknown, Body = unknown>
    * that it decides on, and appends at that version only.
    */
   checkVersion?: VersionCheck;
-  /** Set on routes with `raw: true`: the request as it came. */
+  /** The unparsed request. It is set on routes with `raw: true`. */
   raw?: RawRequest;
-  /** Becomes the causation id of the events and messages that this request leads to. */
+  /** The request's id, which becomes the causation id of the events and messages that it leads to. */
   requestId: string;
   traceparent?: string;
-  /** Send it on with `traceparent` when you call another system. */
+  /** The W3C `tracestate`. Pass it on with `traceparent` when you call another system. */
   tracestate?: string;
 }
 
-/** A key is unique within its scope, which is caller and operation. `fingerprint` identifies the request. */
+/**
+ * A request's idempotency key. It is unique within its scope, which is caller and operation. `fingerprint` identifies
+ * the request.
+ */
 export interface IdempotencyKey {
   scope: string;
-  /** Without the quotes that the header may have. */
+  /** The key, without the quotes that the header may have. */
   key: string;
-  /** The header as it came, if it had quotes. Releases up to 0.2.0 store and look for that. */
+  /** The header's raw value, if it had quotes. Releases up to 0.2.0 store and look up that form. */
   alias?: string;
   fingerprint: string;
 }
 
 export interface RouteResponse {
   status: number;
-  /** Sent as JSON, or unchanged if it is a string or a Buffer (`content-type` then defaults to text/plain). */
+  /**
+   * The response body. It is sent as JSON, or unchanged if it is a string or a Buffer (`content-type` then defaults to
+   * text/plain).
+   */
   body?: unknown;
-  /** Give the version of the state in `etag`, such as `"7"`: the handler adds a digest of the body. */
+  /** The response headers. Put the state's version in `etag`, such as `"7"`: the handler adds a digest of the body. */
   headers?: Record<string, string>;
 }
 
@@ -62,30 +71,32 @@ export interface Route<
   B extends z.ZodType = z.ZodType,
 > {
   method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
-  /** As in OpenAPI: `/orders/{orderId}`. */
+  /** The path in OpenAPI syntax, such as `/orders/{orderId}`. */
   path: string;
   operationId: string;
   summary: string;
   tag: string;
   /** `internal` routes are not offered by the gateway. */
   audience: 'public' | 'internal';
-  /** Roles that may call it; if empty, everyone may, without a token. Other services always may. */
+  /** The roles that may call the route; if empty, everyone may, without a token. Other services always may. */
   roles: Role[];
-  /** With empty `roles`: the gateway asks for a token all the same. */
+  /** Makes the gateway require a token even though `roles` is empty. */
   needsToken?: boolean;
-  /** When the gateway has too many requests, it refuses those of a lower priority first. Default 0. */
+  /** The route's priority for load shedding: the gateway refuses lower priorities first. Default 0. */
   priority?: number;
-  /** Requires an `Idempotency-Key` header. */
+  /** Whether the route requires an `Idempotency-Key` header. */
   idempotent?: boolean;
-  /** The route calls `checkVersion`. Other writes refuse `If-Match` with entity tags. */
+  /**
+   * Whether the route supports `If-Match` by calling `checkVersion`. Other writes refuse `If-Match` with entity tags.
+   */
   conditional?: boolean;
-  /** The route reads the request's bytes itself, and answers for entity tags and conditions. */
+  /** Whether the route reads the request's bytes itself, and handles entity tags and preconditions itself. */
   raw?: boolean;
   params?: P;
   query?: Q;
   body?: B;
   responses: Record<number, ResponseSpec>;
-  /** Codes of its own problems; the general ones are added. */
+  /** The codes of the route's own problems. The general ones are added. */
   problems: string[];
   handle(request: RouteRequest<z.infer<P>, z.infer<Q>, z.infer<B>>): Promise<RouteResponse>;
 }

@@ -131,7 +131,7 @@ function readParameters(names: (string | undefined)[], actual: string[]): Record
   return params;
 }
 
-/** Undefined if it is empty, a dot segment, has an encoded slash, or is wrongly encoded. */
+/** Decodes a path parameter; undefined if it is empty, a dot segment, has an encoded slash, or is wrongly encoded. */
 function decodeParameter(text: string): string | undefined {
   try {
     const value = text.includes('%') ? decodeURIComponent(text) : text;

@@ -7,7 +7,7 @@ const TRACE = '0af7651916cd43dd8448eb211c80319c';
 const parent = `00-${TRACE}-b7ad6b7169203331-01`;
 const own = `00-${TRACE}-1111111111111111-01`;
 
-/** Keeps what it is told. */
+/** Creates a tracer that records its spans. */
 function recorder() {
   const spans: { name: string; start: SpanStart; end?: SpanEnd | undefined }[] = [];
   const tracer: Tracer = {

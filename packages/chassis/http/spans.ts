@@ -4,7 +4,7 @@ import type { RawRequest } from './raw.ts';
 import { splitTarget } from './router.ts';
 import type { TraceContext } from './trace-context.ts';
 
-/** Other methods are anybody's invention, and have no span name of their own. */
+/** The HTTP methods that appear in span names. Clients can invent others, which get a common name. */
 const METHODS = new Set(['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS', 'TRACE', 'CONNECT']);
 
 export interface ServerSpan extends Pick<Span, 'traceparent'> {
@@ -28,7 +28,7 @@ export function startServerSpan(
       'http.request.method': known ? method : '_OTHER',
       'http.route': route,
       'url.scheme': 'http',
-      'url.path': splitTarget(path).path, // a query may have what a trace must not
+      'url.path': splitTarget(path).path, // Only the path is recorded, since a query may hold private data.
     },
   });
   return {
@@ -37,7 +37,7 @@ export function startServerSpan(
   };
 }
 
-/** Records a span for each request that `http` sends, at whose address it is: its `service` is an origin. */
+/** Records a client span for each request that `http` sends to a single replica, where `service` is an origin. */
 export function traceRequests(http: HttpClient, tracer: Tracer): HttpClient {
   return {
     send(request) {

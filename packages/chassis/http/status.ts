@@ -4,10 +4,10 @@ import type { Handler } from './raw.ts';
 
 export const STATUS_PATH = '/status';
 
-/** By service. */
+/** The response of `/status`: the report of each service in the process, by name. */
 export type ProcessReport = { services: Record<string, ServiceReport> };
 
-/** Adds `/status` in front of a handler: how each service of this process is. For ports that no client reaches. */
+/** Adds `/status`, which reports on each service of this process. Use it only on ports that no client reaches. */
 export function withStatus(handler: Handler, reports: Record<string, () => Promise<ServiceReport>>): Handler {
   return async (request) => {
     if (request.method !== 'GET' || request.path !== STATUS_PATH) return handler(request);

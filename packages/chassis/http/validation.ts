@@ -21,7 +21,7 @@ export function jsonPointer(path: PropertyKey[]): string {
 }
 
 /**
- * The value as its schema parses it.
+ * Parses a value with its schema.
  * @throws Problem `request-invalid`
  */
 export function validate<Schema extends z.ZodType>(

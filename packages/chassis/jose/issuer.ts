@@ -22,7 +22,7 @@ export interface IssuerIdentity {
 }
 
 export interface LocalIssuerOptions extends IssuerIdentity {
-  /** Holds the key pair. Only its owner can read it. */
+  /** The folder that holds the key pair. Only its owner can read it. */
   folder: string;
 }
 
@@ -32,7 +32,10 @@ export type TokenSubject = { customer: string } | { operator: string } | { liste
 export interface LocalIssuer {
   /** Public keys that verify the tokens. */
   jwks: JSONWebKeySet;
-  /** @param ttlMs how long the token is valid; default one hour. */
+  /**
+   * Issues a signed token.
+   * @param ttlMs how long the token is valid; default one hour.
+   */
   issue(subject: TokenSubject, ttlMs?: number): Promise<string>;
 }
 

@@ -20,6 +20,6 @@ function decodeIssuer(token: string): string | undefined {
   try {
     return decodeJwt(token).iss;
   } catch {
-    return undefined; // the verifier reports what is wrong with it
+    return undefined; // A malformed token is left to the verifier, which reports what is wrong with it.
   }
 }

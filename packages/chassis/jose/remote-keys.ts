@@ -61,7 +61,8 @@ export function createRemoteKeys(
   return {
     async key(header, token) {
       const pending = refresh();
-      if (failedAt === undefined || !hasUsable()) await pending; // once it has failed, do not wait for it while there are cached keys
+      // Once a fetch has failed, requests use the cached keys instead of waiting for the next one.
+      if (failedAt === undefined || !hasUsable()) await pending;
       if (!hasUsable()) throw failure;
       return remote(header, token);
     },

@@ -163,7 +163,8 @@ test('when the issuer is away its cached keys are used for a day, which is logge
   ]);
   now += 23 * 3_600_000;
   expect(await isTaken()).toBe(true);
-  while (lines.length === 0) await systemClock.sleep(5); // nobody waits for an issuer that was away before
+  // The fetch runs in the background, since requests do not wait for an issuer that has failed before.
+  while (lines.length === 0) await systemClock.sleep(5);
   expect(told()).toEqual(['outdated', 1]);
   now += 3_600_000;
   expect([await isTaken(), lines.at(-1), ...told()]).toEqual([

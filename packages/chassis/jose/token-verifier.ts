@@ -16,10 +16,10 @@ export interface JoseTokenVerifierOptions {
   claims?: ClaimMapping;
 }
 
-/** Asymmetric algorithms only: a token cannot choose `none` or a shared secret. */
+/** The accepted signature algorithms. All are asymmetric, so a token cannot choose `none` or a shared secret. */
 const ALGORITHMS = ['EdDSA', 'Ed25519', 'ES256', 'RS256'];
 const TOLERANCE_MS = 5_000;
-/** Verified tokens are cached: for how long, and how many. */
+/** How long verified tokens are cached, and how many. */
 const CACHE_TTL_MS = 60_000;
 const MAX_CACHED = 10_000;
 

@@ -11,13 +11,13 @@ export interface PostgresClientOptions {
   url: string;
   /** Statements that take longer fail; 0 for no limit. */
   queryTimeoutMs: number;
-  /** Default 5 s. */
+  /** The timeout for opening a connection. Default 5 s. */
   connectTimeoutMs?: number;
   types?: pg.CustomTypesConfig;
 }
 
 const CONNECT_TIMEOUT_MS = 5_000;
-/** How long a host has to say whether it is the primary, unless the URL has `connect_timeout`. */
+/** How long a host may take to say whether it is the primary, unless the URL has `connect_timeout`. */
 const ASK_TIMEOUT_MS = 2_000;
 
 type ConnectCallback = (error: Error | null, client?: pg.Client) => void;
@@ -94,7 +94,10 @@ export class PostgresClient extends pg.Client {
   }
 }
 
-/** Asks the server at a URL with one host what it is, on a connection of its own. @returns undefined for a standby */
+/**
+ * Asks the server at a single-host URL whether it is a primary, on a new connection.
+ * @returns undefined for a standby
+ */
 export async function askHost(url: string): Promise<Primary | undefined> {
   const timeoutMs = Number(parameterOf(url, 'connect_timeout')) * 1_000 || ASK_TIMEOUT_MS;
   const client = new PostgresClient({ url, queryTimeoutMs: 0, connectTimeoutMs: 0 });

@@ -2,7 +2,10 @@ import type pg from 'pg';
 
 /** Runs statements, one after another, in one session. */
 export interface Connection {
-  /** @throws the driver's error, or an Error if there is no answer in time */
+  /**
+   * Runs one statement.
+   * @throws the driver's error, or an Error if there is no answer in time
+   */
   query<Row extends pg.QueryResultRow>(
     statement: string | pg.QueryConfig | pg.QueryArrayConfig,
   ): Promise<pg.QueryResult<Row>>;
@@ -30,7 +33,8 @@ export function withQueryTimeout(client: pg.ClientBase, timeoutMs: number): Conn
       try {
         return await send<Row>(statement);
       } catch (error) {
-        if (error instanceof Error) Error.captureStackTrace(error); // leads to the caller, not to the socket
+        // The stack trace is recaptured so that it points at the caller, not at the socket.
+        if (error instanceof Error) Error.captureStackTrace(error);
         throw error;
       }
     },

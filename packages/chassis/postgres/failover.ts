@@ -3,7 +3,7 @@ import { askHost, type PostgresClient } from './client.ts';
 import { parameterOf, splitHosts } from './hosts.ts';
 import { findPrimary, type Primary } from './primary.ts';
 
-/** Work is overdue once it has lasted through a whole round. */
+/** Length of a monitoring round. Work counts as overdue once it has lasted through a whole round. */
 const ROUND_MS = 1_000;
 /** A former primary that still answers gives a reader no sign, so the primary is also looked up at this interval. */
 const LOOK_UP_EVERY_MS = 15_000;
@@ -26,7 +26,10 @@ interface Round {
  * another server, the connections to the former one are cut. Work that ends in time costs no further statement.
  */
 export class Failover {
-  /** By their hosts. All pools of a process share one: only those that write notice a failover at once. */
+  /**
+   * The open instances, by their hosts. All pools of a process share one, since only those that write notice a failover
+   * at once.
+   */
   static readonly #open = new Map<string, Failover>();
 
   readonly #key: string;
@@ -36,7 +39,7 @@ export class Failover {
   readonly #clients = new Map<PostgresClient, string | undefined>();
   readonly #timer = setInterval(() => void this.#lookUp(), LOOK_UP_EVERY_MS).unref();
   #primary: Primary | undefined;
-  /** The place in the list of the host that new connections go to without a search, until a connection fails. */
+  /** Index of the host that new connections go to without a search, until a connection fails. */
   #place: number | undefined;
   #search: Promise<number> | undefined;
   #round: Round = { running: 0 };
@@ -48,7 +51,10 @@ export class Failover {
     this.#isList = isList;
   }
 
-  /** @returns undefined for a Unix socket, which leads to one server only. Otherwise, call `leave` at the end. */
+  /**
+   * Registers a follower with the instance for its hosts. Call `leave` at the end.
+   * @returns undefined for a Unix socket, which leads to one server only
+   */
   static join(follower: Follower): Failover | undefined {
     const [host, port] = ['host', 'port'].map((name) => parameterOf(follower.url, name));
     if (host?.startsWith('/')) return undefined;
@@ -76,7 +82,7 @@ export class Failover {
     this.#place = undefined;
   }
 
-  /** Takes in a client that is about to connect. */
+  /** Registers a client that is about to connect. */
   add(client: PostgresClient): void {
     this.#clients.set(client, undefined);
     client.once('end', () => this.#clients.delete(client));
@@ -113,13 +119,16 @@ export class Failover {
     this.#watching = false;
   }
 
-  /** Never fails: while no server is the primary, there is none to follow. */
+  /** Looks up the current primary. It never fails: while no server is the primary, there is none to follow. */
   async #lookUp(): Promise<void> {
     const [follower] = this.#followers;
     if (follower && this.#clients.size > 0) await this.#find(follower.url).catch(() => undefined);
   }
 
-  /** Callers that come while a search runs share it. @returns the primary's place in the list */
+  /**
+   * Searches for the primary. Concurrent callers share one search.
+   * @returns the primary's index in the list of hosts
+   */
   #find(url: string): Promise<number> {
     const urls = splitHosts(url);
     this.#search ??= findPrimary(urls, askHost, this.#minTimeline())

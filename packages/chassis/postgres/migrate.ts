@@ -3,9 +3,9 @@ import { PostgresClient, applySessionSettings } from './client.ts';
 
 export interface Migrations {
   url: string;
-  /** Holds the SQL files, which run in the order of their names. */
+  /** The folder with the SQL files, which run in the order of their names. */
   folder: URL;
-  /** Table that records which of them have run. */
+  /** The table that records which migrations have run. */
   table: string;
 }
 

@@ -10,7 +10,7 @@ import { readPrimary } from './primary.ts';
 export interface PostgresPoolOptions extends PostgresClientOptions {
   /** Maximum number of connections. */
   connections: number;
-  /** Applied to each connection, whatever the URL says. */
+  /** Session settings that are applied to each connection, whatever the URL says. */
   settings: SessionSettings;
   /** Idle connections are closed after this time. Default: never. */
   idleTimeoutMs?: number;
@@ -19,7 +19,7 @@ export interface PostgresPoolOptions extends PostgresClientOptions {
   watch?: WatchConnections | undefined;
 }
 
-/** Serialization failure, deadlock, unique violation. */
+/** The SQLSTATEs of conflicts between writers: serialization failure, deadlock and unique violation. */
 export const CONFLICTS = ['40001', '40P01', '23505'] as const;
 const READ_ONLY = '25006';
 
@@ -35,7 +35,7 @@ export class PostgresPool {
   readonly #failover: Failover | undefined;
   /** Connections made since a server was last found to be read-only or replaced. */
   #fresh = new WeakSet<pg.ClientBase>();
-  /** Connections that broke, or that the server's answer put in doubt. */
+  /** The number of connections that broke, or that were dropped after an unexpected error. */
   #lost = 0;
 
   constructor({
@@ -46,7 +46,7 @@ export class PostgresPool {
     watch,
     ...options
   }: PostgresPoolOptions) {
-    // As with the driver, the URL's own limit comes first.
+    // As in the driver, a `query_timeout` in the URL takes precedence.
     const queryTimeoutMs = Number(parameterOf(options.url, 'query_timeout')) || options.queryTimeoutMs;
     this.#expected = new Set(expectedErrors);
     this.#queryTimeoutMs = queryTimeoutMs;
@@ -59,11 +59,11 @@ export class PostgresPool {
       Client: class extends PostgresClient {
         constructor() {
           super({ ...options, queryTimeoutMs: 0 }, failover && (() => failover.locate(options.url)));
-          this.on('error', ignore); // the running statement rejects
+          this.on('error', ignore); // The error event can be ignored, since the running statement rejects with it.
           failover?.add(this);
         }
       },
-      // Limits the wait for a free connection, so it must allow for the statements ahead. The client limits
+      // This limits the wait for a free connection, so it must allow for the statements ahead. The client limits
       // connecting.
       connectionTimeoutMillis: options.queryTimeoutMs,
       onConnect: async (client) => {
@@ -80,7 +80,10 @@ export class PostgresPool {
     });
   }
 
-  /** @throws the driver's error */
+  /**
+   * Runs one statement on a pooled connection.
+   * @throws the driver's error
+   */
   query<Row extends pg.QueryResultRow>(statement: pg.QueryConfig): Promise<pg.QueryResult<Row>> {
     return this.withConnection((connection) => connection.query<Row>(statement));
   }
@@ -103,7 +106,10 @@ export class PostgresPool {
     }
   }
 
-  /** @throws the driver's error, or an Error if the server is read-only: a standby, or a primary that was replaced */
+  /**
+   * Checks that the database takes writes.
+   * @throws the driver's error, or an Error if the server is read-only: a standby, or a primary that was replaced
+   */
   async ping(): Promise<void> {
     const {
       rows: [row],

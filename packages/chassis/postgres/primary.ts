@@ -5,7 +5,7 @@ import { sqlstate } from './errors.ts';
 export interface Primary {
   /** Tells this server process from any other. */
   startedAt: string;
-  /** Each promotion begins a higher timeline. 0 where the server does not tell it. */
+  /** PostgreSQL's timeline, which each promotion raises; 0 if the server does not report it. */
   timeline: number;
   readOnly: boolean;
 }
@@ -13,7 +13,10 @@ export interface Primary {
 /** A primary, and the URL with one host that leads to it. */
 export type LocatedPrimary = Primary & { url: string };
 
-/** Asks the server at a URL with one host what it is. @returns undefined for a standby */
+/**
+ * Asks the server at a single-host URL whether it is a primary.
+ * @returns undefined for a standby
+ */
 export type AskHost = (url: string) => Promise<Primary | undefined>;
 
 /** Once one host has answered as a primary, the others have this long to answer with a higher timeline. */

@@ -28,7 +28,7 @@ afterAll(async () => {
   await database.drop();
 });
 
-/** A process of its own, as far as the others can tell. */
+/** Opens a broadcast with its own connection, which looks like a separate process to the others. */
 async function process(channel: string): Promise<{ notices: WakeupBroadcast; heard: string[] }> {
   const heard: string[] = [];
   const notices = new WakeupBroadcast({
@@ -42,7 +42,7 @@ async function process(channel: string): Promise<{ notices: WakeupBroadcast; hea
   return { notices, heard };
 }
 
-/** Both know of each other, and nothing is on its way any more. */
+/** Waits until both broadcasts know of each other, and no notification is in flight. */
 async function acquainted(one: Awaited<ReturnType<typeof process>>, other: typeof one): Promise<void> {
   await waitUntil(
     'both know of each other',

@@ -4,7 +4,8 @@ import { PostgresClient, applySessionSettings } from './client.ts';
 import { Failover } from './failover.ts';
 
 /**
- * PostgreSQL commits transactions with a NOTIFY one at a time. So there are few of them, and never one with an append.
+ * Wakeups are batched at this interval, and never sent with an append, because PostgreSQL commits transactions with a
+ * NOTIFY one at a time.
  */
 const SEND_INTERVAL_MS = 5;
 /** A slow NOTIFY means that the machines are busy: the next one then waits so many times as long, up to a limit. */
@@ -15,7 +16,7 @@ const CLOSE_TIMEOUT_MS = 1_000;
 const RECONNECT_MS = 500;
 const HEARTBEAT_MS = 10_000;
 const PEER_TIMEOUT_MS = 3 * HEARTBEAT_MS;
-/** PostgreSQL's limit is 8,000 bytes. */
+/** The largest notification payload. PostgreSQL's limit is 8,000 bytes. */
 const MAX_PAYLOAD_BYTES = 7_900;
 
 interface WakeupBroadcastOptions {
@@ -36,7 +37,7 @@ export class WakeupBroadcast {
   /** When another process was last heard, by the process id of its PostgreSQL backend. */
   readonly #peers = new Map<number, number>();
   readonly #pending = new Set<string>();
-  /** Connected, or connecting. */
+  /** The client, while it is connected or connecting. */
   #client: pg.Client | undefined;
   #listening = false;
   #scheduled = false;
@@ -48,7 +49,10 @@ export class WakeupBroadcast {
     this.#options = options;
   }
 
-  /** Never fails. If there is no connection, it tries again, and there are no wakeups until then. */
+  /**
+   * Connects and starts listening. It never fails: without a connection it retries, and there are no wakeups until
+   * then.
+   */
   async start(): Promise<void> {
     const { url, channel } = this.#options;
     const client = new PostgresClient({ url, queryTimeoutMs: QUERY_TIMEOUT_MS });
@@ -74,7 +78,8 @@ export class WakeupBroadcast {
     } catch {
       return this.#lost(client);
     }
-    if (this.#client !== client) return void client.end().catch(() => undefined); // closed in the meantime
+    // The broadcast was closed while it was connecting.
+    if (this.#client !== client) return void client.end().catch(() => undefined);
     this.#listening = true;
     this.#greet();
   }
@@ -86,7 +91,7 @@ export class WakeupBroadcast {
     if (this.#pending.size > 0) this.#schedule();
   }
 
-  /** Does not wait for a server that does not answer. */
+  /** Closes the connection, without waiting for a server that does not answer. */
   async close(): Promise<void> {
     const { clock } = this.#options;
     const client = this.#client;
@@ -155,7 +160,7 @@ export class WakeupBroadcast {
     for (const name of decodeNames(payload)) this.#options.onWakeup(name);
   }
 
-  /** The connection broke or timed out: makes another one. */
+  /** Reconnects after the connection broke or timed out. */
   #lost(client: pg.Client): void {
     if (this.#client !== client) return;
     this.#client = undefined;
@@ -166,7 +171,7 @@ export class WakeupBroadcast {
   }
 }
 
-/** Ignores anything else that is sent on the channel. */
+/** Parses the wakeup names in a notification. Anything else that is sent on the channel is ignored. */
 function decodeNames(payload: string): string[] {
   try {
     const names: unknown = JSON.parse(payload);

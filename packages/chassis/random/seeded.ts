@@ -10,7 +10,7 @@ export function seededRandom(seed: number | string): Random {
   const hex = (): string => word().toString(16).padStart(8, '0');
   let made = 0;
   return {
-    // 53 bits from two words: the precision of a double.
+    // Two random words give 53 bits, the precision of a double.
     next: () => ((word() >>> 5) * 2 ** 26 + (word() >>> 6)) / 2 ** 53,
     id() {
       made += 1;

@@ -25,7 +25,7 @@ function counting(most: number) {
   return { sent, holds, batched };
 }
 
-/** After what was due before it. */
+/** Waits until the timers and immediates that are already due have run. */
 const turn = () => new Promise<void>((resolve) => setTimeout(() => setImmediate(resolve), 1));
 
 test('calls during a batch go together in the next one, and each gets its own result', async () => {

@@ -1,10 +1,13 @@
 interface BatcherOptions<Item, Result> {
   /** Sends a batch. @returns one result for each item, in the same order */
   send(items: Item[]): Promise<Result[]>;
-  /** Size of an item. A batch has at most `maxWeight`, unless it is a single item. */
+  /** Returns an item's size. A batch has at most `maxWeight`, unless it is a single item. */
   weigh(item: Item): number;
   maxWeight: number;
-  /** Least time from the start of a batch to the start of the next, in ms. Default 0. Batches are larger for it; a call waits only if it comes sooner after another batch. */
+  /**
+   * The minimum time between the starts of two batches, in ms. Default 0. It makes batches larger, and delays a call
+   * only if that comes soon after another batch.
+   */
   everyMs?: number;
 }
 

@@ -12,7 +12,7 @@ const logging = (level: string) => `
   process.kill(process.pid, 'SIGKILL');
 `;
 
-/** What a process that logs and is then killed leaves on standard error and standard output. */
+/** Runs a process that logs and is then killed, and returns its output. */
 function run(level: string): Promise<{ stdout: string; stderr: string }> {
   return execute(logging(level));
 }

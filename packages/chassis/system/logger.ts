@@ -4,15 +4,15 @@ import type { Logger } from '../logger.ts';
 import { hideCredentials, isErrorLike } from '../private-texts.ts';
 
 export interface LoggerOptions {
-  /** Default `info`. */
+  /** The lowest level that is logged. Default `info`. */
   level?: 'trace' | 'debug' | 'info' | 'warn' | 'error' | 'fatal' | 'silent';
   /** A file to append to instead of standard error. */
   file?: string;
   /** At this size `file` becomes `FILE.1`, in the place of the one before, and begins anew. Default: no limit. */
   maxFileBytes?: number;
-  /** Added to each line. */
+  /** The service name to add to each line. */
   service?: string;
-  /** Is shown each entry with fields that is logged. */
+  /** Called with each log entry that has fields. */
   observe?: ((entry: LogEntry) => void) | undefined;
 }
 
@@ -27,8 +27,8 @@ export interface LogEntry {
 const MAX_BUFFERED = 1_000_000;
 
 /**
- * What is logged of an error besides type, message and stack. Drivers add more, and it may be somebody's: the row that
- * violates a constraint, or the URL that is invalid, with its password.
+ * The error fields that are logged besides type, message and stack. Drivers add others that may be private, such as the
+ * row that violates a constraint, or an invalid URL with its password.
  */
 const ERROR_FIELDS = [
   ...['code', 'canRetry', 'status', 'errno', 'syscall', 'address', 'port'],
@@ -66,7 +66,7 @@ function openRotating(file: string, maxBytes: number): DestinationStream {
       target = openDestination(file);
       full.end();
     } catch {
-      // The lines go on into the file that is open, until the next attempt.
+      // If the rotation fails, logging continues in the open file until the next attempt.
     }
   };
   return {
@@ -87,7 +87,8 @@ function showingTo(observe: (entry: LogEntry) => void) {
     try {
       observe({ service, message, fields: { ...fields } });
     } catch {
-      // Whoever logs is often handling an error already, and must get no second one.
+      // An observer's error is ignored: code that logs is often handling an error already, and must not get a second
+      // one.
     }
   };
 }

@@ -54,7 +54,7 @@ export function uuidV7Source(now: () => number): () => string {
   };
 }
 
-/** Variant and 62 random bits, from the 8 bytes that begin there. */
+/** Formats a UUID's variant and 62 random bits from the 8 bytes at `from`. */
 function writeTail(text: Buffer, bytes: Buffer, from: number): void {
   for (let index = 0; index < TAIL_AT.length; index += 1) {
     const byte = bytes[from + index] ?? 0;

@@ -13,7 +13,7 @@ const program = (stop: string, start: string) => `
   console.log('all stopped');
 `;
 
-/** Runs the program, sends it signals at what it says, and returns all it said and its exit code. */
+/** Runs the test program, sends it a signal when it prints a given line, and returns its output and exit code. */
 function play(
   stop: string,
   signals: Record<string, NodeJS.Signals[]>,

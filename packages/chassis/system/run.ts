@@ -26,7 +26,10 @@ export async function runUntilSignal(
   }
 }
 
-/** @param overdue called `graceMs` after the first signal, unless cancelled. A second signal ends the process. */
+/**
+ * Waits for SIGTERM or SIGINT. A second signal ends the process.
+ * @param overdue called `graceMs` after the first signal, unless cancelled.
+ */
 function waitForSignal(overdue: () => void, graceMs: number): { told: Promise<NodeJS.Signals>; cancel(): void } {
   const { promise: told, resolve } = Promise.withResolvers<NodeJS.Signals>();
   let cancel = (): void => undefined;

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { newEvent, useStore, expectStream, order, outcome, waiting, type OpenStore } from './harness.ts';
 
-/** Numbers that look random and are the same each time. */
+/** Returns a seeded generator of pseudo-random numbers. */
 function numbers(seed: number): (below: number) => number {
   let state = seed;
   return (below) => {

@@ -9,7 +9,7 @@ import { reads } from './reads.ts';
 import { refusals } from './refusals.ts';
 import { timers } from './timers.ts';
 
-/** What every `EventStore` and `Outbox` promises; an adapter passes it unchanged. */
+/** The contract suite that every adapter of `EventStore` and `Outbox` must pass unchanged. */
 export function eventStoreContract(name: string, open: OpenStore): void {
   describe(`event store: ${name}`, () => {
     for (const part of [appends, concurrency, appendEffects, levels, timers, reads, refusals, outboxes]) part(open);

@@ -6,12 +6,12 @@ import type { StoredResponse, EventStore, OutgoingTask, Version } from '../port.
 
 export const TOPIC = 'test.events';
 
-/** An empty store, and other processes on it. */
+/** A test fixture with an empty store, which further simulated processes can open too. */
 export interface StoreFixture {
   store: EventStore & Outbox;
   /** Opens the same store as another process does. */
   openAnother(): Promise<EventStore & Outbox>;
-  /** Lets time pass for leases. */
+  /** Advances the time that leases go by. */
   elapse(ms: number): Promise<void>;
   /** Closes all stores. */
   close(): Promise<void>;
@@ -41,7 +41,7 @@ export function useStore(open: OpenStore): {
 
 let made = 0;
 
-/** An event that counts: `data.n`. */
+/** Builds a test event that carries the number `data.n`. */
 export function newEvent(n = 0, more: Partial<NewEvent> = {}): NewEvent {
   made += 1;
   return {
@@ -81,17 +81,17 @@ export function storedResponse(key: string, more: Partial<StoredResponse> = {}):
   };
 }
 
-/** Everything that waits in a lane. */
+/** Reads all rows that wait in an outbox lane. */
 export async function waiting(store: Outbox, lane: OutboxLane): Promise<OutboxRow[]> {
   return store.scan(lane, 0, 100_000);
 }
 
-/** Versions of one stream's events in the order they wait for the log. */
+/** Returns the versions of one stream's events, in their order in the outbox. */
 export function order(rows: OutboxRow[], stream: string): (Version | undefined)[] {
   return rows.filter((row) => row.envelope.subject === stream).map((row) => row.envelope.streamversion);
 }
 
-/** `ok`, or the code of the error. */
+/** Awaits an operation, and returns `ok` or the code of its error. */
 export async function outcome(work: Promise<unknown>): Promise<string> {
   try {
     await work;

@@ -17,7 +17,7 @@ export interface RelayJob {
   topic: string;
 }
 
-/** Relays until it is killed. */
+/** This process runs a relay until it is killed. */
 const { name, database, brokers, rabbit, topic } = JSON.parse(process.argv[2] ?? '{}') as RelayJob;
 const logger = systemLogger({ service: name, level: 'error' });
 const wakeup = localWakeup();

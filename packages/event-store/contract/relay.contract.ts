@@ -23,7 +23,10 @@ export interface RelayFixture {
   close(): Promise<void>;
 }
 
-/** What the relay guarantees on any store, with brokers in memory. @param open must give `wakeup` to the store. */
+/**
+ * The contract suite for the relay on any store, with in-memory brokers.
+ * @param open must give `wakeup` to the store.
+ */
 export function relayContract(name: string, open: (wakeup: Wakeup) => Promise<RelayFixture>): void {
   describe(`relay over ${name}`, () => {
     const random = seededRandom(1);
@@ -87,7 +90,7 @@ export function relayContract(name: string, open: (wakeup: Wakeup) => Promise<Re
       return pages.flat().map((record) => record.envelope);
     }
 
-    /** Versions of a stream in the order the log first had them. */
+    /** Returns a stream's versions in the order of their first appearance in the log. */
     const firsts = (envelopes: Envelope[], stream: string) => [
       ...new Set(envelopes.filter((each) => each.subject === stream).map((each) => each.streamversion)),
     ];
@@ -168,7 +171,7 @@ export function relayContract(name: string, open: (wakeup: Wakeup) => Promise<Re
         },
         settings: { ttlMs: TTL_MS, pollMs: 3_600_000 },
       });
-      await until(() => asked === 2); // a lane each
+      await until(() => asked === 2); // Each of the two lanes asks once.
       await write(4, 20);
       await fixture.store.append([], { tasks: [task(1)] });
       await emptied('log');
@@ -339,7 +342,8 @@ export function relayContract(name: string, open: (wakeup: Wakeup) => Promise<Re
           highWaterMark: async () => 0,
           scan: async (lane, floor, limit) => {
             if (lane !== 'log' || (scans += 1) > 1) return fixture.store.scan(lane, floor, limit);
-            return (await fixture.store.scan(lane, floor, limit + 1)).slice(1); // the first row's transaction has yet to commit
+            // The first row is hidden, as if its transaction had yet to commit.
+            return (await fixture.store.scan(lane, floor, limit + 1)).slice(1);
           },
         },
       });
@@ -375,7 +379,8 @@ export function relayContract(name: string, open: (wakeup: Wakeup) => Promise<Re
       await emptied('log');
       expect(await published()).toHaveLength(30);
       const first = asked.slice(0, 3);
-      const base = horizon > 0 ? (first[2]?.floor ?? 0) - 24 : 0; // ids of a real database go on from test to test
+      // The ids of a real database continue from test to test.
+      const base = horizon > 0 ? (first[2]?.floor ?? 0) - 24 : 0;
       expect(first.map(({ floor }) => (floor === 0 ? 0 : floor - base))).toEqual(floors);
       expect(first.map((each) => each.published)).toEqual(horizon > 0 ? [0, 12, 12] : [0, 12, 24]);
       for (let n = 0; n < 3; n += 1) expect(firsts(await published(), `s-${n}`)).toEqual(upTo(10));
@@ -400,7 +405,7 @@ export function relayContract(name: string, open: (wakeup: Wakeup) => Promise<Re
             if (lane !== 'log') return fixture.store.scan(lane, floor, limit);
             const rows = await fixture.store.scan(lane, floor, limit + 1);
             const seen = complete ? rows : rows.filter(({ id }) => id !== hidden);
-            // Its transaction commits as the page that should have had it is on its way.
+            // The hidden row's transaction commits while the page that should have had it is in flight.
             if (rows.some(({ id }) => id === hidden)) complete = (scans += 1) > 0;
             return seen.slice(0, limit);
           },

@@ -25,7 +25,10 @@ interface CopiedAppend {
   levels: LevelChange[];
 }
 
-/** @throws as `EventStore.append` */
+/**
+ * Applies an append to the in-memory state.
+ * @throws as `EventStore.append`
+ */
 export function append(
   durable: DurableState,
   { writes, effects, now }: { writes: StreamWrite[]; effects: AppendEffects; now: number },

@@ -13,13 +13,13 @@ export interface StoredEvent {
   at: number;
 }
 
-/** What survives a crash of a store in memory. All values in it are frozen. */
+/** The data of an in-memory store, which survives a simulated crash. All values in it are frozen. */
 export class DurableState {
   readonly streams = new Map<string, Envelope[]>();
   readonly events: StoredEvent[] = [];
   /** When each message was handled, by consumer and message id as JSON. */
   readonly inbox = new Map<string, number>();
-  /** By scope and key, as JSON. */
+  /** The stored responses, by scope and idempotency key as JSON. */
   readonly responses = new Map<string, StoredResponse>();
   readonly timers = new Map<string, Timer>();
   readonly levels = new Map<string, Level>();
@@ -30,7 +30,7 @@ export class DurableState {
   relayPosition = 0;
   readonly leases = new Map<OutboxLane, Lease>();
   pinnedPartitions: number | undefined;
-  /** The sequence that events and outbox rows share. */
+  /** The last value of the sequence that events and outbox rows share. */
   position = 0;
 
   version(stream: string): number {

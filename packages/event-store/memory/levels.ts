@@ -7,7 +7,7 @@ import type { DurableState } from './durable.ts';
 const AMOUNTS = ['free', 'held', 'spent'] as const;
 
 /**
- * The levels as changes leave them.
+ * Returns the levels that result from these changes.
  * @throws CodedError `stream-conflict` · `level-short` · `event-invalid`
  */
 export function changeLevels({ levels }: DurableState, changes: readonly LevelChange[]): Level[] {
@@ -27,7 +27,10 @@ function hasEffect({ data, ...change }: LevelChange): boolean {
   return data !== undefined || AMOUNTS.some((amount) => change[amount] !== undefined);
 }
 
-/** @returns undefined if there is no such level, and the change makes none */
+/**
+ * Applies one change to a level.
+ * @returns undefined if there is no such level, and the change creates none
+ */
 function changeLevel(before: Level | undefined, { name, data, ...by }: LevelChange): Level | undefined {
   if (!before && data === undefined) return undefined;
   const { revision, ...kept } = before ?? { revision: 0, free: 0, held: 0, spent: 0 };

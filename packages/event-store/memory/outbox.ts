@@ -29,7 +29,7 @@ export function memoryOutbox(durable: DurableState, clock: Clock, topic: string)
       return rows;
     },
     async highWaterMark() {
-      return Infinity; // a row is visible as soon as it has its id
+      return Infinity; // In memory a row is visible as soon as it has its id, so the high-water mark has no limit.
     },
     async removePublished(lane, epoch, ids) {
       if (durable.leases.get(lane)?.epoch !== epoch) return false;

@@ -14,7 +14,7 @@ import { countTimers } from './timers.ts';
 export interface MemoryEventStoreOptions {
   /** Topic of the log that this store's events go to. */
   topic: string;
-  /** Name of the store; relays get hints on its `outboxChannel`s. */
+  /** The store's name, from which the `outboxChannel`s for waking its relays are derived. */
   name: string;
   clock: Clock;
   wakeup?: Wakeup;

@@ -1,6 +1,6 @@
 import type { Timer, TimerCount, TimerPlaces } from '../port.ts';
 
-/** In the order of texts. */
+/** Counts timers by the text at a path in their data, sorted by that text. */
 export function countTimers(timers: Iterable<Timer>, { text: place, since }: TimerPlaces): TimerCount[] {
   const counts = new Map<string, TimerCount>();
   for (const { dueAt, data } of timers) {
@@ -16,7 +16,7 @@ export function countTimers(timers: Iterable<Timer>, { text: place, since }: Tim
   return [...counts.values()].sort((a, b) => (a.text < b.text ? -1 : 1));
 }
 
-/** @returns undefined where there is nothing, or null. */
+/** Returns the value at a path in JSON data; undefined if it is missing or null. */
 function valueAt(data: unknown, place: string[]): unknown {
   return (
     place.reduce<unknown>((value, key) => (value as Record<string, unknown> | null | undefined)?.[key], data) ??

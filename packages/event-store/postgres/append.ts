@@ -13,9 +13,9 @@ const APPEND = {
   name: 'append',
   text: 'select failures, heads from append_group($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15)',
 };
-/** How often a group is sent that conflicts with one of another process. */
+/** The most attempts for a group of appends that conflicts with another process's. */
 const ATTEMPTS = 5;
-/** All databases of a server share its table of locks: a group takes a small part of it. */
+/** The most advisory locks that one group takes, since all databases of a server share its lock table. */
 const MAX_LOCKS = 400;
 
 interface Options {
@@ -58,7 +58,7 @@ export class Appender {
     return this.#groups.add(prepareAppend(writes, effects));
   }
 
-  /** Appends that are known to conflict are refused without asking the server. */
+  /** Sends one group. Appends that are known to conflict are refused without asking the server. */
   async #send(group: PreparedAppend[]): Promise<AppendResult[]> {
     const conflicts = group.map(findConflict);
     const remaining = group.filter((_, at) => conflicts[at] === undefined);
@@ -91,7 +91,10 @@ export class Appender {
     if (written.some(({ tasks }) => tasks.length > 0)) committed('tasks');
   }
 
-  /** @returns undefined if there is no single statement for this append, or it wrote nothing: the group statement then says why. */
+  /**
+   * Tries the cheaper single-append statement.
+   * @returns undefined if there is none for this append, or it wrote nothing: the group statement then says why.
+   */
   async #sendSingle(append: PreparedAppend): Promise<AppendResult[] | undefined> {
     const single = this.#single.build(append, this.#options.clock.now());
     if (!single) return undefined;
@@ -123,7 +126,10 @@ export class Appender {
     }
   }
 
-  /** Sends each append by itself that was short: the group as a whole took too much, and it may not. */
+  /**
+   * Resends each append that failed with `level-short` on its own: the group as a whole took too much, but one append
+   * may fit.
+   */
   async #retryShort(group: PreparedAppend[], results: AppendResult[]): Promise<AppendResult[]> {
     if (group.length === 1) return results;
     const final: AppendResult[] = [];
@@ -135,7 +141,7 @@ export class Appender {
     return final;
   }
 
-  /** Sends each append by itself, since the server refused one of them: only that one fails. */
+  /** Sends each append on its own after the server refused the group, so that only the faulty one fails. */
   async #sendSeparately(group: PreparedAppend[]): Promise<AppendResult[]> {
     const results: AppendResult[] = [];
     for (const append of group) results.push(...(await this.#sendToServer([append])));

@@ -9,13 +9,22 @@ export interface Statement {
   text: string;
 }
 
-/** A few connections to one database. */
+/** A small pool of connections to one database. */
 export interface Database {
-  /** @throws whatever the driver throws. */
+  /**
+   * Runs a statement.
+   * @throws whatever the driver throws.
+   */
   send<Row extends pg.QueryResultRow>(statement: Statement, values: unknown[]): Promise<pg.QueryResult<Row>>;
-  /** @throws CodedError of the port. */
+  /**
+   * Runs a statement, and returns its rows.
+   * @throws CodedError of the port.
+   */
   query<Row extends pg.QueryResultRow>(statement: Statement, values?: unknown[]): Promise<Row[]>;
-  /** @throws CodedError `store-unavailable` if the server does not answer, or takes no writes. */
+  /**
+   * Checks the connection.
+   * @throws CodedError `store-unavailable` if the server does not answer, or takes no writes.
+   */
   ping(): Promise<void>;
   close(): Promise<void>;
 }

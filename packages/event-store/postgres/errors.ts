@@ -5,12 +5,15 @@ import { storeErrors } from '../port.ts';
 
 /** SQLSTATE classes of errors that no retry changes: data exception, integrity violation, program limit exceeded. */
 const INVALID_CLASSES: readonly string[] = ['22', '23', '54'];
-/** A level would have become negative by what another writer took meanwhile. */
+/** The SQLSTATE raised when a level would become negative because another writer took from it meanwhile. */
 const CHECK_VIOLATION = '23514';
-/** The server aborted the statement for another writer: nothing was written, and a retry may help. */
+/**
+ * SQLSTATEs with which the server aborts a statement in favour of another writer. Nothing was written, and a retry may
+ * help.
+ */
 const TRANSIENT: ReadonlySet<string | undefined> = new Set([...CONFLICTS, CHECK_VIOLATION]);
 
-/** What the server answers to appends in normal operation: the connection stays open. */
+/** SQLSTATEs that appends get in normal operation, after which the connection stays open. */
 export const EXPECTED_SQLSTATES = [...INVALID_CLASSES, ...CONFLICTS];
 
 /** Whether the server aborted the statement in favour of another one. */
@@ -18,7 +21,7 @@ export function isTransientConflict(error: unknown): boolean {
   return TRANSIENT.has(sqlstate(error));
 }
 
-/** The port's error for what the driver or the server threw. */
+/** Maps an error of the driver or the server to the port's error. */
 export function toStoreError(error: unknown): CodedError {
   if (error instanceof CodedError) return error;
   const detail = error instanceof Error ? error.message : String(error);

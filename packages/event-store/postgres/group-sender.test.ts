@@ -8,7 +8,7 @@ interface Item {
   locks: number;
 }
 
-/** A sender whose groups end when the test says so. */
+/** Creates a sender whose groups complete when the test says so. */
 function createSender(limits: { width?: number; size?: number; locks?: number } = {}) {
   const sent: { names: string[]; end(failing?: string): void }[] = [];
   const groups = new GroupSender<Item, string>({

@@ -3,7 +3,7 @@ import { GroupSizer } from './group-sizer.ts';
 /** An item that waits to be sent. */
 interface QueuedItem<Item, Result> {
   item: Item;
-  /** How many earlier items that share a key with it are not settled. */
+  /** The number of earlier items that share a key with this one and are not settled. */
   ahead: number;
   behind: QueuedItem<Item, Result>[];
   resolve(result: Result): void;
@@ -13,15 +13,15 @@ interface QueuedItem<Item, Result> {
 interface Options<Item, Result> {
   /** How many groups are in flight at a time. */
   width: number;
-  /** Items in a group, at most. */
+  /** The most items in one group. */
   size: number;
-  /** Locks that a group takes, at most; a single item may take more. */
+  /** The most locks that one group takes. A single item may take more. */
   locks: number;
   /** Sends a group. @returns a result for each item. */
   send(group: Item[]): Promise<PromiseSettledResult<Result>[]>;
   /** Called when an item is settled, for each item that waited for it. */
   onSettled(item: Item, next: Item): void;
-  /** Milliseconds of a monotonic clock. */
+  /** Returns the time in milliseconds on a monotonic clock. */
   now(): number;
 }
 
@@ -57,8 +57,8 @@ export class GroupSender<Item extends { keys: string[]; locks: number }, Result>
   }
 
   /**
-   * A single caller is sent at once. Otherwise the current turn of the event loop ends first, since callers that waited for
-   * the same commit come back together.
+   * Schedules the next group. A single caller is sent at once. Otherwise the current turn of the event loop ends first,
+   * since callers that waited for the same commit come back together.
    */
   #schedule(): void {
     if (this.#scheduled || this.#ready.length === 0 || this.#sending === this.#options.width) return;
@@ -107,7 +107,8 @@ export class GroupSender<Item extends { keys: string[]; locks: number }, Result>
 
   #settle(waiting: QueuedItem<Item, Result>, result: PromiseSettledResult<Result> | undefined): void {
     for (const key of waiting.item.keys) if (this.#last.get(key) === waiting) this.#last.delete(key);
-    // V8 links each table of a map to the next: once one is old, all later ones and their items outlive young collections.
+    // The map is replaced when empty: V8 links each of a map's tables to the next, so once one is in the old
+    // generation, all later ones and their items survive minor collections.
     if (this.#last.size === 0) this.#last = new Map();
     for (const next of waiting.behind) {
       this.#options.onSettled(waiting.item, next.item);

@@ -1,6 +1,6 @@
-/** Rough cost of one more append in a group. Only its ratio to the cost of a commit matters. */
+/** The rough cost of one more append in a group. Only its ratio to the cost of a commit matters. */
 const ITEM_MS = 0.04;
-/** Weight of the newest group in the average. */
+/** The smoothing factor of the moving average of commit times. */
 const NEWEST_WEIGHT = 0.2;
 
 /**

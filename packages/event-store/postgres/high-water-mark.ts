@@ -1,10 +1,13 @@
 import type { OutboxLane } from '../outbox.ts';
 import type { Database, Statement } from './database.ts';
 
-/** Rows of a lane get their positions when they are inserted into this table. */
+/** The table of each lane whose insert gives a row its position. */
 const TABLE: Record<OutboxLane, string> = { log: 'events', tasks: 'outbox_tasks' };
 
-/** `writers`: open transactions that may have written to the lane's table. */
+/**
+ * Builds the query for a lane's last position and its `writers`, the open transactions that may have written to its
+ * table.
+ */
 const createQuery = (lane: OutboxLane): Statement => ({
   name: `horizon-${lane}`,
   text: `
@@ -29,7 +32,7 @@ const QUERIES = { log: createQuery('log'), tasks: createQuery('tasks') };
 export class HighWaterMark {
   readonly #database: Database;
   readonly #lane: OutboxLane;
-  /** Last position given to a row, at the last reading. */
+  /** The last position that was assigned to a row, as of the last reading. */
   #given = 0;
   #awaited: { position: number; writers: string[] } | undefined;
   #position = 0;
@@ -39,7 +42,10 @@ export class HighWaterMark {
     this.#lane = lane;
   }
 
-  /** Must not be called while another call runs. @throws CodedError `store-unavailable` */
+  /**
+   * Reads the high-water mark. Calls must not overlap.
+   * @throws CodedError `store-unavailable`
+   */
   async read(): Promise<number> {
     const [row] = await this.#database.query<{ given: number; writers: string[] }>(QUERIES[this.#lane]);
     if (!row) return this.#position;

@@ -4,10 +4,16 @@ import type { Database, Statement } from './database.ts';
 import { HighWaterMark } from './high-water-mark.ts';
 import { withStreamPosition } from './read.ts';
 
-/** A lease that lasts longer than `ttlMs` comes from a clock that was ahead, and does not count. */
+/**
+ * The SQL condition that another relay holds the lease. A lease that lasts longer than `ttlMs` comes from a clock that
+ * was ahead, and does not count.
+ */
 const HELD_BY_ANOTHER = `l.holder <> $2 and l.expires_at between clock_timestamp() and clock_timestamp() + $3 * interval '1 ms'`;
 
-/** A relay that stands by only reads. A conflict would lock the row, and the leader would wait for that lock's commit. */
+/**
+ * The statement that acquires or renews a lease. A standby relay only reads: a conflict would lock the row, and the
+ * leader would wait for that lock's commit.
+ */
 const LEAD = {
   name: 'lead',
   text: `
@@ -25,7 +31,10 @@ const YIELD = {
   text: `update relay_leases set expires_at = '-infinity' where lane = $1 and holder = $2`,
 };
 
-/** The update changes nothing. It makes the statement return the row of a concurrent insert, too. */
+/**
+ * The statement that pins the number of partitions. Its no-op update makes it return the row of a concurrent insert
+ * too.
+ */
 const PIN = {
   name: 'pin-partitions',
   text: `
@@ -33,7 +42,10 @@ const PIN = {
     on conflict (single) do update set partitions = p.partitions returning partitions`,
 };
 
-/** So many published events are only listed beside the position. Moving it costs more than all the rest of a step. */
+/**
+ * Up to this many published events are listed beside the relay's position instead of moving it, which costs more than
+ * all the rest of a step.
+ */
 const MAX_LISTED = 64;
 
 /**
@@ -104,7 +116,7 @@ type OutboxQueryRow =
   | { id: number; stream: string; version: number; envelope: Envelope; parts: EventParts | null }
   | { id: number; exchange: string; routing_key: string; envelope: Envelope };
 
-/** The outbox rows of one database; those of the log go to `topic`. */
+/** Creates the `Outbox` adapter for one database. Rows of the log lane go to `topic`. */
 export function postgresOutbox(database: Database, topic: string): Outbox {
   const steps = { log: new OutboxStatements(database, 'log'), tasks: new OutboxStatements(database, 'tasks') };
   const horizons = { log: new HighWaterMark(database, 'log'), tasks: new HighWaterMark(database, 'tasks') };
@@ -139,7 +151,7 @@ interface Removal {
 
 const NO_REMOVAL: Removal = { epoch: null, ids: [], resolve: () => undefined, reject: () => undefined };
 
-/** Scans and deletes of one lane: a delete shares its statement with a scan that is called right after it. */
+/** Runs the scans and deletes of one lane. A delete shares its statement with a scan that is called right after it. */
 class OutboxStatements {
   readonly #database: Database;
   readonly #lane: OutboxLane;
@@ -166,7 +178,7 @@ class OutboxStatements {
   }
 
   #removeAlone(): void {
-    this.#step(0, 0).catch(() => undefined); // `remove` rejects too
+    this.#step(0, 0).catch(() => undefined); // The error can be ignored here, since `remove` rejects with it too.
   }
 
   async #step(floor: number, limit: number): Promise<OutboxQueryRow[]> {

@@ -8,7 +8,7 @@ import type { Outbox } from '../outbox.ts';
 import type { EventStore } from '../port.ts';
 import { openPostgresEventStore } from './store.ts';
 
-/** What relays of 0.1.0 and 0.2.0 send, in essence. */
+/** Simplified versions of the statements that relays of 0.1.0 and 0.2.0 send. */
 const RELEASED = {
   lead: `update relay_leases set holder = 'released', epoch = epoch + 1, expires_at = '-infinity' returning epoch`,
   step: `
@@ -92,7 +92,7 @@ async function appendAndPublish(...streams: string[]): Promise<void> {
   }
 }
 
-/** What the database keeps beside the position. */
+/** Reads what the database stores beside the relay's position. */
 async function kept(): Promise<unknown> {
   const { rows } = await admin.query(`
     select (select count(*)::int from outbox_log) as rows, cardinality(ahead) as ahead,

@@ -4,7 +4,7 @@ import { checkNames, rowsOf, storableJson, storableMessageJson } from '../storab
 /** An append with its parts as JSON, ready for a group. */
 export interface PreparedAppend {
   keys: string[];
-  /** How many locks it takes. */
+  /** The number of advisory locks that the append takes. */
   locks: number;
   writes: { stream: string; expected: number | null; envelopes: string[] }[];
   /** Versions that the streams are known to have reached: see stream-heads.ts. */
@@ -20,11 +20,14 @@ export interface PreparedAppend {
 interface PreparedLevelChange {
   name: string;
   json: string;
-  /** It adds or takes amounts of a level that is there, at whatever revision. */
+  /** Whether the change only adds to or takes from an existing level, at any revision. */
   isPlain: boolean;
 }
 
-/** @throws CodedError `event-invalid` */
+/**
+ * Validates an append, and serialises its parts.
+ * @throws CodedError `event-invalid`
+ */
 export function prepareAppend(writes: StreamWrite[], effects: AppendEffects): PreparedAppend {
   checkNames(writes, effects);
   const { inbox, response, tasks = [], timers, levels = [] } = effects;
@@ -90,12 +93,15 @@ export function createGroupParameters(group: PreparedAppend[], now: number): unk
   ];
 }
 
-/** What an append reads or changes, and others may too. */
+/** Returns the names of the streams and levels that an append reads or changes, which it must lock. */
 export function namesToLock({ writes, levels }: PreparedAppend): string[] {
   return [...writes.map(({ stream }) => stream), ...levels.map(({ name }) => name)];
 }
 
-/** JSON objects with the position of their append in the group, counted from 1, as `owner`. */
+/**
+ * Collects one part of each append as JSON objects, with the append's position in the group, counted from 1, as
+ * `owner`.
+ */
 function withOwner(group: PreparedAppend[], part: (append: PreparedAppend) => string[]): string[] {
   return group.flatMap((append, at) => part(append).map((json) => `{"owner":${at + 1},${json.slice(1)}`));
 }

@@ -3,7 +3,10 @@ import type { Level, Snapshot, LoadedStream, StreamRead } from '../port.ts';
 import { storableJson } from '../storable.ts';
 import type { Database } from './database.ts';
 
-/** One row for each event, or one for a stream without events; the first row of a stream has its snapshot. */
+/**
+ * The statement that loads streams. It returns one row for each event, or one for an empty stream; a stream's first row
+ * has its snapshot.
+ */
 const LOAD = {
   name: 'load',
   text: `
@@ -25,7 +28,10 @@ const SAVE_SNAPSHOT = {
     where s.schema <> excluded.schema or s.version < excluded.version`,
 };
 
-/** Steps from name to name through the index, so that the number of events does not matter. */
+/**
+ * The statement that lists streams. It steps from name to name through the index, so the number of events does not
+ * matter.
+ */
 const STREAMS = {
   name: 'streams',
   text: `

@@ -32,7 +32,7 @@ function open(wakeup: Wakeup): Promise<EventStore & Outbox> {
   return openPostgresEventStore({ url: database.url, topic: TOPIC, name: 'test', clock: systemClock, wakeup });
 }
 
-/** A relay, and what it has sent to the log: each event as its stream and version. */
+/** Starts a relay, and records each event that it sends to the log as its stream and version. */
 function relayOf(
   store: Outbox,
   wakeup: Wakeup,
@@ -59,7 +59,9 @@ function relayOf(
   return { relay, sent };
 }
 
-/** Gives the first event of a stream its place; it is seen once `admin` commits. */
+/**
+ * Inserts a stream's first event in an open transaction. It gets its position now, and is visible once `admin` commits.
+ */
 async function insertWithoutCommit(stream: string): Promise<void> {
   await admin.query('begin');
   await admin.query(
@@ -109,10 +111,11 @@ test('what another process commits is published at once, not when it is looked f
   const store = await open(mine);
   const { relay, sent } = relayOf(store, mine, { pollMs: 3_600_000 });
   await store.append([{ stream: 'mine', expected: 0, events: [newEvent()] }]);
-  while (sent.length === 0) await systemClock.sleep(5); // from here on it has hints alone
+  // After this first publish, the relay is driven only by wakeups.
+  while (sent.length === 0) await systemClock.sleep(5);
   const other = await open(others);
   for (let n = 0; sent.length === 1; n += 1) {
-    // until they know of each other
+    // Appends go on until the two processes have discovered each other.
     await other.append([{ stream: `other-${n}`, expected: 0, events: [newEvent()] }]);
     await systemClock.sleep(20);
   }
@@ -137,7 +140,7 @@ test('other processes get hints about the lanes that the relay here does not lea
     return [...new Set(hints)].sort();
   };
   for (let asked = 0; hints.length === 0; asked += 1) {
-    // until they know of each other
+    // Some polls are needed until the two processes have discovered each other.
     expect(asked).toBeLessThan(500);
     await write();
     await systemClock.sleep(20);
@@ -146,7 +149,7 @@ test('other processes get hints about the lanes that the relay here does not lea
   const epoch = await store.acquireLease('log', 'here', 60_000);
   expect(await hintsAfterAppend()).toEqual(['tasks']);
   expect(await other.acquireLease('log', 'there', 60_000)).toBeUndefined();
-  expect(await store.removePublished('log', epoch! + 1, [])).toBe(false); // the answer to a relay that has lost the lead
+  expect(await store.removePublished('log', epoch! + 1, [])).toBe(false); // A relay that has lost its lease is told so.
   expect(await hintsAfterAppend()).toEqual(['log', 'tasks']);
   await store.acquireLease('log', 'here', 60_000);
   expect(await hintsAfterAppend()).toEqual(['tasks']);

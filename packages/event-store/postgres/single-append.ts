@@ -18,10 +18,13 @@ interface SingleAppend {
  * not, which the unique index ensures.
  */
 export class SingleAppendStatements {
-  /** By shape: a few dozen. */
+  /** The cached statements, keyed by the shape of the append. There are a few dozen shapes. */
   readonly #statements = new Map<string, Statement>();
 
-  /** @returns undefined if the shape of the append is not supported. */
+  /**
+   * Builds the statement and values for one append.
+   * @returns undefined if its shape is not supported.
+   */
   build(append: PreparedAppend, now: number): SingleAppend | undefined {
     const { writes, inbox, tasks, levels } = append;
     const [response] = append.responses;
@@ -77,11 +80,14 @@ function effectsOf({ inbox, responses, timers, tasks, levels }: PreparedAppend):
   return { inbox: !!inbox, response, timer, tasks: tasks.length > 0, levels: levels.length > 0 };
 }
 
-/** Whether there is enough, as far as this statement sees. If not any more, the table's own checks refuse the change. */
+/**
+ * The SQL condition that each level has enough, in this statement's snapshot. If that has changed since, the table's
+ * own checks refuse the change.
+ */
 const ENOUGH = `not exists (select from wanted w left join levels l on l.name = w.name where l.name is null
     or l.free + coalesce(w.free, 0) < 0 or l.held + coalesce(w.held, 0) < 0 or l.spent + coalesce(w.spent, 0) < 0)`;
 
-/** Numbers the parameters in the order of `values` above. */
+/** Builds the SQL for one shape of append. The parameters are numbered in the order of `values` above. */
 function createStatementText(counts: number[], effects: EffectFlags): string {
   let last = 0;
   const next = (type: string) => `$${(last += 1)}::${type}`;

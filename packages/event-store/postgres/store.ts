@@ -21,7 +21,7 @@ export interface PostgresEventStoreOptions {
   url: string;
   /** Topic of the log that this store's events go to. */
   topic: string;
-  /** Name of the store; relays get hints on its `outboxChannel`s. */
+  /** The store's name, from which the `outboxChannel`s for waking its relays are derived. */
   name: string;
   clock: Clock;
   wakeup?: Wakeup;
@@ -33,7 +33,7 @@ export interface PostgresEventStoreOptions {
   notify?: boolean;
   tracer?: Tracer | undefined;
   watch?: WatchConnections | undefined;
-  /** Brings the database up to date; with what a service adds to its own. Default: the tables of the store. */
+  /** Migrates the database, for a service that adds its own tables. Default: only the store's tables. */
   migrate?: (url: string) => Promise<void>;
 }
 

@@ -1,12 +1,12 @@
 import type { Version } from '../port.ts';
 import type { PreparedAppend } from './prepare.ts';
 
-/** Notes the versions that an append found its streams at, or left them at. */
+/** Records the versions at which an append found or left its streams. */
 export function recordHeads(append: PreparedAppend, heads: Version[]): void {
   for (const [place, { stream }] of append.writes.entries()) append.heads.set(stream, heads[place] ?? 0);
 }
 
-/** Passes on what an append learned of its streams to one that waited for it. */
+/** Passes the stream versions that one append learned on to another that waited for it. */
 export function shareHeads(from: PreparedAppend, to: PreparedAppend): void {
   for (const { stream } of to.writes) {
     const version = from.heads.get(stream);
@@ -15,8 +15,8 @@ export function shareHeads(from: PreparedAppend, to: PreparedAppend): void {
 }
 
 /**
- * Streams only grow: an append that expects a version below the known head conflicts, and the server need not be asked.
- * It is asked if the append has a response to keep, since a used idempotency key takes precedence.
+ * Detects a conflict without asking the server. Streams only grow, so an append that expects a version below the known
+ * head must conflict. An append with a response to store is still sent, since a used idempotency key takes precedence.
  */
 export function findConflict({ writes, heads, responses }: PreparedAppend): string | undefined {
   if (responses.length > 0) return undefined;

@@ -23,12 +23,12 @@ export function traceAppend(append: EventStore['append'], tracer: Tracer, databa
   };
 }
 
-/** The server may quote what it refused: only the kind of an error is recorded. */
+/** Reduces an error to its code for the span, since the server's message may quote the refused data. */
 function kindOf(error: unknown): unknown {
   return error instanceof CodedError ? error.code : error;
 }
 
-/** All that is appended together has one cause. */
+/** Returns an append's `traceparent`. Everything in one append has the same cause, so any message's will do. */
 function traceparentOf(writes: StreamWrite[], { tasks }: AppendEffects = {}): string | undefined {
   const [event] = writes.find(({ events }) => events.length > 0)?.events ?? [];
   return (event ?? tasks?.[0]?.envelope)?.traceparent;

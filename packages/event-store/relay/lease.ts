@@ -8,19 +8,28 @@ interface LaneLeaseOptions {
   holder: string;
   ttlMs: number;
   clock: Clock;
-  /** Called when this relay begins to lead, in another epoch than before. */
+  /** Called when this relay acquires the lease in a new epoch. */
   onTakeover(): void;
 }
 
-/** A broker is slow when a publish takes this share of a lease. A quicker one needs no renewal meanwhile. */
+/**
+ * A broker counts as slow when a publish takes this share of the lease's duration. A quicker publish needs no renewal
+ * meanwhile.
+ */
 const SLOW_SHARE = 1 / 3;
-/** A publish is slow rather than hung until it has taken so many times as long as the one before. */
+/** A publish counts as slow rather than hung until it has taken this many times as long as the previous one. */
 const PATIENCE = 4;
-/** The one before may have waited out an outage: no publish keeps the lead for more than so many leases. */
+/**
+ * A publish holds the lease for at most this many lease durations, since the previous one may have waited out an
+ * outage.
+ */
 const MAX_LEASES = 5;
 /** A relay counts as cut off from its broker when its publishes have failed for this share of a lease. */
 const CUT_OFF_SHARE = 1 / 2;
-/** If a release did not help, the broker is probably away for all. The relay then waits twice as long, up to so many leases. */
+/**
+ * If releasing the lease did not help, the broker is probably down for all relays. The wait before the next release
+ * then doubles, up to this many lease durations.
+ */
 const MAX_CUT_OFF_LEASES = 15;
 
 /** A relay's lease on one lane of the outbox. */
@@ -30,7 +39,7 @@ export class LaneLease {
   #lastEpoch: number | undefined;
   /** How long the last publish took; 0 if it did not reach the broker. */
   #publishMs = 0;
-  /** When the first of the latest publishes began that all did not reach the broker. */
+  /** When the current run of publishes that failed to reach the broker began. */
   #failingSince: number | undefined;
   /** How long publishes must fail before the next release, and until when that holds. */
   #nextRelease: { afterMs: number; until: number } | undefined;
@@ -39,7 +48,7 @@ export class LaneLease {
     this.#options = options;
   }
 
-  /** Undefined once the relay knows that it does not lead. */
+  /** The epoch of this relay's lease; undefined once it knows that it does not hold it. */
   get epoch(): number | undefined {
     return this.#held?.epoch;
   }
@@ -97,7 +106,7 @@ export class LaneLease {
     return true;
   }
 
-  /** The store has refused this epoch. */
+  /** Gives up the lease after the store has refused this epoch. */
   lose(epoch: number): void {
     if (this.#held?.epoch === epoch) this.#held = undefined;
   }
@@ -105,7 +114,8 @@ export class LaneLease {
   async release(): Promise<void> {
     const { outbox, lane, holder } = this.#options;
     this.#held = undefined;
-    await outbox.releaseLease(lane, holder).catch(() => undefined); // it expires by itself
+    // A failed release is ignored, since the lease expires by itself.
+    await outbox.releaseLease(lane, holder).catch(() => undefined);
   }
 
   async #acquire(): Promise<void> {
@@ -128,7 +138,7 @@ export class LaneLease {
         await this.#acquire();
       }
     } catch {
-      // The store is away: the relay's next statement reports it.
+      // The store is unavailable. The relay's next statement reports that.
     }
   }
 }

@@ -5,11 +5,11 @@ import type { OutboxLane, Outbox } from '../outbox.ts';
 
 const lanes: OutboxLane[] = ['log', 'tasks'];
 
-/** What the workers of a relay report. */
+/** The callbacks through which a relay's workers update its metrics. */
 export interface RelayCounts {
   published(lane: OutboxLane, rows: number): void;
   failed(lane: OutboxLane): void;
-  /** This relay leads the lane from now on. */
+  /** Counts that this relay has become the lane's leader. */
   tookOver(lane: OutboxLane): void;
 }
 
@@ -29,7 +29,8 @@ export function relayMetrics({
   const registers = [metrics];
   const counter = (name: string, help: string) => {
     const counted = new Counter({ name, help, labelNames, registers });
-    for (const lane of lanes) counted.inc({ lane }, 0); // so that the first one is an increase
+    // The counters start at 0, so that Prometheus sees the first event as an increase.
+    for (const lane of lanes) counted.inc({ lane }, 0);
     return counted;
   };
   const published = counter('outbox_published_total', 'Outbox rows published and deleted.');

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { Pace } from './pace.ts';
 
-/** A lane that always has rows. Each call makes passes, and returns the time between the last two. */
+/** Simulates a lane that always has rows. Each call makes passes, and returns the time between the last two. */
 function busyLane(settings = { paceMs: 6, maxPaceMs: 192 }) {
   const pace = new Pace(settings);
   let [now, intervalMs] = [0, 0];

@@ -1,17 +1,17 @@
 export interface PaceSettings {
   /** Least time between two passes under load, unless more than a page waits: rows that come in between are published together. */
   paceMs: number;
-  /** How long that time may grow while passes are slow. */
+  /** The limit to which the time between passes may grow while passes are slow. */
   maxPaceMs: number;
 }
 
-/** A beat is at most so many times as long as a pass. */
+/** The interval between passes (the beat) is at most this many times as long as a pass takes. */
 const PASSES_PER_BEAT = 4;
-/** Rows that are worth a pass of their own: to wait for more saves little. */
+/** This many rows are worth a pass of their own, since waiting for more saves little. */
 const ENOUGH_ROWS = 48;
 /** A lane is under load when at least so many rows come during one pass. */
 const LOADED_ROWS = 1;
-/** Weight of the newest pass in the averages. */
+/** The smoothing factor of the moving averages over passes. */
 const NEWEST_WEIGHT = 0.15;
 
 /**
@@ -22,14 +22,17 @@ const NEWEST_WEIGHT = 0.15;
 export class Pace {
   readonly #settings: PaceSettings;
   #beganAt = -Infinity;
-  /** Of a pass: how long it takes, its rows, and the time since the one before began. */
+  /** Moving averages of a pass's duration, its rows, and the time since the previous pass began. */
   readonly #average = { tookMs: 0, rows: 0, intervalMs: 0 };
 
   constructor(settings: PaceSettings) {
     this.#settings = settings;
   }
 
-  /** One pass that waited for a broker's return, or the first after a pause, counts no more than a slow one. */
+  /**
+   * Updates the averages. A pass that waited out a broker's outage, or the first after a pause, counts no more than a
+   * slow one.
+   */
   recordPass({ beganAt, endedAt, rows }: { beganAt: number; endedAt: number; rows: number }): void {
     const { maxPaceMs } = this.#settings;
     const average = this.#average;

@@ -9,7 +9,9 @@ import type { OutboxRow } from '../outbox.ts';
 /** Publishes rows in order; resolves once the broker has stored all. */
 export type PublishRows = (rows: OutboxRow[]) => Promise<void>;
 
-/** Parts of an event that are published after it, as events of their own. They repeat when it does, with the same ids. */
+/**
+ * Derives further events from a stored one, to be published after it. They are repeated when it is, with the same ids.
+ */
 export type PartsOf = (row: LogRow) => Envelope[];
 type LogRow = Extract<OutboxRow, { lane: 'log' }>;
 

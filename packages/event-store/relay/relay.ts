@@ -13,7 +13,7 @@ import { relayMetrics } from './metrics.ts';
 import { publishToLog, publishToTasks, tracePublishing, type PartsOf } from './publish.ts';
 
 export interface RelayOptions {
-  /** Name of the store; hints for each lane come on its `outboxChannel`. */
+  /** The store's name, from which each lane's `outboxChannel` for wakeups is derived. */
   name: string;
   outbox: Outbox;
   log: Pick<Log, 'publish'> & Partial<Pick<Log, 'features'>>;

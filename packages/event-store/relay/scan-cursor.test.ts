@@ -3,7 +3,7 @@ import { ScanCursor } from './scan-cursor.ts';
 
 const settings = { trailMs: 2_000, fullScanMs: 10_000 };
 
-/** Walks every 100 ms, over what `seen` says; returns where each walk began. */
+/** Simulates a scan every 100 ms that sees the ids in `seen`, and returns where each scan began. */
 function walks(floor: ScanCursor, from: number, seen: number[]): number[] {
   return seen.map((id, n) => {
     const began = floor.positionAt(from + n * 100);

@@ -7,7 +7,7 @@
 export class ScanCursor {
   readonly #trailMs: number;
   readonly #fullScanMs: number;
-  /** How long the store has answered, in all. */
+  /** The total time during which the store has been answering. */
   #answeringMs = 0;
   #lastPassAt: number | undefined;
   /** Highest id seen since the last pass ended. */
@@ -35,7 +35,9 @@ export class ScanCursor {
     this.#latest = Math.max(this.#latest, id);
   }
 
-  /** Notes the end of a pass. A long time since the last one counts in part only, since it may have been an outage. */
+  /**
+   * Records the end of a pass. A long time since the last one counts only in part, since it may have been an outage.
+   */
   endPass(now: number): void {
     this.#answeringMs += Math.min(Math.max(0, now - (this.#lastPassAt ?? now)), this.#trailMs / 8);
     this.#lastPassAt = now;
@@ -43,7 +45,7 @@ export class ScanCursor {
       this.#seen.push({ id: this.#latest, at: this.#answeringMs });
   }
 
-  /** Begins at the first row again, since another relay has led. */
+  /** Resets the cursor to the first row, since another relay has been the leader. */
   reset(): void {
     this.#seen = [];
     this.#latest = 0;

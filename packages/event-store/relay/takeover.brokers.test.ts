@@ -99,7 +99,7 @@ test.each<
       brokers: kafka.brokers,
       rabbit: rabbit.url,
     });
-    await sleep(1_000); // it asks for the lease and does not get it
+    await sleep(1_000); // Meanwhile the standby relay asks for the lease, and does not get it.
     const struck = Date.now();
     strike(leader, [...proxies, database]);
     await until(
@@ -136,7 +136,7 @@ test.each<
   },
 );
 
-/** Of the tests' PostgreSQL: a socket in its folder, or loopback. */
+/** Returns the address of the tests' PostgreSQL: a socket in its folder, or loopback. */
 function placeOf(url: string): { path: string } | { host: string; port: number } {
   const { hostname, port, searchParams } = new URL(url);
   const folder = searchParams.get('host');

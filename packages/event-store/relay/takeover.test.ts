@@ -11,7 +11,7 @@ import { newEvent, task, TOPIC } from '../contract/harness.ts';
 import { memoryEventStore } from '../memory/store.ts';
 import { startRelay, type RelayOptions } from './relay.ts';
 
-/** What becomes of the leader's calls to a server from the fault on. */
+/** How the leader's calls to a server behave once the fault has begun. */
 type Link = 'works' | 'hangs' | 'refuses';
 
 interface Fault {
@@ -22,7 +22,7 @@ interface Fault {
 }
 
 const WRITE_EVERY_MS = 50;
-/** The fault falls at another point of the leader's renewals and of the other's polls each time. */
+/** The times of the fault, each at another point of the leader's renewals and of the standby's polls. */
 const MOMENTS_MS = Array.from({ length: 12 }, (_, n) => 6_000 + n * 170);
 
 test.each<[string, number, Fault]>([
@@ -130,7 +130,7 @@ async function measureTakeover({ database, brokers, publishMs = 0 }: Fault, mome
 
 const silent = pino({ level: 'silent' });
 
-/** The port, with a step before each of its calls. */
+/** Wraps a port so that `step` runs before each of its calls. */
 function before<Port extends object>(step: () => Promise<void>, port: Port): Port {
   return new Proxy(port, {
     get(target, name) {

@@ -16,9 +16,9 @@ import { isRefused, type PublishRows } from './publish.ts';
 export interface RelaySettings extends PaceSettings {
   /** How long a lease lasts unless it is renewed. */
   ttlMs: number;
-  /** How often the outbox is polled where no hint comes. */
+  /** How often the outbox is polled if no wakeup comes. */
   pollMs: number;
-  /** Rows in one scan and one publish. */
+  /** The most rows in one scan and one publish. */
   batch: number;
   /** How far the scan trails what was seen: see `ScanCursor`. */
   trailMs: number;
@@ -42,7 +42,7 @@ interface RelayWorkerOptions {
 
 interface OutboxPage {
   rows: OutboxRow[];
-  /** The high-water mark at the scan: up to this id, it saw every row there will ever be. */
+  /** The high-water mark at the time of the scan. Up to this id, the scan saw every row that there will ever be. */
   highWaterMark: number;
 }
 
@@ -56,9 +56,9 @@ export class RelayWorker {
   readonly #options: RelayWorkerOptions;
   readonly #cursor: ScanCursor;
   readonly #pace: Pace;
-  /** As last read, and when to read it again. */
+  /** The high-water mark as last read, and when to read it again. */
   #highWaterMark = { id: 0, readAt: -Infinity };
-  /** The high-water mark when the last pass began: it missed no row up to here. */
+  /** The high-water mark when the last pass began. That pass missed no row up to this id. */
   #scanned = 0;
   readonly #lease: LaneLease;
   readonly #stopping = new AbortController();
@@ -94,7 +94,7 @@ export class RelayWorker {
   start(): void {
     const { name, lane, wakeup } = this.#options;
     this.#unlisten = wakeup.listen(outboxChannel(name, lane), () => {
-      if (this.#lease.epoch === undefined) return; // the relay that leads acts on it
+      if (this.#lease.epoch === undefined) return; // A standby ignores the wakeup, since the leading relay acts on it.
       this.#hinted = true;
       this.#nudge.abort('hint');
     });
@@ -106,7 +106,8 @@ export class RelayWorker {
     this.#nudge.abort('stop');
     this.#unlisten();
     await this.#loop;
-    await this.#deletePublished().catch(() => undefined); // the next relay that leads publishes them again
+    // If the delete fails, the next leader publishes these rows again.
+    await this.#deletePublished().catch(() => undefined);
     await this.#lease.release();
   }
 
@@ -172,7 +173,7 @@ export class RelayWorker {
       from = lastIdOf(page.rows, from);
       const ahead = full && from <= page.highWaterMark;
       if (ahead) next = this.#scan(from);
-      else if (full) await this.#readHighWaterMark(); // the next pass may get further
+      else if (full) await this.#readHighWaterMark(); // With a newer high-water mark, the next pass may get further.
       await settleAll([this.#send(page.rows, blocked), next]);
       const further = ahead || (full && blocked.size > 0);
       if (!further || !(await this.#mayContinue())) break;
@@ -184,7 +185,10 @@ export class RelayWorker {
     return full;
   }
 
-  /** @throws the first error of a row that could not be published. */
+  /**
+   * Ends a pass in which some keys were blocked.
+   * @throws the first error of a row that could not be published.
+   */
   async #throwBlocked(blocked: Map<string, unknown>): Promise<void> {
     if (blocked.size > 0) await this.#deletePublished();
     for (const error of blocked.values()) throw error;
@@ -202,19 +206,23 @@ export class RelayWorker {
     this.#published = { epoch, ids: this.#published?.epoch === epoch ? [...this.#published.ids, ...ids] : ids };
   }
 
-  /** The next rows, without those that are being deleted; none if another relay leads by now. */
+  /** Reads the next page of rows, without those that are being deleted. It is empty if another relay leads by now. */
   async #scan(from: number): Promise<OutboxPage> {
     const {
       outbox,
       lane,
       settings: { batch },
     } = this.#options;
-    const highWaterMark = this.#highWaterMark.id; // read before the scan: a later one may include rows that the scan missed
+    // The mark is taken before the scan, since a later one may include rows that the scan missed.
+    const highWaterMark = this.#highWaterMark.id;
     const [, rows] = await Promise.all([this.#deletePublished(), outbox.scan(lane, from, batch)]);
     return { rows: this.#lease.epoch === undefined ? [] : rows, highWaterMark };
   }
 
-  /** Where a pass begins: not beyond the last high-water mark, since rows may have appeared there that come first in their stream. */
+  /**
+   * Returns the id at which a pass begins. It is never beyond the last high-water mark, since rows may have appeared
+   * there that come first in their stream.
+   */
   async #startOfPass(): Promise<number> {
     const now = this.#options.clock.elapsed();
     const position = this.#cursor.positionAt(now);
@@ -232,7 +240,11 @@ export class RelayWorker {
     this.#highWaterMark = { id: await outbox.highWaterMark(lane), readAt: clock.elapsed() + trailMs / 4 };
   }
 
-  /** @returns ids of the rows that were published. The keys of the others go into `blocked`, and later rows of those keys wait. */
+  /**
+   * Publishes a page.
+   * @returns the ids of the published rows. The keys of the others go into `blocked`, and later rows of those keys
+   * wait.
+   */
   async #publishPage(rows: OutboxRow[], blocked: Map<string, unknown>): Promise<number[]> {
     const free = rows.filter((row) => !blocked.has(row.envelope.partitionkey));
     try {
@@ -244,7 +256,7 @@ export class RelayWorker {
     }
   }
 
-  /** Publishes row by row, since one of them cannot be published: only its key waits. */
+  /** Publishes row by row after one row was refused, so that only that row's key is held up. */
   async #publishOneByOne(rows: OutboxRow[], blocked: Map<string, unknown>): Promise<number[]> {
     const { logger, name, lane } = this.#options;
     const sent: number[] = [];
@@ -285,7 +297,8 @@ export class RelayWorker {
     this.#published = undefined;
     const { outbox, lane, counts } = this.#options;
     if (await outbox.removePublished(lane, epoch, ids)) counts.published(lane, ids.length);
-    else this.#lease.lose(epoch); // another relay leads by now and publishes them again: duplicates, no losses
+    // Another relay leads by now, and publishes these rows again. That gives duplicates, but no losses.
+    else this.#lease.lose(epoch);
   }
 }
 

@@ -1,6 +1,6 @@
 import type { GatewayManifest } from '../service.ts';
 
-/** The system that the gateway's tests put it in front of. */
+/** The manifest of the sample system that the gateway's tests use. */
 export const sampleManifest: GatewayManifest = {
   name: 'sample',
   services: ['orders', 'order-history', 'customers', 'inventory', 'notifications', 'payments'].map((name) => ({

@@ -5,9 +5,12 @@ import { z } from 'zod';
 import type { FoundRoute, RouteSource } from './route-directory.ts';
 
 const ASK_WITHIN_MS = 2_000;
-/** The address of a pod that has gone may be given to another. */
+/** A pod is asked for its routes again after this time, since its address may have been given to another pod. */
 const ASK_AGAIN_MS = 30_000;
-/** While a service has no pod, its callers get 503 and try again, where 404 would make them give up. */
+/**
+ * How long a service's routes are kept while it has no pod. Its callers then get 503 and retry, where 404 would make
+ * them give up.
+ */
 const REMEMBER_MS = 600_000;
 
 const announcement = z.object({
@@ -24,14 +27,17 @@ const announcement = z.object({
 });
 
 export interface AnnouncedRoutesOptions {
-  /** The origins of the processes that are ready. */
+  /** Returns the origins of the processes that are ready. */
   findOrigins(): Promise<string[]>;
-  /** Takes an origin as the name of a service. */
+  /** An HTTP client that takes an origin in place of a service name. */
   http: HttpClient;
   clock: Clock;
 }
 
-/** The routes that the processes of other releases tell. During an upgrade they are those of the old and of the new processes. */
+/**
+ * A source of the routes that the processes of other releases announce. During an upgrade it has those of both old and
+ * new processes.
+ */
 export function announcedRoutes({ findOrigins, http, clock }: AnnouncedRoutesOptions): RouteSource {
   const byOrigin = new Map<string, { routes: FoundRoute[]; askedAt: number }>();
   const byService = new Map<string, { routes: FoundRoute[]; seenAt: number }>();

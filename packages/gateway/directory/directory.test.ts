@@ -20,7 +20,7 @@ const callers: Record<string, Caller> = {
 let directory: RouteDirectory;
 afterEach(() => directory.close());
 
-/** A gateway whose world is the pods and the file that a test gives it. Each request is answered with the name of its receiver. */
+/** Starts a gateway on fake pods and a fake routes file. Each request is answered with the name of its receiver. */
 async function startGateway() {
   const clock = new VirtualClock();
   const runtime = { clock, random: seededRandom(1), logger: pino({ level: 'silent' }), metrics: new Registry() };

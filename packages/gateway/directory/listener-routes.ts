@@ -10,7 +10,11 @@ const listeners = z.array(
   }),
 );
 
-/** Each listener is read at its path and beneath it. @param text JSON, as the chart writes it. @throws Error */
+/**
+ * Parses the listeners' routes. Each listener serves reads at its path and beneath it.
+ * @param text JSON, as the chart writes it.
+ * @throws Error
+ */
 export function parseListenerRoutes(text: string): FoundRoute[] {
   return listeners.parse(JSON.parse(text)).flatMap(({ name, path, origin, roles }) =>
     [path, `${path}/{rest+}`].map((pattern) => ({

@@ -4,20 +4,26 @@ import type { Role } from '@tradewind/chassis/http/route.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { PublicRoute } from '@tradewind/declaration/public-route.ts';
 
-/** A route that the gateway has learnt while it runs. */
+/** A route that the gateway has discovered at run time. */
 export interface FoundRoute extends PublicRoute {
-  /** Of a program that is no service of Tradewind. It checks no caller, so the gateway checks the role. */
+  /**
+   * Set if the route belongs to a listener rather than a Tradewind service. A listener checks no caller, so the gateway
+   * checks the role.
+   */
   listener?: { origin: string; roles: Role[] };
 }
 
-/** Tells the routes that it knows now. If it rejects, those that it told last stay. */
+/** Returns the routes that a source currently knows. If it rejects, its previous routes stay. */
 export type RouteSource = () => Promise<FoundRoute[]>;
 
-/** Routes that change while the gateway runs, and the way to the listeners among them. */
+/** The routes that change while the gateway runs, and the client for the listeners among them. */
 export interface Directory {
-  /** With those of the manifest. */
+  /** All current routes, including those of the manifest. */
   readonly routes: readonly FoundRoute[];
-  /** Takes an origin as the name of a service. Its requests carry no proof with which a listener could call a service. */
+  /**
+   * The HTTP client for listeners, addressed by origin. Its requests carry no proof with which a listener could call a
+   * service.
+   */
   http: HttpClient;
 }
 
@@ -38,7 +44,7 @@ export class RouteDirectory {
     this.#runtime = runtime;
   }
 
-  /** The same array until something changes. */
+  /** The current routes. It is the same array until something changes. */
   get routes(): readonly FoundRoute[] {
     return this.#routes;
   }
@@ -84,7 +90,10 @@ export class RouteDirectory {
   }
 }
 
-/** A route is refused if it could get a request that another service gets today. The pods of one service tell the same routes. */
+/**
+ * Splits discovered routes into added and refused. One is refused if it could match a request that another service
+ * already gets. The pods of one service announce the same routes.
+ */
 function admitRoutes(own: readonly PublicRoute[], found: FoundRoute[]): { added: FoundRoute[]; refused: FoundRoute[] } {
   const added: FoundRoute[] = [];
   const refused: FoundRoute[] = [];

@@ -5,7 +5,10 @@ import { fileURLToPath } from 'node:url';
 import type { Express, NextFunction, Request, Response } from 'express';
 import type { PathPrefix } from '../http/path-prefix.ts';
 
-/** Allows scripts and styles of this server only. The style sheet has its images inline. */
+/**
+ * The Content Security Policy, which allows scripts and styles of this server only. The style sheet has its images
+ * inline.
+ */
 const POLICY =
   "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 const HEADERS = {

@@ -14,11 +14,11 @@ export interface AdmissionOptions {
   tokens: TokenVerifier;
   limiter: RateLimiter;
   rate: Rate;
-  /** In bytes. */
+  /** The largest request body, in bytes. */
   bodyLimit: number;
 }
 
-/** Who asks, as far as it is known before the token is read. */
+/** The sender of a request, as far as it is known before the token is read. */
 interface Arrival {
   /** The client's address. */
   client: string;

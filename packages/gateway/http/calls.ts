@@ -5,7 +5,7 @@ import type { Registry } from 'prom-client';
 import { authenticate } from './authenticate.ts';
 
 /**
- * Tells an operator what the gateway knows of the replicas that it calls: its metrics of them, for a console that cannot reach the
+ * Serves the gateway's metrics about the replicas that it calls, to operators, for a console that cannot reach the
  * admin port.
  * @param id tells this gateway from others: each has its own counts
  */

@@ -18,7 +18,7 @@ export function createClientAddress(proxies: string[], header = 'x-forwarded-for
     if (remote === '' || named === undefined || !isTrusted(remote, 0)) return remote;
     const hops = named.split(',').filter((hop) => hop.trim() !== '');
     let client = remote;
-    // From the nearest hop on, the first one that is no trusted proxy is the client.
+    // Counting from the nearest hop, the first one that is not a trusted proxy is the client.
     for (const hop of hops.reverse()) {
       client = addressOf(header === 'forwarded' ? forwardedFor(hop) : hop);
       if (!isTrusted(client, 0)) break;
@@ -32,7 +32,7 @@ function forwardedFor(element: string): string {
   return /(?:^|;)\s*for=([^;]*)/i.exec(element)?.[1] ?? 'unknown';
 }
 
-/** One spelling for each address: without quotes, brackets, port and zone, and with IPv6 in its shortest form. */
+/** Normalises an address: without quotes, brackets, port and zone, and with IPv6 in its shortest form. */
 function addressOf(hop: string): string {
   const node = hop.trim().replace(/^"(.*)"$/, '$1');
   const host = (/^\[([^\]]*)\]/.exec(node)?.[1] ?? node).replace(/%.*/, '');
@@ -41,7 +41,7 @@ function addressOf(hop: string): string {
   return ipaddr.IPv6.isValid(address) ? ipaddr.process(address).toString() : address;
 }
 
-/** What one client has to itself: an IPv4 address, or the first 64 bits of one of IPv6. */
+/** Returns the network that identifies one client: an IPv4 address, or the first 64 bits of an IPv6 address. */
 export function clientNetwork(address: string): string {
   if (!address.includes(':') || !ipaddr.isValid(address)) return address;
   const parsed = ipaddr.process(address);

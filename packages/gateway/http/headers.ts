@@ -16,7 +16,7 @@ const FORWARDED_HEADERS = [
   'user-agent',
 ];
 
-/** RFC 9110, 7.6.3, demands it of every gateway. */
+/** The gateway's `Via` header, which RFC 9110, 7.6.3, requires. */
 const VIA = '1.1 tradewind';
 
 /** The request headers that the service gets. */

@@ -15,7 +15,7 @@ interface Waiter {
 export class LogHeads {
   readonly #http: HttpClient;
   readonly #clock: Clock;
-  /** A service is in this map for as long as its poll runs. */
+  /** The waiting readers of each service's topic. A service is in this map for as long as its poll runs. */
   readonly #waiters = new Map<string, Set<Waiter>>();
 
   constructor(http: HttpClient, clock: Clock) {
@@ -55,7 +55,10 @@ export class LogHeads {
     this.#waiters.delete(service);
   }
 
-  /** Undefined after a failure. That wakes all readers, whose own requests then tell them what is wrong. */
+  /**
+   * Reads the cursor at the end of a topic; undefined after a failure. That wakes all readers, whose own requests then
+   * report the error.
+   */
   #readHead(service: string): Promise<string | undefined> {
     return this.#http
       .send({

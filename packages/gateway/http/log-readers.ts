@@ -9,13 +9,13 @@ import type { PublicRoute } from '@tradewind/declaration/manifest.ts';
 import { Bulkhead } from '@tradewind/resilience/bulkhead.ts';
 import { LogHeads } from './log-heads.ts';
 
-/** Requests for the log at one gateway, long polls included. */
+/** The most concurrent requests for the log at one gateway, long polls included. */
 const MAX_READERS = 500;
 const MAX_READERS_OF_CALLER = 100;
-/** Pages that a service reads at a time for one gateway. The other readers queue here. */
+/** The most pages that one gateway requests from a service at a time. Further readers queue here. */
 const PAGES_AT_A_TIME = 2;
 /**
- * For this long, readers get a service's last failure in the place of a page. A service takes writes while its log is away,
+ * For this long, readers get a service's last failure instead of a page. A service takes writes while its log is down,
  * and the failures of many readers would open its circuit breaker.
  */
 const FAILURE_KEPT_MS = 1_000;
@@ -34,15 +34,15 @@ export interface LogReadersOptions {
 }
 
 /**
- * Serves the readers of the log, apart from all other requests. A long poll waits here and not at a service, where it would
- * take a place, and make the replica look slow or hung to the balancer.
+ * Serves requests for the event log separately from all others. A long poll waits here rather than at a service, where
+ * it would use up a slot, and make the replica look slow or hung to the balancer.
  */
 export class LogReaders {
   readonly #options: LogReadersOptions;
   readonly #heads: LogHeads;
   readonly #bulkheads = new Map<string, Bulkhead>();
   readonly #failures = new Map<string, { answer: HttpResponse; until: number }>();
-  /** The requests in flight, each with its caller and with what ends its wait. */
+  /** The requests in flight, each with its caller and the controller that ends its wait. */
   readonly #readers = new Set<{ caller: string | undefined; waiting: AbortController }>();
 
   constructor(options: LogReadersOptions) {
@@ -50,7 +50,10 @@ export class LogReaders {
     this.#heads = new LogHeads(options.http, options.clock);
   }
 
-  /** @throws Problem `forbidden` · `rate-limited` · `overloaded`, or as `ask` */
+  /**
+   * Reads a page of the log, waiting for events if the request asks for that.
+   * @throws Problem `forbidden` · `rate-limited` · `overloaded`, or as `ask`
+   */
   async read(request: HttpRequest, caller: Caller): Promise<HttpResponse> {
     authorize(caller, { roles: FEED_ROLES });
     const reader = this.#admit(encodeCaller(caller));
@@ -86,7 +89,7 @@ export class LogReaders {
     const { path, query } = splitTarget(request.path);
     const parameters = new URLSearchParams(query);
     let answer = await this.#readPage(request, caller);
-    // The service has checked `wait` if it answered with a page.
+    // `wait` needs no validation here: the service has checked it if it answered with a page.
     const waitMs = 1_000 * Number(parameters.get('wait'));
     if (!(waitMs > 0) || request.signal?.aborted) return answer;
     const cancel = this.#options.clock.after(waitMs, () => waiting.abort());

@@ -7,7 +7,7 @@ import type { Manifest, PublicRoute } from '@tradewind/declaration/manifest.ts';
 
 const FETCH_TIMEOUT_MS = 2_000;
 const CACHE_TTL_MS = 30_000;
-/** Shorter while the document of a service is missing. */
+/** The cache lifetime of the merged OpenAPI document while a service's part is missing. */
 const INCOMPLETE_CACHE_TTL_MS = 2_000;
 
 const REFERENCE = /"#\/components\/schemas\/([^"]+)"/g;
@@ -63,7 +63,10 @@ export function createPublicDocument({
   };
 }
 
-/** Names the path prefix as the server of a document in JSON. Without one, OpenAPI's default server, `/`, is right. */
+/**
+ * Sets the path prefix as the server of an OpenAPI document in JSON. Without a prefix, the default server, `/`, is
+ * right.
+ */
 export function withServer(document: string, prefix: string): string {
   return prefix === '' ? document : `${document.slice(0, -1)},"servers":${JSON.stringify([{ url: prefix }])}}`;
 }
@@ -127,7 +130,10 @@ export function mergeDocuments(
   };
 }
 
-/** The gateway demands a token for all routes but `tokenOptional` ones, even if the service does not. */
+/**
+ * Adds the gateway's security requirement: it demands a token for all routes but `tokenOptional` ones, even if the
+ * service does not.
+ */
 function withGatewaySecurity(operation: Operation, { tokenOptional = false }: PublicRoute): Operation {
   if (tokenOptional) return operation;
   return {

@@ -2,24 +2,29 @@ import type { RawResponse } from '@tradewind/chassis/http/raw.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import proxyaddr from 'proxy-addr';
 
-/** No character of a segment has a meaning in HTML, in a header or in a URL. Segments of dots alone are excluded. */
+/**
+ * Matches a safe path prefix: no character has a meaning in HTML, in a header or in a URL, and no segment is only dots.
+ */
 const PREFIX = /^(\/(?!(\.|%2e)+(\/|$))([\w.~:@+=-]|%[0-9a-f]{2})+)*$/i;
 const MAX_LENGTH = 200;
-/** What the gateway's port serves besides the routes of the system. */
+/** The paths that the gateway serves itself, besides the routes of the system. */
 const OWN_PATHS = ['/docs/{file+}', '/console/{file+}', '/health/{probe}', '/openapi.json', '/calls', '/metrics'];
 
-/** `/shop` for `/shop` or `/shop/`, and an empty text for `/`. @returns undefined for a text that is no plain path. */
+/**
+ * Normalises a path prefix: `/shop` for `/shop` or `/shop/`, and an empty string for `/`.
+ * @returns undefined if the text is not a plain path.
+ */
 export function parsePathPrefix(text: string): string | undefined {
   const prefix = text.trim().replace(/\/$/, '');
   return prefix.length <= MAX_LENGTH && PREFIX.test(prefix) ? prefix : undefined;
 }
 
 export interface PathPrefixOptions {
-  /** As `parsePathPrefix` returns it. */
+  /** The configured prefix, as `parsePathPrefix` returns it. */
   configured: string;
   /** Proxies whose `X-Forwarded-Prefix` is trusted. */
   proxies: string[];
-  /** The routes of the system, which are another array whenever they have changed. */
+  /** Returns the system's routes, as a new array whenever they have changed. */
   routes(): readonly { path: string }[];
   logger: Pick<Logger, 'warn'>;
 }
@@ -37,7 +42,10 @@ export function createPathPrefix({ configured, proxies, routes, logger }: PathPr
   const leading = new RegExp(`^(https?://[^/?]+)?${configured.replaceAll(/[.+]/g, '\\$&')}(?:/|(?=\\?|$))`);
   let checked: { routes: unknown; clashes: boolean } | undefined;
 
-  /** With the prefix `/orders`, nobody can tell whether a proxy has already removed it from `/orders/7`. */
+  /**
+   * Whether the prefix clashes with a route. With the prefix `/orders`, it is unclear whether a proxy has already
+   * removed it from `/orders/7`.
+   */
   const clashes = (): boolean => {
     const current = routes();
     if (checked?.routes === current) return checked.clashes;

@@ -1,6 +1,6 @@
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 
-/** Requests with a priority still get in when so many more than the limit are in flight. */
+/** The share by which requests with a priority may exceed the limit on requests in flight. */
 const RESERVE = 0.1;
 
 /** Counts the requests in flight, and bounds them. */
@@ -17,7 +17,8 @@ export class Places {
   }
 
   /**
-   * @returns what gives the place back
+   * Admits a request.
+   * @returns a function that releases its slot
    * @throws Problem `service-unavailable`
    */
   enter(priority = 0): () => void {

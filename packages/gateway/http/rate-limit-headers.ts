@@ -3,8 +3,8 @@ import type { Rate, RateLimit } from '@tradewind/resilience/token-buckets.ts';
 const NAME = '"caller"';
 
 /**
- * The headers that tell a caller its rate limit before it is reached (draft-ietf-httpapi-ratelimit-headers-11): how many
- * requests may come in which time, how many are left, and when all are there again.
+ * Builds the `RateLimit` headers (draft-ietf-httpapi-ratelimit-headers-11), which tell a caller its quota, how much of
+ * it is left, and when it is full again.
  */
 export function createRateLimitHeaders({ perSecond, burst }: Rate): (limit: RateLimit) => Record<string, string> {
   const policy = `${NAME};q=${Math.floor(burst)};w=${Math.max(1, Math.ceil(burst / perSecond))}`;

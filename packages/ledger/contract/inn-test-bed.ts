@@ -7,7 +7,7 @@ import { memorySources } from '../memory/sources.ts';
 import type { LedgerSources } from '../sources.ts';
 import { inn, onlyConfirmedHold, services } from './inn.ts';
 
-/** The inn on memory ports and virtual time, with its ledger. */
+/** Runs the sample system `inn` on memory ports and virtual time, with its ledger. */
 export class InnTestBed extends SystemTestBed {
   system: System = inn(onlyConfirmedHold);
   readonly #replicas = new Map<string, Replica>();
@@ -46,7 +46,7 @@ export class InnTestBed extends SystemTestBed {
   }
 }
 
-/** `subject: detail` of the first breach of each invariant that is broken. */
+/** Returns the first breach of each broken invariant, as `subject: detail`. */
 export function broken({ invariants }: CheckResult): Record<string, string> {
   return Object.fromEntries(
     invariants.flatMap(({ name, breaches }) =>

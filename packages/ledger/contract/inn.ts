@@ -34,7 +34,7 @@ export const roomService = service(rooms, [
   post('/rooms/{roomId}/cleanings', rooms.Clean),
 ]);
 
-/** Declines the bookings whose id starts with `poor`. */
+/** A billing service that declines the bookings whose id starts with `poor`. */
 export const billingService = service(billing, [
   worker(billing.Charge, {
     run: (given) => (given.bookingId.startsWith('poor') ? billing.Declined(given) : billing.Charged(given)),
@@ -51,7 +51,7 @@ const booking = saga(bookings, 'booking', {
   .undo(rooms.Release, { done: rooms.Released })
   .step(billing.Charge, { done: billing.Charged, rejected: billing.Declined });
 
-/** A room that was cleaned is aired a day later. */
+/** A saga that airs a room one day after it was cleaned. */
 const airing = saga(bookings, 'airing', { input: ofRoom, id: 'roomId' })
   .startOn(rooms.Cleaned, (room) => room)
   .wait('24h')
@@ -59,7 +59,7 @@ const airing = saga(bookings, 'airing', { input: ofRoom, id: 'roomId' })
 
 export const bookingService = service(bookings, [booking, airing, post('/bookings', booking)]);
 
-/** Its row depends on the order of two topics. It cannot fold the room `haunted`. */
+/** A view whose row depends on the order of two topics, and that fails on the room `haunted`. */
 export const latest = view('latest', {
   from: [rooms, billing],
   row: z.object({ last: z.string(), events: z.int() }),
@@ -91,7 +91,7 @@ export const onlyConfirmedHold = invariant('only confirmed bookings hold rooms',
 
 export const services = [roomService, billingService, bookingService, deskService];
 
-/** A small system with all that the general invariants look at. */
+/** A small sample system with every feature that the general invariants check. */
 export function inn(...invariants: SystemInvariant[]): System {
   return assembleSystem(system('inn', { services, invariants }), services);
 }

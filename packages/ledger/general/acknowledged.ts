@@ -5,8 +5,8 @@ import { Breaches } from '../breaches.ts';
 import type { Streams } from './streams.ts';
 
 /**
- * What was acknowledged exists once: the write that a stored response names as `after`, and the saga or aggregate of each
- * id that a client has.
+ * Checks that everything acknowledged exists once: the write that a stored response names as `after`, and the saga or
+ * aggregate of each id that a client has.
  * @param judgesIds false where an audit of the system judges those ids.
  */
 export function acknowledged(streams: Streams, context: AuditContext, judgesIds: boolean): AuditRun {

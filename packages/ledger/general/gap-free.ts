@@ -2,7 +2,10 @@ import type { AuditRun } from '../audit.ts';
 import { Breaches } from '../breaches.ts';
 import type { Streams, UnknownEvent } from './streams.ts';
 
-/** Versions of each stream are 1, 2, 3, … An event lost from the end of a stream is found by the log, which still has it. */
+/**
+ * Checks that each stream's versions are 1, 2, 3, … An event lost from the end of a stream is found by the log check,
+ * since the log still has it.
+ */
 export function gapFree(streams: Streams): AuditRun {
   return {
     on: streams.on,

@@ -4,11 +4,11 @@ import { Breaches } from '../breaches.ts';
 import { hashNext, type StreamState, type Streams } from './streams.ts';
 
 /**
- * Every committed event is in the log, or still waits in the outbox. The first records of a stream's events have its
- * order and its content. The log has no event that no store has.
+ * Checks that every committed event is in the log or still in the outbox, that each stream's first records have its
+ * order and content, and that the log has no event that no store has.
  */
 export class LogHoldsEvents implements AuditRun {
-  /** Records that repeat an event. */
+  /** The number of log records that repeat an event. */
   duplicates = 0;
   readonly #breaches = new Breaches();
   readonly #streams: Streams;

@@ -8,27 +8,27 @@ import { hashOf } from '../hash.ts';
 import type { StateTable } from '../states.ts';
 
 export interface UnknownEvent {
-  /** Its position in the stream. */
+  /** The event's position in its stream. */
   version: number;
-  /** Its wire type. */
+  /** The event's wire type. */
   type: string;
-  /** Where the contract has the type in older versions only: the last of them. */
+  /** The newest version that the contract has of this type, if it has only older ones. */
   newestKnown?: number;
 }
 
 /** One stream, folded from its store, and how much of it was found in the log so far. */
 export interface StreamState {
-  /** Version of its last event. */
+  /** The version of the stream's last event. */
   version: number;
   /** Each version that did not follow the one before it, with the highest that had come by then. */
   jumps?: { from: number; to: number }[];
   /** The first event that cannot be decoded. */
   unknown?: UnknownEvent;
-  /** Hash of all its events. */
+  /** A hash of all events of the stream. */
   hash: number;
   /** Versions that wait in the outbox. */
   unpublished?: number[];
-  /** The log has all versions up to here, with this hash. */
+  /** The version up to which the log has all events of the stream, and the hash of those. */
   logged: number;
   loggedHash: number;
   /** Versions after `logged` that were found in the log. */
@@ -95,7 +95,7 @@ export class Streams {
 
 const engineEvents = new Decoder<EventType>([CommandAnswered, ...Object.values(engine.events)]);
 
-/** The runtime stores these events itself, and no contract lists them. */
+/** Whether the runtime stores this event itself, so that no contract lists it. */
 function isOfEngine(envelope: Envelope): boolean {
   return engineEvents.find(envelope) !== undefined;
 }
@@ -104,7 +104,7 @@ function emptyStream(): StreamState {
   return { version: 0, hash: 0, logged: 0, loggedHash: 0 };
 }
 
-/** Hash of a stream with one more event. */
+/** Extends a stream's hash with one more event. */
 export function hashNext(hash: number, { id, type, data }: Envelope): number {
   return hashOf(data, Math.imul(hashOf(id, hash) ^ hashOf(type), 0x01000193));
 }

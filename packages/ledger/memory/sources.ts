@@ -7,7 +7,7 @@ import { memoryTasks } from '@tradewind/tasks/memory/tasks.ts';
 import type { LedgerSources } from '../sources.ts';
 import { memoryStore } from './store.ts';
 
-/** Reads a system that runs on memory ports: in a test, or in the simulation. */
+/** Creates the ledger's sources for a system that runs on memory ports, in a test or in the simulation. */
 export function memorySources({ services }: System, memory: SystemMemory, clock: Clock): LedgerSources {
   return {
     log: memoryLog({ clock, durable: memory.log }),

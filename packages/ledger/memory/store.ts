@@ -1,7 +1,7 @@
 import type { DurableState } from '@tradewind/event-store/memory/durable.ts';
 import type { StoreRow, StoreSource } from '../sources.ts';
 
-/** A store in memory. Each read lists its rows in one go, and so is of one instant. */
+/** Reads an in-memory store. Each read lists its rows synchronously, and so is a consistent snapshot. */
 export function memoryStore(kept: DurableState): StoreSource {
   return {
     async *read(levels = []) {

@@ -53,7 +53,10 @@ async function* rowsOf<Row extends pg.QueryResultRow>(
   await client.query('close reading');
 }
 
-/** Errors of the driver have a code, except when a connection was lost or timed out. */
+/**
+ * Whether an error comes from the database. The driver's errors have a code, except when a connection was lost or timed
+ * out.
+ */
 function isOfServer(error: unknown): boolean {
   const { code, message = '' } = error as { code?: unknown; message?: string };
   return code !== undefined || /connection|terminat|timeout/i.test(message);

@@ -53,7 +53,7 @@ async function execute(database: string, statement: string): Promise<void> {
   await client.query(statement).finally(() => client.end());
 }
 
-/** As a user with the rights that compose and the charts give the ledger. */
+/** Runs the check as a database user with the rights that compose and the charts give the ledger. */
 function checkAsReader() {
   const url = (name: string) => Object.assign(new URL(urls.get(name)!), { username: reader, password: reader }).href;
   return check(system, postgresSources(system, url, memorySources(system, memory, clock)), { now: clock.now() });

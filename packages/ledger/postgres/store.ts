@@ -11,7 +11,9 @@ const eventsQuery = (hasPosition: boolean) => `
   from events e left join ${hasPosition ? 'waiting_events(0, null) o(id)' : 'outbox_log o'} on o.id = e.position
   order by e.position`;
 const TIMERS = 'select id from timers';
-/** A store that no process of this version has opened yet has none. */
+/**
+ * The query for whether the table `levels` exists. It is missing until a process of this version has opened the store.
+ */
 const HAS_LEVELS = `select to_regclass('levels') is not null as "hasLevels"`;
 const LEVELS = `
   select name, revision, free::float8 as free, held::float8 as held, spent::float8 as spent, data

@@ -35,7 +35,7 @@ function canWrite(folder: string): boolean {
   }
 }
 
-/** Keys are stored as JSON, since SQLite does not keep NUL or half a surrogate pair. */
+/** Creates a spill table. Keys are stored as JSON, since SQLite does not keep NUL or half a surrogate pair. */
 function createTable(database: DatabaseSync, name: string): SpilledTable {
   database.exec(`create table ${name} (place integer primary key, key text not null unique, state text not null)`);
   const find = database.prepare(`select state from ${name} where key = ?`);

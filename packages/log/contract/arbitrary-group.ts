@@ -2,7 +2,7 @@ import fc from 'fast-check';
 
 const topics = ['orders', 'customers', 'payments'];
 
-/** Members of a group, each with some of three topics, and how many partitions each topic has. */
+/** Generates a consumer group: members that each read some of three topics, and each topic's number of partitions. */
 export const arbitraryGroup = fc
   .record({
     members: fc.uniqueArray(fc.record({ member: fc.uuid(), topics: fc.subarray(topics, { minLength: 1 }) }), {

@@ -11,11 +11,11 @@ export interface ConsumerJob {
   leaseMs: number;
   /** Folder with a file for each record: a sink that accepts each effect once. */
   effects: string;
-  /** Stops itself (SIGSTOP) during its first batch, like a suspended machine. */
+  /** Whether the process suspends itself (SIGSTOP) during its first batch, like a frozen machine. */
   suspends: boolean;
 }
 
-/** Messages to its parent process. */
+/** The messages that a consumer process sends to its parent. */
 export type ConsumerReport =
   { type: 'ready' } | { type: 'suspends'; records: number[] } | { type: 'refused'; records: number[] };
 
@@ -51,7 +51,7 @@ function takesEffect(record: LogRecord, { effects, name }: ConsumerJob): boolean
   }
 }
 
-/** Returns when the process runs again. It spins until the signal arrives. */
+/** Suspends this process, and returns when it runs again. It spins until the signal arrives. */
 function suspend(): void {
   let last = Date.now();
   process.kill(process.pid, 'SIGSTOP');

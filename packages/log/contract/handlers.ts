@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { partitionForKey } from '../partition.ts';
 import { gate, message, messages, messageNumber, until, type LogTestBed } from './harness.ts';
 
-/** Keys of two different partitions of two. */
+/** Two keys that fall into different partitions of a topic with two. */
 const [left, right] = [0, 1].map((partition) =>
   Array.from({ length: 50 }, (_, n) => `key-${n}`).find((key) => partitionForKey(key, 2) === partition)!,
 );

@@ -3,11 +3,11 @@ import type { Log, LogRecord, Message } from '../port.ts';
 
 /** A log under test, with the clients that several processes would have. */
 export interface LogFixture {
-  /** One more client of the same log. */
+  /** Opens one more client of the same log. */
   client(): Promise<Log>;
   /** How to start a consumer process, if the adapter supports several processes. */
   consumer?: { script: string; options: Record<string, unknown> };
-  /** Closes its clients too. */
+  /** Closes the log and its clients. */
   close(): Promise<void>;
 }
 
@@ -16,7 +16,7 @@ export interface LogTestBed {
   log: Log;
   other: Log;
   opened: LogFixture;
-  /** A new topic. */
+  /** Creates a new topic. */
   topic(partitions: number, retentionMs?: number): Promise<string>;
   group(): string;
 }
@@ -58,7 +58,7 @@ export function message(key: string, n: number, data: unknown = { n }): Message 
   return { key, envelope };
 }
 
-/** `count` messages over some keys, numbered from `first`. */
+/** Builds `count` messages over some keys, numbered from `first`. */
 export function messages(count: number, { first = 0, keys = 10 } = {}): Message[] {
   return Array.from({ length: count }, (_, n) => message(`key-${(first + n) % keys}`, first + n));
 }
@@ -93,7 +93,7 @@ export async function readTopic(log: Log, topic: string): Promise<LogRecord[]> {
   return all;
 }
 
-/** Blocks until a test opens it. */
+/** Creates a gate that blocks until a test opens it. */
 export function gate(): { opened: Promise<void>; open(): void } {
   let open: () => void = () => undefined;
   const opened = new Promise<void>((resolve) => {

@@ -8,7 +8,7 @@ import { processesContract } from './processes.ts';
 import { publishingContract } from './publishing.ts';
 
 /**
- * What every adapter of the log must do.
+ * The contract suite that every adapter of the log must pass.
  * @param open a log that is empty, or has no names that the tests use. Its leases must outlast a test.
  */
 export function logContract(name: string, open: () => Promise<LogFixture>, features: LogFeatures): void {

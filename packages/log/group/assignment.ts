@@ -2,8 +2,8 @@ import { murmur2 } from '../partition.ts';
 import { partitionName, type GroupView } from './store.ts';
 
 /**
- * The partitions that a member should hold: round robin over the members that read each topic, sorted by id. Every member
- * computes the same result from the same view, so nobody has to coordinate.
+ * The partitions that a member should hold: round robin over the members that read each topic, sorted by id. Every
+ * member computes the same result from the same view, so no coordinator is needed.
  * @returns names of partitions.
  */
 export function assignedTo({ members, claims }: GroupView, member: string): Set<string> {

@@ -9,12 +9,12 @@ interface FetcherOptions {
   clock: Clock;
   logger?: Logger;
   store: Pick<GroupStore, 'fetch'>;
-  /** Consumers of the partitions assigned now. */
+  /** Returns the consumers of the currently assigned partitions. */
   consumers(): Iterable<PartitionConsumer>;
   leased(): boolean;
   /** Largest batch, in records. */
   batch: number;
-  /** Polls this often when no hint arrives. */
+  /** The polling interval when no wakeup arrives. */
   pollMs: number;
   /** While records keep coming, fetches begin this far apart. */
   gatherMs: number;
@@ -39,13 +39,13 @@ export class Fetcher {
     this.#gathering = new Gathering(options.gatherMs);
   }
 
-  /** A partition may have records. */
+  /** Signals that a partition may have new records. */
   notifyRecords(): void {
     this.#gathering.recordArrival(this.#options.clock.elapsed());
     this.#signal.raise();
   }
 
-  /** A partition can take a batch. */
+  /** Signals that a partition can take a batch. */
   notifyCapacity(): void {
     this.#signal.raise();
   }

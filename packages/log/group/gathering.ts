@@ -1,6 +1,8 @@
 /** Records have paused when none has come for this share of the interval. */
 const PAUSE_SHARE = 1 / 5;
-/** Batches with so many records in all mean load. A pause is then only the time between two beats of a relay. */
+/**
+ * This many records in all batches together count as load. A pause is then only the time between two passes of a relay.
+ */
 const LOADED_RECORDS = 20;
 
 /**

@@ -8,12 +8,12 @@ import { assignedTo } from './assignment.ts';
 import { Signal } from './signal.ts';
 import { partitionName, type GroupStore, type GroupView, type Membership, type TopicPartition } from './store.ts';
 
-/** Shared by the members in one process. */
+/** The dependencies that all group members in one process share. */
 export interface GroupRuntime {
   store: GroupStore;
   clock: Clock;
   logger?: Logger;
-  /** Its hints also reach members in other processes. */
+  /** The wakeup channel, which also reaches members in other processes. */
   wakeup: Wakeup;
   /** A member without a heartbeat for this long loses its partitions. */
   leaseMs: number;
@@ -22,12 +22,12 @@ export interface GroupRuntime {
   lingerMs: number;
 }
 
-/** Hint that a partition has new records. */
+/** The wakeup channel that signals new records in a partition. */
 export const partitionChannel = (partition: TopicPartition): string => `log:${partitionName(partition)}`;
-/** Hint that a group's members or leases changed. */
+/** The wakeup channel that signals a change of a group's members or leases. */
 export const groupChannel = (group: string): string => `log-group:${group}`;
 
-/** Hints at what was just published. */
+/** Wakes the readers of the partitions that were just published to. */
 export function wakeReaders(wakeup: Wakeup, topic: string, positions: Position[]): void {
   for (const partition of new Set(positions.map((each) => each.partition)))
     wakeup.wake(partitionChannel({ topic, partition }));
@@ -88,7 +88,10 @@ export class GroupMember implements Subscription {
     });
   }
 
-  /** Joins the group and takes what is free. @throws CodedError `topic-unknown` · `log-unavailable` */
+  /**
+   * Joins the group and acquires the free partitions.
+   * @throws CodedError `topic-unknown` · `log-unavailable`
+   */
   async start(from: 'beginning' | 'end'): Promise<void> {
     const { store, wakeup } = this.#runtime;
     const { group } = this.#membership;
@@ -202,7 +205,10 @@ export class GroupMember implements Subscription {
     wakeup.wake(groupChannel(this.#membership.group));
   }
 
-  /** The consumer stays listed until its batch has ended, so that no second batch of the partition runs concurrently. */
+  /**
+   * Stops consuming a partition. Its consumer stays listed until its batch has ended, so that no second batch runs
+   * concurrently.
+   */
   async #drop(name: string, consumer: PartitionConsumer): Promise<void> {
     await consumer.drain();
     if (this.#consumers.get(name) === consumer) this.#consumers.delete(name);

@@ -3,14 +3,14 @@ import type { Logger } from '@tradewind/chassis/logger.ts';
 import { logErrors, type LogRecord } from '../port.ts';
 import type { FetchResult, GroupStore, Lease, TopicPartition, AcquiredLease, PartitionRead } from './store.ts';
 
-/** What the consumer of a partition needs from its member. */
+/** The callbacks and settings that a partition's consumer gets from its group member. */
 export interface PartitionConsumerContext {
   clock: Clock;
   logger?: Logger;
   store: Pick<GroupStore, 'commit'>;
   handle(batch: LogRecord[]): Promise<void>;
   position?(topic: string, partition: number): Promise<number | undefined>;
-  /** By this member's own clock. */
+  /** Whether the member's lease is still valid, by its own clock. */
   hasValidLease(): boolean;
   /** Called when the partition can take the next batch. */
   onIdle(): void;
@@ -20,7 +20,7 @@ export interface PartitionConsumerContext {
 
 /** A position is committed within this time, together with those of other partitions. */
 const COMMIT_INTERVAL_MS = 250;
-/** A store that takes so long for a commit is busy, and gets fewer of them. */
+/** A store that takes this long for a commit counts as busy, and gets fewer of them. */
 const SLOW_COMMIT_MS = 50;
 const SLOW_COMMIT_INTERVAL_MS = 4 * COMMIT_INTERVAL_MS;
 const FIRST_DELAY_MS = 50;
@@ -34,7 +34,7 @@ export class PartitionConsumer {
   #work: Promise<void>;
   #busy = true;
   #lost = false;
-  /** Next offset to handle, and the one that the group has committed. */
+  /** The next offset to handle, and the offset that the group has committed. */
   #position: number;
   #committed: number;
   #committing: Promise<void> | undefined;
@@ -60,41 +60,41 @@ export class PartitionConsumer {
     return this.#stopping.signal.aborted;
   }
 
-  /** There may be new records. */
+  /** Signals that the partition may have new records. */
   notifyRecords(): void {
     this.#mayHaveRecords = true;
   }
 
-  /** Whether to fetch now. */
+  /** Whether the partition should be fetched now. */
   get readyToFetch(): boolean {
     return this.#mayHaveRecords && !this.#busy && !this.stopping;
   }
 
-  /** What to fetch. A later hint makes it fetch again. */
+  /** Returns the next range to fetch. A later wakeup triggers another fetch. */
   nextFetch(limit: number): PartitionRead {
     this.#mayHaveRecords = false;
     return { topic: this.lease.topic, partition: this.lease.partition, from: this.#position, limit };
   }
 
-  /** What a fetch returned. */
+  /** Hands the consumer the records that a fetch returned. */
   accept({ records, more }: FetchResult): void {
     if (more) this.#mayHaveRecords = true;
     if (records.length > 0 && !this.stopping) this.#work = this.#run(() => this.#handle(records));
   }
 
-  /** There is nothing to handle before `next`: only control records of the log itself. */
+  /** Skips to `next`, because only the log's own control records lie before it. */
   skipTo(next: number): void {
     if (next > this.#position && !this.#busy && !this.stopping) this.#reached(next);
   }
 
-  /** Accepts no more; resolves when the current batch has been handled and committed, or has failed. */
+  /** Stops accepting batches, and resolves when the current one has been handled and committed, or has failed. */
   async drain(): Promise<void> {
     this.#stopping.abort();
     await this.#work;
     await this.#committing;
   }
 
-  /** Another member has acquired the partition: the current batch will not be committed. */
+  /** Records that another member has acquired the partition, so the current batch will not be committed. */
   loseLease(): void {
     if (this.#lost) return;
     this.#lost = true;
@@ -131,7 +131,10 @@ export class PartitionConsumer {
     if (handled && last) this.#reached(last.offset + 1);
   }
 
-  /** @returns false when the partition was released or lost before `work` succeeded. */
+  /**
+   * Retries `work` until it succeeds.
+   * @returns false if the partition was released or lost first.
+   */
   async #untilDone(failure: string, work: () => Promise<void>): Promise<boolean> {
     const { clock, logger, hasValidLease } = this.#context;
     for (let attempt = 0; !this.stopping; attempt += 1) {
@@ -149,13 +152,13 @@ export class PartitionConsumer {
     return false;
   }
 
-  /** Reads on from `next` at once, without waiting for the commit: if that is lost, records come again. */
+  /** Advances to `next` at once, without waiting for the commit. If that is lost, records are delivered again. */
   #reached(next: number): void {
     this.#position = next;
     if (next !== this.#committed) this.#committing ??= this.#commitSoon();
   }
 
-  /** At the same moments as the other partitions of this process, so that their commits share a statement. */
+  /** Commits at the same moments as the other partitions of this process, so that their commits share a statement. */
   async #commitSoon(): Promise<void> {
     const { clock } = this.#context;
     for (let committed = true; committed && this.#committed !== this.#position;) {
@@ -169,7 +172,8 @@ export class PartitionConsumer {
   }
 
   /**
-   * Retries until the store answers. Only a member that is leaving gives up, once its lease has expired.
+   * Commits a position, and retries until the store answers. Only a member that is leaving gives up, once its lease has
+   * expired.
    * @returns whether it was committed.
    */
   async #commit(next: number): Promise<boolean> {

@@ -1,6 +1,6 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 
-/** Wakes one waiter. A signal raised while nobody waits is kept for the next. */
+/** Wakes one waiter. A signal that is raised while there is no waiter is kept for the next. */
 export class Signal {
   readonly #clock: Clock;
   #raised = false;
@@ -15,7 +15,10 @@ export class Signal {
     this.#wake?.();
   }
 
-  /** @returns whether it was raised, or `ms` passed. */
+  /**
+   * Waits until the signal is raised or `ms` have passed.
+   * @returns whether it was raised.
+   */
   async wait(ms: number): Promise<boolean> {
     if (!this.#raised)
       await new Promise<void>((resolve) => {

@@ -11,7 +11,7 @@ interface GroupStoreFixture {
 const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 const LONG_MS = 60_000;
 
-/** What the storage of a log must guarantee to consumer groups: who holds each partition, and who may commit. */
+/** The contract suite for a log's group storage: which member holds each partition, and which may commit. */
 export function groupStoreContract(name: string, open: () => Promise<GroupStoreFixture>): void {
   describe(`${name} keeps groups`, () => {
     let opened: GroupStoreFixture | undefined;

@@ -14,9 +14,9 @@ export interface Membership {
 
 /** A partition as its group sees it. */
 export interface PartitionClaim extends TopicPartition {
-  /** Absent when no member holds it, or the lease has expired. */
+  /** The member that holds the partition; absent if none does, or the lease has expired. */
   holder?: string;
-  /** Grows with each new holder: a fencing token. */
+  /** A fencing token that grows with each new holder. */
   epoch: number;
 }
 
@@ -43,7 +43,7 @@ export interface PartitionRead extends TopicPartition {
   limit: number;
 }
 
-/** `more`: there may be more to read at once. */
+/** The records of one fetch. `more` says that there may be more to read at once. */
 export interface FetchResult {
   records: LogRecord[];
   more: boolean;
@@ -63,7 +63,7 @@ export interface GroupStore {
   release(leases: Lease[]): Promise<void>;
   /** Ends the membership and all its leases. */
   leave(membership: Membership): Promise<void>;
-  /** Records from each partition, in the order of `wanted`. */
+  /** Fetches records from each partition, in the order of `wanted`. */
   fetch(wanted: PartitionRead[]): Promise<FetchResult[]>;
 }
 

@@ -2,21 +2,30 @@ import type { PartitionClaim } from '../group/store.ts';
 import { partitionName, type TopicPartition } from '../group/store.ts';
 import { logErrors, type TopicSpec } from '../port.ts';
 
-/** What survives a crash: topics with their records; groups with their positions, members and leases. */
+/**
+ * The data of the in-memory log, which survives a simulated crash: topics with their records, and groups with their
+ * positions, members and leases.
+ */
 export class DurableLog {
   readonly topics = new Map<string, MemoryTopic>();
   readonly groups = new Map<string, MemoryGroup>();
-  /** Members so far, over all restarts, so that each gets a name of its own. */
+  /** The number of members so far, over all restarts, so that each gets a unique name. */
   members = 0;
 
-  /** @throws CodedError `topic-unknown` */
+  /**
+   * Looks up a topic.
+   * @throws CodedError `topic-unknown`
+   */
   topic(name: string): MemoryTopic {
     const topic = this.topics.get(name);
     if (!topic) throw logErrors.error('topic-unknown', `topic ${name} was never created`);
     return topic;
   }
 
-  /** @throws CodedError `topic-unknown` */
+  /**
+   * Looks up a partition.
+   * @throws CodedError `topic-unknown`
+   */
   partition({ topic, partition }: TopicPartition): MemoryPartition {
     const found = this.topic(topic).partitions[partition];
     if (!found) throw logErrors.error('topic-unknown', `topic ${topic} has no partition ${partition}`);

@@ -56,7 +56,7 @@ export function memoryGroupStore(durable: DurableLog, clock: Clock): GroupStore 
   };
 }
 
-/** Each reader gets its own copy, as from a real log. */
+/** Reads records from a partition. Each reader gets its own copy, as from a real log. */
 export function fetchRecords(durable: DurableLog, { topic, partition, from, limit }: PartitionRead): FetchResult {
   const records = durable
     .partition({ topic, partition })

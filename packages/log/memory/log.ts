@@ -15,12 +15,12 @@ export interface MemoryLogOptions {
   clock: Clock;
   /** State that an earlier log left behind, or that several logs share. */
   durable?: DurableLog;
-  /** Hints between logs that share `durable`; without it they poll for each other's records. */
+  /** The wakeups between logs that share `durable`. Without them, the logs poll for each other's records. */
   wakeup?: Wakeup;
   logger?: Logger;
   /** A member without a heartbeat for this long loses its partitions. Default 6 s. */
   leaseMs?: number;
-  /** Default 250 ms. */
+  /** The polling interval when no wakeup arrives. Default 250 ms. */
   pollMs?: number;
   /** Wraps the group store, to simulate a connection that can fail. Default: none. */
   wrapStore?: (store: GroupStore) => GroupStore;
@@ -125,7 +125,7 @@ function seekGroup(durable: DurableLog, { group: name, topic, to, now }: SeekReq
     group.begin(where, records.first);
     const position = resolveSeekPosition(records, to);
     const lease = group.leases.get(`${topic}/${where.partition}`);
-    // A new epoch, so that a member that wakes up after its lease expired cannot commit over this position.
+    // The epoch is raised, so that a member that wakes up after its lease expired cannot commit over this position.
     if (lease) Object.assign(lease, { position, epoch: lease.epoch + 1, holder: undefined });
   }
 }

@@ -5,7 +5,7 @@ export interface ParkingMetrics {
   records(group: string, records: number): void;
 }
 
-/** Several groups in one process may share a registry. */
+/** Registers the parking metrics, or reuses them, since several groups in one process may share a registry. */
 export function parkingMetrics(registry: Registry): ParkingMetrics {
   const known = (name: string): unknown => registry.getSingleMetric(name);
   const [total, gauge] = [known('parked_total'), known('parked_records')];

@@ -3,8 +3,8 @@ import type { ParkingState } from './redelivery.ts';
 import type { RecordLocation, ParkingStatus } from './port.ts';
 
 /**
- * A member's cached view of the parking lot. A key that it takes for parked may be free by now: the lot is asked before a
- * record is parked behind it. A key that it takes for free may be parked only because of another partition: what earlier
+ * A member's cached view of the parking lot. A key cached as parked may be free by now, so the lot is asked before a
+ * record is parked behind it. A key cached as free can be parked only because of another partition: what earlier
  * members parked from this one is loaded before its next record is handled (`continuesAt`).
  */
 export class ParkingCache implements ParkingState {
@@ -47,7 +47,7 @@ export class ParkingCache implements ParkingState {
     return this.#nextRefresh;
   }
 
-  /** Keeps keys that are parked here while the query runs. */
+  /** Loads the lot's state, and keeps the keys that are parked here while the query runs. */
   async #load(ask: () => Promise<ParkingStatus>): Promise<ParkingStatus> {
     const refresh = this.#nextRefresh;
     this.#nextRefresh = undefined;

@@ -20,7 +20,10 @@ const logger = pino({ level: 'silent' });
 
 type Outcome = 'ok' | 'bug' | 'poison' | 'outage';
 
-/** A consumer with an inbox, whose handler does to each record what a script says, one outcome a try; then all is well. */
+/**
+ * A test consumer with an inbox. Its handler follows a script with one outcome for each attempt at a record, and then
+ * succeeds.
+ */
 class Consumer {
   readonly clock = new VirtualClock();
   readonly durable = new DurableParkingLot();
@@ -35,7 +38,7 @@ class Consumer {
     this.script = new Map(script);
   }
 
-  /** What another process that takes over begins with. */
+  /** Creates a fresh `Parking`, as another process that takes over would have. */
   member(): Parking {
     return new Parking({ lot: this.lot, group: GROUP, clock: this.clock, logger, metrics: this.metrics });
   }
@@ -50,7 +53,7 @@ class Consumer {
     if (!this.effects.some((each) => messageNumber(each) === messageNumber(record))) this.effects.push(record);
   };
 
-  /** As a log does: what was rejected comes again. */
+  /** Delivers a batch as a log does, again and again until it is accepted. */
   async deliver(batch: LogRecord[], parking = this.parking): Promise<void> {
     for (;;)
       try {
@@ -208,7 +211,7 @@ const run = fc.record({
   keys: fc.array(fc.constantFrom('a', 'b', 'c'), { minLength: 1, maxLength: 24 }),
   scripts: fc.array(fc.array(outcome, { maxLength: 12 }), { minLength: 24, maxLength: 24 }),
   batch: fc.integer({ min: 1, max: 6 }),
-  /** Batches that come again to another process: their position was not committed. */
+  /** These batches are redelivered to another process, as if their position had not been committed. */
   crashes: fc.uniqueArray(fc.nat(12)),
   live: fc.array(fc.constantFrom('a', 'b', 'c'), { maxLength: 12 }),
 });

@@ -14,12 +14,12 @@ import { WAITS_BEHIND, parkingErrors, type HandlingFailure, type ParkingLot, typ
 export interface ParkingOptions {
   lot: ParkingLot;
   group: string;
-  /** Records with the same key stay in order. Default: the key of the record. */
+  /** Returns the key whose records stay in order. Default: the record's own key. */
   key?: (record: LogRecord) => string;
   clock: Clock;
   logger: Logger;
   metrics: Registry;
-  /** Default: five tries within a second. */
+  /** How often a record is retried before it is parked. Default: five tries within a second. */
   policy?: RecordRetryPolicy;
   /** Most keys that may be parked. Beyond that, batches are redelivered as if nothing could be parked. Default 10,000. */
   maxKeys?: number;
@@ -96,7 +96,7 @@ export class Parking {
     }
   }
 
-  /** Whether none of these is parked, dropped or unreadable, by the cached state. */
+  /** Whether none of these records is parked, dropped or unreadable, by the cached state. */
   canHandleAll(records: LogRecord[]): boolean {
     return (
       !records.some(isUnreadable) &&
@@ -105,7 +105,10 @@ export class Parking {
     );
   }
 
-  /** @returns true if the record must not be handled: it is dropped, unreadable or parked, possibly just now, behind another of its key. */
+  /**
+   * Parks a record if its key is parked.
+   * @returns true if the record must not be handled: it is dropped, unreadable or parked.
+   */
   async skipOrPark(record: LogRecord): Promise<boolean> {
     const key = this.#key(record);
     switch (dispositionOf(record, key, this.#cache)) {
@@ -168,7 +171,10 @@ export class Parking {
     }
   }
 
-  /** @throws CodedError `parking-full` */
+  /**
+   * Parks a record that has failed.
+   * @throws CodedError `parking-full`
+   */
   async park(record: LogRecord, failure: HandlingFailure): Promise<void> {
     const { group } = this;
     const key = this.#key(record);

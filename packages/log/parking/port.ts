@@ -8,7 +8,7 @@ import type { LogRecord } from '../port.ts';
  * Every method may throw CodedError `parking-unavailable` (canRetry).
  */
 export interface ParkingLot {
-  /** State that a member must load before it handles records. */
+  /** Returns the group's parking state, which a member must load before it handles records. */
   standing(group: string): Promise<ParkingStatus>;
 
   /**
@@ -40,7 +40,7 @@ export interface ParkingLot {
    */
   drop(group: string, id: string, drop: DropDetails): Promise<ParkedRecord>;
 
-  /** Oldest first. */
+  /** Lists a group's records, oldest first. */
   list(group: string, filter: { key?: string; state?: ParkedRecord['state']; limit: number }): Promise<ParkedRecord[]>;
 
   find(group: string, id: string): Promise<ParkedRecord | undefined>;
@@ -66,30 +66,30 @@ export interface ParkingStatus {
   /** Keys with parked records. */
   keys: string[];
   dropped: RecordLocation[];
-  /** Records parked. */
+  /** The number of parked records. */
   records: number;
   /** Whether a redrive was requested. */
   wanted: boolean;
-  /** Records redriven successfully so far. */
+  /** The number of records that were redriven successfully so far. */
   departed: number;
 }
 
 export interface ParkRequest {
   record: LogRecord;
   key: string;
-  /** Absent if the record was not tried because its key is parked. */
+  /** Why the record failed; absent if it was not tried because its key is parked. */
   failure?: HandlingFailure;
-  /** Epoch milliseconds. */
+  /** When the record is parked, in epoch milliseconds. */
   at: number;
 }
 
 export interface HandlingFailure {
   code: string;
-  /** Message and stack, bounded. */
+  /** The error's message and stack, cut to a maximum length. */
   reason: string;
-  /** Times it was tried. */
+  /** How often the record was tried. */
   attempts: number;
-  /** First and last try, epoch milliseconds. */
+  /** The times of the first and the last attempt, in epoch milliseconds. */
   firstAt: number;
   lastAt: number;
 }
@@ -99,16 +99,16 @@ export type ParkResult = 'parked' | 'dropped' | 'free';
 export interface DropDetails {
   by: string;
   reason: string;
-  /** Epoch milliseconds. */
+  /** When the record was dropped, in epoch milliseconds. */
   at: number;
 }
 
 export interface ParkedRecord extends RecordLocation, HandlingFailure {
-  /** Ascending in the order of parking. */
+  /** The record's id. Ids ascend in the order of parking. */
   id: string;
   key: string;
   envelope: Envelope;
-  /** When the log appended it, in epoch milliseconds. */
+  /** When the log appended the record, in epoch milliseconds. */
   takenAt: number;
   state: 'parked' | 'dropped';
   dropped?: DropDetails;
@@ -117,7 +117,7 @@ export interface ParkedRecord extends RecordLocation, HandlingFailure {
 /** Code of a record that was not tried, because it waits behind another of its key. */
 export const WAITS_BEHIND = 'waits-behind';
 
-/** Why a record is parked that was not tried. */
+/** Builds the failure of a record that is parked untried, because it waits behind another. */
 export function waitsBehind(at: number): HandlingFailure {
   const reason = 'it waits behind an earlier record of its key';
   return { code: WAITS_BEHIND, reason, attempts: 0, firstAt: at, lastAt: at };

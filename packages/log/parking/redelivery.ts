@@ -9,14 +9,15 @@ export interface RecordRetryPolicy {
   firstDelayMs: number;
 }
 
-/** What follows a failed attempt. `give-back`: an outage, so the whole batch is redelivered. */
+/** The decision after a failed attempt. `give-back` means an outage, so the whole batch is redelivered. */
 export type RedeliveryDecision =
   { type: 'give-back' } | { type: 'again'; afterMs: number } | { type: 'park'; code: string; reason: string };
 
 const MAX_REASON_LENGTH = 2_000;
 
 /**
- * An outage is not the record's fault. A permanent error parks it at once. Any other error is retried first.
+ * Decides what follows a failed attempt. An outage is not the record's fault, a permanent error parks it at once, and
+ * any other error is retried first.
  * @param attempt number of this attempt, from 1.
  */
 export function decideRedelivery(
@@ -39,12 +40,12 @@ function failureCode(error: unknown): string {
   return typeof code === 'string' ? code : 'handler-failed';
 }
 
-/** Message and stack, without NUL, which PostgreSQL refuses. */
+/** Returns an error's message and stack, without NUL, which PostgreSQL refuses. */
 function failureReason(error: unknown): string {
   return errorStack(error).replaceAll('\0', '\uFFFD').slice(0, MAX_REASON_LENGTH);
 }
 
-/** Skip a dropped record, park it behind another of its key, or handle it. */
+/** What to do with a record: skip it as dropped, park it behind another of its key, or handle it. */
 export type RecordDisposition = 'skip' | 'behind' | 'handle';
 
 /** The cached state of a group's parking lot. */

@@ -14,12 +14,12 @@ interface RedriverOptions {
   clock: Clock;
   random: Random;
   logger: Logger;
-  /** How often it checks for requests. Default 1 s. */
+  /** How often the redriver checks for requests. Default 1 s. */
   everyMs?: number;
   handle(record: LogRecord): Promise<void>;
 }
 
-/** Keys redriven concurrently, and how long their claims last. */
+/** The number of keys that are redriven concurrently, and how long their claims last. */
 const MAX_KEYS_IN_FLIGHT = 16;
 const CLAIM_MS = 30_000;
 

@@ -32,7 +32,10 @@ export const parkingProblems: ProblemKinds = {
 
 const MAX_LISTED_RECORDS = 1_000;
 const instant = z.iso.datetime();
-/** Counts characters, and excludes NUL, which every request refuses (`request-invalid`). */
+/**
+ * The schema of a text of limited length in characters. It excludes NUL, which every request refuses
+ * (`request-invalid`).
+ */
 const boundedText = (most: number) =>
   z.string().regex(new RegExp(`^[^\\u0000]{1,${most}}$`, 'u'), `Give it 1 to ${most} characters, NUL not among them.`);
 const key = boundedText(200).meta({ description: 'What stays in order, an order for example.' });
@@ -78,7 +81,7 @@ const parkedRecords = z
   .meta({ id: 'ParkedRecords' });
 const redriven = z.strictObject({ group: z.string(), records: z.int().min(0) }).meta({ id: 'Redriven' });
 
-/** For operators: list, redrive and drop the parked records of a consumer group. */
+/** Creates the operators' routes that list, redrive and drop the parked records of a consumer group. */
 export function parkingRoutes(parts: ParkingRoutesOptions): Route[] {
   return [listRoute(parts), getRoute(parts), redriveRoute(parts), dropRoute(parts)];
 }

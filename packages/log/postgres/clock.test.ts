@@ -26,7 +26,7 @@ afterAll(async () => {
   await database.drop();
 });
 
-/** A member that died when the server's clock was three hours ahead, and held everything. */
+/** Stores a member that died holding all partitions while the server's clock was three hours ahead. */
 async function died(group: string): Promise<void> {
   const member = await log.subscribe({ group, topics: ['t'] }, async () => undefined);
   await until('it holds both', () => member.assigned().length === 2);

@@ -2,14 +2,17 @@ import type { WatchConnections } from '@tradewind/chassis/connections.ts';
 import { PostgresPool } from '@tradewind/chassis/postgres/pool.ts';
 import { toLogError } from './failure.ts';
 
-/** Prepared once for each connection. */
+/** A statement that each connection prepares once. */
 export interface PreparedStatement {
   name: string;
   text: string;
 }
 
 export interface LogDatabase {
-  /** Rows as arrays of columns, which are cheaper than objects. @throws CodedError `log-unavailable` */
+  /**
+   * Runs a statement, and returns rows as arrays of columns, which are cheaper than objects.
+   * @throws CodedError `log-unavailable`
+   */
   rows(statement: PreparedStatement, values?: unknown[]): Promise<unknown[][]>;
   close(): Promise<void>;
 }
@@ -18,9 +21,10 @@ const SETTINGS = {
   // A transaction that has lost its client releases its locks soon.
   idle_in_transaction_session_timeout: '2000',
   transaction_timeout: '10000',
-  // Plans are cached, and may have been made while the tables were empty.
+  // Sequential scans are off because plans are cached, and may have been made while the tables were empty.
   enable_seqscan: 'off',
-  // The planner takes a read for a share of the whole log: as that grows, it would plan each read anew, then compile it.
+  // The planner estimates a read as a share of the whole log. As that grows, it would plan each read anew, then compile
+  // it.
   plan_cache_mode: 'force_generic_plan',
   jit: 'off',
 };

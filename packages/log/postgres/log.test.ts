@@ -14,7 +14,7 @@ logContract(
     const { url, drop } = await testDatabase();
     const clients: Log[] = [];
     return {
-      // Each has hints of its own: what reaches another client goes through the server, as between processes.
+      // Each client has its own wakeups, so they reach another client only through the server, as between processes.
       async client() {
         const log = await openPostgresLog({
           url,

@@ -27,7 +27,7 @@ export interface PostgresLogOptions {
   logger?: Logger;
   /** A member without a heartbeat for this long loses its partitions. Default 6 s. */
   leaseMs?: number;
-  /** Polls this often when no hint arrives. Default 250 ms. */
+  /** The polling interval when no wakeup arrives. Default 250 ms. */
   pollMs?: number;
   /** While records keep coming, a member without `gatherMs` fetches this far apart. Default 2 ms. */
   lingerMs?: number;
@@ -38,7 +38,10 @@ export interface PostgresLogOptions {
 
 const CHANNEL = 'tradewind_log';
 
-/** A durable log without a broker. @throws CodedError `log-unavailable` when the server does not answer. */
+/**
+ * Opens a durable log on PostgreSQL, which needs no broker.
+ * @throws CodedError `log-unavailable` when the server does not answer.
+ */
 export async function openPostgresLog(options: PostgresLogOptions): Promise<Log> {
   const {
     url,

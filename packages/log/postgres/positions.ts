@@ -59,7 +59,7 @@ export function postgresPositions(
   };
 }
 
-/** Parameters of `log.seek`. */
+/** Converts a seek target into the parameters of the SQL function `log.seek`. */
 function seekParameters(to: SeekTarget): [kind: string, wanted: number | null] {
   if (typeof to === 'string') return [to, null];
   return 'time' in to ? ['time', Math.floor(to.time)] : ['offset', to.offset];

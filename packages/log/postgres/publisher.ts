@@ -21,7 +21,7 @@ interface PublishBatch {
   size: number;
 }
 
-/** Concurrent calls share a statement and a commit. */
+/** Publishes to the log in PostgreSQL. Concurrent calls share a statement and a commit. */
 export class PostgresPublisher {
   readonly #database: LogDatabase;
   readonly #templates: TemplateCache;
@@ -40,7 +40,10 @@ export class PostgresPublisher {
     });
   }
 
-  /** Sends what exceeds one statement in sequence, so that no message is in the log without those before it. */
+  /**
+   * Publishes messages. If they exceed one statement, the parts are sent in sequence, so that no message is in the log
+   * without those before it.
+   */
   async publish(topic: StoredTopic, messages: Message[], partitions: number): Promise<Position[]> {
     const positions: Position[] = [];
     for (const lot of splitIntoBatches(topic, messages, partitions)) positions.push(...(await this.#lots.add(lot)));
@@ -110,7 +113,7 @@ function splitIntoBatches(topic: StoredTopic, messages: Message[], partitions: n
   return all;
 }
 
-/** An array literal. The driver would inspect each element to build one. */
+/** Formats a PostgreSQL array literal directly, since the driver would inspect each element to build one. */
 function arrayLiteral(numbers: (number | 'null')[]): string {
   return `{${numbers.join(',')}}`;
 }

@@ -40,7 +40,7 @@ const minLengthOf = (bytes: number): number => bytes / 3;
 
 type ResolvedRead = PartitionRead & { id: number };
 
-/** Concurrent calls share a statement. */
+/** Reads from the log in PostgreSQL. Concurrent calls share a statement. */
 export class PostgresReader {
   readonly #database: LogDatabase;
   readonly #topics: TopicCache;
@@ -52,14 +52,17 @@ export class PostgresReader {
     this.#calls = new Batcher({ send: (calls) => this.#send(calls), weigh: (call) => call.length, maxWeight: 64 });
   }
 
-  /** @throws CodedError `topic-unknown` · `log-unavailable` */
+  /**
+   * Fetches records from these partitions.
+   * @throws CodedError `topic-unknown` · `log-unavailable`
+   */
   async fetch(wanted: PartitionRead[]): Promise<FetchResult[]> {
     return this.#calls.add(
       await Promise.all(wanted.map(async (each) => ({ ...each, id: await this.#topics.partitionId(each) }))),
     );
   }
 
-  /** Groups at the same position share the fetched and decoded records. */
+  /** Sends a batch of reads. Groups at the same position share the fetched and decoded records. */
   async #send(calls: ResolvedRead[][]): Promise<FetchResult[][]> {
     const asked = new Map<string, ResolvedRead>();
     for (const wanted of calls.flat()) {

@@ -6,7 +6,7 @@ import type { LogRecord } from '../port.ts';
 
 /** A member that lags by more than this reads from the database. */
 const KEEP_MS = 1_000;
-/** The most that is kept of all partitions, in UTF-16 units. */
+/** Limit on the size of the kept records of all partitions, in UTF-16 units. */
 const MAX_LENGTH = 8_000_000;
 
 /** A record that this process has published, and whose commit the server has confirmed. */
@@ -32,7 +32,7 @@ interface KeptRecord {
 export class RecentRecords {
   readonly #clock: Pick<Clock, 'elapsed'>;
   readonly #topics = new Set<string>();
-  /** By the partition's channel of hints. */
+  /** The kept records, by the name of the partition's notification channel. */
   readonly #partitions = new Map<string, KeptRecord[]>();
   #length = 0;
 

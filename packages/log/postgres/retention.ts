@@ -9,7 +9,7 @@ const TOPICS_WITH_RETENTION = {
   select partition_id, retention_ms from log.partitions join log.topics using (topic_id) where retention_ms is not null`,
 };
 const RETAIN = { name: 'log-retain', text: 'select log.retain($1, $2, $3)' };
-/** Small enough not to delay publishers to the partition. */
+/** The number of expired records deleted at a time, small enough not to delay publishers to the partition. */
 const DELETE_BATCH_SIZE = 1_000;
 
 interface RetentionOptions {

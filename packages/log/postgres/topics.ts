@@ -6,7 +6,7 @@ import type { LogDatabase } from './database.ts';
 export interface StoredTopic {
   id: number;
   name: string;
-  /** By partition. */
+  /** The database id of each partition, indexed by partition number. */
   partitionIds: number[];
 }
 
@@ -45,7 +45,10 @@ export class TopicCache {
     this.#database = database;
   }
 
-  /** @throws CodedError `topic-differs` */
+  /**
+   * Creates the topics that do not exist.
+   * @throws CodedError `topic-differs`
+   */
   async ensure(specs: TopicSpec[]): Promise<void> {
     for (const spec of specs) {
       const { name, partitions, retentionMs = null } = spec;
@@ -56,7 +59,10 @@ export class TopicCache {
     }
   }
 
-  /** @throws CodedError `topic-unknown` */
+  /**
+   * Looks up a topic.
+   * @throws CodedError `topic-unknown`
+   */
   async find(name: string): Promise<StoredTopic> {
     if (!this.#byName.has(name)) await this.#find([name], []);
     const topic = this.#byName.get(name);
@@ -68,7 +74,10 @@ export class TopicCache {
     return Promise.all(names.map((name) => this.find(name)));
   }
 
-  /** @throws CodedError `topic-unknown` */
+  /**
+   * Looks up a partition's database id.
+   * @throws CodedError `topic-unknown`
+   */
   async partitionId({ topic, partition }: TopicPartition): Promise<number> {
     const id = (await this.find(topic)).partitionIds[partition];
     if (id === undefined) throw logErrors.error('topic-unknown', `topic ${topic} has no partition ${partition}`);

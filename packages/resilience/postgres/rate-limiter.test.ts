@@ -7,7 +7,7 @@ import { testDatabase } from '../../../test/database.ts';
 import { RateLimiter } from '../rate-limiter.ts';
 import { openPostgresRateLimit } from './rate-limiter.ts';
 
-/** A window so long that no test sees its end. */
+/** The rate gives a window so long that no test sees its end. */
 const rate = { perSecond: 0.01, burst: 6 };
 
 let database: Awaited<ReturnType<typeof testDatabase>>;

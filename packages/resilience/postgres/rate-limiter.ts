@@ -14,18 +14,18 @@ export interface PostgresRateLimitOptions {
   clock: Clock;
   /** Table with the counts; created when it is missing. Default `rate_limits`. */
   table?: string;
-  /** Most connections. Default 4. */
+  /** The most connections to the database. Default 4. */
   connections?: number;
-  /** The database has so long to answer, as a request waits for it. Default 100. */
+  /** The query timeout in ms. It is short, since a request waits for the query. Default 100. */
   timeoutMs?: number;
-  /** While it is not `closed`, the database is not asked. */
+  /** Called when the breaker around the database changes. While it is not `closed`, the database is not asked. */
   onChange?(state: BreakerState): void;
   watch?: WatchConnections;
 }
 
 /**
- * One count of a caller's calls for all processes on a database, by rate-limiter-flexible. It counts in fixed windows, in
- * which a burst may pass: at their border twice as many calls may come at once. It opens without the database, too.
+ * Opens a rate limit that all processes on a database share, using rate-limiter-flexible. It counts in fixed windows,
+ * so at a window's border twice the burst may pass. It opens even while the database is down.
  */
 export function openPostgresRateLimit(options: PostgresRateLimitOptions): SharedRateLimit & { close(): Promise<void> } {
   const { url, rate, clock, table = 'rate_limits', connections = 4, timeoutMs = 100, onChange } = options;
@@ -60,7 +60,7 @@ export function openPostgresRateLimit(options: PostgresRateLimitOptions): Shared
     try {
       return await consume(await open(), caller);
     } catch (error) {
-      if (isTableMissing(error)) limiter = undefined; // the next call makes it again
+      if (isTableMissing(error)) limiter = undefined; // The next call creates the table again.
       throw error;
     }
   };
@@ -81,7 +81,7 @@ function openLimiter(pool: PostgresPool, { burst, perSecond }: Rate, tableName: 
         tableName,
         points,
         duration,
-        // Who is over the limit costs no query until the window ends.
+        // A caller that is over the limit costs no query until the window ends.
         inMemoryBlockOnConsumed: points + 1,
       },
       (error?: Error) => (error ? reject(error) : resolve(limiter)),

@@ -14,7 +14,10 @@ const planSchema = z.object({
 /** The steps of one saga, by name. */
 export type Plan = z.infer<typeof planSchema>;
 
-/** How the engine stores the progress of any saga. Names of steps and reasons are open: each system has its own. */
+/**
+ * The events in which the engine stores any saga's progress. Step names and reasons are free strings, since each system
+ * has its own.
+ */
 export const engine = contract('engine', {
   events: {
     SagaStarted: {
@@ -47,7 +50,7 @@ export const engine = contract('engine', {
 
 export type SagaEvent = EventIn<typeof engine>;
 
-/** An input in its first version, as a format reads it from an event of its own. */
+/** Wraps data as version 1 of a saga's input, for a custom format that reads it from its own event. */
 export function firstInput(data: unknown): z.infer<typeof wireMessage> {
   return { type: 'tradewind.engine.saga-input.v1', data };
 }

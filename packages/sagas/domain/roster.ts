@@ -1,6 +1,9 @@
 import type { Plan } from './events.ts';
 
-/** What one process can do, by saga: the plan that it would give a new saga, all steps that it knows, and the version of the input. */
+/**
+ * The capabilities of one process, by saga: the plan that it would give a new saga, all steps that it knows, and the
+ * version of the input.
+ */
 export type Abilities = Record<string, { plan: Plan; knows: readonly string[]; inputVersion: number }>;
 
 export interface RosterEntry {
@@ -10,20 +13,23 @@ export interface RosterEntry {
   sagas: Abilities;
 }
 
-/** The processes of a service, by an id of each. */
+/** The running processes of a service, keyed by a unique id. */
 export type Roster = Record<string, RosterEntry>;
 
 /** A process that has not renewed its entry for this long counts as ended. */
 export const ROSTER_TTL_MS = 15_000;
 
-/** An entry from the future was written by a clock that was ahead, and would otherwise stay for as long. */
+/**
+ * Drops expired entries from the roster, and entries from the future, which a clock that was ahead wrote and which
+ * would otherwise linger.
+ */
 export function withoutEnded(roster: Roster, now: number): Roster {
   return Object.fromEntries(Object.entries(roster).filter(([, { at }]) => Math.abs(now - at) < ROSTER_TTL_MS));
 }
 
 /**
- * The plan for new sagas: that of the newest process whose steps every process knows. It is always a plan that somebody
- * has deployed, never a mixture of two. Processes without the saga do not count: they read neither its events nor its timers.
+ * Chooses the plan for new sagas: that of the newest process whose steps every process knows. It is always a deployed
+ * plan, never a mixture of two. Processes without the saga do not count: they read neither its events nor its timers.
  */
 export function choosePlan(roster: Roster, saga: string): Plan | undefined {
   const all = abilitiesIn(roster, saga);
@@ -41,7 +47,7 @@ export function stepsOf({ steps, afterwards, undo }: Plan): string[] {
   return [...steps.flat(), ...afterwards.flat(), ...Object.values(undo)];
 }
 
-/** A step that another process gives its sagas, which this one does not know, where no plan suits them all. */
+/** If no plan suits all processes, finds a step that another process gives its sagas and this one does not know. */
 export function findClash(others: Roster, own: RosterEntry): { saga: string; step: string } | undefined {
   for (const [saga, { knows }] of Object.entries(own.sagas)) {
     if (choosePlan({ ...others, own }, saga)) continue;
@@ -52,7 +58,7 @@ export function findClash(others: Roster, own: RosterEntry): { saga: string; ste
   return undefined;
 }
 
-/** Whether other processes may start sagas that this one could not go on with. */
+/** Whether other processes may start sagas that this one could not continue. */
 export function knowsLess(others: Roster, own: Abilities): boolean {
   return Object.entries(own).some(([saga, { knows, inputVersion }]) =>
     abilitiesIn(others, saga).some(
@@ -61,7 +67,7 @@ export function knowsLess(others: Roster, own: Abilities): boolean {
   );
 }
 
-/** Newest process first. */
+/** Lists each process's capabilities for a saga, newest process first. */
 function abilitiesIn(roster: Roster, saga: string): Abilities[string][] {
   const entries = Object.values(roster).sort((a, b) => b.since - a.since);
   return entries.flatMap(({ sagas }) => (Object.hasOwn(sagas, saga) ? (sagas[saga] ?? []) : []));

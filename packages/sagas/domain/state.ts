@@ -1,15 +1,20 @@
 import type { WireMessage } from '@tradewind/messages/codec.ts';
 import type { Plan, SagaEvent } from './events.ts';
 
-/** How far one saga is. Snapshots store this: another shape needs another schema in `runtime/sagas.ts`. */
+/**
+ * The state of one saga. Snapshots store it, so a change of its shape needs a new schema name in `runtime/sagas.ts`.
+ */
 export type SagaState = { status: 'absent' } | Underway | CompensationFailed | Ended;
 
-/** `running`: it may yet be cancelled. `completing`: it is confirmed, and does the steps that follow. */
+/**
+ * A saga in progress. `running`: it may still be cancelled. `completing`: it is confirmed, and does the steps that
+ * follow.
+ */
 export interface Underway {
   status: 'running' | 'completing' | 'compensating';
   input: WireMessage;
   plan: Plan;
-  /** What the saga works through: its plan, or its compensations. */
+  /** The stages that the saga works through: those of its plan, or its compensations. */
   stages: string[][];
   /** Steps that are done, with their answers. */
   done: { step: string; answer?: WireMessage }[];
@@ -40,9 +45,9 @@ export interface Cancellation {
 
 export interface PendingStep {
   step: string;
-  /** How often the saga has asked for it. Another attempt keeps the id of the command. */
+  /** How often the step's command has been sent. Each attempt has the same command id. */
   attempt: number;
-  /** How often an operator has had it tried again. Each resumption gets an id of its own. */
+  /** How often an operator has resumed the step. Each resumption gets a new command id. */
   resumed: number;
 }
 
@@ -53,7 +58,7 @@ export function pendingSteps(saga: SagaState): PendingStep[] {
   return 'pending' in saga ? saga.pending : [];
 }
 
-/** The saga as it runs, or as it will go on when it is resumed. */
+/** Returns the state of a saga in progress, or the state in which a failed one continues when it is resumed. */
 export function underway(saga: SagaState): Underway | undefined {
   if (saga.status === 'compensation-failed') return saga.halted;
   return 'pending' in saga ? saga : undefined;
@@ -80,7 +85,7 @@ export function isDone({ done }: Underway, step: string): boolean {
   return done.some((each) => each.step === step);
 }
 
-/** Never throws; an event that does not follow from `saga` changes nothing. */
+/** Applies an event to a saga's state. It never throws: an event that does not fit the state changes nothing. */
 export function evolve(saga: SagaState, event: SagaEvent): SagaState {
   switch (event.type) {
     case 'SagaStarted': {
@@ -109,7 +114,7 @@ export function evolve(saga: SagaState, event: SagaEvent): SagaState {
   }
 }
 
-/** Once nothing is pending, the next stage begins. Steps that are done already, as an early event does them, are left out. */
+/** Begins the next stage once nothing is pending. Steps that an early event has already completed are skipped. */
 function advance(saga: Underway): Underway {
   if (saga.pending.length > 0) return saga;
   const stage = saga.stages.findIndex((steps) => steps.some((step) => !isDone(saga, step)));
@@ -132,7 +137,9 @@ function changePending(saga: SagaState, step: string, change: (pending: PendingS
   return { ...saga, pending: saga.pending.map((each) => (each.step === step ? change(each) : each)) };
 }
 
-/** A format may store this event twice, once in its own words: the later one counts. */
+/**
+ * Starts the compensation. A custom format may store this event twice, once in its own form, and the later one counts.
+ */
 function compensating(saga: SagaState, { steps, ...cancellation }: Cancellation & { steps: string[] }): SagaState {
   if (saga.status !== 'running' && saga.status !== 'compensating') return saga;
   return advance({ ...saga, status: 'compensating', cancellation, stages: steps.map((step) => [step]), pending: [] });

@@ -160,7 +160,7 @@ const anyPlan: fc.Arbitrary<Plan> = fc
     const cut = Math.max(1, stages.length - late);
     return { steps: stages.slice(0, cut), afterwards: stages.slice(cut), undo };
   });
-/** A number picks one of the steps that the saga waits for. */
+/** Generates a random input for the saga. A number in it picks one of the pending steps. */
 const anyCue = fc.oneof(
   {
     weight: 5,

@@ -13,40 +13,48 @@ import {
   type Underway,
 } from './state.ts';
 
-/** What a saga reacts to. */
+/** An input to a saga's state machine. */
 export type SagaInput =
   | { type: 'start'; input: WireMessage; plan: Plan }
   | { type: 'done'; step: string; answer?: WireMessage }
-  /** `resumed` tells which resumption was rejected, where the answer says so. An `unclear` step may have had an effect. */
+  /**
+   * A step was rejected. `resumed` says which resumption, if the answer tells. An `unclear` step may have had an
+   * effect.
+   */
   | { type: 'rejected'; step: string; detail: string; resumed?: number | undefined; unclear?: boolean }
-  /** The saga's timer is due. It was set for `awaited`, and the time of those that are `expired` is over. */
+  /** The saga's timer is due. It was set for the steps in `awaited`, of which those marked `expired` have timed out. */
   | { type: 'timeout'; awaited: (PendingStep & { expired: boolean })[] }
   | ({ type: 'cancel' } & Cancellation)
-  /** An operator has a failed compensation tried again. */
+  /** An operator resumes a saga whose compensation failed. */
   | { type: 'resume'; by: string };
 
-/** What a transition needs to know of a step. */
+/** The properties of a step that transitions depend on. */
 export type StepRule =
   | { kind: 'command'; attempts: number; reason: string }
   | { kind: 'event'; timeoutMs?: number }
   | { kind: 'time'; timeoutMs: number };
 
 export interface SagaRules {
-  /** @throws if this program does not know the step */
+  /**
+   * Returns a step's rule.
+   * @throws if this program does not know the step
+   */
   ruleOf(step: string): StepRule;
-  /** Why the saga's subject is cancelled already, if it is. That is then the reason, whatever the saga ran into. */
+  /**
+   * The reason, if the saga's aggregate is already cancelled. It takes precedence over any reason of the saga's own.
+   */
   cancelledFor?: string | undefined;
 }
 
-/** All that follows from one input: to be committed together, or not at all. */
+/** Everything that follows from one input, to be committed atomically. */
 export interface Transition {
   events: SagaEvent[];
   after: SagaState;
-  /** Steps that begin, or are asked for again. */
+  /** The steps that begin, or whose commands are sent again. */
   asked: PendingStep[];
   /** The outcome, if this transition decides it. */
   conclusion?: Conclusion;
-  /** A saga has one timer: it waits for its steps, or reminds of a failed compensation. */
+  /** The change to the saga's single timer, which either waits for its steps or reminds of a failed compensation. */
   timer?: 'await' | 'remind' | 'clear';
 }
 
@@ -54,7 +62,7 @@ export type Conclusion = { outcome: 'confirmed' } | ({ outcome: 'cancelled' } & 
 
 const decider = { evolve, initial: absent };
 
-/** An input that comes late, again or out of date changes nothing. */
+/** Computes a saga's reaction to an input. An input that is late, repeated or out of date changes nothing. */
 export function transition(input: SagaInput, before: SagaState, rules: SagaRules): Transition {
   const decided = decide(input, before, rules);
   const turned = fold(decider, decided, before);
@@ -88,7 +96,10 @@ function decide(input: SagaInput, saga: SagaState, rules: SagaRules): SagaEvent[
 
 type Input<Type extends SagaInput['type']> = Extract<SagaInput, { type: Type }>;
 
-/** An event that the saga will wait for counts even if it comes early. So does a failed compensation that is done after all. */
+/**
+ * Handles a completed step. An event that the saga will wait for counts even if it comes early, and so does a failed
+ * compensation that succeeds after all.
+ */
 function done({ step, answer }: Input<'done'>, saga: Underway | undefined, { ruleOf }: SagaRules): SagaEvent[] {
   if (!saga) return [];
   const isExpected =
@@ -108,7 +119,10 @@ function rejected(input: Input<'rejected'>, saga: SagaState, rules: SagaRules): 
     : [];
 }
 
-/** A timer may be older than the attempt that replaced it: it speaks only of the attempts that it was set for. */
+/**
+ * Handles a timeout. A timer may be older than the latest attempt, so it applies only to the attempts that it was set
+ * for.
+ */
 function timedOut({ awaited }: Input<'timeout'>, saga: SagaState, rules: SagaRules): SagaEvent[] {
   if (!('pending' in saga)) return [];
   const expiredAttempts = awaited.filter(({ expired }) => expired);
@@ -129,8 +143,8 @@ function describeGivingUp({ step, attempt }: PendingStep, rule: StepRule): strin
 }
 
 /**
- * Undoes what is done, last first. A step without an answer may have been done all the same, so it is undone too: its
- * service then finds something to undo, or rejects the step should it still arrive.
+ * Compensates the completed steps, last first. A step without an answer may still have been done, so it is undone too:
+ * its service then finds something to undo, or rejects the step should it still arrive.
  */
 function compensate(saga: Underway, why: Cancellation, rules: SagaRules, rejectedStep?: string): SagaEvent {
   const mayBeDone = (step: string) => isDone(saga, step) || saga.pending.some((each) => each.step === step);
@@ -156,7 +170,10 @@ function conclusionOf(before: SagaState, after: SagaState): Conclusion | undefin
     : undefined;
 }
 
-/** A timer that went off must not stay due, unless another has replaced it. One that waits for other answers stays. */
+/**
+ * Decides how the saga's timer changes. A timer that fired must be cleared or replaced; one that waits for other
+ * answers stays.
+ */
 function timerChange(input: SagaInput, { events, after, asked }: Omit<Transition, 'timer'>): Transition['timer'] {
   if (events.length === 0 && input.type !== 'timeout') return undefined;
   if (after.status === 'compensation-failed') return 'remind';

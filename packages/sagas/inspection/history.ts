@@ -3,7 +3,7 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { cancellationOf, isDone, stepsAt, underway, type SagaState, type Underway } from '../domain/state.ts';
 import type { SagaSummary, StepProgress } from './schemas.ts';
 
-/** One event in the stream of a saga, and the state that it leaves. */
+/** One event in a saga's stream, with the state after it. */
 export interface Moment {
   envelope: Envelope;
   /** The name of the event in its contract. */
@@ -16,7 +16,7 @@ export function traceOf({ traceparent }: Envelope): { traceId?: string } {
   return traceId === undefined ? {} : { traceId };
 }
 
-/** Where a saga stands after its history; undefined if it has not started. */
+/** Summarises a saga's current state from its history; undefined if it has not started. */
 export function summarise(id: string, history: readonly Moment[]): SagaSummary | undefined {
   const [first, last] = [history[0], history.at(-1)];
   if (!first || !last || last.after.status === 'absent') return undefined;
@@ -40,7 +40,7 @@ function failedSince(history: readonly Moment[]): string {
   return history[before + 1]?.envelope.time ?? '';
 }
 
-/** What has become of each step of a saga's own plan, and of each compensation that it needs. */
+/** Returns the status of each step in a saga's own plan, and of each compensation that it needs. */
 export function progressOf(history: readonly Moment[]): StepProgress[] {
   const known = new Map<string, StepProgress>();
   let listed: StepProgress[] = [];

@@ -7,12 +7,12 @@ import type { TimerData } from '../runtime/timer.ts';
 import { progressOf, summarise, traceOf, type Moment } from './history.ts';
 import { openStates, type SagaList, type SagaStory, type SagaSummary } from './schemas.ts';
 
-/** Every open saga has a timer. This many are read for one answer. */
+/** The most open sagas that are read for one response. They are found by their timers, since each has one. */
 const MAX_OPEN = 10_000;
-/** Ended sagas have no index, so their streams are read: this many for one answer, or fewer on a store that is slow. */
+/** The most streams that are read for one response, or fewer on a slow store. Ended sagas have no index. */
 const MAX_READ = 5_000;
 const MAX_READING_MS = 2_000;
-/** Streams that are loaded at a time. The store's other work goes on in between. */
+/** The number of streams loaded at a time, so that the store's other work goes on in between. */
 const BATCH_SIZE = 100;
 
 export interface SagaQuery {
@@ -23,7 +23,7 @@ export interface SagaQuery {
   countEnded: boolean;
 }
 
-/** Open sagas are ordered by `since` and id, all others by id. */
+/** A position in a list of sagas. Open sagas are ordered by `since` and id, all others by id. */
 export interface Place {
   id: string;
   since: number;

@@ -36,7 +36,9 @@ const cursors = createCursorCodec<Place>({
   },
 });
 
-/** For operators: list the sagas of one kind, show one with its history, and resume one that waits for a person. */
+/**
+ * Creates the operators' routes that list sagas, show one with its history, and resume one whose compensation failed.
+ */
 export function operatorRoutes(context: PartContext, sagas: Sagas): Route[] {
   const { name } = sagas.definition;
   const inspector = new SagaInspector(sagas, context.store, context.runtime.clock);

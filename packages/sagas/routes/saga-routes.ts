@@ -33,7 +33,10 @@ const progressSchema = z.strictObject({
   input: z.unknown(),
 });
 
-/** Starts a saga in the commit that stores the response, so that an accepted request is never without its saga. */
+/**
+ * Creates the route that starts a saga. The start commits with the stored response, so an accepted request always has
+ * its saga.
+ */
 export function startRoute(saga: SagaPart, route: RouteSpec): Part<undefined, never> {
   const { name, input, id: idField } = saga.definition;
   const reader = new WriteRequest(input.definition.schema, route, idField);
@@ -93,7 +96,7 @@ export function cancelRoute(saga: SagaPart, route: RouteSpec): Part<undefined, n
   });
 }
 
-/** Shows how far a saga is, as its store holds it now. */
+/** Creates the route that returns a saga's current status from its store. */
 export function readRoute(saga: SagaPart, route: RouteSpec): Part<undefined, never> {
   checkOwner(saga.definition, route);
   return toPart(saga, (context, sagas) => createReadRoute(context, sagas, route));

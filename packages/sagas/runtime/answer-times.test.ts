@@ -8,7 +8,7 @@ const asked = (orderId: string): AwaitedStep => ({
   commandId: `${orderId}:stock`,
 });
 
-/** The time to wait after answers that took so long, one after another. */
+/** Returns the learned timeout after a series of answers with these latencies. */
 function afterAnswers(...took: number[]): number {
   const times = new AnswerTimes(10_000);
   for (const [at, ms] of took.entries()) {

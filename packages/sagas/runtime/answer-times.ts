@@ -1,12 +1,12 @@
 import type { AwaitedStep } from './timer.ts';
 
-/** Weights of a new value, as TCP smooths its round trips (RFC 6298). */
+/** Smoothing factors for the mean and deviation of answer times, as TCP uses for round trips (RFC 6298). */
 const OF_MEAN = 1 / 8;
 const OF_DEVIATION = 1 / 4;
 const DEVIATIONS = 4;
-/** The learned time to wait is at most this many times the shortest. */
+/** The learned timeout is at most this many times the configured one. */
 export const MOST_TIMES = 6;
-/** Commands whose time of sending is remembered; enough for what waits in a busy platform. */
+/** The most commands whose send time is remembered, which is enough for a busy platform. */
 const MAX_SENT = 20_000;
 
 interface Usual {
@@ -15,20 +15,20 @@ interface Usual {
 }
 
 /**
- * Learns how long participants take to answer. When all are busy, a saga that asked again after a fixed time would only make them
- * busier, and in the end cancel a saga that nothing is wrong with.
+ * Adapts the answer timeout to how long participants take. Under load, resending after a fixed time would only make
+ * them busier, and in the end cancel a healthy saga.
  */
 export class AnswerTimes {
   readonly #leastMs: number;
   readonly #sent = new Map<string, number>();
   readonly #usual = new Map<string, Usual>();
 
-  /** @param leastMs time to wait while answers are quick, or before any has come */
+  /** @param leastMs the timeout while answers are quick, or before any has come */
   constructor(leastMs: number) {
     this.#leastMs = leastMs;
   }
 
-  /** Another attempt does not change when the command was sent first. */
+  /** Records when commands were sent. A retry does not change the time of the first attempt. */
   sent(commands: readonly AwaitedStep[], now: number): void {
     for (const { commandId } of commands) if (!this.#sent.has(commandId)) this.#sent.set(commandId, now);
     for (const commandId of this.#sent.keys()) {
@@ -39,7 +39,7 @@ export class AnswerTimes {
 
   answered({ step, commandId }: AwaitedStep, now: number): void {
     const at = this.#sent.get(commandId);
-    if (at === undefined) return; // another replica has sent it
+    if (at === undefined) return; // The send time is unknown if another replica sent the command.
     this.#sent.delete(commandId);
     const took = Math.max(0, now - at);
     const usual = this.#usual.get(step) ?? { mean: took, deviation: took / 2 };
@@ -49,7 +49,7 @@ export class AnswerTimes {
     });
   }
 
-  /** Milliseconds to wait for the answers to these commands. */
+  /** Returns the timeout for the answers to these commands, in milliseconds. */
   timeoutOf(commands: readonly AwaitedStep[]): number {
     const learned = commands.map(({ step }) => {
       const { mean, deviation } = this.#usual.get(step) ?? { mean: 0, deviation: 0 };

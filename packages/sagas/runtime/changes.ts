@@ -19,9 +19,9 @@ export type Cause = Omit<Lineage, 'correlationid'>;
 
 /** What one transition of a saga writes, or several in a row. It is committed whole, or not at all. */
 export interface Change {
-  /** To the saga's own stream. Without events, it checks the version that the change was decided on. */
+  /** The write to the saga's own stream. Without events, it only checks the version that the change was decided on. */
   write: StreamWrite;
-  /** To the saga's subject, if the change decides the outcome. */
+  /** The writes to the saga's subject, if the change decides the outcome. */
   ofSubject: StreamWrite[];
   tasks: OutgoingTask[];
   timers: AppendEffects['timers'];

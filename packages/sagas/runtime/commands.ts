@@ -7,9 +7,9 @@ import { underway, type PendingStep, type SagaState, type Underway } from '../do
 import { sagaErrors } from '../errors.ts';
 import { answersTo, qualifiedName } from '../needs.ts';
 
-/** What the id of a command says. */
+/** The fields that are encoded in a command's id. */
 export interface CommandName extends Pick<PendingStep, 'step' | 'resumed'> {
-  /** `SERVICE.SAGA`. */
+  /** The saga's qualified name, `SERVICE.SAGA`. */
   saga: string;
   id: string;
 }
@@ -21,7 +21,7 @@ interface Address {
   isOwn?: true;
 }
 
-/** The id of the saga comes last, since it alone may hold a colon. */
+/** Matches a command id. The saga's id comes last, since only it may contain a colon. */
 const COMMAND_ID = /^([a-z0-9-]+\.[a-z0-9-]+):([a-z0-9-]+):(\d+):(.+)$/s;
 
 export function parseCommandId(commandId: string): CommandName | undefined {
@@ -39,7 +39,10 @@ export class SagaCommands {
     this.#decoder = new Decoder([definition.input, ...[...definition.steps.values()].flatMap(answersTo)]);
   }
 
-  /** @throws CodedError `saga-step-unknown` */
+  /**
+   * Looks up a step's definition.
+   * @throws CodedError `saga-step-unknown`
+   */
   stepOf(name: string): StepDefinition {
     const step = this.#definition.steps.get(name);
     if (!step)
@@ -47,12 +50,12 @@ export class SagaCommands {
     return step;
   }
 
-  /** The input of a saga, at its current version. */
+  /** Returns a saga's input, upcast to the current version. */
   inputOf({ input }: Pick<Underway, 'input'>): unknown {
     return this.#decoder.decode(input).data;
   }
 
-  /** As `inputOf`, in any state; undefined if there is no such saga. */
+  /** Like `inputOf`, but in any state of the saga; undefined if there is no such saga. */
   inputIn(saga: SagaState): unknown {
     const input = saga.status === 'ended' ? saga.input : underway(saga)?.input;
     return input && this.inputOf({ input });
@@ -65,12 +68,17 @@ export class SagaCommands {
     return commandId === this.idOf(id, saga, saga.pending.find((each) => each.step === step) ?? { step, resumed: 0 });
   }
 
-  /** Another attempt keeps the id, so that the other service handles the command once. */
+  /**
+   * Returns the id of a step's command. A retry has the same id, so that the other service handles the command once.
+   */
   idOf(id: string, saga: Underway, pending: Pick<PendingStep, 'step' | 'resumed'>): string {
     return this.#addressOf(id, saga, pending).id;
   }
 
-  /** @throws CodedError `message-invalid` if the data of a step does not fit its command */
+  /**
+   * Builds the commands for these steps.
+   * @throws CodedError `message-invalid` if the data of a step does not fit its command
+   */
   tasksFor(id: string, saga: Underway, asked: readonly PendingStep[], writer: EventWriter): OutgoingTask[] {
     return asked.flatMap((pending) => {
       const step = this.stepOf(pending.step);

@@ -15,8 +15,8 @@ import type { Sagas } from './sagas.ts';
 import { sagaSettings } from './settings.ts';
 
 /**
- * Reads the log for one kind of saga, in a group of its own, so that its faults hold up no other kind. The messages of a saga
- * are handled one after another. One that cannot be handled is parked, with the later ones of its saga.
+ * Creates the log consumer for one kind of saga, in its own group, so that its faults hold up no other kind. The
+ * messages of a saga are handled in order. One that cannot be handled is parked, with the later ones of its saga.
  */
 export function createConsumer(context: PartContext, sagas: Sagas) {
   const { log, lot, store, runtime } = context;

@@ -5,7 +5,9 @@ import type { Change } from './changes.ts';
 
 /** Sagas start early while the newest answer that the log brought is younger than this. */
 const FLOWING_WITHIN_MS = 1_000;
-/** Events that are remembered until they come from the log. Those that another replica reads never come. */
+/**
+ * Limit on the events that are remembered until they come from the log. Those that another replica reads never come.
+ */
 const MAX_REMEMBERED = 5_000;
 
 interface Append {
@@ -17,7 +19,7 @@ interface Parts {
   clock: Pick<Clock, 'now'>;
   /** Whether an event may start a saga, by its type. */
   mayStart(event: Pick<Envelope, 'type'>): boolean;
-  /** The start that follows from an event, if that is all that follows. */
+  /** Prepares the change that starts a saga for an event, if the event has no other effect. */
   prepare(event: Envelope): Promise<Change | undefined>;
 }
 
@@ -31,7 +33,7 @@ interface Parts {
 export class EarlyStart {
   readonly #parts: Parts;
   #answeredAt = -Infinity;
-  /** By the id of each event that this process has committed: whether its saga started with it. */
+  /** Whether a saga started early with an event, by the id of each event that this process has committed. */
   readonly #committed = new Map<string, boolean>();
 
   constructor(parts: Parts) {

@@ -17,7 +17,7 @@ export interface SagaHost {
   add(definition: SagaDefinition, subject: SagaSubject | undefined): Sagas;
 }
 
-/** What all sagas of a service share: the timers, the roster and the metrics. */
+/** The part that all sagas of a service share: the timer poller, the roster of processes and the metrics. */
 export const sagaHost: Part<SagaHost, never> = {
   kind: 'saga-host',
   uses: [sagaSettings],

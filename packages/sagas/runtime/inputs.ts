@@ -9,7 +9,7 @@ import type { SagaInput } from '../domain/transition.ts';
 import { answersTo, eventsReadBy, qualifiedName } from '../needs.ts';
 import { parseCommandId, type CommandName } from './commands.ts';
 
-/** What an event means to one saga. A start has no plan yet: that is chosen when it is handled. */
+/** An event translated into an input for one saga. A start has no plan yet: that is chosen when it is handled. */
 export type Addressed = { id: string; input: SagaInput } | { start: unknown };
 
 /** Finds out which sagas of one kind an event of the log concerns. */
@@ -18,7 +18,7 @@ export class SagaInputs {
   readonly #decoder: Decoder<EventType>;
   /** Steps that find their saga by a field of the event, by the wire type of that event. */
   readonly #keyed = new Map<string, (StepDefinition & { key: string })[]>();
-  /** Wire types, at the version that this process writes. */
+  /** The wire types of the service's own events that start the saga, at the version that this process writes. */
   readonly #ownStarts: Set<string>;
 
   constructor(definition: SagaDefinition) {
@@ -33,7 +33,10 @@ export class SagaInputs {
           this.#keyed.set(answer.type, [...(this.#keyed.get(answer.type) ?? []), step]);
   }
 
-  /** Decides by the type alone, of any version, so that other events cost neither decoding nor a transaction. */
+  /**
+   * Whether an event may concern these sagas, judged by its type alone, so that other events cost neither decoding nor
+   * a transaction.
+   */
   concerns(envelope: Envelope): boolean {
     return this.#decoder.find(envelope) !== undefined;
   }
@@ -44,7 +47,8 @@ export class SagaInputs {
   }
 
   /**
-   * Validates an event only if something is wrong with it: those from a store are valid.
+   * Translates an event into inputs for sagas. It is validated only if something is wrong with it, since stored events
+   * are valid.
    * @throws CodedError `message-invalid`, and as `Decoder.decode`
    */
   read(envelope: Envelope): Addressed[] {
@@ -92,11 +96,14 @@ export class SagaInputs {
     const answer = this.#decoder.parse(envelope).data as DataOf<typeof CommandAnswered>;
     if (answer.outcome === 'events') return this.#ofRepeated(step, answer.events);
     if (answer.outcome === 'rejected') return [{ type: 'rejected', step: step.name, detail: answer.detail }];
-    // A step with a key waits on for the answer that comes later, as by a callback.
+    // A step with a key keeps waiting for the answer that comes later, as by a callback.
     return answer.outcome === 'accepted' && hasKey(step) ? [] : [{ type: 'done', step: step.name }];
   }
 
-  /** A repeated answer has all events of the command, so it alone shows that the step lists none of them. */
+  /**
+   * Handles the runtime's answer to a repeated command. It has all of the command's events, so only it can show that
+   * the step lists none of them.
+   */
   #ofRepeated(step: CommandStep, events: WireMessage[]): SagaInput[] {
     const inputs = events.flatMap((event) => this.#toInputs(step, event));
     if (inputs.length > 0 || step.key !== undefined) return inputs;

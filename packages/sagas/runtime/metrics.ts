@@ -25,7 +25,8 @@ export function createSagaMetrics(registry: Registry, steps: StepDefinition[]): 
     labelNames: ['step'],
     registers: [registry],
   });
-  for (const { name: step } of steps) parked.inc({ step }, 0); // so that the first one is an increase
+  // The counters start at 0, so that Prometheus sees the first event as an increase.
+  for (const { name: step } of steps) parked.inc({ step }, 0);
   return (events) => {
     for (const event of events) {
       if (event.type === 'SagaCompensationFailed') parked.inc({ step: event.data.step });
@@ -36,8 +37,8 @@ export function createSagaMetrics(registry: Registry, steps: StepDefinition[]): 
 }
 
 /**
- * Shows what the sagas in progress wait for. Every replica reads the same store and tells the same.
- * @param count all of them by step; where it rejects, nothing is told.
+ * Registers gauges for the sagas in progress, by step. Every replica reads the same store, and reports the same values.
+ * @param count counts the sagas by step; if it rejects, no values are reported.
  */
 export function registerSagaProgress(
   { metrics: registry, clock }: ServiceRuntime,

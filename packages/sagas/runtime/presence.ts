@@ -18,7 +18,7 @@ import { countNeeds } from './timer.ts';
 const LEVEL = 'sagas:roster';
 const READ_INTERVAL_MS = 2_000;
 const RENEW_AFTER_MS = 4_000;
-/** How long a start waits for other processes to finish the sagas that it could not. */
+/** How long a starting process waits for others to finish the sagas that it could not continue. */
 const DRAIN_WITHIN_MS = 40_000;
 
 /**
@@ -39,7 +39,10 @@ export class Presence {
     this.#sagas = sagas;
   }
 
-  /** @throws CodedError `saga-not-deployed` */
+  /**
+   * Returns the plan for a new saga of this kind.
+   * @throws CodedError `saga-not-deployed`
+   */
   planOf(saga: string): Plan {
     const plan = this.#plans.get(saga);
     if (!plan)
@@ -58,7 +61,7 @@ export class Presence {
     await this.#renew();
     const renewing = this.#keepRenewing();
     try {
-      // The others must have read the roster before their sagas are counted.
+      // The other processes must have read the new roster before their sagas are counted.
       if (knowsLess(this.#others, this.#sagas)) await clock.sleep(2 * READ_INTERVAL_MS);
       await this.#waitUntilSolved(() => this.#findStranded());
     } catch (error) {
@@ -68,7 +71,10 @@ export class Presence {
     return renewing;
   }
 
-  /** Only other processes can solve a fault, by ending or by finishing their sagas. */
+  /**
+   * Waits until `findFault` finds nothing. Only other processes can resolve a fault, by ending or by finishing their
+   * sagas.
+   */
   async #waitUntilSolved(findFault: () => Promise<string | undefined>): Promise<void> {
     const { clock, logger } = this.#runtime;
     const end = clock.elapsed() + DRAIN_WITHIN_MS;
@@ -117,7 +123,8 @@ export class Presence {
       stop: async () => {
         stopping.abort();
         await ended;
-        await this.#change(() => this.#others).catch(() => undefined); // the entry expires anyway
+        // A failed removal is ignored, since the entry expires anyway.
+        await this.#change(() => this.#others).catch(() => undefined);
       },
     };
   }
@@ -129,7 +136,10 @@ export class Presence {
     });
   }
 
-  /** @param next gets the instant of this process's stored entry, and returns the roster to store, if any. */
+  /**
+   * Updates the stored roster.
+   * @param next gets the time of this process's stored entry, and returns the roster to store, if any.
+   */
   async #change(next: (ownAt: number) => Roster | undefined): Promise<void> {
     await retryOnConflict(this.#runtime, async () => {
       const { revision, ownAt } = await this.#read();

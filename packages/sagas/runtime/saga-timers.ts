@@ -43,7 +43,7 @@ export class SagaTimers {
     this.#answerTimes = new AnswerTimes(settings.stepTimeoutMs);
   }
 
-  /** What a due timer means to a saga in this state. */
+  /** Translates a due timer into an input for a saga in this state. */
   toInput(id: string, saga: SagaState, data: TimerData): SagaInput {
     const now = this.#clock.now();
     const awaited = pendingSteps(saga).flatMap((pending) => {
@@ -80,7 +80,7 @@ export class SagaTimers {
       );
   }
 
-  /** A step that was not asked for again keeps the instant at which it is due. */
+  /** Builds the timer for a saga's pending steps. A step whose command was not sent again keeps its due time. */
   #awaiting(saga: Underway, { id, before }: TimerContext): { dueAt: number; data: TimerData } {
     const now = this.#clock.now();
     const awaited = saga.pending.map((pending) => {
@@ -95,7 +95,10 @@ export class SagaTimers {
     return { dueAt, data: { awaited, since: firstAsked(awaited, before, now) } };
   }
 
-  /** The record of the failure has the id under the name that the input has for it, as a format's earlier code reads it. */
+  /**
+   * Builds the reminder timer for a failed compensation. It stores the id under the input's field name, where a custom
+   * format's earlier code reads it.
+   */
   #reminding(saga: SagaState, { id, before }: TimerContext): { dueAt: number; data: TimerData } | undefined {
     if (saga.status !== 'compensation-failed') return undefined;
     const now = this.#clock.now();

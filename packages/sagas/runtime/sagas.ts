@@ -22,7 +22,10 @@ import { toFailedSaga, type FailedSaga, type TimerData } from './timer.ts';
 
 interface SagasOptions extends TimerSettings, Pick<ChangeParts, 'subject' | 'count'> {
   context: Pick<PartContext, 'contract' | 'runtime' | 'store'>;
-  /** The plan for a new saga. @throws CodedError `saga-not-deployed` */
+  /**
+   * Returns the plan for a new saga.
+   * @throws CodedError `saga-not-deployed`
+   */
   choosePlan(): Plan;
 }
 
@@ -36,9 +39,9 @@ export interface InputOptions {
 
 interface Handling extends InputOptions {
   toInput(saga: SagaState): SagaInput;
-  /** For a message of the log: its inbox row, which is written only where the saga's state cannot tell a duplicate. */
+  /** The inbox row of a message from the log. It is written only if the saga's state cannot detect a duplicate. */
   inbox?: AppendEffects['inbox'];
-  /** For a message of the log: the id of its own cause, which may be a command of the saga. */
+  /** The causation id of a message from the log, which may be the id of one of the saga's commands. */
   answerTo?: string;
   timer?: TimerData;
   /** The stream nearly always begins here: the input is first decided without asking the store, and the append checks it. */
@@ -56,7 +59,7 @@ interface Gathering {
   handled: Promise<boolean>;
 }
 
-/** Timers read at a time: every saga in progress has one. */
+/** The most timers that are read at a time. Every saga in progress has one. */
 const MAX_TIMERS = 10_000;
 
 /** Runs the sagas of one kind. The events, commands and timer of a transition are one commit, with its inbox row or response. */
@@ -98,14 +101,14 @@ export class Sagas {
   }
 
   /**
-   * Starts a saga, unless one has its id.
+   * Starts a saga, unless one with its id exists.
    * @throws Refusal `id-invalid` · CodedError `message-invalid` · `saga-not-deployed`
    */
   async start(input: unknown, options: InputOptions): Promise<void> {
     return this.startParsed(this.#parse(input), options);
   }
 
-  /** As `start`, for an input that the saga's schema has just returned. */
+  /** Like `start`, for an input that the saga's schema has already parsed. */
   async startParsed(input: unknown, options: InputOptions): Promise<void> {
     const { id, toInput } = this.#toStart(input);
     return this.#handle(id, { ...options, toInput, begins: true });
@@ -121,7 +124,7 @@ export class Sagas {
     return this.#handle(id, { ...options, toInput: () => ({ type: 'resume', by }) });
   }
 
-  /** A saga as the store holds it now. */
+  /** Loads a saga's current state from the store. */
   async load(id: string): Promise<SagaState> {
     return (await this.#states.loadOne(this.#streamOf(id), true)).state;
   }
@@ -131,7 +134,7 @@ export class Sagas {
     return this.#commands.inputIn(saga);
   }
 
-  /** Sagas that wait for an operator, longest first. `complete` is false if there may be more. */
+  /** Lists the sagas whose compensation failed, longest waiting first. `complete` is false if there may be more. */
   async listFailed(): Promise<{ failed: FailedSaga[]; complete: boolean }> {
     const { context, reminderMs } = this.#options;
     const timers = await context.store.dueTimers(context.runtime.clock.now() + reminderMs, MAX_TIMERS);
@@ -168,7 +171,10 @@ export class Sagas {
     }
   }
 
-  /** A timer without the name of a saga was set by the code that a format stands for. */
+  /**
+   * Whether a timer belongs to this kind of saga. One without a saga name was set by the earlier code of a custom
+   * format.
+   */
   owns({ data }: Timer): boolean {
     const { saga } = Object(data) as TimerData;
     return saga === undefined ? this.definition.format !== undefined : saga === this.definition.name;

@@ -13,7 +13,7 @@ interface Parts {
   logger: Logger;
   intervalMs: number;
   /**
-   * How long a timer runs: usually, and at most. One that is due later was set by a clock that was ahead, and is set
+   * The usual and the longest duration of a timer. One that is due later was set by a clock that was ahead, and is set
    * again.
    */
   duration: { usuallyMs: number; mostMs: number };
@@ -21,7 +21,7 @@ interface Parts {
 
 const BATCH_SIZE = 100;
 const RESCHEDULE_INTERVAL_MS = 10_000;
-/** How long a timer is passed over after its handling failed, and how many are at most. */
+/** How long a timer is skipped after its handling failed, and the most timers that are skipped. */
 const PASS_OVER_MS = 30_000;
 const MAX_PASSED_OVER = 20_000;
 
@@ -35,7 +35,7 @@ export function startTimerPoller(
 ): Stoppable {
   const stopping = new AbortController();
   let hastenAt = -Infinity;
-  /** Until when, by the id of each timer. */
+  /** Until when each failing timer is skipped, by its id. */
   const passedOver = new Map<string, number>();
 
   async function round(): Promise<void> {

@@ -8,11 +8,11 @@ import type { PendingStep, Underway } from '../domain/state.ts';
 export interface AwaitedStep {
   step: string;
   attempt: number;
-  /** Tells one resumption from another. */
+  /** The id of the step's command, which differs between resumptions. */
   commandId: string;
-  /** Epoch milliseconds. Without it, the step is due with the timer. */
+  /** When the step times out, in epoch milliseconds. Without it, the step is due with the timer. */
   dueAt?: number;
-  /** How long before that the wait began. */
+  /** The length of the wait that ends at `dueAt`. */
   forMs?: number;
 }
 
@@ -23,10 +23,10 @@ export interface TimerData {
   /** The name of the saga, the version of its input, and the steps that it may still need, separated by spaces. */
   needs?: string;
   awaited?: AwaitedStep[];
-  /** When they were first asked for, in epoch milliseconds. */
+  /** When the awaited steps' commands were first sent, in epoch milliseconds. */
   since?: number;
   parked?: Omit<FailedSaga, 'id'>;
-  /** From the message that set the timer, so that what follows is in the same trace. */
+  /** The trace context of the message that set the timer, so that a timeout continues the same trace. */
   traceparent?: string;
 }
 
@@ -34,7 +34,7 @@ export interface FailedSaga {
   id: string;
   step: string;
   detail: string;
-  /** Epoch milliseconds. */
+  /** When the compensation failed, in epoch milliseconds. */
   since: number;
 }
 
@@ -43,13 +43,16 @@ export interface WaitingSagas {
   step: string;
   waitsFor: 'answer' | 'operator';
   sagas: number;
-  /** Since when the first of them waits, in epoch milliseconds. */
+  /** Since when the oldest of these sagas has waited, in epoch milliseconds. */
   since: number;
 }
 
-/** Longest wait for an answer before the saga asks again for a step that must be done. */
+/** The longest answer timeout for a step that is retried until it is done. */
 const MAX_ANSWER_TIMEOUT_MS = 300_000;
-/** A saga that waits for an event without a timeout has a timer too, since timers are what counts sagas. */
+/**
+ * The timer duration for a saga that waits without a timeout. It needs a timer too, since open sagas are counted by
+ * their timers.
+ */
 const ENDLESS_WAIT_MS = 86_400_000;
 
 export function timerIdOf({ name, format }: SagaDefinition, id: string): string {
@@ -57,8 +60,9 @@ export function timerIdOf({ name, format }: SagaDefinition, id: string): string 
 }
 
 /**
- * Milliseconds to wait for a step: constant while it may time out; ever longer for a command that must be done.
- * @param usualMs for a command without a timeout of its own.
+ * Returns a step's timeout in milliseconds: constant if the step may time out, and growing with each attempt if it must
+ * be done.
+ * @param usualMs the timeout of a command that has none of its own.
  */
 export function timeoutOf(step: StepDefinition, { attempt }: PendingStep, status: Underway['status'], usualMs: number) {
   if (step.kind !== 'command') return step.timeoutMs ?? ENDLESS_WAIT_MS;
@@ -74,20 +78,20 @@ export function longestTimeoutOf(step: StepDefinition, usualMs: number): number 
 }
 
 /**
- * Whether the time of a step is over, when its timer is due. A command whose wait seems not to have begun was timed by a
+ * Whether a step has timed out when its saga's timer fires. A command whose wait seems not to have begun was timed by a
  * clock that was ahead, and counts as expired. A wait for an event or a time never ends early.
  */
 export function isExpired({ dueAt, forMs = Infinity }: AwaitedStep, now: number, isCommand: boolean): boolean {
   return dueAt === undefined || dueAt <= now || (isCommand && dueAt - now > forMs);
 }
 
-/** What `TimerData.needs` says of a saga. */
+/** Builds the value of `TimerData.needs` for a saga. */
 export function describeNeeds(name: string, { status, input, plan, stages }: Underway): string {
   const steps = status === 'running' ? stepsOf(plan) : (status === 'completing' ? plan.afterwards : stages).flat();
   return [name, parseWireType(input.type).version, ...steps].join(' ');
 }
 
-/** A command that is sent again keeps the instant of the first time. */
+/** Returns when a step's command was first sent. Sending it again keeps that time. */
 export function firstAsked([first]: AwaitedStep[], before: TimerData | undefined, now: number): number {
   const again = before?.awaited?.some(({ commandId }) => commandId === first?.commandId);
   return (again && before?.since) || now;
@@ -98,13 +102,13 @@ export function toFailedSaga({ id, data }: Timer): FailedSaga | undefined {
   return parked && { id: sagaId, step: parked.step, detail: parked.detail, since: parked.since };
 }
 
-/** Where `TimerData` has the step. Of several steps at a time, the saga is at the first. */
+/** The paths in `TimerData` at which the current step is found. Of parallel steps, the first counts. */
 const stepPlaces: Record<WaitingSagas['waitsFor'], TimerPlaces> = {
   answer: { text: ['awaited', '0', 'step'], since: ['since'] },
   operator: { text: ['parked', 'step'], since: ['parked', 'since'] },
 };
 
-/** The store counts: every saga in progress has a timer. */
+/** Counts the sagas in progress by step, by having the store count their timers. */
 export async function countWaitingSagas(store: Pick<EventStore, 'countTimers'>): Promise<WaitingSagas[]> {
   const count = async (waitsFor: WaitingSagas['waitsFor']): Promise<WaitingSagas[]> =>
     (await store.countTimers(stepPlaces[waitsFor])).map(({ text: step, timers: sagas, since }) => ({

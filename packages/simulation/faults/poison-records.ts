@@ -8,7 +8,7 @@ type Aim = Pick<PoisonRecordFault, 'group' | 'of' | 'as'>;
 
 interface ActivePoison extends Aim {
   service: string;
-  /** Ids of the records that it has hit. */
+  /** Ids of the records that the fault has hit. */
   records: Set<string>;
   /** Called with the machine that reads the first poisoned record. */
   onRead: ((machine: string, hit: Aim) => void) | undefined;

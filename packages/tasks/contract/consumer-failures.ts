@@ -11,7 +11,10 @@ import {
   type WorkerJob,
 } from './harness.ts';
 
-/** @param use a test bed whose broker soon takes a silent process for dead. */
+/**
+ * The contract tests for consumers that fail.
+ * @param use a test bed whose broker soon takes a silent process for dead.
+ */
 export function consumerFailuresContract(use: () => TasksTestBed): void {
   const startWorker = (job: WorkerJob): Promise<RemoteWorker> => use().under.startWorker(job);
 

@@ -9,15 +9,15 @@ import type { ExchangeKind } from '../routing.ts';
 export interface TasksUnderTest {
   /** The adapter's own clock. */
   clock: Clock;
-  /** One more client of the same broker. */
+  /** Opens one more client of the same broker. */
   client(): Promise<Tasks>;
   /** Starts a worker in another process, or in what stands for one. */
   startWorker(job: WorkerJob): Promise<RemoteWorker>;
-  /** Closes its clients too. */
+  /** Closes the broker and its clients. */
   close(): Promise<void>;
 }
 
-/** What a worker consumes. It declares the queue if that is temporary. */
+/** The queue that a test worker consumes. The worker declares it if it is temporary. */
 export interface WorkerJob {
   queue: string;
   prefetch: number;
@@ -25,15 +25,15 @@ export interface WorkerJob {
 }
 
 export interface RemoteWorker {
-  /** Ids of the envelopes that it received. */
+  /** Returns the ids of the envelopes that the worker has received. */
   received(): string[];
-  /** Settles its deliveries with `done`, and all later ones: until then its handlers wait. */
+  /** Lets the worker settle its deliveries, and all later ones, with `done`. Until then its handlers wait. */
   finish(): Promise<void>;
-  /** How many of its handlers have ended. */
+  /** Returns how many of the worker's handlers have ended. */
   finished(): number;
-  /** Kills it: it closes nothing. */
+  /** Kills the worker without closing anything. */
   kill(): Promise<void>;
-  /** Stops it, with its connections open. */
+  /** Freezes the worker, with its connections left open. */
   pause(): void;
   resume(): void;
 }
@@ -45,7 +45,7 @@ export interface TasksTestBed {
   other: Tasks;
   under: TasksUnderTest;
   name(what: string): string;
-  /** A new queue, the only one bound to a new direct exchange. */
+  /** Creates a new queue, as the only one bound to a new direct exchange. */
   queue(spec?: Omit<QueueSpec, 'name'>): Promise<BoundQueue>;
   exchange(kind: ExchangeKind): Promise<string>;
   until(what: string, condition: () => boolean | Promise<boolean>, ms?: number): Promise<void>;
@@ -57,7 +57,7 @@ export interface BoundQueue {
   /** Publishes messages numbered from `first`. */
   send(count: number, first?: number): Promise<void>;
   depth(): Promise<DepthCounts | undefined>;
-  /** See `expectDepth`. */
+  /** Asserts this queue's depth, as the function `expectDepth` does. */
   expectDepth(expected: Partial<DepthCounts>): Promise<void>;
 }
 
@@ -108,7 +108,7 @@ export async function openTasksTestBed(open: () => Promise<TasksUnderTest>): Pro
   };
 }
 
-/** Compares a queue's depth: at once if the adapter's depths are exact, else until it fits, for 15 s at most. */
+/** Asserts a queue's depth: at once if the adapter's depths are exact, or else by polling for up to 15 s. */
 export async function expectDepth(
   clock: Clock,
   tasks: Tasks,
@@ -180,7 +180,7 @@ export function publishSteadily(tasks: Tasks, exchange: string) {
   };
 }
 
-/** Something a handler waits for. */
+/** Creates a gate that a handler waits for until the test opens it. */
 export function gate(): { opened: Promise<void>; open(): void } {
   let open: () => void = () => undefined;
   const opened = new Promise<void>((resolve) => {

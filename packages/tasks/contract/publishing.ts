@@ -3,7 +3,7 @@ import { MAX_TASK_BYTES, type TasksFeatures } from '../port.ts';
 import { findDepth, ids, scripted, task, type TasksTestBed } from './harness.ts';
 
 export function publishingContract(use: () => TasksTestBed, features: TasksFeatures): void {
-  /** Queues bound to an exchange by the patterns given, and how many messages each has. */
+  /** Binds one queue to an exchange for each pattern, and can count the messages in each. */
   async function bound(exchange: string, patterns: string[]) {
     const { tasks, name } = use();
     const queues = patterns.map((pattern) => ({ name: name('bound'), pattern }));

@@ -23,7 +23,7 @@ export function retriesContract(use: () => TasksTestBed, features: TasksFeatures
     expect(letters).toMatchObject([
       { reason: 'third', attempts: 3, exchange: flaky.seen[0]?.exchange, routingKey: 'key', envelope: { id: '0' } },
     ]);
-    // Adapters may stamp by a clock of their server's.
+    // The tolerance is wide, since an adapter may use its server's clock.
     expect(Math.abs((letters[0]?.at ?? 0) - before)).toBeLessThan(60_000);
     await consumer.stop();
     await expectDepth({ ready: 0, unsettled: 0, retrying: 0, dead: 1 });

@@ -11,7 +11,7 @@ import { retriesContract } from './retries.ts';
 export type SessionTimeout = 'short' | 'long';
 
 /**
- * What every adapter of the work queue must do.
+ * The contract suite that every adapter of the work queue must pass.
  * @param open a broker without messages, or one whose names the tests do not use.
  */
 export function tasksContract(

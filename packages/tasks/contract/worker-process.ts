@@ -4,7 +4,7 @@ import type { Tasks } from '../port.ts';
 import type { RemoteWorker, WorkerJob } from './harness.ts';
 import { startLocalWorker } from './worker.ts';
 
-/** Sent by the process when it has begun, and after each change. */
+/** The report that a worker process sends when it has started, and after each change. */
 interface WorkerReport {
   received: string[];
   finished: number;
@@ -49,7 +49,7 @@ export async function forkWorker(
   };
 }
 
-/** The process itself: works until it is killed, or until its parent has gone. */
+/** The main function of a worker process, which works until it is killed or its parent has gone. */
 export async function runWorkerProcess(open: (settings: Record<string, unknown>) => Promise<Tasks>): Promise<void> {
   const { settings, job } = JSON.parse(process.argv[2] ?? '{}') as {
     settings: Record<string, unknown>;

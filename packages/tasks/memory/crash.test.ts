@@ -162,7 +162,7 @@ test('a client that was taken for dead fetches nothing by its old session, so th
   await clock.sleep(100);
   first.expireSession();
   await first.publish(publish(1));
-  await clock.sleep(1_500); // by then it has begun anew
+  await clock.sleep(1_500); // By then the client has begun a new session.
   first.crash();
   const second = incarnate();
   const { seen, handle } = scripted();

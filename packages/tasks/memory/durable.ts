@@ -3,13 +3,16 @@ import type { Topology } from '../port.ts';
 import { findMissingTopology, requireQueue, type DeclaredExchange, type DeclaredTopology } from '../topology.ts';
 import { MemoryQueue } from './queue.ts';
 
-/** What survives a crash: exchanges, queues with their messages, and sessions. */
+/**
+ * The data of the in-memory work queue, which survives a simulated crash: exchanges, queues with their messages, and
+ * sessions.
+ */
 export class DurableTasks implements DeclaredTopology {
   readonly exchanges = new Map<string, DeclaredExchange>();
   readonly queues = new Map<string, MemoryQueue>();
   /** The last heartbeat of each session, in epoch ms. */
   readonly sessions = new Map<number, number>();
-  /** Between the clients that share this. */
+  /** The wakeups between the clients that share this state. */
   readonly wakeup: Wakeup = localWakeup();
   #lastMessage = 0;
   #lastSession = 0;
@@ -20,7 +23,7 @@ export class DurableTasks implements DeclaredTopology {
     return this.#lastSession;
   }
 
-  /** Makes its deliveries ready again, and deletes its temporary queues. */
+  /** Ends a session: its deliveries become ready again, and its temporary queues are deleted. */
   endSession(session: number): void {
     this.sessions.delete(session);
     for (const queue of [...this.queues.values()]) {
@@ -29,7 +32,10 @@ export class DurableTasks implements DeclaredTopology {
     }
   }
 
-  /** @throws CodedError `topology-differs` · `exchange-unknown` · `queue-unknown` */
+  /**
+   * Creates the missing parts of a topology.
+   * @throws CodedError `topology-differs` · `exchange-unknown` · `queue-unknown`
+   */
   declare(topology: Topology, session: number): void {
     const { exchanges, queues, bindings } = findMissingTopology(this, topology, session);
     for (const { name, kind } of exchanges) this.exchanges.set(name, { kind, bindings: [] });

@@ -3,9 +3,9 @@ import type { Settlement } from '../settlement.ts';
 import { retryPolicyOf, type DeclaredQueue } from '../topology.ts';
 
 export interface StoredTask {
-  /** Grows from message to message over all queues: the order of each. */
+  /** The message's id. Ids increase across all queues, and so give each queue's order. */
   id: number;
-  /** As `encodeTask` makes it. */
+  /** The message, as `encodeTask` encodes it. */
   line: string;
   attempt: number;
   retries: number;
@@ -24,7 +24,7 @@ export class MemoryQueue implements DeclaredQueue {
   readonly name: string;
   readonly retry: RetryPolicy;
   owner?: number;
-  /** In the order of their ids. */
+  /** The ready messages, in the order of their ids. */
   #ready: StoredTask[] = [];
   #waiting: { task: StoredTask; readyAt: number }[] = [];
   readonly #unsettled = new Map<number, { task: StoredTask; session: number }>();
@@ -52,7 +52,10 @@ export class MemoryQueue implements DeclaredQueue {
     return taken;
   }
 
-  /** @returns whether the session had the delivery. */
+  /**
+   * Settles a delivery.
+   * @returns whether the session held it.
+   */
   settle(session: number, id: number, settlement: Settlement, now: number): boolean {
     const held = this.#unsettled.get(id);
     if (held?.session !== session) return false;

@@ -6,9 +6,9 @@ interface Options {
   durable: DurableTasks;
   /** A session without a heartbeat for this long is dead. */
   sessionMs: number;
-  /** Called when others took this session for dead, and a new one has begun. */
+  /** Called when other clients took this session for dead, and a new one has begun. */
   onReplaced(): void;
-  /** Called after it ended sessions that had fallen silent. */
+  /** Called after this client has ended other sessions that had fallen silent. */
   onOthersExpired(): void;
   /** Called at each heartbeat. */
   onHeartbeat(): void;
@@ -24,13 +24,13 @@ export class MemorySession {
     this.#options = options;
   }
 
-  /** Begins the session when first read. */
+  /** The session's id. The first read begins the session. */
   get id(): number {
     if (this.#id === 0) this.#begin();
     return this.#id;
   }
 
-  /** Begins a new session if this one has ended: nobody would ever release what an ended session takes. */
+  /** Begins a new session if this one has ended, since deliveries taken by an ended session would never be released. */
   renewIfExpired(): void {
     const { durable, onReplaced } = this.#options;
     if (this.#id === 0 || durable.sessions.has(this.#id)) return;
@@ -68,7 +68,10 @@ export class MemorySession {
     this.#schedule();
   }
 
-  /** A session that was silent itself cannot tell who else was, and waits for their next heartbeat. */
+  /**
+   * Ends the sessions that have fallen silent. If this one was silent itself, it cannot judge the others, and waits for
+   * their next heartbeat.
+   */
   #endSilentSessions(now: number, last: number): void {
     const { durable, sessionMs, onOthersExpired } = this.#options;
     if (last <= now - sessionMs) return;

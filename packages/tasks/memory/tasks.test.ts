@@ -44,7 +44,7 @@ async function elsewhere(clock: Clock, client: (clock: Clock) => MemoryTasks, jo
   };
 }
 
-/** A clock whose timers, while it is paused, wait for its going on. */
+/** Wraps a clock so that its timers wait while it is paused. */
 function pausable(clock: Clock): { clock: Clock; pause(): void; resume(): void } {
   let paused = false;
   const missed: (() => void)[] = [];

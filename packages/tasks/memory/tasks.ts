@@ -24,7 +24,7 @@ import type { StoredTask } from './queue.ts';
 export interface MemoryTasksOptions {
   clock: Clock;
   random: Random;
-  /** What an earlier client left behind, or what several share. */
+  /** The state that an earlier client left behind, or that several clients share. */
   durable?: DurableTasks;
   /** Wakeups between the clients that share `durable`, which has its own by default. */
   wakeup?: Wakeup;
@@ -36,9 +36,12 @@ export interface MemoryTasksOptions {
 export interface MemoryTasks extends Tasks {
   /** Ends this client without notice, as a broken connection does: its deliveries come again at once. */
   crash(): void;
-  /** The broker takes this client for dead while it goes on: its deliveries come again, to any consumer. */
+  /**
+   * Makes the broker take this client for dead while it keeps running, so its deliveries are redelivered to any
+   * consumer.
+   */
   expireSession(): void;
-  /** Whether a handler runs. */
+  /** Whether any handler is running. */
   busy(): boolean;
 }
 
@@ -100,7 +103,7 @@ class MemoryTasksClient {
       sessionMs,
       onReplaced: () => this.#redeclareTemporary(),
       onOthersExpired: () => this.#wake(durable.queues.keys()),
-      onHeartbeat: () => this.#deliverSoon(), // a wakeup may have been lost
+      onHeartbeat: () => this.#deliverSoon(), // Each heartbeat also delivers, since a wakeup may have been lost.
     });
   }
 
@@ -218,7 +221,9 @@ class MemoryTasksClient {
     this.#durable.dropQueue(queue);
   }
 
-  /** By a timer: nothing is delivered within another call, nor to a client whose clock has stopped. */
+  /**
+   * Schedules deliveries on a timer, so that none happens within another call, or to a client whose clock has stopped.
+   */
   #deliverSoon(): void {
     if (this.#over) return;
     this.#cancelDelivery ??= this.#options.clock.after(0, () => {

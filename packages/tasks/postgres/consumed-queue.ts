@@ -12,7 +12,7 @@ export class ConsumedQueue {
   readonly queue: string;
   readonly watermark = new LowWatermark();
   readonly #workers = new Set<DeliveryWorker<ClaimedDelivery>>();
-  /** False after a fetch that found fewer than there was room for, until a wakeup. */
+  /** Whether the queue may have messages. It is false after a fetch that did not fill its slots, until a wakeup. */
   mayHaveMessages = true;
 
   constructor(queue: string) {
@@ -24,7 +24,10 @@ export class ConsumedQueue {
     this.mayHaveMessages = true;
   }
 
-  /** @returns whether it was the last. */
+  /**
+   * Removes a consumer.
+   * @returns whether it was the queue's last.
+   */
   removeConsumer(worker: DeliveryWorker<ClaimedDelivery>): boolean {
     this.#workers.delete(worker);
     return this.#workers.size === 0;
@@ -40,7 +43,10 @@ export class ConsumedQueue {
     return [...this.#workers].flatMap((worker) => [...worker.inFlight]);
   }
 
-  /** Gives it to the consumer with the most free slots. @returns false when none has any left. */
+  /**
+   * Gives a delivery to the consumer with the most free slots.
+   * @returns false if none has a free slot.
+   */
   dispatch(claimed: ClaimedDelivery): boolean {
     let freest: DeliveryWorker<ClaimedDelivery> | undefined;
     for (const worker of this.#workers) if (worker.freeSlots > (freest?.freeSlots ?? 0)) freest = worker;

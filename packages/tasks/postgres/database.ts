@@ -12,11 +12,11 @@ export interface Statement {
 
 /** A connection, or a pool that picks one. */
 export interface Queryable {
-  /** Rows as the driver makes them. */
+  /** Runs a statement, and returns the rows as the driver makes them. */
   rows<Row extends pg.QueryResultRow>(statement: Statement, values?: unknown[]): Promise<Row[]>;
 }
 
-/** A pool. Its errors are the port's `tasks-unavailable`, unless a retry would change nothing. */
+/** A connection pool. Its errors become the port's `tasks-unavailable`, unless a retry would change nothing. */
 export interface TasksDatabase extends Queryable {
   /** Commits all that `work` does, or nothing. */
   transaction<T>(work: (connection: Queryable) => Promise<T>): Promise<T>;
@@ -37,7 +37,10 @@ const SETTINGS = {
   jit: 'off',
 };
 
-/** @param connections at most; made as needed. */
+/**
+ * Opens the connection pool of the work queue.
+ * @param connections the most connections; they are opened as needed.
+ */
 export function openTasksDatabase(url: string, connections: number, watch?: WatchConnections): TasksDatabase {
   const pool = new PostgresPool({
     url,

@@ -26,7 +26,7 @@ const SELECT_DEAD_LETTERS = {
     select id::text as id, reason, attempts, (extract(epoch from at) * 1000)::float8 as at, task
     from tasks.dead where queue = $1 order by id limit $2`,
 };
-/** Dead letters get new ids, and so go to the end of the queue. */
+/** The statement that redrives dead letters. They get new ids, and so go to the end of the queue. */
 const REDRIVE = {
   name: 'tasks-redrive',
   text: `

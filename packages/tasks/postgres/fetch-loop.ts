@@ -12,7 +12,7 @@ import type { TopologyCache } from './topology-cache.ts';
 
 const RECOVER = { name: 'tasks-recover', text: 'select tasks.recover($1, $2, $3) as stands' };
 
-/** Of one step. */
+/** The most settlements in one step of the fetch loop. */
 const MAX_SETTLEMENTS = 1_000;
 /** After a step with fewer messages than this, the next waits a moment for more. */
 const LIGHT_STEP = 8;
@@ -33,11 +33,11 @@ interface Options {
   logger?: Logger;
   sessionKeeper: SessionKeeper;
   topologies: TopologyCache;
-  /** Time between two looks at a queue without a wakeup. */
+  /** The polling interval of a queue when no wakeup arrives. */
   pollMs: number;
-  /** How long a light step waits for more messages. */
+  /** How long a step with few messages waits for more. */
   lingerMs: number;
-  /** How long settlements wait for others, or for a step that fetches: nobody waits for them. */
+  /** How long settlements wait for others, or for a step that fetches. No caller waits for them. */
   settleMs: number;
 }
 
@@ -56,11 +56,11 @@ export class FetchLoop {
   #dueAt = Infinity;
   #cancelLinger: () => void = () => undefined;
   #cancelPoll: (() => void) | undefined;
-  /** An answer was lost: the session may hold deliveries that no consumer has. */
+  /** Whether a response was lost, so that the session may hold deliveries that no consumer has. */
   #unsure = false;
   #failing = false;
   #closed = false;
-  /** Messages that the last step settled or fetched, and when it ended. */
+  /** The number of messages that the last step settled or fetched, and when it ended. */
   #load = 0;
   #endedAt = 0;
 
@@ -77,7 +77,7 @@ export class FetchLoop {
   }
 
   /**
-   * For a worker that has stopped. Resolves when its settlements are written, or after `ms`.
+   * Removes a worker that has stopped, and resolves when its settlements are written, or after `ms`.
    * @returns whether it was the last of its queue.
    */
   async removeConsumer(queue: string, worker: DeliveryWorker<ClaimedDelivery>, ms: number): Promise<boolean> {
@@ -118,7 +118,7 @@ export class FetchLoop {
     this.#cancelLinger();
   }
 
-  /** The queue may have messages. */
+  /** Signals that a queue may have messages. */
   wake(queue: string): void {
     const consumed = this.#queues.get(queue);
     if (!consumed || consumed.mayHaveMessages) return;
@@ -141,7 +141,10 @@ export class FetchLoop {
     this.#cancelLinger = clock.after(pause, () => this.#stepNow());
   }
 
-  /** A step costs much the same for one message and for fifty, so where they come one by one it waits for some. */
+  /**
+   * Returns the pause before the next step. A step costs much the same for one message as for fifty, so it waits if
+   * they come one by one.
+   */
   #pause(fetching: boolean): number {
     const { clock, lingerMs, settleMs } = this.#options;
     if (this.#settlements.hasWaiters || this.#settlements.size >= MAX_SETTLEMENTS) return 0;
@@ -214,7 +217,7 @@ export class FetchLoop {
     }
   }
 
-  /** Puts back what the database gave this session in an answer that never came. */
+  /** Returns to their queues the deliveries that this session claimed in a response that was lost. */
   async #recover(session: ConsumerSession): Promise<void> {
     const ids = [
       ...this.#inFlight().filter((claimed) => claimed.session === session.id),

@@ -1,8 +1,8 @@
 /** A message whose publisher commits up to this much after it got its id is found by ordinary scans. */
 const LATE_COMMIT_MS = 250;
-/** One that is committed later still is found by a full scan. */
+/** The interval of full scans, which find a message that was committed even later. */
 const FULL_SCAN_INTERVAL_MS = 1_000;
-/** Full scans may take a twentieth of the time. */
+/** Full scans are spaced so that they take at most a twentieth of the time. */
 const FULL_SCAN_SPACING = 20;
 
 /**
@@ -31,7 +31,10 @@ export class LowWatermark {
     return 0;
   }
 
-  /** A scan has ended. @param last the highest id it fetched; everything below has been fetched too. */
+  /**
+   * Records the end of a scan.
+   * @param last the highest id that it fetched; everything below has been fetched too.
+   */
   scanned(now: number, last: number): void {
     this.#passed = Math.max(this.#passed, last);
     if (this.#began === undefined) return;

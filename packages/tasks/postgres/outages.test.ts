@@ -59,7 +59,7 @@ async function broker(settings: Settings = {}): Promise<TasksTestBed & { sql: pg
   };
 }
 
-/** Stands between a client and its server; `lose` swallows the next answer to arrive, and cuts that connection. */
+/** Starts a proxy between a client and its server. `lose` swallows the next response, and cuts that connection. */
 async function lossyWire(url: string) {
   const { host, port } = new pg.Client({ connectionString: url });
   let losing = 0;

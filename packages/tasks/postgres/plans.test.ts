@@ -6,7 +6,7 @@ import { openTasksDatabase, type TasksDatabase } from './database.ts';
 import { migrateTasks } from './migrate.ts';
 
 const BACKLOG = 20_000;
-/** A function's plans are kept from the sixth time on. */
+/** The number of rounds. PostgreSQL caches a function's plans from the sixth call on. */
 const ROUNDS = 8;
 const STEP = { name: 'step', text: 'select * from tasks.step($1, 0, $2, $3, $4, $5, $6, $7)' };
 const AGAIN = { type: 'again', queue: 1, delayMs: 0, attempt: 2, retries: 1 };
@@ -61,7 +61,7 @@ test('a step finds its rows by index, though its plans were made on empty tables
   const taken = (await step(10)).map(({ id }) => id);
   expect(taken).toHaveLength(10);
   await expect(step(10, taken.slice(2), taken.slice(0, 2))).resolves.toHaveLength(10);
-  await session.close(); // its connection tells what it has read as it ends
+  await session.close(); // A connection reports its read statistics when it ends.
   await waitUntil('the statistics say what was read', async () => (await rowsRead()) > 0, { withinMs: 10_000 });
   await expect(rowsRead()).resolves.toBeLessThan(500);
 });

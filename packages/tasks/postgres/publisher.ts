@@ -8,7 +8,7 @@ import type { StoredTopology, TopologyCache } from './topology-cache.ts';
 
 const PUBLISH = { name: 'tasks-publish', text: 'select tasks.publish($1, $2, $3) as published' };
 
-/** Of one statement, unless a single call has more: calls are never split. */
+/** The size limit of one statement, unless a single call has more, since calls are never split. */
 const MAX_CHARACTERS = 4_000_000;
 
 interface EncodedTask {
@@ -56,7 +56,7 @@ export class PostgresTaskPublisher {
     });
   }
 
-  /** At the end of this event loop turn: callers that one commit has released publish again together. */
+  /** Sends at the end of this event loop turn, so that callers that one commit has released publish together again. */
   #soon(): void {
     if (this.#busy || this.#calls.length === 0) return;
     this.#busy = true;

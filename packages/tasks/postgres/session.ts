@@ -6,8 +6,8 @@ const BEGIN = { name: 'tasks-begin', text: 'insert into tasks.sessions default v
 /** No retry waits longer, unless its queue's policy says so. */
 const MAX_RETRY_WAIT_MS = 600_000;
 /**
- * A heartbeat in the future, or a retry that is due later than any can be, was written by a clock that ran ahead: both
- * become now.
+ * The heartbeat statement. A heartbeat in the future, or a retry that is due later than any can be, was written by a
+ * clock that ran ahead, and is reset to now.
  */
 const BEAT = {
   name: 'tasks-beat',
@@ -25,7 +25,7 @@ const BEAT = {
 const EXPIRE_SILENT = { name: 'tasks-bury', text: 'select tasks.bury($1) as queue' };
 const END = { name: 'tasks-finish', text: 'select tasks.finish($1) as queue' };
 
-/** What a process claims messages by. Others end it when it falls silent. */
+/** The session through which a process claims messages. Other processes end it when it falls silent. */
 export interface ConsumerSession {
   readonly id: number;
   epoch: number;
@@ -37,7 +37,7 @@ interface Options {
   logger?: Logger;
   /** A session silent for this long is dead. */
   sessionMs: number;
-  /** A session has begun: the first, or one that replaces a lost one. Declares the temporary queues that go with it. */
+  /** Called when a session has begun, first or as a replacement, to declare the temporary queues that go with it. */
   onBegin(session: ConsumerSession): Promise<void>;
   /** Called with queues that have got messages back. */
   onRelease(queues: string[]): void;
@@ -55,7 +55,7 @@ export class SessionKeeper {
     this.#options = options;
   }
 
-  /** The session; begins one if there is none, or if it was lost. */
+  /** Returns the session, and begins one if there is none or it was lost. */
   current(): Promise<ConsumerSession> {
     if (this.#current) return this.#current;
     const beginning = this.#begin();
@@ -66,12 +66,12 @@ export class SessionKeeper {
     return beginning;
   }
 
-  /** Whether no other session has replaced it. */
+  /** Whether a session is still the current one. */
   async isCurrent(session: ConsumerSession): Promise<boolean> {
     return this.#current !== undefined && (await this.#current) === session;
   }
 
-  /** For callers that find out that a session has ended. */
+  /** Forgets a session that a caller has found to have ended. */
   async discard(session: ConsumerSession): Promise<void> {
     if (!(await this.isCurrent(session))) return;
     this.#current = undefined;
@@ -114,7 +114,8 @@ export class SessionKeeper {
         sessionMs,
       ]);
       if (!row?.alive) await this.#replace(session);
-      // One that was silent itself (the server was away) can't tell who else was, and waits for their next beat.
+      // A session that was silent itself, as in an outage of the server, cannot judge others, and waits for their next
+      // beat.
       else if (row.punctual && row.silent)
         this.#release(await database.rows<{ queue: string }>(EXPIRE_SILENT, [sessionMs]));
       this.#failing = false;

@@ -1,7 +1,7 @@
 import type { Settlement } from '../settlement.ts';
 import type { ClaimedDelivery } from './consumed-queue.ts';
 
-/** A settlement that is not in the database yet; `back` is for what was fetched and not begun. */
+/** A settlement that is not in the database yet. `back` returns a delivery that was fetched but not begun. */
 export interface PendingSettlement {
   claimed: ClaimedDelivery;
   settlement: Settlement | { type: 'back' };
@@ -18,7 +18,7 @@ export class PendingSettlements {
     return this.#pending.length;
   }
 
-  /** Whether somebody waits for `flushed`. */
+  /** Whether a caller is waiting for `flushed`. */
   get hasWaiters(): boolean {
     return this.#waiters.length > 0;
   }
@@ -28,17 +28,17 @@ export class PendingSettlements {
     this.#given += 1;
   }
 
-  /** The oldest, which stay until `drop`. */
+  /** Returns the oldest settlements, which stay queued until `drop`. */
   peek(most: number): PendingSettlement[] {
     return this.#pending.slice(0, most);
   }
 
-  /** Deliveries of a session among them. */
+  /** Returns the deliveries of one session that have a pending settlement. */
   ofSession(session: number): ClaimedDelivery[] {
     return this.#pending.flatMap(({ claimed }) => (claimed.session === session ? [claimed] : []));
   }
 
-  /** Removes the oldest `count`: they are written, or belong to others by now. */
+  /** Removes the oldest `count` settlements, because they are written, or their deliveries belong to others by now. */
   drop(count: number): void {
     this.#pending.splice(0, count);
     this.#through += count;
@@ -47,14 +47,14 @@ export class PendingSettlements {
     for (const { resolve } of ready) resolve();
   }
 
-  /** Resolves when all that were added so far have been dropped. */
+  /** Resolves when all settlements added so far have been dropped. */
   flushed(): Promise<void> {
     if (this.#pending.length === 0) return Promise.resolve();
     return new Promise((resolve) => this.#waiters.push({ until: this.#given, resolve }));
   }
 }
 
-/** As `tasks.step` takes them. */
+/** Converts settlements into the parameters of the SQL function `tasks.step`. */
 export function settlementParameters(
   settled: PendingSettlement[],
 ): [queues: number[], ids: number[], others: string | null] {

@@ -21,7 +21,7 @@ export interface QueueFetch {
   floor: number;
 }
 
-/** What a session does in one statement and one commit. */
+/** The work that a consumer session does in one statement and one commit. */
 interface Step {
   session: ConsumerSession;
   settled: PendingSettlement[];

@@ -18,7 +18,7 @@ tasksContract(
     const clients: Tasks[] = [];
     return {
       clock: systemClock,
-      // Each has wakeups of its own: clients reach each other only through the server, as processes do.
+      // Each client has its own wakeups, so clients reach each other only through the server, as processes do.
       async client() {
         const tasks = await openPostgresTasks({
           ...settings,

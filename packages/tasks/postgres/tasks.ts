@@ -25,20 +25,20 @@ export interface PostgresTasksOptions {
   logger?: Logger;
   /** A process that is silent for this long is taken for dead, and its deliveries come again. Default 5 s. */
   sessionMs?: number;
-  /** Time between two looks at a queue without a wakeup. Default 250 ms. */
+  /** The polling interval of a queue when no wakeup arrives. Default 250 ms. */
   pollMs?: number;
-  /** Where messages come one by one, how long they wait for others. Default 2 ms. */
+  /** How long messages that come one by one wait for others. Default 2 ms. */
   lingerMs?: number;
   /** How long settlements wait for others, or for a fetch. Default 25 ms. */
   settleMs?: number;
-  /** Wakeups to and from other processes too, over one more connection. Default true. */
+  /** Whether to exchange wakeups with other processes, over one more connection. Default true. */
   notify?: boolean;
   watch?: WatchConnections | undefined;
 }
 
 const DEFAULTS = { sessionMs: 5_000, pollMs: 250, lingerMs: 2, settleMs: 25, notify: true };
 const CHANNEL = 'tradewind_tasks';
-/** One publishes, one fetches and settles; all else is rare. */
+/** The size of the pool: one connection publishes, one fetches and settles, and all else is rare. */
 const CONNECTIONS = 2;
 
 export const postgresTasksFeatures: TasksFeatures = {
@@ -50,7 +50,10 @@ export const postgresTasksFeatures: TasksFeatures = {
   exactDepths: true,
 };
 
-/** Durable work queues without a broker. @throws CodedError `tasks-unavailable` when the server does not answer. */
+/**
+ * Opens durable work queues on PostgreSQL, which need no broker.
+ * @throws CodedError `tasks-unavailable` when the server does not answer.
+ */
 export async function openPostgresTasks(options: PostgresTasksOptions): Promise<Tasks> {
   const { url, clock, random, wakeup, logger, sessionMs, pollMs, lingerMs, settleMs, notify } = {
     ...DEFAULTS,

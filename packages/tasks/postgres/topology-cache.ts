@@ -19,7 +19,7 @@ const READ = {
         from tasks.bindings b join tasks.queues q on q.id = b.queue) as bindings
     from tasks.topology`,
 };
-/** The first migration says what these locks mean. */
+/** The statement that takes a session's advisory lock. The first migration says what these locks mean. */
 const LOCK_SESSION = { name: 'tasks-lock-session', text: 'select pg_advisory_xact_lock_shared(1952543595, $1)' };
 const LOCK = { name: 'tasks-lock', text: 'select pg_advisory_xact_lock(1952543595, 0)' };
 const DECLARE = { name: 'tasks-declare', text: 'select tasks.declare($1, $2, $3, $4)' };
@@ -66,7 +66,10 @@ export class TopologyCache {
     return reading;
   }
 
-  /** @param owner session that the temporary queues belong to, 0 where there are none. */
+  /**
+   * Creates the missing parts of a topology.
+   * @param owner the session that the temporary queues belong to; 0 if there are none.
+   */
   async declare(topology: Topology, owner: number): Promise<void> {
     await this.#database.transaction(async (connection) => {
       if (owner !== 0) await connection.rows(LOCK_SESSION, [owner]);

@@ -13,7 +13,7 @@ import { memoryViewStore } from '../store/memory/store.ts';
 import { LiveConsumer } from './consumer.ts';
 import { parkingKey } from './fold-or-park.ts';
 
-/** Charges of one stream, and consumers to which the test delivers them as it likes. */
+/** Creates one stream of charge events, and consumers to which the test delivers them in any order. */
 async function setUp(charges: number[]) {
   const clock = new VirtualClock();
   const bed = new ViewTestBed(clock);

@@ -38,10 +38,13 @@ export async function startConsumer(running: RunningView): Promise<Stoppable> {
   };
 }
 
-/** The generation's own position decides, not what the log delivers. */
+/**
+ * Folds log records into the live generation. It goes by the generation's stored position, not by what the log
+ * delivers.
+ */
 export class LiveConsumer {
   readonly #running: RunningView;
-  /** By partition, as long as its batches succeed. */
+  /** The writer for each partition, reused as long as its batches succeed. */
   readonly #writers = new Map<string, GenerationWriter>();
 
   constructor(running: RunningView) {
@@ -59,7 +62,7 @@ export class LiveConsumer {
     }
   }
 
-  /** Skips the records that the generation has, and first reads those that it lacks. */
+  /** Folds a batch. It skips the records that the generation already has, and first reads any that it has missed. */
   async #take(batch: LogRecord[]): Promise<void> {
     const [first] = batch;
     if (!first) return;
@@ -76,7 +79,10 @@ export class LiveConsumer {
     this.#writers.set(partitionName(first), writer);
   }
 
-  /** Whoever moved the position may have parked records on the way, so the lot is read after the position. */
+  /**
+   * Gets a partition's writer. The parking lot is read after the position, since another writer may have parked records
+   * while moving it.
+   */
   async #borrowWriter(first: LogRecord): Promise<GenerationWriter> {
     const kept = this.#writers.get(partitionName(first));
     this.#writers.delete(partitionName(first));
@@ -87,7 +93,9 @@ export class LiveConsumer {
   }
 }
 
-/** Folds a record that was left out. It waits until the position is past it, so that it cannot overtake another. */
+/**
+ * Folds a record that was parked. It waits until the position is past the record, so that it cannot overtake another.
+ */
 async function redrive(running: RunningView, record: LogRecord): Promise<void> {
   const writer = await openLive(running);
   if (writer.positionOf(record) <= record.offset)

@@ -26,8 +26,8 @@ async function foldOrParkOne(record: LogRecord, writer: GenerationWriter, parkin
 }
 
 /**
- * Records wait behind a parked one of their topic and key, which covers its stream. With the topic in the name, all
- * records of a parked key come from one partition, and so are parked in their order.
+ * Returns a record's parking key: its topic and key, which covers its stream. With the topic in it, all records of a
+ * parked key come from one partition, and so are parked in order.
  */
 export function parkingKey({ topic, key }: LogRecord): string {
   return `${topic.slice(topic.indexOf('.') + 1)}/${key}`;

@@ -6,12 +6,12 @@ import { foldIntents, intentOf, type Folded, type Intent } from '../fold/changes
 import { termsOf } from '../fold/terms.ts';
 import { partitionName, type Changes, type Position, type Target, type ViewStore } from '../store/port.ts';
 
-/** How often other processes may change a batch's rows before the batch is given back. */
+/** The most attempts to commit a batch whose rows other processes keep changing. */
 const MAX_ATTEMPTS = 20;
 
 type Place = Pick<Position, 'topic' | 'partition'>;
 
-/** What the writers of a view share in one process. */
+/** The dependencies that all writers of a view share in one process. */
 export interface WriterParts {
   view: Pick<View, 'name' | 'version' | 'by' | 'fold'>;
   store: Pick<ViewStore, 'load' | 'commit' | 'positions'>;
@@ -40,7 +40,7 @@ export class GenerationWriter {
     this.#positions = new Map(positions.map((each) => [partitionName(each), each.next]));
   }
 
-  /** The next offset to fold. */
+  /** Returns the next offset to fold in a partition. */
   positionOf(place: Place): number {
     return this.#positions.get(partitionName(place)) ?? 0;
   }
@@ -66,7 +66,10 @@ export class GenerationWriter {
     });
   }
 
-  /** As `write`. @throws why a record cannot be folded */
+  /**
+   * Commits records as `write` does, but all of them.
+   * @throws the error of a record that cannot be folded
+   */
   async writeAll(records: LogRecord[], leavesOut?: (record: LogRecord) => boolean): Promise<void> {
     const { count, error } = await this.write(records, leavesOut);
     if (count < records.length) throw error;
@@ -77,7 +80,10 @@ export class GenerationWriter {
     await this.#commit([position], { rows: [], streams: [] });
   }
 
-  /** @returns false if a row or a stream has changed since it was loaded */
+  /**
+   * Commits a folded batch.
+   * @returns false if a row or a stream has changed since it was loaded
+   */
   async #commit(reached: Position[], { rows, streams }: Pick<Folded, 'rows' | 'streams'>): Promise<boolean> {
     const { view, store } = this.#parts;
     const lasts = new Map(reached.map((each) => [partitionName(each), each]));

@@ -31,7 +31,7 @@ export const status = view('status', {
   },
 });
 
-/** Sums all charges in one row, so that an event that is lost or counted twice shows. */
+/** A test view that sums all charges in one row, so that a lost or doubled event shows. */
 export function takings(worth: (cents: number) => number = (cents) => cents, version = 1) {
   return view('takings', {
     from: [billing],

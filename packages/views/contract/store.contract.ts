@@ -13,10 +13,13 @@ async function rowsOf(snapshot: Snapshot): Promise<StoredRow[]> {
   return rows;
 }
 
-/** @param open gives a store whose data the tests may share: each uses a view of its own. */
+/**
+ * The contract suite that every adapter of `ViewStore` must pass.
+ * @param open gives a store whose data the tests may share: each uses a view of its own.
+ */
 export function viewStoreContract(adapter: string, open: () => ViewStore): void {
   let views = 0;
-  /** A view with a live generation and a candidate. */
+  /** Creates a view with a live generation and a candidate. */
   const setUp = async () => {
     const store = open();
     const of = { view: `view-${(views += 1)}`, version: 1 };

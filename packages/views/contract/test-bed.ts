@@ -42,7 +42,7 @@ export class ViewTestBed {
     this.log = memoryLog({ clock, wakeup: this.memory.wakeup, durable: this.memory.log });
   }
 
-  /** The next event of a stream. It is not published yet. */
+  /** Creates the next event of a stream, without publishing it. */
   write<E extends EventType>(stream: string, event: E, data: DataOf<E>, more: Partial<Envelope> = {}): Written {
     const { service: from, definition } = event;
     const version = (this.#versions.get(`${from}/${stream}`) ?? 0) + 1;
@@ -101,7 +101,7 @@ export class ViewTestBed {
       get: (path: string, caller?: string) => request('GET', path, caller),
       metrics: () => runtime.metrics.metrics(),
       stop: () => (this.#running.delete(running) ? running.stop() : Promise.resolve()),
-      /** Its timers never fire again, it gets no hints, and it releases nothing. */
+      /** Simulates a crash: the replica's timers never fire again, it gets no wakeups, and it releases nothing. */
       kill: () => {
         alive = false;
         this.#running.delete(running);
@@ -124,7 +124,7 @@ function mortal(clock: Clock, isAlive: () => boolean): Clock {
   };
 }
 
-/** The same store, with `delay` awaited before each commit. */
+/** Wraps a store so that `delay` is awaited before each commit. */
 export function delayCommits(delay: (to: Parameters<ViewStore['commit']>[0]) => Promise<void> | undefined) {
   return (store: ViewStore): ViewStore => ({
     ...store,

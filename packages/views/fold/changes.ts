@@ -2,16 +2,16 @@ import type { LogRecord } from '@tradewind/log/port.ts';
 import type { Fold, Step } from './fold.ts';
 import { storableName } from './terms.ts';
 
-/** What a record asks of a view, before any row is known. */
+/** The change that a log record implies for a view, worked out before any row is loaded. */
 export interface Intent {
-  /** Its stream, as `streamOf` names it, and its version there. */
+  /** The event's stream, as `streamOf` names it, and its version there. */
   stream: string;
   version: number;
-  /** Undefined if the view skips the event. */
+  /** The event's effect on its row; undefined if the view skips the event. */
   step: Step | undefined;
 }
 
-/** Rows by key, and the last version that was folded of each stream. What is missing does not exist. */
+/** The loaded rows by key, and the last folded version of each stream. Anything missing here does not exist. */
 export interface Known {
   rows: Map<string, string>;
   streams: Map<string, number>;
@@ -30,19 +30,19 @@ export interface Folded {
   /** How many of the intents are done. If that is not all of them, the next one failed with `error`. */
   count: number;
   error?: unknown;
-  /** Events that a handler ran for, and events that had been folded before. */
+  /** The number of events that a handler ran for, and of duplicates that had been folded before. */
   applied: number;
   duplicates: number;
 }
 
-/** Names a stream among those of all services. */
+/** Returns a stream's name qualified by its topic, so that it is unique among all services. */
 export function streamOf(topic: string, stream: string): string {
   return storableName(`${topic}/${stream}`);
 }
 
 /**
- * Skipped events count for their stream too, because the token of a write may name one. An event that the relay
- * derived has no version: it is a stream of its own, by its id.
+ * Works out what a record means for a view. Skipped events still advance their stream, because a write token may name
+ * one. An event that the relay derived has no version, and counts as a stream of its own, by its id.
  * @returns undefined if nothing is to be remembered of the record
  */
 export function intentOf(fold: Fold, { topic, envelope }: Pick<LogRecord, 'topic' | 'envelope'>): Intent | undefined {
@@ -52,7 +52,10 @@ export function intentOf(fold: Fold, { topic, envelope }: Pick<LogRecord, 'topic
   return step && { stream: storableName(`${topic}#${id}`), version: 1, step };
 }
 
-/** The failure is put off until the step is applied, so that the events before it are folded, and a duplicate is skipped. */
+/**
+ * Returns an event's step. An error is deferred until the step is applied, so that earlier events are folded, and a
+ * duplicate is skipped.
+ */
 function stepOrFailure(fold: Fold, envelope: LogRecord['envelope']): Step | undefined {
   try {
     return fold.stepOf(envelope);

@@ -16,7 +16,7 @@ export interface Fold {
   /** The topics that have those events. */
   readonly topics: readonly string[];
   /**
-   * What an event does to the view, after upcasting.
+   * Returns an event's effect on the view, after upcasting.
    * @returns undefined if the view skips the event
    * @throws CodedError `view-key-invalid` · `view-fold-failed` · `message-from-the-future`
    */
@@ -27,16 +27,20 @@ export interface Fold {
 export interface Step {
   key: string;
   /**
-   * Rows are JSON text, so that a handler cannot change one in place. `undefined` stands for no row.
+   * Returns the row after the event. Rows are JSON text, so that a handler cannot change one in place. `undefined`
+   * stands for no row.
    * @throws CodedError `view-fold-failed` · `view-row-invalid`
    */
   apply(row: string | undefined): string | undefined;
 }
 
-/** A key must fit into an entry of a PostgreSQL index, and into a URL. */
+/** The longest row key. It must fit into an entry of a PostgreSQL index, and into a URL. */
 export const MAX_KEY_LENGTH = 256;
 
-/** @throws CodedError `declaration-invalid` */
+/**
+ * Compiles a view's definition into its fold.
+ * @throws CodedError `declaration-invalid`
+ */
 export function createFold(view: string, { from, row: schema, key, on }: AnyDefinition): Fold {
   const handled = handledEvents(`the view ${view}`, from, on).map((each) => ({
     ...each,
@@ -69,7 +73,10 @@ export function createFold(view: string, { from, row: schema, key, on }: AnyDefi
   };
 }
 
-/** A pure function fails the same way each time, so its error must never count as an outage. */
+/**
+ * Runs a user's handler, and marks its error as permanent. A pure function fails the same way each time, so it must
+ * never count as an outage.
+ */
 function guarded<Result>(subject: string, work: () => Result): Result {
   try {
     return work();
@@ -78,7 +85,10 @@ function guarded<Result>(subject: string, work: () => Result): Result {
   }
 }
 
-/** As `guarded`, but an event from the future keeps its code: its cure is a release, not a fix. */
+/**
+ * Decodes an event as `guarded` does, but an event of an unknown newer version keeps its error code, since it needs a
+ * release, not a fix.
+ */
 function upcast(subject: string, decode: () => unknown): unknown {
   try {
     return decode();

@@ -4,12 +4,12 @@ import type { FieldValue } from '../definition.ts';
 /** Longer names are replaced by their digest, so that they fit into an entry of a PostgreSQL index. */
 const MAX_NAME_LENGTH = 200;
 
-/** The entry of the index under which rows with this value are found. A number and its text are the same term. */
+/** Returns the index term under which rows with this field value are found. A number and its text are the same term. */
 export function termOf(field: string, value: FieldValue): string {
   return storableName(`${field}=${value}`);
 }
 
-/** The terms of a row. A field that is absent or null has none. */
+/** Returns a row's index terms. A field that is absent or null has none. */
 export function termsOf(row: string, by: readonly string[]): string[] {
   if (by.length === 0) return [];
   const fields = JSON.parse(row) as Record<string, unknown>;
@@ -23,7 +23,7 @@ export function isFieldValue(value: unknown): value is FieldValue {
   return typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean';
 }
 
-/** Short text without NUL that stands for any text. Different texts give different names. */
+/** Maps any text to a short name without NUL. Different texts give different names. */
 export function storableName(text: string): string {
   const escaped = JSON.stringify(text).slice(1, -1);
   return escaped.length <= MAX_NAME_LENGTH ? escaped : `\\#${createHash('sha256').update(escaped).digest('base64url')}`;

@@ -1,6 +1,6 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 
-/** Another process may fold the stream, which this one does not notice. */
+/** The polling interval of a waiting read. Another process may fold the stream, and that wakes nothing here. */
 const POLL_INTERVAL_MS = 50;
 
 /** Lets reads wait for a stream, and wakes them as soon as this process has folded events of it. */
@@ -12,7 +12,10 @@ export class Arrivals {
     this.#clock = clock;
   }
 
-  /** Asks `arrived` until it says yes. @returns false if it has not within `ms` */
+  /**
+   * Polls `arrived` until it returns true.
+   * @returns false if it has not within `ms`
+   */
   async waitFor(stream: string, ms: number, arrived: () => Promise<boolean>): Promise<boolean> {
     const until = this.#clock.elapsed() + ms;
     for (;;) {

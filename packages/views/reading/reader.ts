@@ -13,7 +13,7 @@ import type { RowQuery, StoredRow } from '../store/port.ts';
 import type { Arrivals } from './arrivals.ts';
 
 export const DEFAULT_PAGE_SIZE = 50;
-/** The answer must still reach the caller before its deadline. */
+/** A read stops waiting this long before its deadline, so that the response still reaches the caller. */
 const DEADLINE_MARGIN_MS = 50;
 
 const keyCursor = createCursorCodec<string>({
@@ -72,7 +72,10 @@ export class Reader implements ViewReader {
     };
   }
 
-  /** The wait and the read use the same version: the generations of two versions stand at different positions. */
+  /**
+   * Waits for a write, and returns the view version to read. Both must use the same version, since two versions stand
+   * at different positions.
+   */
   async #sourceAfter({ after, deadline = Infinity }: ReadOptions): Promise<Source> {
     const { view, store, runtime } = this.#running;
     const write = after === undefined ? undefined : (decodeWrite(after) ?? refuseToken());

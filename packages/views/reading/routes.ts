@@ -21,12 +21,12 @@ const paging = {
   limit: z.coerce.number().int().min(1).max(MAX_PAGE_SIZE).default(DEFAULT_PAGE_SIZE),
 };
 
-/** Parameters of a list's query, which no field of `by` may be called. */
+/** The query parameters of a list, which no field of `by` may be named after. */
 export const RESERVED_FIELDS = Object.keys(paging);
 
 /**
- * The `GET` of a view. A parameter of the path that is in `by` filters. Another one at the end of the path is the key of
- * one row; without it, the route lists.
+ * Creates a view's `GET` route. A path parameter that is in `by` filters. Another one at the end of the path is the key
+ * of one row; without it, the route lists.
  * @throws CodedError `declaration-invalid`
  */
 export function readRoute(view: View, spec: RouteSpec): Part<unknown, never> {
@@ -42,7 +42,7 @@ export function readRoute(view: View, spec: RouteSpec): Part<unknown, never> {
   };
 }
 
-/** For operators: the rows of a view, whether or not its service declares a route for them. */
+/** Creates the operators' route for a view's rows, which exists whether or not the service declares one. */
 export function operatorRowsRoute(view: View, service: string, reader: ViewReader): Route {
   return { ...listRoute(view, toRouteSpec('get', `/views/${service}.${view.name}/rows`, {}), reader), tag: 'Views' };
 }
@@ -104,7 +104,10 @@ function listRoute(view: View, spec: RouteSpec, reader: ViewReader): Route {
   });
 }
 
-/** A filter is text. Where its field has a fixed set of values, any other is refused: it is a typing error, not an empty list. */
+/**
+ * Returns the schema of a filter parameter. If the field has a fixed set of values, any other is refused as a typo,
+ * instead of giving an empty list.
+ */
 function filterOf(field: unknown): z.ZodType<string> {
   if (field instanceof z.ZodOptional || field instanceof z.ZodNullable || field instanceof z.ZodDefault)
     return filterOf(field.unwrap());

@@ -16,7 +16,7 @@ const PROGRESS_INTERVAL_MS = 500;
 /** How often the candidate catches up before the switch, to get within one batch of its target. */
 const MAX_ROUNDS = 10;
 
-/** The build cannot go on as it is. What is stored says what comes next. */
+/** Thrown when a build cannot continue as planned. The stored state says what comes next. */
 export class BuildInterrupted extends Error {
   override readonly name = 'BuildInterrupted';
 }
@@ -38,12 +38,16 @@ export class Build {
     this.#signal = signal;
   }
 
-  /** @throws BuildInterrupted · CodedError `log-too-short` · `nothing-retired` · why a record cannot be folded · what the ports throw */
+  /**
+   * Runs the build.
+   * @throws BuildInterrupted · CodedError `log-too-short` · `nothing-retired` · the error of a record that cannot be
+   * folded · the ports' errors
+   */
   async run(is: Generations): Promise<void> {
     await (is.live === undefined ? this.#buildFirst(is) : this.#rebuild(is.live));
   }
 
-  /** The first generation of a version follows the log, and parks as a consumer does. */
+  /** Builds the first generation of a version from the log, and parks records as a consumer does. */
   async #buildFirst(is: Generations): Promise<void> {
     const { parking, runtime } = this.#running;
     if (is.candidate === undefined || is.rebuild.from === 'scratch') await clearParked(parking.lot, parking.group);
@@ -55,11 +59,11 @@ export class Build {
     await this.#change((it) => switchOver(it, { ...it.rebuild, state: 'done', endedAt: runtime.clock.now() }));
   }
 
-  /** A further generation follows the live one, and leaves out what that has left out. */
+  /** Builds a further generation up to the live one's positions, skipping the records that the live one has skipped. */
   async #rebuild(live: string): Promise<void> {
     const { store, parking, runtime } = this.#running;
     const { departed, wanted } = await parking.lot.standing(parking.group);
-    if (wanted) return; // A redrive goes first: the candidate would lack its records.
+    if (wanted) return; // A pending redrive goes first, since the candidate would lack its records.
     await this.#change((is) => ({ ...is, rebuild: restartIfOutdated(is.rebuild, departed) }));
     const { writer, candidate } = await this.#prepare();
     const followLive = async () => this.#replay(writer, await store.positions(live));
@@ -107,7 +111,7 @@ export class Build {
     }
   }
 
-  /** A record that was redriven since the candidate was begun is in the live generation only. */
+  /** Checks that no record was redriven since the candidate was begun, since only the live generation would have it. */
   async #checkNoRedrive(departed: number): Promise<void> {
     const { lot, group } = this.#running.parking;
     const now = await lot.standing(group);
@@ -118,7 +122,10 @@ export class Build {
     for (let rounds = 0; rounds < MAX_ROUNDS; rounds += 1) if ((await round()) <= BATCH_SIZE) return;
   }
 
-  /** Records are parked before the position passes them, so the lot is read after the positions in `targets`. */
+  /**
+   * Replays the log up to `targets`. Records are parked before the position passes them, so the lot is read after those
+   * positions.
+   */
   async #replay(writer: GenerationWriter, targets: Position[]): Promise<number> {
     const { log, parking } = this.#running;
     const aside = new Set((await parking.lot.aside(parking.group)).map(recordName));
@@ -137,7 +144,10 @@ export class Build {
     return count;
   }
 
-  /** @returns how many records it took to reach `targets` */
+  /**
+   * Folds the log until the candidate reaches `targets`.
+   * @returns the number of records that it took
+   */
   async #follow(
     writer: GenerationWriter,
     targets: Position[],
@@ -171,7 +181,7 @@ export class Build {
     if (this.#running.runtime.clock.elapsed() >= this.#renewAt) await this.#change((is) => is);
   }
 
-  /** Renews the claim and stores the progress along with a change, if this process still is to build. */
+  /** Stores a change together with the progress and a renewed claim, if this process is still the builder. */
   #change(to: (is: Generations) => Generations): Promise<Generations> {
     const { catalogues, runtime } = this.#running;
     this.#renewAt = runtime.clock.elapsed() + PROGRESS_INTERVAL_MS;

@@ -3,7 +3,7 @@ import { viewErrors } from '../errors.ts';
 import type { StoredCatalogue, ViewStore } from '../store/port.ts';
 import { noGenerations, writableOf, type Generations } from './generations.ts';
 
-/** Other processes may change a catalogue at the same time. */
+/** The most attempts to update a catalogue that other processes change at the same time. */
 const MAX_ATTEMPTS = 20;
 
 /** The stored generations of all versions of one view. */
@@ -16,18 +16,21 @@ export class Catalogues {
     this.#view = view;
   }
 
-  /** By version, the highest first. */
+  /** Reads the generations of all versions, the highest version first. */
   async all(): Promise<Map<number, Generations>> {
     const stored = await this.#store.catalogues(this.#view.name);
     return new Map(stored.map((each) => [each.version, generationsOf(each)]));
   }
 
-  /** Those of the version that this process runs. */
+  /** Reads the generations of the version that this process runs. */
   async own(): Promise<Generations> {
     return (await this.all()).get(this.#view.version) ?? noGenerations;
   }
 
-  /** Stores what `to` makes of the generations, unless it returns its argument. @returns what is stored now */
+  /**
+   * Updates the stored generations with `to`, unless that returns its argument.
+   * @returns what is stored now
+   */
   async change(to: (is: Generations) => Generations, version = this.#view.version): Promise<Generations> {
     const { name: view } = this.#view;
     for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {

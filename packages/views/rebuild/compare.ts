@@ -1,15 +1,15 @@
 import { isDeepStrictEqual } from 'node:util';
 import { compareKeys, type StoredRow } from '../store/port.ts';
 
-/** Two generations at the same positions. */
+/** The result of comparing two generations at the same log positions. */
 export interface Comparison {
   equal: boolean;
-  /** Rows of each. */
+  /** The number of rows in each generation. */
   live: number;
   candidate: number;
-  /** Rows that differ, or that only one generation has. */
+  /** The number of rows that differ, or that only one generation has. */
   differing: number;
-  /** The keys of the first of them. */
+  /** The keys of the first few differing rows. */
   examples: string[];
 }
 
@@ -34,7 +34,7 @@ export async function compareRows(
   return { ...result, equal: result.differing === 0 };
 }
 
-/** The keys of a record stand in the order in which its events came, which does not count. */
+/** Compares two rows regardless of the order of their JSON keys, which depends on the order of events. */
 export function isSameRow(a: string | undefined, b: string | undefined): boolean {
   return a === b || (a !== undefined && b !== undefined && isDeepStrictEqual(JSON.parse(a), JSON.parse(b)));
 }

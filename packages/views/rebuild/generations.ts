@@ -18,7 +18,10 @@ export interface Generations {
   /** The fields that the generations have an index for. */
   by: string[];
   rebuild: RebuildState<Comparison>;
-  /** The process that builds. While it has `sealed` the live generation for the switch, consumers wait. */
+  /**
+   * The process that holds the claim to build. While it has `sealed` the live generation for the switch, consumers
+   * wait.
+   */
   builder?: { holder: string; until: number; sealed: boolean } | undefined;
   /** When a process of this version was last seen. */
   usedAt: number;
@@ -29,7 +32,7 @@ export const noGenerations: Generations = { garbage: [], begun: 0, by: [], rebui
 /** How long the claim of a builder lasts without being renewed. */
 export const LEASE_MS = 10_000;
 const USE_NOTED_EVERY_MS = 60_000;
-/** A version that has not been seen for so long has no process left. */
+/** A version that has not been seen for this long counts as having no process left. */
 export const UNUSED_AFTER_MS = 3 * USE_NOTED_EVERY_MS;
 
 export function writableOf({ live, candidate, builder }: Generations): string[] {
@@ -40,12 +43,12 @@ export function isEmpty({ live, candidate, retired }: Generations): boolean {
   return live === undefined && candidate === undefined && retired === undefined;
 }
 
-/** Whether there is something to do for a builder. A claim that is left over must be taken to lift its seal. */
+/** Whether a builder has work to do. A leftover claim must be taken over to lift its seal. */
 export function hasWork({ rebuild: { state }, builder }: Generations): boolean {
   return state === 'running' || state === 'discarding' || builder !== undefined;
 }
 
-/** Notes that this version runs. A version without a live generation asks for its first. */
+/** Records that this version is running. A version without a live generation requests its first build. */
 export function noteUse(is: Generations, now: number): Generations {
   if (is.live === undefined && !hasWork(is)) {
     const rebuild = requestRebuild(is.rebuild, { from: 'scratch' }, { candidate: false, retired: false }, now);
@@ -54,7 +57,9 @@ export function noteUse(is: Generations, now: number): Generations {
   return Math.abs(now - is.usedAt) < USE_NOTED_EVERY_MS ? is : { ...is, usedAt: now };
 }
 
-/** Changes nothing while another process has the claim. A claim too far ahead comes from a clock that was wrong. */
+/**
+ * Takes the claim to build, unless another process has it. A claim that ends too far ahead comes from a wrong clock.
+ */
 export function claim(is: Generations, holder: string, now: number): Generations {
   const left = (is.builder?.until ?? now) - now;
   if (!hasWork(is) || (left > 0 && left <= 2 * LEASE_MS)) return is;

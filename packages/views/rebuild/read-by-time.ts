@@ -1,6 +1,6 @@
 import type { Log, LogRecord } from '@tradewind/log/port.ts';
 
-/** The offsets of a partition from `from` up to, and without, `to`. */
+/** The offsets of a partition from `from` up to, but not including, `to`. */
 export interface OffsetRange {
   topic: string;
   partition: number;
@@ -9,7 +9,7 @@ export interface OffsetRange {
 }
 
 interface Lane extends OffsetRange {
-  /** Read and not yet given out, the next one last. */
+  /** The records that were read and not yet yielded, with the next one last. */
   waiting: LogRecord[];
 }
 

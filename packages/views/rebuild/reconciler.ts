@@ -24,16 +24,19 @@ import { recordFailure, requestDiscard, requestRebuild, type RebuildRequest } fr
 
 const IDLE_POLL_MS = 5_000;
 const BUSY_POLL_MS = 500;
-/** A small view is ready when the service starts. A large one must not hold up the service's other parts. */
+/**
+ * How long the start waits for a view's first build. A small view is then ready, and a large one must not hold up the
+ * service's other parts.
+ */
 const START_WAIT_MS = 2_000;
-/** Until then, a release that is rolled back finds its generation, and only has to catch up. */
+/** How long an unused version's generation is kept. Until then, a release that is rolled back only has to catch up. */
 export const KEEP_UNUSED_VERSION_MS = 24 * 3_600_000;
 
 type Rebuild = Generations['rebuild'];
 
 /**
- * Makes the store match what its catalogues ask for: builds, switches and deletes generations, and runs the consumer
- * once this version has a live one. Requests are stored first, so any replica of the version can continue after a crash.
+ * Reconciles the store with a view's catalogues: builds, switches and deletes generations, and runs the consumer once
+ * this version has a live one. Requests are stored first, so any replica of the version can continue after a crash.
  */
 export class RebuildReconciler {
   readonly #running: RunningView;
@@ -47,7 +50,10 @@ export class RebuildReconciler {
     this.#running = running;
   }
 
-  /** @throws CodedError `declaration-invalid` if `by` has changed and the version has not */
+  /**
+   * Starts reconciling.
+   * @throws CodedError `declaration-invalid` if `by` has changed and the version has not
+   */
   async start(): Promise<void> {
     const { view, catalogues, runtime } = this.#running;
     const stored = await catalogues.own();
@@ -71,7 +77,10 @@ export class RebuildReconciler {
     await this.#consume(false);
   }
 
-  /** @throws CodedError `rebuild-running` · `rebuild-waits` · `nothing-retired` */
+  /**
+   * Stores a request for a rebuild.
+   * @throws CodedError `rebuild-running` · `rebuild-waits` · `nothing-retired`
+   */
   request(request: RebuildRequest): Promise<Rebuild> {
     return this.#ask((is) => requestRebuild(is.rebuild, request, existing(is), this.#running.runtime.clock.now()));
   }
@@ -107,7 +116,10 @@ export class RebuildReconciler {
     }
   }
 
-  /** @returns how long to wait before the next look */
+  /**
+   * Reconciles once.
+   * @returns how long to wait before the next time
+   */
   async #reconcile(): Promise<number> {
     const { view, catalogues, runtime } = this.#running;
     const noted = (is: Generations) => noteUse(is, runtime.clock.now());
@@ -131,7 +143,7 @@ export class RebuildReconciler {
     this.#consumer = undefined;
   }
 
-  /** Does what is asked for, unless another process has the claim. */
+  /** Carries out the requested build or discard, unless another process has the claim. */
   async #build(): Promise<Generations> {
     const { catalogues, runtime } = this.#running;
     const holder = runtime.random.id();
@@ -178,7 +190,7 @@ function existing({ candidate, retired }: Generations) {
   return { candidate: candidate !== undefined, retired: retired !== undefined };
 }
 
-/** The first build of a version never gives up, because nothing can be read without it. */
+/** Records a build's failure. The first build of a version never gives up, because nothing can be read without it. */
 function withFailure(is: Generations, error: unknown, now: number): Generations {
   const failure = {
     code: error instanceof CodedError ? error.code : 'internal',

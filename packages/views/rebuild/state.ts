@@ -9,7 +9,7 @@ export type CandidateSource = (typeof candidateSources)[number];
 
 export const rebuildStates = ['never', 'running', 'differs', 'failed', 'done', 'discarding', 'discarded'] as const;
 
-/** What every comparison of two generations tells. */
+/** The fields that every comparison of two generations has. */
 export interface Verdict {
   equal: boolean;
   differing: number;
@@ -21,13 +21,13 @@ export interface Verdict {
  */
 export interface RebuildState<C = Verdict> {
   state: (typeof rebuildStates)[number];
-  /** What the candidate is still to be made from. */
+  /** The source from which the candidate is still to be created. */
   from: CandidateSource;
-  /** Switch even if the generations differ. */
+  /** Whether to switch even if the generations differ. */
   acceptDifferences: boolean;
   /**
-   * Records that had been redriven from the parking lot when the candidate was started. Any redriven later is in the
-   * live generation, but not in the candidate.
+   * The number of records that had been redriven from the parking lot when the candidate was started. Any redriven
+   * later is in the live generation, but not in the candidate.
    */
   departed?: number;
   /** Records that the candidate has folded, of `total` that the live generation has. */
@@ -35,7 +35,7 @@ export interface RebuildState<C = Verdict> {
   total: number;
   startedAt?: number;
   endedAt?: number;
-  /** Why it failed or was not switched; while it runs, the outage that it waits for. */
+  /** Why the rebuild failed or did not switch; while it runs, the outage that it waits for. */
   error?: { code: string; detail: string };
   /** The last comparison of live and candidate, at the same positions. */
   comparison?: C;
@@ -49,7 +49,7 @@ export const neverRebuilt: RebuildState<never> = {
   total: 0,
 };
 
-/** What an operator asks for. */
+/** An operator's request for a rebuild. */
 export interface RebuildRequest {
   from?: CandidateSource;
   acceptDifferences?: boolean;
@@ -62,7 +62,7 @@ export interface ExistingGenerations {
 }
 
 /**
- * The state after a request. Asking again for a running rebuild changes nothing.
+ * Returns the rebuild's state after a request. Asking again for a running rebuild changes nothing.
  * @throws CodedError `rebuild-running` · `rebuild-waits` · `nothing-retired`
  */
 export function requestRebuild<C>(
@@ -90,7 +90,7 @@ function joinRebuild<C>(is: RebuildState<C>, { from, acceptDifferences }: Requir
   return acceptDifferences ? { ...is, acceptDifferences } : is;
 }
 
-/** New progress also means that an outage is over. */
+/** Records a rebuild's progress, and clears its error, since progress means that an outage is over. */
 export function recordProgress<C>(
   is: RebuildState<C>,
   { records, total }: { records: number; total: number },
@@ -119,23 +119,24 @@ export function restartIfOutdated<C>(is: RebuildState<C>, departed: number): Reb
   return { ...is, departed, from: is.departed === undefined ? is.from : 'scratch' };
 }
 
-/** Starts again from scratch, unless someone has asked to discard the rebuild. */
+/** Restarts the rebuild from scratch, unless an operator has asked to discard it. */
 export function restartFromScratch<C>(is: RebuildState<C>): RebuildState<C> {
   return is.state === 'running' ? { ...is, from: 'scratch' } : is;
 }
 
-/** Nothing to do if there is neither a rebuild nor a candidate. */
+/** Records a request to discard the rebuild. It changes nothing if there is neither a rebuild nor a candidate. */
 export function requestDiscard<C>(is: RebuildState<C>, { candidate }: ExistingGenerations): RebuildState<C> {
   return is.state === 'running' || candidate ? { ...is, state: 'discarding' } : is;
 }
 
-/** After the candidate is dropped. */
+/** Returns the rebuild's state after its candidate was dropped. */
 export function recordDiscard<C>({ startedAt }: RebuildState<C>, now: number): RebuildState<C> {
   return { ...neverRebuilt, state: 'discarded', ...(startedAt !== undefined && { startedAt }), endedAt: now };
 }
 
 /**
- * `done` asks for the switch. Changes nothing if someone has asked to discard the rebuild.
+ * Records the result of a comparison; the state `done` asks for the switch. It changes nothing if an operator has asked
+ * to discard the rebuild.
  * @param things what the comparison counts, for the error's text.
  */
 export function recordComparison<C extends Verdict>(
@@ -151,7 +152,7 @@ export function recordComparison<C extends Verdict>(
   return { ...ended, state: 'differs', error: { code, detail } };
 }
 
-/** A rebuild goes on after an error that may pass, and fails after any other. The candidate stays. */
+/** Records an error. A rebuild continues after a transient one, and fails after any other. The candidate stays. */
 export function recordFailure<C>(
   is: RebuildState<C>,
   error: { code: string; detail: string; canRetry: boolean },

@@ -16,13 +16,15 @@ export interface ViewStore {
    */
   saveCatalogue(of: ViewVersion, catalogue: Catalogue, revision: number): Promise<boolean>;
 
-  /** Those of the rows and streams that exist, as they were at one moment. */
+  /** Loads the wanted rows and stream versions from one consistent snapshot. Missing ones are left out. */
   load(generation: string, wanted: { keys: string[]; streams: string[] }): Promise<Known>;
 
   /** Applies all changes or none. */
   commit(to: ViewVersion & Target, changes: Changes): Promise<CommitResult>;
 
-  /** Sorted by topic and partition. A partition that is not listed stands at 0. */
+  /**
+   * Returns a generation's log positions, sorted by topic and partition. A partition that is not listed stands at 0.
+   */
   positions(generation: string): Promise<Position[]>;
 
   countRows(generation: string): Promise<number>;
@@ -36,7 +38,7 @@ export interface ViewStore {
   /** The last version of a stream that the live generation has folded; 0 if there is none. */
   streamVersion(of: ViewVersion, stream: string): Promise<number>;
 
-  /** A generation as it is now, which later commits do not change. */
+  /** Opens a snapshot of a generation, which later commits do not change. */
   snapshot(generation: string): Promise<Snapshot>;
 
   ping(): Promise<void>;
@@ -48,18 +50,21 @@ export interface ViewVersion {
   version: number;
 }
 
-/** A generation in the role that its writer believes it has. A retired generation can come back in another role. */
+/**
+ * The generation that a commit is for, with the role that its writer assumes. A retired generation can come back in
+ * another role.
+ */
 export interface Target {
   generation: string;
   isLive: boolean;
 }
 
 export interface Catalogue {
-  /** The generation that is read. */
+  /** The generation that serves reads. */
   live: string | undefined;
   /** The generations that take commits. */
   writable: string[];
-  /** JSON that the store does not look into. */
+  /** Opaque JSON that the store keeps with the catalogue. */
   notes: unknown;
 }
 
@@ -68,7 +73,7 @@ export interface StoredCatalogue extends Catalogue {
   revision: number;
 }
 
-/** The next offset to fold. */
+/** The next offset to fold in one partition. */
 export interface Position {
   topic: string;
   partition: number;
@@ -78,13 +83,13 @@ export interface Position {
 export interface Changes {
   positions: (Position & { from: number })[];
   streams: Change<number>[];
-  /** `terms` are those of the row after the change. */
+  /** The changed rows. `terms` are a row's index terms after the change. */
   rows: (Change<string | undefined> & { terms: string[] })[];
 }
 
 /**
- * `closed`: the generation is not writable, or has another role. `overtaken`: a position is not at its `from`. `conflict`: a row or a stream
- * is not as it was `before`.
+ * The result of a commit. `closed`: the generation is not writable, or has another role. `overtaken`: a position is not
+ * at its `from`. `conflict`: a row or a stream is not as it was `before`.
  */
 export type CommitResult = 'committed' | 'closed' | 'overtaken' | 'conflict';
 
@@ -93,7 +98,7 @@ export type RowQuery = { key: string } | { terms: string[]; afterKey: string; li
 
 export interface StoredRow {
   key: string;
-  /** JSON. */
+  /** The row as JSON text. */
   row: string;
 }
 
@@ -106,7 +111,7 @@ export interface Snapshot {
   close(): Promise<void>;
 }
 
-/** The order of keys: by their bytes in UTF-8. */
+/** Compares row keys by their bytes in UTF-8. */
 export function compareKeys(a: string, b: string): number {
   return a === b ? 0 : Buffer.compare(Buffer.from(a), Buffer.from(b));
 }

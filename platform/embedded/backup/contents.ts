@@ -23,7 +23,7 @@ const contentsSchema = z.object({
 
 export type Contents = z.infer<typeof contentsSchema>;
 
-/** What a command tells of a backup. */
+/** The summary of a backup that the commands print. */
 export interface BackupSummary {
   system: string;
   takenAt: string;

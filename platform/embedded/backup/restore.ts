@@ -10,7 +10,7 @@ import type { BackupOptions } from './back-up.ts';
 import { FILES_FOLDER, KEY_FILES, readContents, summarise, type BackupSummary, type Contents } from './contents.ts';
 import { FolderWriter, syncPath } from './folder-writer.ts';
 
-/** What a restore puts into a data folder, in this order. */
+/** The files and folders that a restore puts into a data folder, in this order. */
 const RESTORED = [...KEY_FILES, 'postgres'];
 
 export interface RestoreOptions extends BackupOptions {

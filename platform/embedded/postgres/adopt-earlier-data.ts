@@ -5,13 +5,13 @@ import { fallbackPath } from './binaries.ts';
 import { stopOrphan } from './pid-file.ts';
 
 /**
- * Moves PostgreSQL's data into `folder`, the data folder's own, from where earlier releases kept them for root: under /var/tmp, where the
- * account of PostgreSQL could not enter the data folder.
+ * Moves PostgreSQL's data into `folder` from /var/tmp, where earlier releases kept it for root when PostgreSQL's
+ * account could not enter the data folder.
  */
 export async function adoptEarlierData(folder: string, say: (line: string) => void): Promise<void> {
   const earlier = fallbackPath(folder, 'data');
   if (existsSync(folder) || !existsSync(path.join(earlier, 'PG_VERSION'))) return;
-  // The issuer's key was always in the data folder: without it the folder is a new one, of the same name.
+  // The issuer's key was always in the data folder, so a folder without it is a new one of the same name.
   if (!existsSync(path.join(path.dirname(folder), 'issuer-key.json')))
     return say(`${earlier} has the data of a data folder that is gone; remove it unless you need it`);
   await stopOrphan(earlier, say);
@@ -21,8 +21,8 @@ export async function adoptEarlierData(folder: string, say: (line: string) => vo
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EXDEV') throw error;
     const unfinished = `${folder}.unfinished-${process.pid}`;
-    execFileSync('cp', ['-a', earlier, unfinished]); // keeps their owner
-    execFileSync('sync'); // the copy is on the disk before it counts, and before the original goes
+    execFileSync('cp', ['-a', earlier, unfinished]); // `cp -a` keeps the files' owner.
+    execFileSync('sync'); // The copy is flushed to disk before it counts, and before the original is removed.
     renameSync(unfinished, folder);
     execFileSync('sync');
     rmSync(earlier, { recursive: true });

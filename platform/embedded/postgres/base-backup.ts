@@ -5,7 +5,7 @@ import { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
 
 /** Takes the parts of a base backup. Names are relative to PostgreSQL's data folder, and a folder comes before its files. */
 export interface BackupSink {
-  /** Is told about how many bytes will come. */
+  /** Is told roughly how many bytes will come. */
   expect?(bytes: number): void;
   folder(name: string): Promise<void>;
   /** @throws an Error with the code `ENOENT` if `source` is gone */

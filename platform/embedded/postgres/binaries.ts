@@ -7,7 +7,7 @@ import { linkLibraries } from './links.ts';
 
 const FALLBACK_ROOT = '/var/tmp';
 
-/** The account PostgreSQL runs under: it refuses to run as root, so root lends it to an unprivileged one. */
+/** The account under which PostgreSQL runs. It refuses to run as root, so root starts it as an unprivileged user. */
 export interface SystemAccount {
   uid: number;
   gid: number;
@@ -25,17 +25,19 @@ export function postgresAccount(): SystemAccount | undefined {
   return process.getuid?.() === 0 ? NOBODY : undefined;
 }
 
-/** A place under /var/tmp for what cannot stay under `original`, always the same for the same original. */
+/** Returns a stable path under /var/tmp for files that cannot stay under `original`. */
 export function fallbackPath(original: string, purpose: string): string {
   const whole = path.resolve(original);
   const name = whole.replaceAll(/[^A-Za-z0-9]+/g, '-').replace(/^-/, '');
-  const own = createHash('sha256').update(whole).digest('hex').slice(0, 8); // two names may differ in their other signs only
+  // A hash keeps apart two paths that differ only in special characters.
+  const own = createHash('sha256').update(whole).digest('hex').slice(0, 8);
   return path.join(FALLBACK_ROOT, `tradewind-${process.getuid?.() ?? 0}`, purpose, `${name}-${own}`);
 }
 
 /**
- * Finds the server's programs for this machine; where `who` cannot run them, or they lack links that cannot be made, copies them first.
- * @param say told, in one line, when a copy is used.
+ * Finds PostgreSQL's programs for this machine. It copies them first if `who` cannot run them, or if their missing
+ * links cannot be made in place.
+ * @param say prints one line when a copy is used.
  * @throws Error when the package for this platform was not installed.
  */
 export async function locateBinaries(
@@ -60,7 +62,10 @@ export async function locateBinaries(
   return copied;
 }
 
-/** Tried, since rights on every folder, file and library count. */
+/**
+ * Checks by trying whether an account can run the server, since the permissions of every folder, file and library
+ * count.
+ */
 function canRun({ postgres }: PostgresBinaries, who: SystemAccount | undefined): boolean {
   return !who || spawnSync(postgres, ['--version'], { ...who, cwd: '/', stdio: 'ignore' }).status === 0;
 }
@@ -73,7 +78,7 @@ function copyPrograms(native: string, copy: string): void {
   else renameSync(unfinished, copy);
 }
 
-/** Under a strict umask the copy and the folders around it are for root only. */
+/** Makes the copy executable for other users. Under a strict umask, it and the folders around it are for root only. */
 function letOthersRun(copy: string): void {
   execFileSync('chmod', ['a+rx', path.dirname(path.dirname(copy)), path.dirname(copy)]);
   execFileSync('chmod', ['-R', 'a+rX', copy]);

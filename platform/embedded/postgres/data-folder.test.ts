@@ -9,7 +9,8 @@ let root: string;
 let umask: number;
 beforeEach(() => {
   umask = process.umask(0o077);
-  root = mkdtempSync('/var/tmp/tradewind-data-'); // for its owner only, as a home often is
+  // The folder is accessible only to its owner, as a home folder often is.
+  root = mkdtempSync('/var/tmp/tradewind-data-');
 });
 afterEach(() => {
   process.umask(umask);
@@ -22,7 +23,10 @@ afterEach(() => {
 
 const dataOf = (shop: string) => path.join(root, shop, 'postgres');
 
-/** Opens the data in `folder`, keeps `product` there if it is given, and closes them. @returns all products that they have */
+/**
+ * Opens the database in `folder`, stores `product` if it is given, and closes it.
+ * @returns all stored products
+ */
 async function products(folder: string, product?: string): Promise<string[]> {
   const server = await startPostgres({ folder, say: () => undefined });
   const client = new pg.Client({ connectionString: server.url('postgres') });

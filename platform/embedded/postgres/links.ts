@@ -7,10 +7,10 @@ interface Link {
 }
 
 /**
- * Makes the links between the server's libraries: a package of npm can hold none, and the script that makes them after
- * an installation is not run by every npm.
+ * Creates the symbolic links between PostgreSQL's libraries. An npm package can hold none, and not every npm runs the
+ * install script that makes them.
  * @param native folder `native` of the package, or a copy of it.
- * @returns false where that folder is not ours to write to.
+ * @returns false if that folder is not writable.
  */
 export function linkLibraries(native: string): boolean {
   const list = path.join(native, 'pg-symlinks.json');
@@ -27,6 +27,6 @@ function createLink(source: string, link: string): boolean {
     symlinkSync(source, link);
     return true;
   } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'EEXIST'; // another start was faster
+    return (error as NodeJS.ErrnoException).code === 'EEXIST'; // Another start may have created the link first.
   }
 }

@@ -6,14 +6,14 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { findOrphan } from './pid-file.ts';
 
-/** A process that looks like a server of `folder`, and a pid file in `named` that gives its number. */
+/** Runs `look` with a process that looks like a server of `folder`, and a pid file in `named` that gives its pid. */
 async function served<T>(folder: string, named: string, look: () => T): Promise<T> {
   const server = spawn(process.execPath, ['-e', 'console.log("up"); setInterval(() => {}, 1000)'], {
     argv0: 'postgres',
     cwd: folder,
     stdio: ['ignore', 'pipe', 'ignore'],
   });
-  await once(server.stdout, 'data'); // at `spawn`, /proc may not have its command line yet
+  await once(server.stdout, 'data'); // Right after `spawn`, /proc may not have the process's command line yet.
   writeFileSync(path.join(named, 'postmaster.pid'), `${server.pid}\n${named}\n`);
   try {
     return look();

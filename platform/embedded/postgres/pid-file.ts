@@ -5,14 +5,14 @@ import { isProcessAlive } from '@tradewind/host/process-alive.ts';
 
 const STOP_WITHIN_MS = 20_000;
 
-/** Pid in the first line of `postmaster.pid`, if the file is there and its process is a server of this folder. */
+/** Returns the pid in `postmaster.pid`, if the file exists and that process is a server of this folder. */
 export function findOrphan(folder: string): number | undefined {
   const [pid, dataFolder] = readLines(path.join(folder, 'postmaster.pid'));
   const isOrphan = Number(pid) > 0 && isProcessAlive(Number(pid)) && isServerOf(Number(pid), folder, dataFolder);
   return isOrphan ? Number(pid) : undefined;
 }
 
-/** None where there is no such file; one that stops removes it at any moment. */
+/** Reads a file's lines; none if it does not exist, since a server that stops may remove it at any moment. */
 function readLines(file: string): string[] {
   try {
     return readFileSync(file, 'utf8').split('\n');
@@ -22,7 +22,8 @@ function readLines(file: string): string[] {
 }
 
 /**
- * A pid file outlives its server: the number may be another server's by now, of another folder. A server works in its data folder.
+ * Whether a pid belongs to the server of this folder, judged by its working directory. A pid file outlives its server,
+ * so the pid may be another's by now.
  * @param recorded the data folder as the file has it, for systems without /proc.
  */
 function isServerOf(pid: number, folder: string, recorded: string | undefined): boolean {

@@ -14,17 +14,17 @@ const READY_WITHIN_MS = 60_000;
 const LAUNCH_AGAIN_WITHIN_MS = 10_000;
 const ANSWER_WITHIN_MS = 30_000;
 const USER = 'tradewind';
-/** Of a socket's path, in bytes, on the systems that allow least. */
+/** The longest path of a Unix socket, in bytes, on the most restrictive systems. */
 const LONGEST_SOCKET_PATH = 103;
 
 export interface PostgresServer {
   pid: number;
   port: number;
-  /** Connection string of one of its databases. */
+  /** Returns the connection string of one of the server's databases. */
   url(database: string): string;
-  /** Creates what is missing. */
+  /** Creates the databases that do not exist. */
   createDatabases(names: string[]): Promise<void>;
-  /** Resolves, with what happened, when the server ends without having been told to. */
+  /** Resolves, with the reason, when the server ends without having been told to. */
   crashed: Promise<string>;
   stop(): Promise<void>;
 }
@@ -32,13 +32,13 @@ export interface PostgresServer {
 export interface PostgresOptions {
   /** Data folder; created and initialised when missing. */
   folder: string;
-  /** 0, which is the default, picks a free one. */
+  /** The server's port. The default, 0, picks a free one. */
   port?: number;
   settings?: Record<string, string>;
   say: (line: string) => void;
 }
 
-/** What the embedded server is run with: small, and as durable as any. */
+/** The settings of the embedded PostgreSQL: a small footprint, with full durability. */
 const SERVER_SETTINGS: Record<string, string> = {
   shared_buffers: '32MB',
   max_connections: '200',
@@ -54,14 +54,17 @@ const SERVER_SETTINGS: Record<string, string> = {
   log_min_messages: 'fatal',
 };
 
-/** Backends keep memory that they will need again at once (glibc; elsewhere this means nothing): a sixth of their CPU when they handle much JSON. */
+/**
+ * glibc malloc settings that make backends keep memory they will soon need again. That saves a sixth of their CPU when
+ * they handle much JSON.
+ */
 const MALLOC_SETTINGS = {
   MALLOC_TOP_PAD_: '1048576',
   MALLOC_TRIM_THRESHOLD_: '33554432',
   MALLOC_MMAP_THRESHOLD_: '33554432',
 };
 
-/** Starts a server of our own on `folder`, taking the place of one that was left behind. */
+/** Starts an embedded PostgreSQL on `folder`, replacing a server that an earlier run left behind. */
 export async function startPostgres(options: PostgresOptions): Promise<PostgresServer> {
   const folder = path.resolve(options.folder);
   const who = postgresAccount();
@@ -97,7 +100,7 @@ export async function startPostgres(options: PostgresOptions): Promise<PostgresS
   };
 }
 
-/** Leads a process to the folder it was started in, also where it could not enter the folders above. */
+/** A path by which a process reaches its working directory, even if it cannot enter the folders above. */
 const WORKING_FOLDER = '/proc/self/cwd';
 
 /** The path by which PostgreSQL's own account gets at its data: the folder may lie beneath one that only root can enter. */
@@ -106,8 +109,8 @@ function dataPathFor(folder: string, who: SystemAccount | undefined): string {
 }
 
 /**
- * How the server is reached: by a socket in its data folder, which only its own account and root can enter, and which takes
- * a fifth less CPU than loopback; by loopback where the path is too long for a socket.
+ * Chooses how the server is reached: by a socket in its data folder, which only its account and root can enter and
+ * which takes a fifth less CPU; or by loopback, if the path is too long for a socket.
  */
 function createEndpoint(
   folder: string,
@@ -119,7 +122,7 @@ function createEndpoint(
       settings: { listen_addresses: '127.0.0.1', unix_socket_directories: '' },
       url: (database) => `postgres://${USER}@127.0.0.1:${port}/${database}`,
     };
-  // Quoted, since it is a list: a comma in a folder's name would make two of it.
+  // The socket folder is quoted, since the setting is a list: a comma in its name would split it.
   for (const stale of globSync('.s.PGSQL.*', { cwd: folder })) rmSync(path.join(folder, stale), { force: true });
   return {
     settings: { listen_addresses: '', unix_socket_directories: `"${dataPath.replaceAll('"', '""')}"` },
@@ -127,7 +130,10 @@ function createEndpoint(
   };
 }
 
-/** Made beside its place and moved there whole: one that was interrupted leaves nothing that looks like a data folder. */
+/**
+ * Initialises the data in a temporary folder and then moves it, so an interrupted run leaves nothing that looks like a
+ * data folder.
+ */
 async function initialise(folder: string, { initdb }: PostgresBinaries, who: SystemAccount | undefined): Promise<void> {
   if (existsSync(path.join(folder, 'PG_VERSION'))) return;
   const unfinished = `${folder}.unfinished-`;
@@ -157,7 +163,10 @@ async function initialise(folder: string, { initdb }: PostgresBinaries, who: Sys
   renameSync(fresh, folder);
 }
 
-/** In a process group of its own, so that Ctrl-C reaches this process only, which stops the services first and then the server. */
+/**
+ * Spawns the server in its own process group, so that Ctrl-C reaches only this process, which stops the services first
+ * and then the server.
+ */
 function spawnServer(program: string, args: string[], who: SystemAccount | undefined, folder: string): ChildProcess {
   const log = openSync(`${folder}.log`, 'a');
   const child = spawn(program, args, {
@@ -172,7 +181,10 @@ function spawnServer(program: string, args: string[], who: SystemAccount | undef
   return child;
 }
 
-/** A killed server's last backends hold its memory for some moments: until they are gone, a new one gives up. */
+/**
+ * Launches the server until it is ready. A killed server's last backends hold its shared memory for a moment, and a new
+ * one gives up until they are gone.
+ */
 async function launchUntilReady(launch: () => ChildProcess, url: string, folder: string): Promise<ChildProcess> {
   const started = Date.now();
   let child = launch();

@@ -6,9 +6,9 @@ import { errorMessage } from '@tradewind/chassis/error-message.ts';
 export interface SupervisedPostgres {
   url(database: string): string;
   createDatabases(names: string[]): Promise<void>;
-  /** Pid of the server of the moment. */
+  /** Returns the pid of the current server process. */
   pid(): number;
-  /** Times it was started again. */
+  /** Returns how often the server was restarted. */
   restarts(): number;
   stop(): Promise<void>;
 }

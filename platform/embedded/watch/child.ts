@@ -11,7 +11,7 @@ import type { ChildMessage, StartMessage } from './messages.ts';
 
 // Runs one version of the user's files for `watchPlatform`. Node.js cannot unload a module, so each version has a process.
 
-/** Bounds the stop also where the supervisor was killed, and PostgreSQL has gone with it. */
+/** The timeout for stopping, which also applies if the supervisor was killed and PostgreSQL has gone with it. */
 const STOP_WITHIN_MS = 5_000;
 const [, , file = ''] = process.argv;
 const say = (line: string) => void process.stderr.write(`${line}\n`);

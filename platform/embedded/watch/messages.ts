@@ -1,7 +1,7 @@
 import type { Announcement } from '@tradewind/access/connection-info.ts';
 import type { Manifest } from '@tradewind/declaration/manifest.ts';
 
-/** What a child knows once it has loaded the system, and has changed nothing yet. */
+/** The message that a child sends once it has loaded the system, before it has changed anything. */
 export interface Loaded {
   type: 'loaded';
   manifest: Manifest;
@@ -11,12 +11,16 @@ export interface Loaded {
   inOneProcess: boolean;
 }
 
-/** What a child tells its supervisor. Each message comes with the files that it has imported, and their stamps. */
+/**
+ * A message from a child to its supervisor. Each comes with the files that the child has imported, and their stamps.
+ */
 export type ChildMessage = (Loaded | { type: 'up'; announcement: Announcement } | { type: 'failed'; line: string }) & {
   files: [file: string, stamp: string][];
 };
 
-/** The only message to a child: it shall start the services. To stop them, the supervisor closes the channel. */
+/**
+ * The only message to a child, which tells it to start the services. To stop them, the supervisor closes the channel.
+ */
 export interface StartMessage {
   saysFaults: boolean;
   port: number;

@@ -5,7 +5,7 @@ import type { Environment } from '@tradewind/access/local-config.ts';
 import type { ChildMessage, Loaded, StartMessage } from './messages.ts';
 import type { WatchedFiles } from './watched-files.ts';
 
-/** A child bounds its own stop, unless the user's code keeps it busy. */
+/** A child that has not stopped after this time is killed. Its own timeout fails if the user's code keeps it busy. */
 const KILL_AFTER_MS = 7_000;
 
 /** One version of the user's files, in a process of its own. */
@@ -16,9 +16,10 @@ export class Version {
   /** Resolves when the process has ended, with one line that says why. */
   readonly ended: Promise<string>;
 
-  /** @param files is told of each file that the version imports. */
+  /** @param files records each file that this version imports. */
   constructor(file: string, env: Environment, files: WatchedFiles) {
-    // In a group of its own: Ctrl-C in a terminal goes to the supervisor, which stops the services before PostgreSQL.
+    // The child has its own process group, so Ctrl-C goes only to the supervisor, which stops the services before
+    // PostgreSQL.
     this.#child = fork(path.join(import.meta.dirname, 'child.ts'), [file], { env, detached: true });
     let fault: string | undefined;
     this.#child.on('message', (message: ChildMessage) => {
@@ -33,12 +34,18 @@ export class Version {
     });
   }
 
-  /** @throws Error in one line if the files cannot work. */
+  /**
+   * Waits until the child has loaded the system.
+   * @throws Error in one line if the files cannot work.
+   */
   load(): Promise<Loaded> {
     return this.#unlessEnded(this.#loaded.promise);
   }
 
-  /** @throws Error in one line */
+  /**
+   * Tells the child to start the services.
+   * @throws Error in one line
+   */
   start(message: StartMessage): Promise<Announcement> {
     this.#child.send(message);
     return this.#unlessEnded(this.#up.promise);

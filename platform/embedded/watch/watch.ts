@@ -29,7 +29,7 @@ class Watcher {
   readonly #options: ServeOptions;
   readonly #fork: () => Version;
   #host: Host | undefined;
-  /** The gateway keeps its port, also one that was picked. */
+  /** The gateway's port, which stays the same across restarts even if it was picked at random. */
   #port = 0;
   #serving: Version | undefined;
   #newest: Version | undefined;
@@ -40,7 +40,10 @@ class Watcher {
     void options.stopRequested.then(() => this.#stopping.abort());
   }
 
-  /** @returns false if it was told to stop meanwhile. */
+  /**
+   * Starts the first version.
+   * @returns false if the watcher was told to stop meanwhile.
+   */
   async startFirst(): Promise<boolean> {
     const { say, onReady, stopRequested } = this.#options;
     const version = this.#fork();
@@ -74,7 +77,10 @@ class Watcher {
     await this.#host?.close();
   }
 
-  /** @param outdated ends the attempt, so that a version that hangs does not keep its correction waiting. */
+  /**
+   * Restarts the services with the saved files.
+   * @param outdated ends the attempt, so that a version that hangs does not keep its correction waiting.
+   */
   async #restart(outdated: Promise<unknown>): Promise<void> {
     const version = this.#fork();
     const loaded = await unless(outdated, version.load());
@@ -85,7 +91,10 @@ class Watcher {
     if (origin !== undefined) this.#options.say(`Restarted: ${origin}`);
   }
 
-  /** @returns the gateway's origin; undefined if it was interrupted. */
+  /**
+   * Starts a loaded version's services.
+   * @returns the gateway's origin; undefined if it was interrupted.
+   */
   async #serve(
     version: Version,
     loaded: Loaded,

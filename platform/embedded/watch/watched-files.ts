@@ -4,13 +4,16 @@ import { stampOf } from '@tradewind/access/user-modules.ts';
 const POLL_MS = 100;
 
 /**
- * The files of a system. They are polled: that sees an editor that saves by renaming, a file that is yet to come, and a
- * folder that a container or a network mounts, where events of the file system miss one or the other.
+ * Watches the files of a system by polling. Unlike file system events, that also sees an editor that saves by renaming,
+ * a file that does not exist yet, and folders mounted by a container or a network.
  */
 export class WatchedFiles {
   readonly #stamps = new Map<string, string>();
 
-  /** @param files each with the stamp that it had when it was read. Those that are watched already keep theirs. */
+  /**
+   * Starts watching files.
+   * @param files each with the stamp that it had when it was read. Those that are watched already keep theirs.
+   */
   add(files: Iterable<readonly [file: string, stamp: string]>): void {
     for (const [file, stamp] of files) if (!this.#stamps.has(file)) this.#stamps.set(file, stamp);
   }

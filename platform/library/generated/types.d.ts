@@ -35,7 +35,7 @@ declare module 'tradewind' {
 declare module 'tradewind/chassis/clock.ts' {
   /** Port for time: the system clock in real topologies, virtual time in the simulation. */
   export interface Clock {
-    /** Milliseconds since the epoch. */
+    /** Returns the current time in milliseconds since the epoch. */
     now(): number;
     /**
      * Monotonic milliseconds: a change of the system clock does not affect them. For timeouts and leases within a
@@ -52,7 +52,7 @@ declare module 'tradewind/chassis/clock.ts' {
 declare module 'tradewind/chassis/config.ts' {
   import { z } from 'zod';
   export const configErrors: import("tradewind/messages/errors.ts").ErrorCatalogue<"config-invalid">;
-  /** A whole number of at least 1, as an environment variable. */
+  /** The schema of an environment variable that holds a whole number of at least 1. */
   export const count: z.ZodCoercedNumber<unknown>;
   /**
    * Reads settings from environment variables by their schema. An empty variable counts as absent.
@@ -64,18 +64,18 @@ declare module 'tradewind/chassis/config.ts' {
 
 declare module 'tradewind/chassis/connections.ts' {
   import { type Registry } from 'prom-client';
-  /** Connections of one client to a server. */
+  /** The connection counts of one client of a server. */
   export interface ConnectionCounts {
     busy: number;
     idle: number;
-    /** Callers that wait for one to become free. */
+    /** The number of callers that wait for a free connection. */
     waiting: number;
-    /** Those that broke so far: the client replaces them by itself. */
+    /** The number of connections that broke so far. The client replaces them by itself. */
     lost: number;
   }
-  /** Takes in a client whose connections are to be shown. */
+  /** Registers a client whose connections are to be shown in the metrics. */
   export type WatchConnections = (server: 'postgres' | 'kafka' | 'rabbitmq', read: () => ConnectionCounts) => void;
-  /** Shows the connections of a service's clients, added up by server. */
+  /** Registers metrics for the connections of a service's clients, summed by server. */
   export function watchConnections(registry: Registry): WatchConnections;
 }
 
@@ -84,11 +84,14 @@ declare module 'tradewind/chassis/http/caller.ts' {
   /** The value of `x-caller`: `customer:ID`, `operator:NAME`, `listener:NAME` or `service:NAME`; undefined for an anonymous caller. */
   export function encodeCaller(caller: Caller): string | undefined;
   /**
-   * The caller in `x-caller`, which the gateway or another service sent.
+   * Parses the caller from the `x-caller` header, which the gateway or another service sent.
    * @throws Problem `token-invalid` if the header is malformed
    */
   export function decodeCaller(header: string | undefined): Caller;
-  /** @throws Problem `token-missing` · `forbidden` */
+  /**
+   * Checks that the caller has one of the route's roles.
+   * @throws Problem `token-missing` · `forbidden`
+   */
   export function authorize(caller: Caller, route: Pick<Route, 'roles'>): void;
 }
 
@@ -97,8 +100,9 @@ declare module 'tradewind/chassis/http/client.ts' {
   /** Port for requests to other services: undici in real topologies, calls within the process in the simulation. */
   export interface HttpClient {
     /**
-     * @throws CodedError `http-unreachable` (canRetry; nothing was sent) · `http-timeout`, `http-interrupted`
-     *   (canRetry; the deadline passed, or the connection broke: the outcome is unknown) · `http-aborted`
+     * Sends a request to a service.
+     * @throws CodedError `http-unreachable` (canRetry; nothing was sent) · `http-timeout`, `http-interrupted` (canRetry;
+     * the deadline passed, or the connection broke: the outcome is unknown) · `http-aborted`
      */
     send(request: HttpRequest): Promise<HttpResponse>;
   }
@@ -106,22 +110,24 @@ declare module 'tradewind/chassis/http/client.ts' {
     /** Name of the service; the adapter knows its address. */
     service: string;
     method: string;
-    /** With query string. */
+    /** The request path, including the query string. */
     path: string;
-    /** Lower-case names. */
+    /** The request headers, with lower-case names. */
     headers: Record<string, string>;
     body?: Buffer | string;
-    /** Epoch milliseconds; sent on as `x-deadline`. */
+    /** The request's deadline in epoch milliseconds. It is passed on as `x-deadline`. */
     deadline: number;
-    /** It has one effect however often it arrives. By default only what reads. */
+    /** Whether the request is idempotent, and so may be sent again. By default only reads are. */
     repeatable?: boolean;
-    /** Address of the client it is sent for: a balancer may keep each client at one replica. */
+    /**
+     * The address of the client on whose behalf the request is sent, for balancers that keep each client at one replica.
+     */
     client?: string;
     /** Aborts as soon as nobody waits for the answer: the adapter then closes the connection, and rejects. It may be a LightSignal. */
     signal?: AbortSignal;
     /** Requests of a lower priority are refused first when there are too many. Default 0. */
     priority?: number;
-    /** Larger answers may come in pieces, as `rest`: this request reads or cancels it. */
+    /** Whether a large response may be streamed as `rest`. The caller must then read or cancel that stream. */
     acceptsRest?: boolean;
   }
   export interface HttpResponse {
@@ -130,7 +136,7 @@ declare module 'tradewind/chassis/http/client.ts' {
     /** The values of `Set-Cookie`, which cannot be joined as those of other headers are (RFC 9110, 5.3). */
     cookies?: string[];
     body: Buffer;
-    /** What follows `body` of a large or endless answer. */
+    /** The streamed remainder, after `body`, of a large or endless response. */
     rest?: Readable;
   }
   export const httpErrors: import("tradewind/messages/errors.ts").ErrorCatalogue<"http-unreachable" | "http-interrupted" | "http-aborted" | "http-timeout">;
@@ -140,19 +146,25 @@ declare module 'tradewind/chassis/http/cursor.ts' {
   import { type ProblemKinds } from 'tradewind/chassis/http/problem.ts';
   interface CursorFormat<Position> {
     write(position: Position): string;
-    /** @returns undefined for text that `write` does not make */
+    /**
+     * Parses a position.
+     * @returns undefined for text that `write` does not produce
+     */
     read(text: string): Position | undefined;
   }
   export interface CursorCodec<Position> {
     encode(position: Position): string;
-    /** @throws Problem `cursor-invalid` */
+    /**
+     * Decodes a cursor into a position.
+     * @throws Problem `cursor-invalid`
+     */
     decode(cursor: string): Position;
   }
-  /** For the routes whose lists go on by a cursor. */
+  /** The problems of routes that paginate by a cursor. */
   export const cursorProblems: ProblemKinds;
   /**
-   * A position in a list, as text that clients send back unread. It says where the next page begins and nothing else, so
-   * it needs no signature.
+   * Creates a codec for opaque pagination cursors. A cursor only says where the next page begins, so it needs no
+   * signature.
    */
   export function createCursorCodec<Position>({ write, read }: CursorFormat<Position>): CursorCodec<Position>;
   export {};
@@ -164,7 +176,9 @@ declare module 'tradewind/chassis/http/express/serve-in-memory.ts' {
   import type { Clock } from 'tradewind/chassis/clock.ts';
   import type { RawRequest, RawResponse } from 'tradewind/chassis/http/raw.ts';
   import type { Caller, RouteRequest } from 'tradewind/chassis/http/route.ts';
-  /** Who sent a request that a router of a service handles. Token and role are checked by then. */
+  /**
+   * Returns the caller of a request that a service's Express router handles. Token and role have been checked by then.
+   */
   export function callerOf(request: IncomingMessage): Caller;
   /**
    * Runs an Express router on requests that have no socket. Each gets a connection in memory to a server that listens
@@ -176,13 +190,16 @@ declare module 'tradewind/chassis/http/express/serve-in-memory.ts' {
 
 declare module 'tradewind/chassis/http/fields.ts' {
   import { z } from 'zod';
-  /** Text with a visible character. This is no pattern in the OpenAPI document, because not every language supports it. */
+  /**
+   * Requires a string to have a visible character. The OpenAPI document omits this pattern, because not every language
+   * supports it.
+   */
   export function visible(text: z.ZodString): z.ZodString;
-  /** One line of text. */
+  /** The schema of a single line of text. */
   export function textLine(maxLength: number): z.ZodString;
-  /** Display name of a person or a thing. */
+  /** The schema of the display name of a person or a thing. */
   export const name: z.ZodString;
-  /** Position of the next page in a list. */
+  /** The schema of a pagination cursor. */
   export const cursor: z.ZodString;
 }
 
@@ -192,14 +209,14 @@ declare module 'tradewind/chassis/http/idempotency.ts' {
   /** How long the response to a request is kept under its key, unless a setting says otherwise. */
   export const DEFAULT_KEYS_KEPT = "24h";
   /**
-   * The key with its scope (caller and operation) and a fingerprint of method, path and body. The order of the body's
-   * fields does not matter.
+   * Reads a request's idempotency key, with its scope (caller and operation) and a fingerprint of method, path and body.
+   * The order of the body's fields does not matter.
    * @throws Problem `idempotency-key-missing`
    */
   export function readIdempotencyKey(route: Route, caller: Caller, raw: RawRequest, body: unknown): IdempotencyKey;
   /** The key of a request to a route with `idempotent: true`. @throws Problem `idempotency-key-missing` on any other route */
   export function requireIdempotencyKey({ idempotency }: RouteRequest): IdempotencyKey;
-  /** JSON with sorted keys: equal values give equal texts. `''` for undefined. */
+  /** Serialises a value as JSON with sorted keys, so that equal values give equal texts. Undefined gives `''`. */
   export function canonicalJson(value: unknown): string;
 }
 
@@ -215,7 +232,8 @@ declare module 'tradewind/chassis/http/preconditions.ts' {
    */
   export function applyPreconditions({ method, headers }: RawRequest, response: RawResponse): RawResponse;
   /**
-   * The conditions of a write. Version 0 meets them all: a missing resource is the route's own error, usually a 404.
+   * Reads the preconditions of a write. Version 0 meets them all: a missing resource is the route's own error, usually a
+   * 404.
    * @throws Problem `precondition-failed` if `If-Match` has entity tags, and the route cannot check them
    */
   export function readVersionCheck({ method, conditional }: {
@@ -248,7 +266,7 @@ declare module 'tradewind/chassis/http/problem.ts' {
       detail: string;
     }[];
   }
-  /** Throw it in a route's `handle` to respond with a problem. */
+  /** An error that a route's `handle` throws to respond with an RFC 9457 problem. */
   export class Problem extends Error {
     readonly name = "Problem";
     readonly code: string;
@@ -269,9 +287,9 @@ declare module 'tradewind/chassis/http/raw.ts' {
   /** A request and its response as bytes and headers: the interface between handlers and sockets or the simulation. */
   export interface RawRequest {
     method: string;
-    /** With the query string, not decoded. */
+    /** The request path with its query string, not decoded. */
     path: string;
-    /** Lower-case names. */
+    /** The request headers, with lower-case names. */
     headers: Record<string, string>;
     body: Buffer;
     /** IP address of the client, if the request came over a socket. */
@@ -285,7 +303,7 @@ declare module 'tradewind/chassis/http/raw.ts' {
     /** The values of `Set-Cookie`, which cannot be joined as those of other headers are (RFC 9110, 5.3). */
     cookies?: string[];
     body: Buffer | string;
-    /** What follows `body` of a large or endless answer. Whoever gets the response reads or destroys it. */
+    /** The streamed remainder, after `body`, of a large or endless response. The receiver must read or destroy it. */
     rest?: Readable;
   }
   export type Handler = (request: RawRequest) => Promise<RawResponse>;
@@ -295,7 +313,10 @@ declare module 'tradewind/chassis/http/route.ts' {
   import type { z } from 'zod';
   import type { VersionCheck } from 'tradewind/chassis/http/preconditions.ts';
   import type { RawRequest } from 'tradewind/chassis/http/raw.ts';
-  /** Who calls. `service` is another service of the platform; `listener` is a program that reads the log. */
+  /**
+   * The identity of a request's sender. `service` is another service of the platform; `listener` is a program that reads
+   * the log.
+   */
   export type Caller = {
     role: 'anonymous';
   } | {
@@ -316,10 +337,10 @@ declare module 'tradewind/chassis/http/route.ts' {
     params: Params;
     query: Query;
     body: Body;
-    /** Lower-case names. */
+    /** The request headers, with lower-case names. */
     headers: Record<string, string>;
     caller: Caller;
-    /** Epoch milliseconds by which the caller stops waiting. */
+    /** The time at which the caller stops waiting, in epoch milliseconds. */
     deadline: number;
     /** Set on routes with `idempotent: true`: key, scope and fingerprint of the request. */
     idempotency?: IdempotencyKey;
@@ -328,57 +349,65 @@ declare module 'tradewind/chassis/http/route.ts' {
      * that it decides on, and appends at that version only.
      */
     checkVersion?: VersionCheck;
-    /** Set on routes with `raw: true`: the request as it came. */
+    /** The unparsed request. It is set on routes with `raw: true`. */
     raw?: RawRequest;
-    /** Becomes the causation id of the events and messages that this request leads to. */
+    /** The request's id, which becomes the causation id of the events and messages that it leads to. */
     requestId: string;
     traceparent?: string;
-    /** Send it on with `traceparent` when you call another system. */
+    /** The W3C `tracestate`. Pass it on with `traceparent` when you call another system. */
     tracestate?: string;
   }
-  /** A key is unique within its scope, which is caller and operation. `fingerprint` identifies the request. */
+  /**
+   * A request's idempotency key. It is unique within its scope, which is caller and operation. `fingerprint` identifies
+   * the request.
+   */
   export interface IdempotencyKey {
     scope: string;
-    /** Without the quotes that the header may have. */
+    /** The key, without the quotes that the header may have. */
     key: string;
-    /** The header as it came, if it had quotes. Releases up to 0.2.0 store and look for that. */
+    /** The header's raw value, if it had quotes. Releases up to 0.2.0 store and look up that form. */
     alias?: string;
     fingerprint: string;
   }
   export interface RouteResponse {
     status: number;
-    /** Sent as JSON, or unchanged if it is a string or a Buffer (`content-type` then defaults to text/plain). */
+    /**
+     * The response body. It is sent as JSON, or unchanged if it is a string or a Buffer (`content-type` then defaults to
+     * text/plain).
+     */
     body?: unknown;
-    /** Give the version of the state in `etag`, such as `"7"`: the handler adds a digest of the body. */
+    /** The response headers. Put the state's version in `etag`, such as `"7"`: the handler adds a digest of the body. */
     headers?: Record<string, string>;
   }
   /** One operation: its request, its responses, and who may call it. OpenAPI is generated from it. */
   export interface Route<P extends z.ZodType = z.ZodType, Q extends z.ZodType = z.ZodType, B extends z.ZodType = z.ZodType> {
     method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
-    /** As in OpenAPI: `/orders/{orderId}`. */
+    /** The path in OpenAPI syntax, such as `/orders/{orderId}`. */
     path: string;
     operationId: string;
     summary: string;
     tag: string;
     /** `internal` routes are not offered by the gateway. */
     audience: 'public' | 'internal';
-    /** Roles that may call it; if empty, everyone may, without a token. Other services always may. */
+    /** The roles that may call the route; if empty, everyone may, without a token. Other services always may. */
     roles: Role[];
-    /** With empty `roles`: the gateway asks for a token all the same. */
+    /** Makes the gateway require a token even though `roles` is empty. */
     needsToken?: boolean;
-    /** When the gateway has too many requests, it refuses those of a lower priority first. Default 0. */
+    /** The route's priority for load shedding: the gateway refuses lower priorities first. Default 0. */
     priority?: number;
-    /** Requires an `Idempotency-Key` header. */
+    /** Whether the route requires an `Idempotency-Key` header. */
     idempotent?: boolean;
-    /** The route calls `checkVersion`. Other writes refuse `If-Match` with entity tags. */
+    /**
+     * Whether the route supports `If-Match` by calling `checkVersion`. Other writes refuse `If-Match` with entity tags.
+     */
     conditional?: boolean;
-    /** The route reads the request's bytes itself, and answers for entity tags and conditions. */
+    /** Whether the route reads the request's bytes itself, and handles entity tags and preconditions itself. */
     raw?: boolean;
     params?: P;
     query?: Q;
     body?: B;
     responses: Record<number, ResponseSpec>;
-    /** Codes of its own problems; the general ones are added. */
+    /** The codes of the route's own problems. The general ones are added. */
     problems: string[];
     handle(request: RouteRequest<z.infer<P>, z.infer<Q>, z.infer<B>>): Promise<RouteResponse>;
   }
@@ -449,7 +478,7 @@ declare module 'tradewind/chassis/http/validation.ts' {
   /** JSON pointer (RFC 6901) to a field of the request, such as `/body/lines/0/quantity`. */
   export function jsonPointer(path: PropertyKey[]): string;
   /**
-   * The value as its schema parses it.
+   * Parses a value with its schema.
    * @throws Problem `request-invalid`
    */
   export function validate<Schema extends z.ZodType>(schema: Schema, value: unknown, part: 'path' | 'query' | 'body'): z.infer<Schema>;
@@ -465,7 +494,7 @@ declare module 'tradewind/chassis/jose/issuer.ts' {
     clock: Clock;
   }
   export interface LocalIssuerOptions extends IssuerIdentity {
-    /** Holds the key pair. Only its owner can read it. */
+    /** The folder that holds the key pair. Only its owner can read it. */
     folder: string;
   }
   export type TokenSubject = {
@@ -479,7 +508,10 @@ declare module 'tradewind/chassis/jose/issuer.ts' {
   export interface LocalIssuer {
     /** Public keys that verify the tokens. */
     jwks: JSONWebKeySet;
-    /** @param ttlMs how long the token is valid; default one hour. */
+    /**
+     * Issues a signed token.
+     * @param ttlMs how long the token is valid; default one hour.
+     */
     issue(subject: TokenSubject, ttlMs?: number): Promise<string>;
   }
   /**
@@ -504,7 +536,7 @@ declare module 'tradewind/chassis/keyed-queue.ts' {
   export class KeyedQueue {
     #private;
     run<T>(keys: string[], work: () => Promise<T>): Promise<T>;
-    /** Resolves when the tasks of these keys have ended that are there now. */
+    /** Resolves when the currently queued tasks of these keys have ended. */
     settled(keys: readonly string[]): Promise<void>;
   }
 }
@@ -516,26 +548,28 @@ declare module 'tradewind/chassis/logger.ts' {
 declare module 'tradewind/chassis/message-spans.ts' {
   import type { Envelope } from 'tradewind/messages/envelope.ts';
   import { type Span, type Tracer } from 'tradewind/chassis/tracer.ts';
-  /** What is done with messages at a broker. */
+  /** Describes a publish or process operation at a broker, for its span. */
   export interface MessagingOperation {
     type: 'publish' | 'process';
-    /** The adapter, such as `kafka`. */
+    /** The name of the broker's adapter, such as `kafka`. */
     system: string;
-    /** Topic, exchange or queue: one of a few, since spans are named for it. */
+    /** The topic, exchange or queue. It must have few distinct values, since spans are named after it. */
     destination: string;
-    /** Consumer group. */
+    /** The consumer group that processes the message. */
     group?: string;
   }
   /**
-   * Starts the span of one message. What it leads to belongs under the span: see `continueUnder`. An error that ends it is
-   * recorded without the texts of the message.
+   * Starts the span of one message. Use `continueUnder` to make the work that follows its child. An error that ends the
+   * span is recorded without the message's data.
    */
   export function startMessageSpan(tracer: Tracer, message: Envelope, operation: MessagingOperation): Span;
-  /** The message as its handler gets it: what follows from it has the span as its parent. */
+  /**
+   * Returns the message with the span's `traceparent`, so that the work that follows from it becomes the span's child.
+   */
   export function continueUnder<Message extends Pick<Envelope, 'traceparent'>>({ traceparent }: Span, message: Message): Message;
   /**
-   * Runs `work` on messages that are published or handled together, with a span for each trace that they belong to. Its parent
-   * is that of its first message, and it is linked to those of its others.
+   * Runs `work` on a batch of messages, with one span for each trace in the batch. A span's parent is the trace's first
+   * message, and it links to the others.
    */
   export function inBatchSpans<Message extends {
     envelope: Envelope;
@@ -553,7 +587,7 @@ declare module 'tradewind/chassis/postgres/client.ts' {
     url: string;
     /** Statements that take longer fail; 0 for no limit. */
     queryTimeoutMs: number;
-    /** Default 5 s. */
+    /** The timeout for opening a connection. Default 5 s. */
     connectTimeoutMs?: number;
     types?: pg.CustomTypesConfig;
   }
@@ -576,7 +610,10 @@ declare module 'tradewind/chassis/postgres/client.ts' {
     /** Cuts the connection without a word to the server. Statements in flight fail with `reason`. */
     abort(reason: Error): void;
   }
-  /** Asks the server at a URL with one host what it is, on a connection of its own. @returns undefined for a standby */
+  /**
+   * Asks the server at a single-host URL whether it is a primary, on a new connection.
+   * @returns undefined for a standby
+   */
   export function askHost(url: string): Promise<Primary | undefined>;
   /**
    * Applies settings to the rest of a session. They override those of the URL's `options`, the user and the database.
@@ -590,7 +627,10 @@ declare module 'tradewind/chassis/postgres/connection.ts' {
   import type pg from 'pg';
   /** Runs statements, one after another, in one session. */
   export interface Connection {
-    /** @throws the driver's error, or an Error if there is no answer in time */
+    /**
+     * Runs one statement.
+     * @throws the driver's error, or an Error if there is no answer in time
+     */
     query<Row extends pg.QueryResultRow>(statement: string | pg.QueryConfig | pg.QueryArrayConfig): Promise<pg.QueryResult<Row>>;
   }
   /**
@@ -619,9 +659,9 @@ declare module 'tradewind/chassis/postgres/errors.ts' {
 declare module 'tradewind/chassis/postgres/migrate.ts' {
   export interface Migrations {
     url: string;
-    /** Holds the SQL files, which run in the order of their names. */
+    /** The folder with the SQL files, which run in the order of their names. */
     folder: URL;
-    /** Table that records which of them have run. */
+    /** The table that records which migrations have run. */
     table: string;
   }
   /**
@@ -640,7 +680,7 @@ declare module 'tradewind/chassis/postgres/pool.ts' {
   export interface PostgresPoolOptions extends PostgresClientOptions {
     /** Maximum number of connections. */
     connections: number;
-    /** Applied to each connection, whatever the URL says. */
+    /** Session settings that are applied to each connection, whatever the URL says. */
     settings: SessionSettings;
     /** Idle connections are closed after this time. Default: never. */
     idleTimeoutMs?: number;
@@ -648,7 +688,7 @@ declare module 'tradewind/chassis/postgres/pool.ts' {
     expectedErrors?: readonly string[];
     watch?: WatchConnections | undefined;
   }
-  /** Serialization failure, deadlock, unique violation. */
+  /** The SQLSTATEs of conflicts between writers: serialization failure, deadlock and unique violation. */
   export const CONFLICTS: readonly ["40001", "40P01", "23505"];
   /**
    * Connections to one database. A connection is replaced if it breaks, or if the server reports an unexpected error on
@@ -657,11 +697,17 @@ declare module 'tradewind/chassis/postgres/pool.ts' {
   export class PostgresPool {
     #private;
     constructor({ connections, settings, idleTimeoutMs, expectedErrors, watch, ...options }: PostgresPoolOptions);
-    /** @throws the driver's error */
+    /**
+     * Runs one statement on a pooled connection.
+     * @throws the driver's error
+     */
     query<Row extends pg.QueryResultRow>(statement: pg.QueryConfig): Promise<pg.QueryResult<Row>>;
     /** Runs `work` on one connection. If `work` fails inside a transaction, closing the connection rolls it back. */
     withConnection<T>(work: (connection: Connection) => Promise<T>): Promise<T>;
-    /** @throws the driver's error, or an Error if the server is read-only: a standby, or a primary that was replaced */
+    /**
+     * Checks that the database takes writes.
+     * @throws the driver's error, or an Error if the server is read-only: a standby, or a primary that was replaced
+     */
     ping(): Promise<void>;
     close(): Promise<void>;
   }
@@ -673,7 +719,7 @@ declare module 'tradewind/chassis/postgres/primary.ts' {
   export interface Primary {
     /** Tells this server process from any other. */
     startedAt: string;
-    /** Each promotion begins a higher timeline. 0 where the server does not tell it. */
+    /** PostgreSQL's timeline, which each promotion raises; 0 if the server does not report it. */
     timeline: number;
     readOnly: boolean;
   }
@@ -681,7 +727,10 @@ declare module 'tradewind/chassis/postgres/primary.ts' {
   export type LocatedPrimary = Primary & {
     url: string;
   };
-  /** Asks the server at a URL with one host what it is. @returns undefined for a standby */
+  /**
+   * Asks the server at a single-host URL whether it is a primary.
+   * @returns undefined for a standby
+   */
   export type AskHost = (url: string) => Promise<Primary | undefined>;
   /** @returns undefined if the connection leads to a standby */
   export function readPrimary(connection: Connection): Promise<Primary | undefined>;
@@ -697,9 +746,9 @@ declare module 'tradewind/chassis/postgres/primary.ts' {
 declare module 'tradewind/chassis/random.ts' {
   /** Port for randomness: the system's in real topologies, seeded in the simulation. */
   export interface Random {
-    /** At least 0, less than 1. */
+    /** Returns a number that is at least 0 and less than 1. */
     next(): number;
-    /** A UUID. Later ids sort after earlier ones, if the adapter supports it. */
+    /** Returns a new UUID. Later ids sort after earlier ones, if the adapter supports it. */
     id(): string;
   }
 }
@@ -712,32 +761,32 @@ declare module 'tradewind/chassis/service.ts' {
   import type { Route } from 'tradewind/chassis/http/route.ts';
   import type { Random } from 'tradewind/chassis/random.ts';
   import type { Tracer } from 'tradewind/chassis/tracer.ts';
-  /** What every service gets, in addition to its own ports. */
+  /** The clock, randomness, logger, metrics and tracer that every service gets besides its own ports. */
   export interface ServiceRuntime {
     clock: Clock;
     random: Random;
     logger: Logger;
     metrics: Registry;
-    /** Default: `noTracer`. */
+    /** The tracer that records spans. Default: `noTracer`. */
     tracer?: Tracer | undefined;
   }
   /** A service as the topologies run it. */
   export interface Service {
     name: string;
     routes: Route[];
-    /** Problems of its routes, by code. */
+    /** The problems that the service's routes can answer with, by code. */
     problems: ProblemKinds;
-    /** The parameter of its paths whose value the logs of a request show as `correlation_id`. */
+    /** The path parameter whose value is logged as a request's `correlation_id`. */
     correlatedBy?: string | undefined;
-    /** How long it keeps idempotency keys, as its OpenAPI document says. Default `24h`. */
+    /** How long the service keeps idempotency keys, for its OpenAPI document. Default `24h`. */
     keysKept?: string;
     /** Subscribes and starts background work. Rejects if a port does not answer. */
     start(): Promise<void>;
     /** Accepts no new work, finishes what is in progress, and releases leases. */
     stop(): Promise<void>;
-    /** Answers the requests that wait for news, so that they do not delay the closing of its port. */
+    /** Ends pending long polls, so that they do not delay closing the service's port. */
     interruptWaits?(): void;
-    /** Why it cannot handle requests now; empty if it can. */
+    /** Returns the reasons why the service is not ready; empty if it is. */
     unreadyReasons(): Promise<string[]>;
     /** More fields for the response of `/health/ready`. Never rejects. */
     readinessDetails?(): Promise<object>;
@@ -760,8 +809,8 @@ declare module 'tradewind/chassis/settle-all.ts' {
 declare module 'tradewind/chassis/share-read.ts' {
   import type { Clock } from 'tradewind/chassis/clock.ts';
   /**
-   * Lets calls at the same time share one read, as the gauges of a scrape do.
-   * @returns undefined where the read fails, or takes too long: then those that come meanwhile wait for the same one.
+   * Lets concurrent calls share one read, as the gauges of a scrape do.
+   * @returns undefined if the read fails or times out. Calls that come while it is pending wait for the same read.
    */
   export function shareRead<Result>(clock: Pick<Clock, 'sleep'>, read: () => Promise<Result>): () => Promise<Result | undefined>;
 }
@@ -770,10 +819,13 @@ declare module 'tradewind/chassis/system/batcher.ts' {
   interface BatcherOptions<Item, Result> {
     /** Sends a batch. @returns one result for each item, in the same order */
     send(items: Item[]): Promise<Result[]>;
-    /** Size of an item. A batch has at most `maxWeight`, unless it is a single item. */
+    /** Returns an item's size. A batch has at most `maxWeight`, unless it is a single item. */
     weigh(item: Item): number;
     maxWeight: number;
-    /** Least time from the start of a batch to the start of the next, in ms. Default 0. Batches are larger for it; a call waits only if it comes sooner after another batch. */
+    /**
+     * The minimum time between the starts of two batches, in ms. Default 0. It makes batches larger, and delays a call
+     * only if that comes soon after another batch.
+     */
     everyMs?: number;
   }
   /** Batches concurrent calls: those that arrive while a batch is in flight go together in the next one. */
@@ -787,63 +839,69 @@ declare module 'tradewind/chassis/system/batcher.ts' {
 
 declare module 'tradewind/chassis/traced-histogram.ts' {
   import { type HistogramConfiguration, type LabelValues, type Registry } from 'prom-client';
-  /** A histogram that shows a recorded trace for each of its buckets, as an exemplar: to scrapers that ask for OpenMetrics. */
+  /** A histogram that attaches a sampled trace to each bucket as an exemplar, for scrapers that ask for OpenMetrics. */
   export class TracedHistogram<Label extends string> {
     #private;
     /** Services in one process may share a registry, and with it the histogram. */
     constructor(configuration: HistogramConfiguration<Label>, registry: Registry);
-    /** Shows these labels from the start. */
+    /** Initialises the series with these labels to zero, so that it exists before the first observation. */
     zero(labels: LabelValues<Label>): void;
-    /** Finds the labels once, for what is observed often. */
+    /** Binds the labels once, and returns a faster function for frequent observations. */
     labels(labels: LabelValues<Label>): (value: number, traceparent?: string) => void;
-    /** @param traceparent of what took that long */
+    /**
+     * Records a value.
+     * @param traceparent the trace of the measured operation, for the exemplar
+     */
     observe(labels: LabelValues<Label>, value: number, traceparent: string | undefined): void;
   }
 }
 
 declare module 'tradewind/chassis/tracer.ts' {
-  /** By OpenTelemetry's semantic conventions. What is undefined is left out. */
+  /** A span's attributes, named by OpenTelemetry's semantic conventions. Undefined values are left out. */
   export type SpanAttributes = Record<string, string | number | boolean | undefined>;
   export interface SpanStart {
-    /** Default: `internal`. */
+    /** The span's kind. Default: `internal`. */
     kind?: 'internal' | 'server' | 'client' | 'producer' | 'consumer';
-    /** `traceparent` of what led to it. Without one, it begins a trace. */
+    /** The `traceparent` of the parent span. Without one, the span begins a new trace. */
     parent?: string | undefined;
     /** The `tracestate` that came with `parent`. Samplers and collectors read it. */
     tracestate?: string | undefined;
-    /** `traceparent` of whatever else it follows from. */
+    /** The `traceparent` of each other span that this one follows from. */
     links?: string[];
     attributes?: SpanAttributes;
   }
   export interface SpanEnd {
-    /** What went wrong: an error, or the name of its kind. */
+    /** The error that ended the span, or the name of its kind. */
     error?: unknown;
     attributes?: SpanAttributes;
   }
-  /** Something that took time, as one line of a trace. */
+  /** One timed operation in a trace. */
   export interface Span {
-    /** For all that is sent and stored under it. Undefined if it has no parent, and nothing is traced. */
+    /**
+     * The `traceparent` for everything sent or stored under this span. It is undefined if tracing is off and the span has
+     * no parent.
+     */
     readonly traceparent: string | undefined;
     end(end?: SpanEnd): void;
   }
-  /** Port for traces. The parent of a span is always named: nothing follows it through asynchronous calls. */
+  /** Port for traces. A span's parent is always passed explicitly: no context propagates through asynchronous calls. */
   export interface Tracer {
     start(name: string, start?: SpanStart): Span;
-    /** Whether a span under this parent may be recorded: for a caller that would prepare a lot for nothing. */
+    /** Whether a span under this parent may be recorded, so that a caller can skip expensive preparation. */
     mayRecord(parent: string | undefined): boolean;
   }
   /**
    * Ends a span when `work` is done, with the error if it fails.
-   * @param describe what the span says of the result.
+   * @param describe returns the span's attributes for the result.
    */
   export function endWith<Result>(span: Pick<Span, 'end'>, work: () => Promise<Result>, describe?: (result: Result) => SpanEnd): Promise<Result>;
-  /** A span that nobody records: what happens under it belongs to its parent. */
+  /** A span that is not recorded. Its children attach to its parent. */
   export class UnrecordedSpan implements Span {
     readonly traceparent: string | undefined;
     constructor(traceparent: string | undefined);
     end(): void;
   }
-  /** Records nothing. */
+  /** A tracer that records nothing. */
   export const noTracer: Tracer;
 }
 
@@ -857,7 +915,7 @@ declare module 'tradewind/chassis/wakeup.ts' {
     /** Calls `task` on each hint. The returned function unsubscribes. */
     listen(channel: string, task: () => void): () => void;
   }
-  /** Wakeups within one process. */
+  /** Creates a `Wakeup` that works within one process. */
   export function localWakeup(): Wakeup;
 }
 
@@ -2053,7 +2111,7 @@ declare module 'tradewind/event-store/aggregates.ts' {
   import { type Decider } from 'tradewind/messages/decider.ts';
   import type { Envelope, NewEvent } from 'tradewind/messages/envelope.ts';
   import type { AppendEffects, EventStore, Version } from 'tradewind/event-store/port.ts';
-  /** A state and the version of the stream it was folded from: what an append is checked against. */
+  /** An aggregate's state with the stream version that it was folded from, which the next append expects. */
   export interface VersionedState<State> {
     stream: string;
     version: Version;
@@ -2065,22 +2123,25 @@ declare module 'tradewind/event-store/aggregates.ts' {
     random: Random;
     decider: Pick<Decider<never, Event, State>, 'evolve' | 'initial'>;
     decode(envelope: Envelope): Event;
-    /** Name of the state's shape; change it with the shape, and old snapshots are ignored. */
+    /** The name of the state's shape. Change it whenever the shape changes, so that old snapshots are ignored. */
     snapshotSchema: string;
-    /** Events between two snapshots. Default 200. */
+    /** The number of events between two snapshots. Default 200. */
     snapshotEvery?: number;
-    /** States kept in memory. Default 10,000. */
+    /** The number of states that are cached in memory. Default 10,000. */
     cacheSize?: number;
   }
   interface CommandHandler<State, Event> {
-    /** The events that follow from the state; throws a `Refusal` where it does not allow the command. */
+    /** Returns the events that the command produces, or throws a `Refusal` if the state does not allow it. */
     decide(state: State, version: Version): Event[];
     encode(events: Event[]): NewEvent[];
-    /** What is committed with the events, even if there are none. */
+    /** Returns the effects to commit with the events, even if there are none. */
     effects?: ((after: VersionedState<State>, events: Event[]) => AppendEffects) | undefined;
-    /** Decide on what the store holds now, not on memory: for callers that act on a refusal. */
+    /** Whether to load the state from the store instead of the cache, for callers that act on a refusal. */
     fresh?: boolean | undefined;
-    /** The stream nearly always begins with this command: it is first decided without asking the store, and the append checks it. */
+    /**
+     * Set if the stream nearly always begins with this command. It is then decided without a load, and the append checks
+     * that.
+     */
     begins?: boolean | undefined;
   }
   /** The state after a command, and the events that led to it. */
@@ -2089,8 +2150,8 @@ declare module 'tradewind/event-store/aggregates.ts' {
     events: Event[];
   }
   /**
-   * States of one kind of aggregate. The cache may be behind the store: that is safe as long as whatever
-   * was decided is appended at the version it was decided on, even if only as a check (`events: []`).
+   * Loads, caches and updates the states of one kind of aggregate. The cache may be stale. That is safe as long as each
+   * decision is appended at the version it was made on, even if only as a check (`events: []`).
    */
   export class Aggregates<State, Event> {
     #private;
@@ -2106,13 +2167,16 @@ declare module 'tradewind/event-store/aggregates.ts' {
     loadOne(stream: string, fresh?: boolean): Promise<VersionedState<State>>;
     /** States of `streams`, in that order: from the cache, or as the store holds them now with `fresh`, or while the cache is often stale. */
     load(streams: string[], fresh?: boolean): Promise<VersionedState<State>[]>;
-    /** The cached state, or the initial one without asking the store: for streams that nearly always begin with this append, which checks it. */
+    /**
+     * Returns the cached state, or else the initial one, without asking the store. It suits streams that nearly always
+     * begin with this append, which checks the version.
+     */
     cachedOrInitial(stream: string): VersionedState<State>;
-    /** The state that events make of another. */
+    /** Applies events to a state, and returns the new state. */
     evolve(before: VersionedState<State>, events: Event[]): VersionedState<State>;
-    /** Keeps what an append of `events` made of a state. */
+    /** Caches the state that results from an append of `events`. */
     cacheAppended(before: VersionedState<State>, events: Event[]): void;
-    /** As `cacheAppended`, for a caller that has the new state already. */
+    /** Like `cacheAppended`, for a caller that already has the new state. */
     cacheCommitted(before: VersionedState<State>, { stream, version, state }: VersionedState<State>): void;
   }
   export {};
@@ -2129,8 +2193,9 @@ declare module 'tradewind/event-store/idempotent-responses.ts' {
     #private;
     constructor(store: EventStore);
     /**
-     * @param work must append its events together with `keep(response)`, so that both commit or neither, and have no other
-     *   effect: it runs again for a request that was answered before. If it throws, the key stays free.
+     * Runs `work` and stores its response, or returns the stored response.
+     * @param work must append its events together with `keep(response)`, so that both commit or neither, and have no
+     * other effect: it runs again for a request that was answered before. If it throws, the key stays free.
      */
     respondOnce(key: IdempotencyKey, now: number, work: (keep: (response: RouteResponse) => StoredResponse) => Promise<RouteResponse>): Promise<RouteResponse>;
   }
@@ -2150,13 +2215,13 @@ declare module 'tradewind/event-store/memory/durable.ts' {
     event: Envelope;
     at: number;
   }
-  /** What survives a crash of a store in memory. All values in it are frozen. */
+  /** The data of an in-memory store, which survives a simulated crash. All values in it are frozen. */
   export class DurableState {
     readonly streams: Map<string, Envelope<unknown>[]>;
     readonly events: StoredEvent[];
     /** When each message was handled, by consumer and message id as JSON. */
     readonly inbox: Map<string, number>;
-    /** By scope and key, as JSON. */
+    /** The stored responses, by scope and idempotency key as JSON. */
     readonly responses: Map<string, StoredResponse>;
     readonly timers: Map<string, Timer>;
     readonly levels: Map<string, Level>;
@@ -2173,7 +2238,7 @@ declare module 'tradewind/event-store/memory/durable.ts' {
     relayPosition: number;
     readonly leases: Map<OutboxLane, Lease>;
     pinnedPartitions: number | undefined;
-    /** The sequence that events and outbox rows share. */
+    /** The last value of the sequence that events and outbox rows share. */
     position: number;
     version(stream: string): number;
     /** The events beyond a position, in order. */
@@ -2186,13 +2251,16 @@ declare module 'tradewind/event-store/memory/durable.ts' {
 
 declare module 'tradewind/event-store/outbox.ts' {
   import type { Envelope } from 'tradewind/messages/envelope.ts';
-  /** The rows for one broker. Each has a lane of its own, so that an outage of one does not stop the other. */
+  /**
+   * The part of the outbox for one broker. Each broker has its own lane, so that an outage of one does not stop the
+   * other.
+   */
   export type OutboxLane = 'log' | 'tasks';
   /** The `Wakeup` channel that tells a lane's relay of new rows. @param name of the store. */
   export function outboxChannel(name: string, lane: OutboxLane): string;
   /**
-   * Whether parts of an event are published too, as events of their own: `made` by the relay, or not, since they are `stored`.
-   * Without either, it is up to the service.
+   * Whether an event's parts are published as events of their own: `made` by the relay, or not, because they are already
+   * `stored`. Without either, the service decides.
    */
   export type EventParts = 'made' | 'stored';
   export type OutboxRow = {
@@ -2224,14 +2292,14 @@ declare module 'tradewind/event-store/outbox.ts' {
     /** Rows with an id above `floor`, in the order of ids; without those that a call of `removePublished` right before removes, even if it is not awaited. */
     scan(lane: OutboxLane, floor: number, limit: number): Promise<OutboxRow[]>;
     /**
-     * The id up to which no new row can appear: every transaction that was given a lower one has ended. A scan that begins
-     * there skips nothing. It never falls.
+     * Returns the id up to which no new row can appear: every transaction that was given a lower one has ended. A scan
+     * that begins there skips nothing. It never decreases.
      */
     highWaterMark(lane: OutboxLane): Promise<number>;
     /** Takes published rows out of the outbox if `epoch` still leads. @returns whether it leads. */
     removePublished(lane: OutboxLane, epoch: number, ids: number[]): Promise<boolean>;
     /**
-     * Stores over how many partitions of the log the keys of the events are spread, unless a number is stored already.
+     * Stores the number of log partitions over which event keys are spread, unless a number is stored already.
      * @returns the stored number.
      */
     pinPartitions(partitions: number): Promise<number>;
@@ -2247,7 +2315,7 @@ declare module 'tradewind/event-store/port.ts' {
   import type { NewEvent, Envelope } from 'tradewind/messages/envelope.ts';
   /** Number of events in a stream, and so the position of its last event; 0 if it has none. */
   export type Version = number;
-  /** The database of one service: its streams, and what commits together with them. */
+  /** The port to one service's event store: its streams, and the effects that commit together with them. */
   export interface EventStore {
     /**
      * Appends events to streams, with effects that commit with them: all or none, in one round trip.
@@ -2261,15 +2329,18 @@ declare module 'tradewind/event-store/port.ts' {
      *   `store-unavailable` (canRetry; outcome unknown). `key-used` takes precedence over `stream-conflict`.
      */
     append(writes: StreamWrite[], effects?: AppendEffects): Promise<Version[]>;
-    /** Streams with their events after `after`, or since the newest snapshot of `snapshotSchema`. One round trip. */
+    /**
+     * Loads streams in one round trip, each with its events after `after`, or since its newest snapshot of
+     * `snapshotSchema`.
+     */
     load(wanted: StreamRead[]): Promise<LoadedStream[]>;
-    /** Saves a state, so that a load need not read all events. Safe to lose, safe to repeat. */
+    /** Saves a snapshot, so that a load need not read all events. Losing or repeating this write does no harm. */
     saveSnapshot(stream: string, snapshot: Snapshot): Promise<void>;
-    /** Levels by name, as they are now. Those that there are not are left out. */
+    /** Reads the current levels with these names. Levels that do not exist are left out. */
     findLevels(names: string[]): Promise<Level[]>;
     /** Levels whose names start with `prefix` and follow `after`, in the order of names. */
     listLevels(prefix: string, after: string, limit: number): Promise<Level[]>;
-    /** The first response under an idempotency key, while it is kept. */
+    /** Returns the response stored under an idempotency key, unless it has been pruned. */
     findResponse(scope: string, key: string): Promise<StoredResponse | undefined>;
     /** Timers that are due at `now` (epoch ms), earliest first. They stay until an append clears them. */
     dueTimers(now: number, limit: number): Promise<Timer[]>;
@@ -2277,7 +2348,7 @@ declare module 'tradewind/event-store/port.ts' {
     countTimers(places: TimerPlaces): Promise<TimerCount[]>;
     /** Moves timers that are due after `latest` to `dueAt`: a clock that was ahead set them too late. */
     rescheduleTimersAfter(latest: number, dueAt: number): Promise<void>;
-    /** All events after `after`, in pages, in an order that keeps the order of each stream: for audits and rebuilds. */
+    /** Reads a page of all events after a position, keeping each stream's order. Audits and rebuilds use it. */
     readAll(after: number, limit: number): Promise<{
       position: number;
       event: Envelope;
@@ -2300,10 +2371,10 @@ declare module 'tradewind/event-store/port.ts' {
     stream: string;
     /** Version that the stream must have, or `'any'`. A version ahead of the stream is a conflict too. */
     expected: Version | 'any';
-    /** Empty if the write only checks the version. */
+    /** The events to append; empty if the write only checks the version. */
     events: NewEvent[];
   }
-  /** What commits with the events, or not at all. */
+  /** The effects that commit atomically with an append's events. */
   export interface AppendEffects {
     /** The message being handled: a second append with the same pair fails with `already-handled`. */
     inbox?: {
@@ -2319,37 +2390,39 @@ declare module 'tradewind/event-store/port.ts' {
       set?: Timer[];
       clear?: string[];
     };
-    /** What the events change in levels, at most once each. An append that would take more than there is fails with `level-short`. */
+    /**
+     * The changes to levels, at most one for each. An append that would take more than there is fails with `level-short`.
+     */
     levels?: LevelChange[];
   }
   /**
-   * How much there is of something: a projection that is committed with the events that change it. Many may change a level at
-   * the same time without a conflict, as long as there is enough.
+   * A quantity, such as a product's stock, that is updated in the same commit as the events that change it. Many appends
+   * may change a level concurrently without a conflict, as long as there is enough.
    */
   export interface Level extends LevelAmounts {
     name: string;
-    /** Number of changes so far. */
+    /** The number of changes to the level so far. */
     revision: Version;
-    /** JSON. */
+    /** Arbitrary JSON that is stored with the level. */
     data: unknown;
   }
-  /** None is ever negative. */
+  /** The three amounts of a level. None is ever negative. */
   export interface LevelAmounts {
-    /** What may be taken. */
+    /** The amount that is available. */
     free: number;
-    /** What is set aside. */
+    /** The amount that is reserved. */
     held: number;
-    /** What is gone. */
+    /** The amount that is used up. */
     spent: number;
   }
-  /** What is added to a level, or taken from it. One without amounts and data only checks the level. */
+  /** The amounts to add to a level, or to take from it. A change without amounts and data only checks the level. */
   export interface LevelChange extends Partial<LevelAmounts> {
     name: string;
-    /** Revision that the level must have, or `'any'`. With 0 and `data`, the change makes it. */
+    /** The revision that the level must have, or `'any'`. With 0 and `data`, the change creates the level. */
     expected: Version | 'any';
-    /** The append conflicts unless less than this is free, whatever else has changed. */
+    /** The append conflicts unless the free amount is below this number, whatever else has changed. */
     below?: number;
-    /** JSON that replaces what it had. */
+    /** JSON that replaces the level's data. */
     data?: unknown;
   }
   export interface OutgoingTask {
@@ -2360,39 +2433,39 @@ declare module 'tradewind/event-store/port.ts' {
   export interface StoredResponse {
     scope: string;
     key: string;
-    /** A second key to keep it under. Both must be free. What `findResponse` gives has none. */
+    /** A second key to store the response under. Both must be unused. `findResponse` does not return it. */
     alias?: string;
-    /** Hash of the request. */
+    /** A hash of the request, to detect a different request under the same key. */
     fingerprint: string;
     status: number;
     headers: Record<string, string>;
-    /** JSON. */
+    /** The response body, as a JSON value. */
     body: unknown;
-    /** Epoch milliseconds. */
+    /** When the response was stored, in epoch milliseconds. */
     at: number;
   }
   export interface Timer {
     id: string;
-    /** Epoch milliseconds. */ dueAt: number;
+    /** When the timer is due, in epoch milliseconds. */ dueAt: number;
     data: unknown;
   }
-  /** Places in the data of timers, as the keys and indexes that lead there. */
+  /** Paths into the data of timers, each a list of keys and indexes. */
   export interface TimerPlaces {
     text: string[];
-    /** An instant in epoch milliseconds. Where there is none, the one at which the timer is due counts. */
+    /** The path of a time in epoch milliseconds. If a timer has none there, its due time counts. */
     since: string[];
   }
   export interface TimerCount {
     text: string;
     timers: number;
-    /** The earliest of them, in epoch milliseconds. */
+    /** The earliest time among the counted timers, in epoch milliseconds. */
     since: number;
   }
   export interface StreamRead {
     stream: string;
-    /** Only events after this version, without a snapshot: the caller has the state up to it. */
+    /** Loads only events after this version, and no snapshot, since the caller has the state up to it. */
     after?: Version;
-    /** Accept a snapshot of this schema. */
+    /** The schema name of the snapshots that the caller accepts. */
     snapshotSchema?: string;
   }
   export interface LoadedStream {
@@ -2405,7 +2478,7 @@ declare module 'tradewind/event-store/port.ts' {
     version: Version;
     /** Names the shape of `state`; a snapshot of another shape is ignored. */
     schema: string;
-    /** JSON. */
+    /** The aggregate's state, as a JSON value. */
     state: unknown;
   }
   export const storeErrors: import("tradewind/messages/errors.ts").ErrorCatalogue<"stream-conflict" | "level-short" | "already-handled" | "key-used" | "event-invalid" | "store-unavailable">;
@@ -2424,7 +2497,9 @@ declare module 'tradewind/event-store/relay/publish.ts' {
   import type { OutboxRow } from 'tradewind/event-store/outbox.ts';
   /** Publishes rows in order; resolves once the broker has stored all. */
   export type PublishRows = (rows: OutboxRow[]) => Promise<void>;
-  /** Parts of an event that are published after it, as events of their own. They repeat when it does, with the same ids. */
+  /**
+   * Derives further events from a stored one, to be published after it. They are repeated when it is, with the same ids.
+   */
   export type PartsOf = (row: LogRow) => Envelope[];
   type LogRow = Extract<OutboxRow, {
     lane: 'log';
@@ -2463,36 +2538,39 @@ declare module 'tradewind/ledger/audit.ts' {
   import type { SagaProgress } from 'tradewind/ledger/saga-progress.ts';
   import type { LedgerSources, StoreRow } from 'tradewind/ledger/sources.ts';
   import type { StateTable } from 'tradewind/ledger/states.ts';
-  /** One or more invariants that are written by hand, for what a keyed fold cannot say. */
+  /** One or more hand-written invariants, for checks that a keyed fold cannot express. */
   export interface Audit extends SystemInvariant, AuditDefinition<readonly Contract[], Named> {
     readonly kind: 'audit';
   }
   interface AuditDefinition<From extends readonly Contract[], Event> {
-    /** The services whose stores and topics it is shown. */
+    /** The services whose stores and topics the audit reads. */
     readonly from: From;
     /** A service of `from` whose store must be read before the others. */
     readonly first?: From[number];
-    /** Beginnings of the names of the levels that it is shown. */
+    /** The name prefixes of the levels that the audit reads. */
     readonly levels?: readonly string[];
-    /** Called once for each check. */
+    /** Creates the audit's state, once for each check. */
     begin(context: AuditContext): AuditRun<Event>;
   }
   export interface AuditContext extends Omit<LedgerSources, 'store'> {
     readonly system: System;
-    /** Makes a table for states. Only what is kept in tables can leave memory. */
+    /** Creates a table for states. Only states in tables can be spilled to disk. */
     table<State>(): StateTable<State>;
     /** Whether something with this timestamp (epoch ms) was certainly committed before the check began to read. */
     predatesCheck(at: number): boolean;
     /**
-     * How far the sagas with this id are; undefined if there are none. `ended` means that they had ended before any store was
-     * read, so that every store shows all that they did. Only for `findings`.
+     * Returns the progress of the sagas with this id; undefined if there are none. `ended` means that they had ended
+     * before any store was read, so that every store shows all their effects. Call it only in `findings`.
      */
     sagaProgress(id: string): SagaProgress | undefined;
   }
   export interface AuditRun<Event = Named> {
-    /** Shown in this order: the acknowledged ids, each store as of one instant, the log. */
+    /** Handlers for the data, called in this order: the acknowledged ids, each store as of one instant, the log. */
     on?: Handlers<Event>;
-    /** Called once, after the log. What lies further downstream, such as a read model, is read here. */
+    /**
+     * Returns the audit's findings, once, after the log was read. Data further downstream, such as a read model, is read
+     * here.
+     */
     findings(): Finding[] | Promise<Finding[]>;
     /** Called after `findings`. `lines` replace the summary of the report, and `fields` are added to its JSON. */
     summarize?(result: CheckResult): {
@@ -2500,7 +2578,7 @@ declare module 'tradewind/ledger/audit.ts' {
       fields?: object;
     };
   }
-  /** One thing that was read. `event` is absent if the service's contract does not list its type. */
+  /** One item that the ledger has read. `event` is absent if the service's contract does not list its type. */
   export type Observation<Event = Named> = {
     service: string;
   } & (Exclude<StoreRow, {
@@ -2519,14 +2597,17 @@ declare module 'tradewind/ledger/audit.ts' {
       type: Type;
     }>) => void;
   } & {
-    /** An id that a client was told is accepted. An audit that listens to these judges them in the place of the ledger. */
+    /**
+     * Called with each id that a client was told is accepted. An audit with this handler checks these ids instead of the
+     * ledger.
+     */
     acknowledged?: (id: string) => void;
   };
-  /** What was found of one invariant. */
+  /** The result of checking one invariant in an audit. */
   export interface Finding extends Omit<InvariantResult, 'holds' | 'breaches'> {
     breaches: Breaches;
   }
-  /** Any event of any of some contracts. */
+  /** The union of all events of the given contracts. */
   export type EventFrom<C extends Contract> = C extends Contract ? EventIn<C> : never;
   /** Declares invariants that are written by hand. @throws CodedError `declaration-invalid` */
   export function audit<const From extends readonly Contract[]>(definition: AuditDefinition<From, EventFrom<From[number]>>): Audit;
@@ -2541,45 +2622,57 @@ declare module 'tradewind/ledger/breaches.ts' {
       detail: string;
     }[];
     count: number;
-    /** @param subject the stream, key or id that is wrong. */
+    /**
+     * Records a breach.
+     * @param subject the stream, key or id that is wrong.
+     */
     add(subject: string, detail: string): void;
   }
 }
 
 declare module 'tradewind/ledger/check-result.ts' {
-  /** What the ledger found. `tradewind ledger check --json` prints it, with the fields that the system's audits add. */
+  /**
+   * The result of a ledger check. `tradewind ledger check --json` prints it, with the fields that the system's audits
+   * add.
+   */
   export interface CheckResult {
-    /** No invariant is broken. What is in flight was not checked. */
+    /** Whether no invariant is broken. Work in flight was not checked. */
     holds: boolean;
-    /** The most that any one invariant could not check yet; 0 when everything has settled. */
+    /** The largest number of items that any one invariant could not check yet; 0 when everything has settled. */
     inFlight: number;
-    /** First those that hold always, then those that hold once something has settled. */
+    /** The result of each invariant: first those that always hold, then those that hold once work has settled. */
     invariants: InvariantResult[];
-    /** By consumer group. Their keys are in flight until an operator redrives the records. */
+    /** The parked records of each consumer group. Their keys are in flight until an operator redrives the records. */
     parkedRecords: {
       group: string;
       keys: number;
       records: number;
     }[];
-    /** Records of the log that repeat an event. */
+    /** The number of log records that repeat an event. */
     duplicatesDelivered: number;
     /** The lines of the report between the invariants and the conclusion. */
     summary: string[];
   }
   export interface InvariantResult {
     name: string;
-    /** What must be true, in a sentence. */
+    /** The invariant, as a sentence. */
     says: string;
-    /** `always`: at any time. `settled`: once the work on a thing has ended; until then the thing is in flight. */
+    /**
+     * When the invariant must hold. `always`: at any time. `settled`: once the work on an item has ended; until then it
+     * is in flight.
+     */
     kind: 'always' | 'settled';
     holds: boolean;
-    /** How many of `of` were checked: `500 customers`. */
+    /** The number of items checked, which `of` names, as in `500 customers`. */
     judged: number;
     of: string;
     inFlight: number;
-    /** How many were not checked since their saga waits for a time or an outside event. They are not in flight. */
+    /**
+     * The number of items that were not checked because their saga waits for a time or an external event. They are not in
+     * flight.
+     */
     waiting?: number;
-    /** The count of all, and the first ten with their stream, key or id. */
+    /** The number of breaches, and the first ten with their stream, key or id. */
     breaches: {
       count: number;
       first: {
@@ -2588,7 +2681,7 @@ declare module 'tradewind/ledger/check-result.ts' {
       }[];
     };
   }
-  /** 0 all invariants hold, 1 a breach, 3 something is still in flight. */
+  /** Returns the exit code: 0 if all invariants hold, 1 for a breach, 3 if something is still in flight. */
   export function exitCode({ holds, inFlight }: CheckResult): 0 | 1 | 3;
 }
 
@@ -2597,28 +2690,37 @@ declare module 'tradewind/ledger/invariant.ts' {
   import type { Contract } from 'tradewind/messages/contract.ts';
   import type { Audit } from 'tradewind/ledger/audit.ts';
   type Key = string | number;
-  /** It is conditional so that a literal such as 'open' stays one in the body of a handler. */
+  /**
+   * The type of an invariant's handler. It is conditional so that a literal such as 'open' does not widen to string in
+   * the handler's body.
+   */
   type Step<State, Data> = [State] extends [unknown] ? (state: State, data: Data, event: EventFacts & {
     key: string;
   }) => State : never;
   export interface InvariantDefinition<C extends Contract, State, Name extends string> {
-    /** The contracts whose stored events it folds. Those of one service come in order; services come in no set order. */
+    /**
+     * The contracts whose stored events the invariant folds. Those of one service come in order; services come in no set
+     * order.
+     */
     from: readonly C[];
     /** A field that all handled events have, or a function that gives an event's key, its keys, or none. */
     key: NoInfer<FieldsOf<DataNamed<C, Name>, Key> | ((data: DataNamed<C, Name>, event: EventFacts) => Key | readonly Key[] | undefined)>;
-    /** JSON. Each key gets a copy of its own. */
+    /** The initial state, as a JSON value. Each key gets its own copy. */
     initial: State;
     /** Gives the state of a key after an event. Other events are skipped. */
     on: {
       [N in Name]: Step<NoInfer<State>, DataNamed<C, N>>;
     };
-    /** True, or else false or a sentence that says what is wrong. */
+    /** Checks a key's state. It returns true, or else false or a sentence that says what is wrong. */
     holds(state: NoInfer<State>): boolean | string;
-    /** A key is judged once the sagas with which its events correlate have ended, and this, if given, is true as well. */
+    /**
+     * An extra condition for checking a key. A key is checked once the sagas that its events correlate with have ended,
+     * and this is true.
+     */
     settled?(state: NoInfer<State>): boolean;
-    /** Judges each key after each of its events instead. All events must be of one service. */
+    /** Checks each key after each of its events, instead of once it has settled. All events must be of one service. */
     always?: boolean;
-    /** For reports and scripts. Default: the sentence, with hyphens. */
+    /** The invariant's name in reports and scripts. Default: the sentence, with hyphens. */
     name?: string;
     /** What the keys name, in the plural. Default `keys`. */
     of?: string;
@@ -2647,9 +2749,11 @@ declare module 'tradewind/ledger/postgres/snapshot.ts' {
 }
 
 declare module 'tradewind/ledger/saga-progress.ts' {
-  /** How far a saga is. `waiting`: for a time or an outside event, so that nothing of it is in flight. */
+  /**
+   * A saga's progress. `waiting` means that it waits for a time or an external event, so that nothing of it is in flight.
+   */
   export type SagaProgress = 'ended' | 'waiting' | 'in-flight';
-  /** The progress of two sagas together. If one of them waits, it is of no use to wait for the other. */
+  /** Combines the progress of two sagas. If one of them waits, there is no point in waiting for the other. */
   export function slower(a: SagaProgress | undefined, b: SagaProgress | undefined): SagaProgress;
 }
 
@@ -2660,12 +2764,12 @@ declare module 'tradewind/ledger/sources.ts' {
   import type { Log } from 'tradewind/log/port.ts';
   import type { Envelope } from 'tradewind/messages/envelope.ts';
   import type { Tasks } from 'tradewind/tasks/port.ts';
-  /** Everything that the ledger reads: data at rest, never an answer of a service. */
+  /** The data that the ledger reads. It is all stored data, never a response of a service. */
   export interface LedgerSources {
     store(service: string): StoreSource;
     log: Pick<Log, 'read' | 'ends' | 'lag'>;
     tasks: Pick<Tasks, 'depths' | 'deadLetters'>;
-    /** What the consumer groups of all services have parked or dropped. */
+    /** Lists the records that the consumer groups of all services have parked or dropped. */
     setAside(): AsyncIterable<ExcludedRecord & {
       group: string;
     }>;
@@ -2674,8 +2778,8 @@ declare module 'tradewind/ledger/sources.ts' {
   /** The event store of one service. */
   export interface StoreSource {
     /**
-     * The whole content as of one instant. Events come in the order of their commits.
-     * @param levels beginnings of the names of the levels to read.
+     * Reads the whole store as of one instant. Events come in the order of their commits.
+     * @param levels the name prefixes of the levels to read.
      */
     read(levels?: readonly string[]): AsyncIterable<StoreRow>;
     /** The streams whose names start with `prefix`, as of one instant. */
@@ -2711,9 +2815,12 @@ declare module 'tradewind/ledger/sources.ts' {
   } & Pick<StoredResponse, 'status' | 'body' | 'at'>);
   /** Data outside of the event stores and the log, such as tables of your own, with a way to read it in each topology. */
   export interface OwnSource<Reader> {
-    /** @param url of a database, by its name. Its user may be one that only reads. */
+    /**
+     * Opens the reader on PostgreSQL.
+     * @param url gives a database's URL by its name. Its user may be read-only.
+     */
     postgres(url: (database: string) => string): Reader;
-    /** `memory.keptBy` gives the state of a port's simulated adapter. */
+    /** Opens the reader on memory ports. `memory.keptBy` gives the state of a port's simulated adapter. */
     memory(memory: SystemMemory): Reader;
   }
 }
@@ -2721,20 +2828,20 @@ declare module 'tradewind/ledger/sources.ts' {
 declare module 'tradewind/ledger/states.ts' {
   /** States by key. A state is JSON, since it may leave memory at any time and come back as a copy. */
   export interface StateTable<State> {
-    /** A change to the state counts only once it is `set`. */
+    /** Returns a key's state. A change to it counts only once it is `set`. */
     get(key: string): State | undefined;
     set(key: string, state: State): void;
-    /** In the order in which the keys were first set. Do not `set` in this table meanwhile. */
+    /** Lists the entries in the order in which the keys were first set. Do not `set` in this table meanwhile. */
     entries(): Iterable<[key: string, state: State]>;
   }
   /** Keeps the states of one table that do not fit into memory, as JSON text. */
   export interface SpilledTable {
     get(key: string): string | undefined;
-    /** A key that is there already keeps its place in `entries`. */
+    /** Stores states. A key that exists already keeps its position in `entries`. */
     put(entries: [key: string, json: string][]): void;
     entries(): Iterable<[key: string, json: string]>;
   }
-  /** Where states go that do not fit into memory. */
+  /** The storage for states that do not fit into memory. */
   export interface Spill {
     createTable(): SpilledTable;
   }
@@ -2755,7 +2862,7 @@ declare module 'tradewind/ledger/states.ts' {
 
 declare module 'tradewind/log/correlation-key.ts' {
   import type { LogRecord } from 'tradewind/log/port.ts';
-  /** What keeps its sequence across topics: all events with one correlation id, such as those of a saga. */
+  /** Returns the key by which records stay in order across topics: their correlation id, such as that of a saga. */
   export function correlationKey({ key, envelope }: LogRecord): string;
 }
 
@@ -2773,9 +2880,9 @@ declare module 'tradewind/log/group/store.ts' {
   }
   /** A partition as its group sees it. */
   export interface PartitionClaim extends TopicPartition {
-    /** Absent when no member holds it, or the lease has expired. */
+    /** The member that holds the partition; absent if none does, or the lease has expired. */
     holder?: string;
-    /** Grows with each new holder: a fencing token. */
+    /** A fencing token that grows with each new holder. */
     epoch: number;
   }
   export interface GroupView {
@@ -2800,7 +2907,7 @@ declare module 'tradewind/log/group/store.ts' {
     from: number;
     limit: number;
   }
-  /** `more`: there may be more to read at once. */
+  /** The records of one fetch. `more` says that there may be more to read at once. */
   export interface FetchResult {
     records: LogRecord[];
     more: boolean;
@@ -2819,7 +2926,7 @@ declare module 'tradewind/log/group/store.ts' {
     release(leases: Lease[]): Promise<void>;
     /** Ends the membership and all its leases. */
     leave(membership: Membership): Promise<void>;
-    /** Records from each partition, in the order of `wanted`. */
+    /** Fetches records from each partition, in the order of `wanted`. */
     fetch(wanted: PartitionRead[]): Promise<FetchResult[]>;
   }
   export function partitionName({ topic, partition }: TopicPartition): string;
@@ -2829,15 +2936,24 @@ declare module 'tradewind/log/memory/durable.ts' {
   import type { PartitionClaim } from 'tradewind/log/group/store.ts';
   import { type TopicPartition } from 'tradewind/log/group/store.ts';
   import { type TopicSpec } from 'tradewind/log/port.ts';
-  /** What survives a crash: topics with their records; groups with their positions, members and leases. */
+  /**
+   * The data of the in-memory log, which survives a simulated crash: topics with their records, and groups with their
+   * positions, members and leases.
+   */
   export class DurableLog {
     readonly topics: Map<string, MemoryTopic>;
     readonly groups: Map<string, MemoryGroup>;
-    /** Members so far, over all restarts, so that each gets a name of its own. */
+    /** The number of members so far, over all restarts, so that each gets a unique name. */
     members: number;
-    /** @throws CodedError `topic-unknown` */
+    /**
+     * Looks up a topic.
+     * @throws CodedError `topic-unknown`
+     */
     topic(name: string): MemoryTopic;
-    /** @throws CodedError `topic-unknown` */
+    /**
+     * Looks up a partition.
+     * @throws CodedError `topic-unknown`
+     */
     partition({ topic, partition }: TopicPartition): MemoryPartition;
     group(name: string): MemoryGroup;
   }
@@ -2888,7 +3004,7 @@ declare module 'tradewind/log/memory/durable.ts' {
 declare module 'tradewind/log/parking/memory/lot.ts' {
   import type { Clock } from 'tradewind/chassis/clock.ts';
   import { type ParkedRecord, type ParkingLot, type RecordLocation } from 'tradewind/log/parking/port.ts';
-  /** What survives a crash. */
+  /** The data of the in-memory parking lot, which survives a simulated crash. */
   export class DurableParkingLot {
     readonly groups: Map<string, DurableParkingGroup>;
     ids: number;
@@ -2900,9 +3016,9 @@ declare module 'tradewind/log/parking/memory/lot.ts' {
     heldUntil: number;
   }
   class DurableParkingGroup {
-    /** By id, in the order of parking. */
+    /** The records by id, in the order of parking. */
     readonly records: Map<string, ParkedRecord>;
-    /** Those with parked records. */
+    /** The keys that have parked records. */
     readonly keys: Map<string, ParkedKey>;
     departed: number;
     at({ topic, partition, offset }: RecordLocation): ParkedRecord | undefined;
@@ -2922,8 +3038,8 @@ declare module 'tradewind/log/parking/parking-cache.ts' {
   import type { ParkingState } from 'tradewind/log/parking/redelivery.ts';
   import type { RecordLocation, ParkingStatus } from 'tradewind/log/parking/port.ts';
   /**
-   * A member's cached view of the parking lot. A key that it takes for parked may be free by now: the lot is asked before a
-   * record is parked behind it. A key that it takes for free may be parked only because of another partition: what earlier
+   * A member's cached view of the parking lot. A key cached as parked may be free by now, so the lot is asked before a
+   * record is parked behind it. A key cached as free can be parked only because of another partition: what earlier
    * members parked from this one is loaded before its next record is handled (`continuesAt`).
    */
   export class ParkingCache implements ParkingState {
@@ -2954,12 +3070,12 @@ declare module 'tradewind/log/parking/parking.ts' {
   export interface ParkingOptions {
     lot: ParkingLot;
     group: string;
-    /** Records with the same key stay in order. Default: the key of the record. */
+    /** Returns the key whose records stay in order. Default: the record's own key. */
     key?: (record: LogRecord) => string;
     clock: Clock;
     logger: Logger;
     metrics: Registry;
-    /** Default: five tries within a second. */
+    /** How often a record is retried before it is parked. Default: five tries within a second. */
     policy?: RecordRetryPolicy;
     /** Most keys that may be parked. Beyond that, batches are redelivered as if nothing could be parked. Default 10,000. */
     maxKeys?: number;
@@ -2981,13 +3097,19 @@ declare module 'tradewind/log/parking/parking.ts' {
     }, handle: Handle): Promise<void>;
     /** Runs `work` on consecutive records of a partition, after loading what earlier members have parked. */
     runBatch(batch: LogRecord[], work: () => Promise<void>): Promise<void>;
-    /** Whether none of these is parked, dropped or unreadable, by the cached state. */
+    /** Whether none of these records is parked, dropped or unreadable, by the cached state. */
     canHandleAll(records: LogRecord[]): boolean;
-    /** @returns true if the record must not be handled: it is dropped, unreadable or parked, possibly just now, behind another of its key. */
+    /**
+     * Parks a record if its key is parked.
+     * @returns true if the record must not be handled: it is dropped, unreadable or parked.
+     */
     skipOrPark(record: LogRecord): Promise<boolean>;
     /** Retries within the policy. @returns why the record must be parked, or undefined. @throws outages, which are not the record's fault */
     handleWithRetries(record: LogRecord, handle: Handle): Promise<HandlingFailure | undefined>;
-    /** @throws CodedError `parking-full` */
+    /**
+     * Parks a record that has failed.
+     * @throws CodedError `parking-full`
+     */
     park(record: LogRecord, failure: HandlingFailure): Promise<void>;
     refresh(): Promise<ParkingStatus>;
   }
@@ -3003,7 +3125,7 @@ declare module 'tradewind/log/parking/port.ts' {
    * Every method may throw CodedError `parking-unavailable` (canRetry).
    */
   export interface ParkingLot {
-    /** State that a member must load before it handles records. */
+    /** Returns the group's parking state, which a member must load before it handles records. */
     standing(group: string): Promise<ParkingStatus>;
     /**
      * Parks a record: always if it failed, otherwise only while its key is parked. Durable once it resolves, and idempotent by
@@ -3031,7 +3153,7 @@ declare module 'tradewind/log/parking/port.ts' {
      * @throws CodedError `parked-unknown` where none is parked under that id
      */
     drop(group: string, id: string, drop: DropDetails): Promise<ParkedRecord>;
-    /** Oldest first. */
+    /** Lists a group's records, oldest first. */
     list(group: string, filter: {
       key?: string;
       state?: ParkedRecord['state'];
@@ -3055,28 +3177,28 @@ declare module 'tradewind/log/parking/port.ts' {
     /** Keys with parked records. */
     keys: string[];
     dropped: RecordLocation[];
-    /** Records parked. */
+    /** The number of parked records. */
     records: number;
     /** Whether a redrive was requested. */
     wanted: boolean;
-    /** Records redriven successfully so far. */
+    /** The number of records that were redriven successfully so far. */
     departed: number;
   }
   export interface ParkRequest {
     record: LogRecord;
     key: string;
-    /** Absent if the record was not tried because its key is parked. */
+    /** Why the record failed; absent if it was not tried because its key is parked. */
     failure?: HandlingFailure;
-    /** Epoch milliseconds. */
+    /** When the record is parked, in epoch milliseconds. */
     at: number;
   }
   export interface HandlingFailure {
     code: string;
-    /** Message and stack, bounded. */
+    /** The error's message and stack, cut to a maximum length. */
     reason: string;
-    /** Times it was tried. */
+    /** How often the record was tried. */
     attempts: number;
-    /** First and last try, epoch milliseconds. */
+    /** The times of the first and the last attempt, in epoch milliseconds. */
     firstAt: number;
     lastAt: number;
   }
@@ -3084,22 +3206,22 @@ declare module 'tradewind/log/parking/port.ts' {
   export interface DropDetails {
     by: string;
     reason: string;
-    /** Epoch milliseconds. */
+    /** When the record was dropped, in epoch milliseconds. */
     at: number;
   }
   export interface ParkedRecord extends RecordLocation, HandlingFailure {
-    /** Ascending in the order of parking. */
+    /** The record's id. Ids ascend in the order of parking. */
     id: string;
     key: string;
     envelope: Envelope;
-    /** When the log appended it, in epoch milliseconds. */
+    /** When the log appended the record, in epoch milliseconds. */
     takenAt: number;
     state: 'parked' | 'dropped';
     dropped?: DropDetails;
   }
   /** Code of a record that was not tried, because it waits behind another of its key. */
   export const WAITS_BEHIND = "waits-behind";
-  /** Why a record is parked that was not tried. */
+  /** Builds the failure of a record that is parked untried, because it waits behind another. */
   export function waitsBehind(at: number): HandlingFailure;
   export const parkingErrors: import("tradewind/messages/errors.ts").ErrorCatalogue<"parking-unavailable" | "parking-full" | "parked-unknown">;
 }
@@ -3112,7 +3234,7 @@ declare module 'tradewind/log/parking/redelivery.ts' {
     attempts: number;
     firstDelayMs: number;
   }
-  /** What follows a failed attempt. `give-back`: an outage, so the whole batch is redelivered. */
+  /** The decision after a failed attempt. `give-back` means an outage, so the whole batch is redelivered. */
   export type RedeliveryDecision = {
     type: 'give-back';
   } | {
@@ -3124,12 +3246,13 @@ declare module 'tradewind/log/parking/redelivery.ts' {
     reason: string;
   };
   /**
-   * An outage is not the record's fault. A permanent error parks it at once. Any other error is retried first.
+   * Decides what follows a failed attempt. An outage is not the record's fault, a permanent error parks it at once, and
+   * any other error is retried first.
    * @param attempt number of this attempt, from 1.
    */
   export function decideRedelivery(error: unknown, attempt: number, { attempts, firstDelayMs }: RecordRetryPolicy): RedeliveryDecision;
   export function isOutage(error: unknown): boolean;
-  /** Skip a dropped record, park it behind another of its key, or handle it. */
+  /** What to do with a record: skip it as dropped, park it behind another of its key, or handle it. */
   export type RecordDisposition = 'skip' | 'behind' | 'handle';
   /** The cached state of a group's parking lot. */
   export interface ParkingState {
@@ -3151,7 +3274,7 @@ declare module 'tradewind/log/parking/redriver.ts' {
     clock: Clock;
     random: Random;
     logger: Logger;
-    /** How often it checks for requests. Default 1 s. */
+    /** How often the redriver checks for requests. Default 1 s. */
     everyMs?: number;
     handle(record: LogRecord): Promise<void>;
   }
@@ -3178,17 +3301,23 @@ declare module 'tradewind/log/parking/routes.ts' {
     logger: Logger;
   }
   export const parkingProblems: ProblemKinds;
-  /** For operators: list, redrive and drop the parked records of a consumer group. */
+  /** Creates the operators' routes that list, redrive and drop the parked records of a consumer group. */
   export function parkingRoutes(parts: ParkingRoutesOptions): Route[];
   export {};
 }
 
 declare module 'tradewind/log/port.ts' {
   import type { Envelope } from 'tradewind/messages/envelope.ts';
-  /** The log: retained, ordered by key, read by consumer groups, and replayed. Kafka or a replacement for it. */
+  /**
+   * The port to the event log, which is retained, ordered by key, read by consumer groups, and replayable. It is Kafka or
+   * a replacement for it.
+   */
   export interface Log {
     readonly features: LogFeatures;
-    /** Creates what is missing. @throws CodedError `topic-differs` when a topic exists with other partitions, unless `acceptExisting`. */
+    /**
+     * Creates the topics that do not exist.
+     * @throws CodedError `topic-differs` when a topic exists with other partitions, unless `acceptExisting`.
+     */
     ensureTopics(topics: TopicSpec[]): Promise<void>;
     /**
      * Publishes in order; messages of one key land in one partition in this order. Resolves once all are
@@ -3204,11 +3333,13 @@ declare module 'tradewind/log/port.ts' {
     subscribe(subscription: SubscribeOptions, handle: (batch: LogRecord[]) => Promise<void>): Promise<Subscription>;
     /** Reads one partition outside of any group: replays, audits, rebuilds. Empty at the end. */
     read(topic: string, partition: number, from: number, limit: number): Promise<LogRecord[]>;
-    /** First retained offset and next offset to be given, by partition. A partition that was added shows within seconds. */
+    /**
+     * Returns each partition's first retained offset and next offset. A partition that was added shows within seconds.
+     */
     ends(topic: string): Promise<PartitionEnds[]>;
     /** How far a group lags, for each partition in which it has a position. */
     lag(group: string): Promise<GroupLag[]>;
-    /** Groups that have positions. */
+    /** Lists the consumer groups that have positions. */
     groups(): Promise<string[]>;
     /** Moves a group's positions, so that it reads on from there. @throws CodedError `group-active` while it has members. */
     seek(group: string, topic: string, to: SeekTarget): Promise<void>;
@@ -3216,22 +3347,24 @@ declare module 'tradewind/log/port.ts' {
   }
   export interface LogFeatures {
     adapter: string;
-    /** Survives a restart of the process. */
+    /** Whether the log survives a restart of the process. */
     durable: boolean;
-    /** Consumers of one group may run in several processes. */
+    /** Whether the consumers of one group may run in several processes. */
     processes: boolean;
     retention: boolean;
   }
   export interface TopicSpec {
     name: string;
     partitions: number;
-    /** A topic that exists is accepted with the number of partitions that it has. */
+    /** Whether to accept an existing topic with the number of partitions that it has. */
     acceptExisting?: boolean;
-    /** Older records may be deleted; undefined keeps all. */
+    /** How long records are kept; undefined keeps them for ever. */
     retentionMs?: number;
   }
   export interface PublishOptions {
-    /** Spreads keys over the first so many partitions. A topic that has fewer is `log-unavailable`. Default: all that it has. */
+    /**
+     * Spreads keys over only this many partitions. A topic that has fewer is `log-unavailable`. Default: all that it has.
+     */
     partitions?: number | undefined;
   }
   export interface Message {
@@ -3246,7 +3379,7 @@ declare module 'tradewind/log/port.ts' {
     topic: string;
     key: string;
     envelope: Envelope;
-    /** When the log appended it, in epoch milliseconds. */
+    /** When the log appended the record, in epoch milliseconds. */
     at: number;
   }
   export interface PartitionEnds {
@@ -3273,7 +3406,7 @@ declare module 'tradewind/log/port.ts' {
   export interface SubscribeOptions {
     group: string;
     topics: string[];
-    /** Default 500 records. */
+    /** The most records in one batch. Default 500. */
     maxBatchSize?: number;
     /**
      * For a consumer whose batches cost about the same whatever their size. While records keep coming, its batches begin this
@@ -3282,7 +3415,10 @@ declare module 'tradewind/log/port.ts' {
     gatherMs?: number;
     /** Where a group without a position starts. Default `beginning`. */
     from?: 'beginning' | 'end';
-    /** For a consumer that stores its position together with its effects: the next offset to read. It overrides the group's position. */
+    /**
+     * Returns the next offset to read, for a consumer that stores its position together with its effects. It overrides
+     * the group's position.
+     */
     loadPosition?: (topic: string, partition: number) => Promise<number | undefined>;
   }
   export interface Subscription {
@@ -3295,23 +3431,29 @@ declare module 'tradewind/log/port.ts' {
     stop(): Promise<void>;
   }
   export const logErrors: import("tradewind/messages/errors.ts").ErrorCatalogue<"topic-unknown" | "topic-differs" | "group-active" | "lease-lost" | "message-too-large" | "record-unreadable" | "log-forbidden" | "log-credentials-refused" | "log-unsupported" | "log-unavailable">;
-  /** Largest message, encoded, in bytes: Kafka's own default. */
+  /** The largest encoded message in bytes, which is Kafka's own default. */
   export const MAX_MESSAGE_BYTES = 1000000;
 }
 
 declare module 'tradewind/log/unreadable.ts' {
   import { type LogRecord } from 'tradewind/log/port.ts';
   interface UnreadableRecord extends Pick<LogRecord, 'topic' | 'partition' | 'offset' | 'at'> {
-    /** Undefined where the key cannot be decoded either: the record then has a key of its own. */
+    /** The record's key; undefined if that cannot be decoded either, in which case the record gets a unique key. */
     key: string | undefined;
     reason: string;
     /** The original bytes. */
     value: Buffer | null;
   }
-  /** What consumers receive in place of a record that cannot be decoded, so that they can park it in sequence. */
+  /**
+   * Builds the placeholder that consumers receive for a record that cannot be decoded, so that they can park it in
+   * sequence.
+   */
   export function unreadableRecord({ key, reason, value, ...place }: UnreadableRecord): LogRecord;
   export function isUnreadable({ envelope }: Pick<LogRecord, 'envelope'>): boolean;
-  /** @throws CodedError `record-unreadable` */
+  /**
+   * Throws the error for an unreadable record.
+   * @throws CodedError `record-unreadable`
+   */
   export function refuseUnreadable({ envelope }: LogRecord): never;
   export {};
 }
@@ -4098,11 +4240,11 @@ declare module 'tradewind/sagas/definition.ts' {
   export interface SagaDefinition {
     name: string;
     contract: Contract;
-    /** Schema and versions of its input. */
+    /** The schema and versions of the saga's input. */
     input: EventType;
-    /** The field of the input that names the saga. */
+    /** The field of the input that holds the saga's id. */
     id: string;
-    /** For new sagas. */
+    /** The plan of steps that new sagas get. */
     plan: Plan;
     /** Steps and compensations by name, the retired ones too. */
     steps: ReadonlyMap<string, StepDefinition>;
@@ -4116,7 +4258,7 @@ declare module 'tradewind/sagas/definition.ts' {
     operatorRoutes?: boolean;
   }
   export type StepDefinition = (CommandStep | EventStep | TimeStep) & {
-    /** The step comes after the confirmation. */
+    /** Whether the step comes after the saga's confirmation. */
     afterwards?: boolean;
   };
   export interface CommandStep {
@@ -4146,7 +4288,7 @@ declare module 'tradewind/sagas/definition.ts' {
     name: string;
     timeoutMs: number;
   }
-  /** An event that starts or cancels a saga. `read` returns undefined for one that does not. */
+  /** An event that starts or cancels a saga. `read` returns undefined for an occurrence that should be ignored. */
   export type Trigger = {
     type: 'start';
     event: EventType;
@@ -4162,26 +4304,43 @@ declare module 'tradewind/sagas/definition.ts' {
   };
   /** An aggregate of the saga's own service that is confirmed or cancelled in the same commit as the saga. */
   export interface SagaSubject {
-    /** @param fresh from the store, not from memory. */
+    /**
+     * Loads the aggregate.
+     * @param fresh whether to read from the store instead of the cache.
+     */
     load(id: string, fresh: boolean): Promise<LoadedSubject>;
   }
   export interface LoadedSubject {
-    /** Why it is cancelled already, if it is. The saga is then cancelled for that reason, and never confirmed. */
+    /**
+     * The reason, if the aggregate is already cancelled. The saga is then cancelled for that reason, and never confirmed.
+     */
     cancelledFor?: string | undefined;
-    /** What commits with the saga's outcome. The write expects the version that was loaded, even if it has no events. */
+    /**
+     * Returns the write and tasks that commit with the saga's outcome. The write expects the loaded version, even if it
+     * has no events.
+     */
     conclude(conclusion: Conclusion, lineage: Lineage): {
       write: StreamWrite;
       tasks: OutgoingTask[];
       committed(): void;
     };
   }
-  /** For a saga that was stored by other code before: it goes on writing what that code and its readers know. */
+  /**
+   * A custom storage format for a saga that other code stored before. It keeps writing the events that that code and its
+   * readers know.
+   */
   export interface SagaFormat<Event extends Named = Named> {
-    /** The events to store: some of the service's contract, and `event` itself where they cannot say all of it. */
+    /**
+     * Returns the events to store for an engine event: some of the service's contract, and `event` itself if they cannot
+     * express all of it.
+     */
     write(event: SagaEvent, id: string): (Event | SagaEvent)[];
-    /** What a stored event of the contract means to the engine. */
+    /** Translates a stored event of the contract into an engine event. */
     read(event: Event): SagaEvent | undefined;
-    /** Id and `subject` of a step's command, if not the engine's. Its answers are then found by the step's `key`. */
+    /**
+     * Returns the id and `subject` of a step's command, if they differ from the engine's. Its answers are then found by
+     * the step's `key`.
+     */
     command(step: string, input: never, resumed: number): {
       id: string;
       subject: string;
@@ -4201,7 +4360,10 @@ declare module 'tradewind/sagas/domain/events.ts' {
   }, z.core.$strip>;
   /** The steps of one saga, by name. */
   export type Plan = z.infer<typeof planSchema>;
-  /** How the engine stores the progress of any saga. Names of steps and reasons are open: each system has its own. */
+  /**
+   * The events in which the engine stores any saga's progress. Step names and reasons are free strings, since each system
+   * has its own.
+   */
   export const engine: import("tradewind/messages/contract.ts").ContractOf<"engine", {}, {
     SagaStarted: {
       schema: z.ZodObject<{
@@ -4267,7 +4429,7 @@ declare module 'tradewind/sagas/domain/events.ts' {
     };
   }>;
   export type SagaEvent = EventIn<typeof engine>;
-  /** An input in its first version, as a format reads it from an event of its own. */
+  /** Wraps data as version 1 of a saga's input, for a custom format that reads it from its own event. */
   export function firstInput(data: unknown): z.infer<typeof wireMessage>;
   export {};
 }
@@ -4275,16 +4437,21 @@ declare module 'tradewind/sagas/domain/events.ts' {
 declare module 'tradewind/sagas/domain/state.ts' {
   import type { WireMessage } from 'tradewind/messages/codec.ts';
   import type { Plan, SagaEvent } from 'tradewind/sagas/domain/events.ts';
-  /** How far one saga is. Snapshots store this: another shape needs another schema in `runtime/sagas.ts`. */
+  /**
+   * The state of one saga. Snapshots store it, so a change of its shape needs a new schema name in `runtime/sagas.ts`.
+   */
   export type SagaState = {
     status: 'absent';
   } | Underway | CompensationFailed | Ended;
-  /** `running`: it may yet be cancelled. `completing`: it is confirmed, and does the steps that follow. */
+  /**
+   * A saga in progress. `running`: it may still be cancelled. `completing`: it is confirmed, and does the steps that
+   * follow.
+   */
   export interface Underway {
     status: 'running' | 'completing' | 'compensating';
     input: WireMessage;
     plan: Plan;
-    /** What the saga works through: its plan, or its compensations. */
+    /** The stages that the saga works through: those of its plan, or its compensations. */
     stages: string[][];
     /** Steps that are done, with their answers. */
     done: {
@@ -4314,15 +4481,15 @@ declare module 'tradewind/sagas/domain/state.ts' {
   }
   export interface PendingStep {
     step: string;
-    /** How often the saga has asked for it. Another attempt keeps the id of the command. */
+    /** How often the step's command has been sent. Each attempt has the same command id. */
     attempt: number;
-    /** How often an operator has had it tried again. Each resumption gets an id of its own. */
+    /** How often an operator has resumed the step. Each resumption gets a new command id. */
     resumed: number;
   }
   export const absent: SagaState;
   /** Steps that the saga waits for. */
   export function pendingSteps(saga: SagaState): PendingStep[];
-  /** The saga as it runs, or as it will go on when it is resumed. */
+  /** Returns the state of a saga in progress, or the state in which a failed one continues when it is resumed. */
   export function underway(saga: SagaState): Underway | undefined;
   /** The outcome of a saga, as soon as it is decided. */
   export function outcomeOf(state: SagaState): 'confirmed' | 'cancelled' | undefined;
@@ -4331,7 +4498,7 @@ declare module 'tradewind/sagas/domain/state.ts' {
   /** The names of the steps that a saga is at, also while it waits for an operator. */
   export function stepsAt(state: SagaState): string[];
   export function isDone({ done }: Underway, step: string): boolean;
-  /** Never throws; an event that does not follow from `saga` changes nothing. */
+  /** Applies an event to a saga's state. It never throws: an event that does not fit the state changes nothing. */
   export function evolve(saga: SagaState, event: SagaEvent): SagaState;
 }
 
@@ -4339,7 +4506,7 @@ declare module 'tradewind/sagas/domain/transition.ts' {
   import type { WireMessage } from 'tradewind/messages/codec.ts';
   import { type Plan, type SagaEvent } from 'tradewind/sagas/domain/events.ts';
   import { type Cancellation, type PendingStep, type SagaState } from 'tradewind/sagas/domain/state.ts';
-  /** What a saga reacts to. */
+  /** An input to a saga's state machine. */
   export type SagaInput = {
     type: 'start';
     input: WireMessage;
@@ -4349,7 +4516,10 @@ declare module 'tradewind/sagas/domain/transition.ts' {
     step: string;
     answer?: WireMessage;
   }
-  /** `resumed` tells which resumption was rejected, where the answer says so. An `unclear` step may have had an effect. */
+  /**
+   * A step was rejected. `resumed` says which resumption, if the answer tells. An `unclear` step may have had an
+   * effect.
+   */
    | {
     type: 'rejected';
     step: string;
@@ -4357,7 +4527,7 @@ declare module 'tradewind/sagas/domain/transition.ts' {
     resumed?: number | undefined;
     unclear?: boolean;
   }
-  /** The saga's timer is due. It was set for `awaited`, and the time of those that are `expired` is over. */
+  /** The saga's timer is due. It was set for the steps in `awaited`, of which those marked `expired` have timed out. */
    | {
     type: 'timeout';
     awaited: (PendingStep & {
@@ -4366,12 +4536,12 @@ declare module 'tradewind/sagas/domain/transition.ts' {
   } | ({
     type: 'cancel';
   } & Cancellation)
-  /** An operator has a failed compensation tried again. */
+  /** An operator resumes a saga whose compensation failed. */
    | {
     type: 'resume';
     by: string;
   };
-  /** What a transition needs to know of a step. */
+  /** The properties of a step that transitions depend on. */
   export type StepRule = {
     kind: 'command';
     attempts: number;
@@ -4384,20 +4554,25 @@ declare module 'tradewind/sagas/domain/transition.ts' {
     timeoutMs: number;
   };
   export interface SagaRules {
-    /** @throws if this program does not know the step */
+    /**
+     * Returns a step's rule.
+     * @throws if this program does not know the step
+     */
     ruleOf(step: string): StepRule;
-    /** Why the saga's subject is cancelled already, if it is. That is then the reason, whatever the saga ran into. */
+    /**
+     * The reason, if the saga's aggregate is already cancelled. It takes precedence over any reason of the saga's own.
+     */
     cancelledFor?: string | undefined;
   }
-  /** All that follows from one input: to be committed together, or not at all. */
+  /** Everything that follows from one input, to be committed atomically. */
   export interface Transition {
     events: SagaEvent[];
     after: SagaState;
-    /** Steps that begin, or are asked for again. */
+    /** The steps that begin, or whose commands are sent again. */
     asked: PendingStep[];
     /** The outcome, if this transition decides it. */
     conclusion?: Conclusion;
-    /** A saga has one timer: it waits for its steps, or reminds of a failed compensation. */
+    /** The change to the saga's single timer, which either waits for its steps or reminds of a failed compensation. */
     timer?: 'await' | 'remind' | 'clear';
   }
   export type Conclusion = {
@@ -4405,7 +4580,7 @@ declare module 'tradewind/sagas/domain/transition.ts' {
   } | ({
     outcome: 'cancelled';
   } & Cancellation);
-  /** An input that comes late, again or out of date changes nothing. */
+  /** Computes a saga's reaction to an input. An input that is late, repeated or out of date changes nothing. */
   export function transition(input: SagaInput, before: SagaState, rules: SagaRules): Transition;
 }
 
@@ -4427,11 +4602,14 @@ declare module 'tradewind/sagas/journal.ts' {
     constructor(definition: SagaDefinition);
     write(event: SagaEvent, id: string): JournalEntry[];
     ofContract(event: Named): JournalEntry;
-    /** @throws CodedError as `Decoder.decode` */
+    /**
+     * Decodes a stored event of a saga.
+     * @throws CodedError as `Decoder.decode`
+     */
     decode(envelope: Pick<Envelope, 'type' | 'data'>): JournalEntry;
     evolve(state: SagaState, { message, event }: JournalEntry): SagaState;
   }
-  /** Folds the stream of a saga into its state, for those who read a store from outside. */
+  /** Returns the fold from a saga's stream to its state, for external readers of a store, such as the ledger. */
   export function sagaFold({ definition }: {
     definition: SagaDefinition;
   }): {
@@ -4448,7 +4626,9 @@ declare module 'tradewind/sagas/routes/operator-routes.ts' {
   import { type Route } from 'tradewind/chassis/http/route.ts';
   import type { PartContext } from 'tradewind/declaration/part.ts';
   import type { Sagas } from 'tradewind/sagas/runtime/sagas.ts';
-  /** For operators: list the sagas of one kind, show one with its history, and resume one that waits for a person. */
+  /**
+   * Creates the operators' routes that list sagas, show one with its history, and resume one whose compensation failed.
+   */
   export function operatorRoutes(context: PartContext, sagas: Sagas): Route[];
 }
 
@@ -4474,9 +4654,9 @@ declare module 'tradewind/sagas/runtime/changes.ts' {
   export type Cause = Omit<Lineage, 'correlationid'>;
   /** What one transition of a saga writes, or several in a row. It is committed whole, or not at all. */
   export interface Change {
-    /** To the saga's own stream. Without events, it checks the version that the change was decided on. */
+    /** The write to the saga's own stream. Without events, it only checks the version that the change was decided on. */
     write: StreamWrite;
-    /** To the saga's subject, if the change decides the outcome. */
+    /** The writes to the saga's subject, if the change decides the outcome. */
     ofSubject: StreamWrite[];
     tasks: OutgoingTask[];
     timers: AppendEffects['timers'];
@@ -4519,9 +4699,9 @@ declare module 'tradewind/sagas/runtime/commands.ts' {
   import type { OutgoingTask } from 'tradewind/event-store/port.ts';
   import type { SagaDefinition, StepDefinition } from 'tradewind/sagas/definition.ts';
   import { type PendingStep, type SagaState, type Underway } from 'tradewind/sagas/domain/state.ts';
-  /** What the id of a command says. */
+  /** The fields that are encoded in a command's id. */
   export interface CommandName extends Pick<PendingStep, 'step' | 'resumed'> {
-    /** `SERVICE.SAGA`. */
+    /** The saga's qualified name, `SERVICE.SAGA`. */
     saga: string;
     id: string;
   }
@@ -4530,17 +4710,25 @@ declare module 'tradewind/sagas/runtime/commands.ts' {
   export class SagaCommands {
     #private;
     constructor(definition: SagaDefinition);
-    /** @throws CodedError `saga-step-unknown` */
+    /**
+     * Looks up a step's definition.
+     * @throws CodedError `saga-step-unknown`
+     */
     stepOf(name: string): StepDefinition;
-    /** The input of a saga, at its current version. */
+    /** Returns a saga's input, upcast to the current version. */
     inputOf({ input }: Pick<Underway, 'input'>): unknown;
-    /** As `inputOf`, in any state; undefined if there is no such saga. */
+    /** Like `inputOf`, but in any state of the saga; undefined if there is no such saga. */
     inputIn(saga: SagaState): unknown;
     /** Whether this is the id of the command that a saga has sent for a step, or would send. */
     isIdOf(commandId: string | undefined, id: string, state: SagaState, step: string): boolean;
-    /** Another attempt keeps the id, so that the other service handles the command once. */
+    /**
+     * Returns the id of a step's command. A retry has the same id, so that the other service handles the command once.
+     */
     idOf(id: string, saga: Underway, pending: Pick<PendingStep, 'step' | 'resumed'>): string;
-    /** @throws CodedError `message-invalid` if the data of a step does not fit its command */
+    /**
+     * Builds the commands for these steps.
+     * @throws CodedError `message-invalid` if the data of a step does not fit its command
+     */
     tasksFor(id: string, saga: Underway, asked: readonly PendingStep[], writer: EventWriter): OutgoingTask[];
   }
 }
@@ -4567,7 +4755,7 @@ declare module 'tradewind/sagas/runtime/saga-timers.ts' {
   export class SagaTimers {
     #private;
     constructor(definition: SagaDefinition, commands: SagaCommands, clock: Clock, settings: TimerSettings);
-    /** What a due timer means to a saga in this state. */
+    /** Translates a due timer into an input for a saga in this state. */
     toInput(id: string, saga: SagaState, data: TimerData): SagaInput;
     /** The timers to commit with a transition. */
     effectsOf({ timer, after }: Transition, context: TimerContext): AppendEffects['timers'];
@@ -4589,7 +4777,10 @@ declare module 'tradewind/sagas/runtime/sagas.ts' {
   import { type FailedSaga } from 'tradewind/sagas/runtime/timer.ts';
   interface SagasOptions extends TimerSettings, Pick<ChangeParts, 'subject' | 'count'> {
     context: Pick<PartContext, 'contract' | 'runtime' | 'store'>;
-    /** The plan for a new saga. @throws CodedError `saga-not-deployed` */
+    /**
+     * Returns the plan for a new saga.
+     * @throws CodedError `saga-not-deployed`
+     */
     choosePlan(): Plan;
   }
   export interface InputOptions {
@@ -4608,21 +4799,21 @@ declare module 'tradewind/sagas/runtime/sagas.ts' {
     readonly definition: SagaDefinition;
     constructor(definition: SagaDefinition, options: SagasOptions);
     /**
-     * Starts a saga, unless one has its id.
+     * Starts a saga, unless one with its id exists.
      * @throws Refusal `id-invalid` · CodedError `message-invalid` · `saga-not-deployed`
      */
     start(input: unknown, options: InputOptions): Promise<void>;
-    /** As `start`, for an input that the saga's schema has just returned. */
+    /** Like `start`, for an input that the saga's schema has already parsed. */
     startParsed(input: unknown, options: InputOptions): Promise<void>;
     /** Cancels a saga, unless it is confirmed or cancelled already. */
     cancel(id: string, reason: string, options: InputOptions): Promise<void>;
     /** Tries the failed compensation of a saga again, if it has one. */
     resume(id: string, by: string, options: InputOptions): Promise<void>;
-    /** A saga as the store holds it now. */
+    /** Loads a saga's current state from the store. */
     load(id: string): Promise<SagaState>;
     /** The input of a saga, at its current version; undefined if there is no such saga. */
     inputOf(saga: SagaState): unknown;
-    /** Sagas that wait for an operator, longest first. `complete` is false if there may be more. */
+    /** Lists the sagas whose compensation failed, longest waiting first. `complete` is false if there may be more. */
     listFailed(): Promise<{
       failed: FailedSaga[];
       complete: boolean;
@@ -4632,7 +4823,10 @@ declare module 'tradewind/sagas/runtime/sagas.ts' {
     startingWith(append: EventStore['append'], mustWait: (event: Envelope) => boolean): EventStore['append'];
     /** Handles an event from the log. It takes effect once, however often it is delivered. */
     handleEvent(envelope: Envelope): Promise<void>;
-    /** A timer without the name of a saga was set by the code that a format stands for. */
+    /**
+     * Whether a timer belongs to this kind of saga. One without a saga name was set by the earlier code of a custom
+     * format.
+     */
     owns({ data }: Timer): boolean;
     /** Handles a due timer. If several replicas do, one succeeds and the others find it replaced. */
     handleTimer({ id: timerId, data }: Timer): Promise<void>;
@@ -4648,11 +4842,11 @@ declare module 'tradewind/sagas/runtime/timer.ts' {
   export interface AwaitedStep {
     step: string;
     attempt: number;
-    /** Tells one resumption from another. */
+    /** The id of the step's command, which differs between resumptions. */
     commandId: string;
-    /** Epoch milliseconds. Without it, the step is due with the timer. */
+    /** When the step times out, in epoch milliseconds. Without it, the step is due with the timer. */
     dueAt?: number;
-    /** How long before that the wait began. */
+    /** The length of the wait that ends at `dueAt`. */
     forMs?: number;
   }
   /** Stored with the timer of a saga: the steps it waits for, or the compensation that failed. Older timers have fewer fields. */
@@ -4662,17 +4856,17 @@ declare module 'tradewind/sagas/runtime/timer.ts' {
     /** The name of the saga, the version of its input, and the steps that it may still need, separated by spaces. */
     needs?: string;
     awaited?: AwaitedStep[];
-    /** When they were first asked for, in epoch milliseconds. */
+    /** When the awaited steps' commands were first sent, in epoch milliseconds. */
     since?: number;
     parked?: Omit<FailedSaga, 'id'>;
-    /** From the message that set the timer, so that what follows is in the same trace. */
+    /** The trace context of the message that set the timer, so that a timeout continues the same trace. */
     traceparent?: string;
   }
   export interface FailedSaga {
     id: string;
     step: string;
     detail: string;
-    /** Epoch milliseconds. */
+    /** When the compensation failed, in epoch milliseconds. */
     since: number;
   }
   /** Sagas in progress that are at the same step. */
@@ -4680,28 +4874,29 @@ declare module 'tradewind/sagas/runtime/timer.ts' {
     step: string;
     waitsFor: 'answer' | 'operator';
     sagas: number;
-    /** Since when the first of them waits, in epoch milliseconds. */
+    /** Since when the oldest of these sagas has waited, in epoch milliseconds. */
     since: number;
   }
   export function timerIdOf({ name, format }: SagaDefinition, id: string): string;
   /**
-   * Milliseconds to wait for a step: constant while it may time out; ever longer for a command that must be done.
-   * @param usualMs for a command without a timeout of its own.
+   * Returns a step's timeout in milliseconds: constant if the step may time out, and growing with each attempt if it must
+   * be done.
+   * @param usualMs the timeout of a command that has none of its own.
    */
   export function timeoutOf(step: StepDefinition, { attempt }: PendingStep, status: Underway['status'], usualMs: number): number;
   /** The longest time for which a timer is set, for this step. */
   export function longestTimeoutOf(step: StepDefinition, usualMs: number): number;
   /**
-   * Whether the time of a step is over, when its timer is due. A command whose wait seems not to have begun was timed by a
+   * Whether a step has timed out when its saga's timer fires. A command whose wait seems not to have begun was timed by a
    * clock that was ahead, and counts as expired. A wait for an event or a time never ends early.
    */
   export function isExpired({ dueAt, forMs }: AwaitedStep, now: number, isCommand: boolean): boolean;
-  /** What `TimerData.needs` says of a saga. */
+  /** Builds the value of `TimerData.needs` for a saga. */
   export function describeNeeds(name: string, { status, input, plan, stages }: Underway): string;
-  /** A command that is sent again keeps the instant of the first time. */
+  /** Returns when a step's command was first sent. Sending it again keeps that time. */
   export function firstAsked([first]: AwaitedStep[], before: TimerData | undefined, now: number): number;
   export function toFailedSaga({ id, data }: Timer): FailedSaga | undefined;
-  /** The store counts: every saga in progress has a timer. */
+  /** Counts the sagas in progress by step, by having the store count their timers. */
   export function countWaitingSagas(store: Pick<EventStore, 'countTimers'>): Promise<WaitingSagas[]>;
   /** The steps that sagas in progress may still need, with the number of sagas for each set of them. */
   export function countNeeds(store: Pick<EventStore, 'countTimers'>): Promise<{
@@ -4727,9 +4922,9 @@ declare module 'tradewind/sagas/saga.ts' {
   import type { Sagas } from 'tradewind/sagas/runtime/sagas.ts';
   import { type Draft } from 'tradewind/sagas/steps.ts';
   export interface SagaOptions<C extends Contract, Schema extends z.ZodType, Started, Confirmed, Cancelled> {
-    /** What the saga is started with. Sagas in flight keep theirs, so a change needs `versions`. */
+    /** The schema of the saga's input. Sagas in flight keep their input, so a change needs `versions`. */
     input: Schema | Versioned<Schema>;
-    /** The field of the input that names the saga. */
+    /** The field of the input that holds the saga's id. */
     id: TextField<z.output<Schema>>;
     /** Events of the service's contract to publish when the saga starts, is confirmed, or is cancelled. */
     started?(input: z.output<Schema>): Started;
@@ -4743,11 +4938,14 @@ declare module 'tradewind/sagas/saga.ts' {
     operatorRoutes?: boolean;
   }
   export interface PlacementOptions {
-    /** Unique in the saga, and stored with it. Default: the name of the command or event, such as `reserve-stock`. */
+    /**
+     * The step's name, which is unique in the saga and stored with it. Default: the name of the command or event, such as
+     * `reserve-stock`.
+     */
     name?: string;
-    /** Runs side by side with the step before. */
+    /** Runs the step in parallel with the previous one. */
     alongside?: boolean;
-    /** New sagas leave the step out. Those in flight still do it, and undo it. */
+    /** Retires the step: new sagas leave it out, while those in flight still do it, and undo it. */
     retired?: boolean;
   }
   type OneOrMore<T> = T | readonly T[];
@@ -4755,26 +4953,34 @@ declare module 'tradewind/sagas/saga.ts' {
   interface CommandOptions<Done extends EventType, Rejected extends EventType> {
     done: OneOrMore<Done>;
     rejected?: OneOrMore<Rejected>;
-    /** For answers that the command does not cause itself, as after a callback: their field that has the id of the saga. */
+    /** The field with the saga's id in answers that the command does not cause itself, as after a callback. */
     key?: TextField<DataOf<Done | Rejected>>;
-    /** Says why it was rejected. Default: the event's `detail` or `reason`, or else its name. */
+    /** Extracts why the step was rejected. Default: the event's `detail` or `reason`, or else its name. */
     detail?(event: DataOf<Rejected>): string;
     /** How long to wait for an answer before the command is sent again. Default: `STEP_TIMEOUT_MS`. */
     timeout?: Duration;
   }
   export interface StepOptions extends PlacementOptions {
-    /** Attempts without an answer after which the saga is cancelled. Default 3; `Infinity` for a step that cannot be undone. */
+    /**
+     * The number of unanswered attempts after which the saga is cancelled. Default 3; `Infinity` for a step that cannot
+     * be undone.
+     */
     attempts?: number;
     /** The reason of the cancellation if the step is rejected. Default: `STEP-rejected`. */
     reason?: string;
   }
-  /** The saga's input is the data of the command, unless `data` makes that. It must where the input does not fit. */
+  /**
+   * The option `data`, which builds a command's data. It is required unless the saga's input already fits the command.
+   */
   type DataOption<Input, Answers, Command extends CommandType> = [Input] extends [DataOf<Command>] ? {
     data?(input: Input, answers: Answers): DataOf<Command>;
   } : {
     data(input: Input, answers: Answers): DataOf<Command>;
   };
-  /** A step that is retired, or had nothing to do, leaves no answer. */
+  /**
+   * Adds a step's answers to the known ones. They are optional, since a step that is retired or had nothing to do leaves
+   * none.
+   */
   type With<Answers, Event extends EventType> = Answers & {
     [Each in Event as Each['type']]?: DataOf<Each>;
   };
@@ -4789,7 +4995,10 @@ declare module 'tradewind/sagas/saga.ts' {
     constructor(definition: Draft);
     /** Sends a command, and waits for its answer. */
     step<Command extends CommandType, Done extends AnswerOf<Command>, Rejected extends AnswerOf<Command> = never>(send: Command, options: CommandOptions<Done, Rejected> & StepOptions & DataOption<Input, Answers, NoInfer<Command>>): Saga<Input, With<Answers, Done>, Emits>;
-    /** Undoes the step before, if the saga is cancelled. It is sent until it is done, or rejected: then a person must look. */
+    /**
+     * Compensates the previous step if the saga is cancelled. The command is sent until it is done; if it is rejected,
+     * the saga waits for an operator.
+     */
     undo<Command extends CommandType, Done extends AnswerOf<Command>, Rejected extends AnswerOf<Command> = never>(send: Command, options: CommandOptions<Done, Rejected> & Omit<PlacementOptions, 'alongside'> & DataOption<Input, Answers, NoInfer<Command>>): Saga<Input, Answers, Emits>;
     /** Waits for an event whose field `key` has the id of the saga. After `timeout` the saga is cancelled. */
     waitFor<Event extends EventType>(event: Event, options: PlacementOptions & {
@@ -4798,9 +5007,9 @@ declare module 'tradewind/sagas/saga.ts' {
     }): Saga<Input, With<Answers, Event>, Emits>;
     /** Waits for some time. */
     wait(duration: Duration, options?: PlacementOptions): Saga<Input, Answers, Emits>;
-    /** The saga is confirmed here, and not at its end. Later steps cannot cancel it: they are sent until they are done. */
+    /** Confirms the saga here instead of at its end. Later steps cannot cancel it: they are sent until they are done. */
     confirm(): Saga<Input, Answers, Emits>;
-    /** Starts a saga for each such event for which `toInput` returns an input, once for an id. Past events count too. */
+    /** Starts a saga, once for each id, whenever `toInput` returns an input for such an event. Past events count too. */
     startOn<Event extends EventType>(event: Event, toInput: (event: DataOf<Event>, facts: {
       time: string;
     }) => Input | undefined): this;
@@ -4808,7 +5017,7 @@ declare module 'tradewind/sagas/saga.ts' {
     cancelOn<Event extends EventType>(event: Event, which: (event: DataOf<Event>) => ({
       id: string;
     } & Cancellation) | undefined): this;
-    /** For `post('/bookings/{id}/cancel', booking.cancel)`. */
+    /** The target for a route that cancels the saga, as in `post('/bookings/{id}/cancel', booking.cancel)`. */
     get cancel(): Writable;
     post(route: RouteSpec): Part<unknown, never>;
     get(route: RouteSpec): Part<unknown, never>;
@@ -4871,16 +5080,16 @@ declare module 'tradewind/services/notifications/own-sender.ts' {
   import type { PortDefinition } from 'tradewind/declaration/part.ts';
   import type { DeclaredService } from 'tradewind/declaration/service.ts';
   import type { Sender } from 'tradewind/services/notifications/sender.ts';
-  /** The service notifications with a sender of your own. In the simulation and in tests, nothing is sent. */
+  /** Builds the notifications service with a sender of your own. In the simulation and in tests, nothing is sent. */
   export function notificationsThrough({ uses, open, }: Pick<PortDefinition<Sender>, 'uses' | 'open'>): DeclaredService;
 }
 
 declare module 'tradewind/services/notifications/sender.ts' {
-  /** Brings notifications to customers, as by mail. */
+  /** The port that delivers notifications to customers, as by mail. */
   export interface Sender {
     /**
-     * Sends a notification. It may be called again with the same `key`: give that to the outside as its idempotency key.
-     * After an error it is tried again, and in the end its message is a dead letter.
+     * Sends a notification. It may be called again with the same `key`, so pass that on as an idempotency key. After an
+     * error it is retried, and in the end its message is a dead letter.
      */
     send(message: {
       key: string;
@@ -4895,7 +5104,7 @@ declare module 'tradewind/services/notifications/sender.ts' {
 declare module 'tradewind/services/payments/provider/port.ts' {
   import { type Money } from 'tradewind/messages/money.ts';
   import { z } from 'zod';
-  /** Moves the money. It has its own durable records, by idempotency key. */
+  /** The port to the payment provider, which moves the money and keeps its own durable records by idempotency key. */
   export interface PaymentProvider {
     /**
      * Takes the money once for each key; later calls get the first answer.
@@ -4903,7 +5112,10 @@ declare module 'tradewind/services/payments/provider/port.ts' {
      *   the effect is unknown: look it up)
      */
     charge(charge: Charge): Promise<ChargeOutcome>;
-    /** The provider's record of a key. @throws CodedError as `charge` */
+    /**
+     * Looks up the provider's record of a key.
+     * @throws CodedError as `charge`
+     */
     lookup(key: string): Promise<LookupOutcome>;
     /**
      * Refunds what was taken under a key, once. If nothing was taken, it closes the key: a later charge takes nothing.
@@ -4918,7 +5130,7 @@ declare module 'tradewind/services/payments/provider/port.ts' {
     /** Delivers the provider's callbacks to `listener`, each at least once. @returns a function that unsubscribes */
     onCallback(listener: (callback: ProviderCallback) => Promise<void>): () => void;
   }
-  /** What payments needs of a provider. One outside of this process sends its callbacks over HTTP. */
+  /** The adapter that the payments service needs for a provider. An external provider sends its callbacks over HTTP. */
   export interface ProviderAdapter extends Omit<PaymentProvider, 'onCallback'> {
     /**
      * Finds out what a request to `POST /payments/provider-callbacks` reports. Anybody can send one, so believe only what the
@@ -4956,7 +5168,7 @@ declare module 'tradewind/services/payments/provider/port.ts' {
     status: 'declined';
     reason: string;
   }
-  /** There was a refund, before the charge or since. */
+  /** The key is closed, because there was a refund before the charge or since. */
    | {
     status: 'closed';
   };
@@ -4979,7 +5191,7 @@ declare module 'tradewind/services/payments/provider/port.ts' {
   } | {
     status: 'nothing-taken';
   };
-  /** Sent by the provider when a charge has an outcome. */
+  /** The schema of the callback that the provider sends when a charge has an outcome. */
   export const callbackSchema: z.ZodObject<{
     id: z.ZodString;
     orderId: z.ZodString;
@@ -5006,12 +5218,15 @@ declare module 'tradewind/services/payments/service.ts' {
   import type { Port, PortDefinition } from 'tradewind/declaration/part.ts';
   import { type DeclaredService } from 'tradewind/declaration/service.ts';
   import type { PaymentProvider, ProviderAdapter } from 'tradewind/services/payments/provider/port.ts';
-  /** No money moves in either adapter: the provider keeps its records in a database of its own, or in memory. */
+  /**
+   * The port to the simulated provider. No money moves in either adapter: it keeps its records in its own database, or in
+   * memory.
+   */
   export const provider: Port<PaymentProvider>;
-  /** Charges and refunds orders through a payment provider, as their sagas ask. */
+  /** The service that charges and refunds orders through a payment provider, as their sagas ask. */
   const _default: DeclaredService;
   export default _default;
-  /** The service payments with a provider of your own. The simulation and tests still get the simulated one. */
+  /** Builds the payments service with a provider of your own. The simulation and tests still get the simulated one. */
   export function paymentsThrough({ uses, open, }: Pick<PortDefinition<ProviderAdapter>, 'uses' | 'open'>): DeclaredService;
 }
 
@@ -5216,7 +5431,7 @@ declare module 'tradewind/simulation/faults/poison-records.ts' {
   type Aim = Pick<PoisonRecordFault, 'group' | 'of' | 'as'>;
   interface ActivePoison extends Aim {
     service: string;
-    /** Ids of the records that it has hit. */
+    /** Ids of the records that the fault has hit. */
     records: Set<string>;
     /** Called with the machine that reads the first poisoned record. */
     onRead: ((machine: string, hit: Aim) => void) | undefined;
@@ -5839,8 +6054,8 @@ declare module 'tradewind/tasks/command-handler.ts' {
   import { type Tracer } from 'tradewind/chassis/tracer.ts';
   import type { Delivery, DeliveryOutcome } from 'tradewind/tasks/port.ts';
   /**
-   * Makes a queue's handler out of a command's: decodes the command, and turns errors into outcomes. A message that
-   * no schema knows is dead at once. All other errors are retried; an outage uses up no attempt.
+   * Wraps a command handler as a queue handler: it decodes the command, and turns errors into outcomes. A message that no
+   * schema knows is dead-lettered at once. All other errors are retried; an outage uses up no attempt.
    * @param decode such as `Decoder.parse`.
    * @param handle gets the envelope with the trace context of its span.
    */
@@ -5855,19 +6070,25 @@ declare module 'tradewind/tasks/memory/durable.ts' {
   import type { Topology } from 'tradewind/tasks/port.ts';
   import { type DeclaredExchange, type DeclaredTopology } from 'tradewind/tasks/topology.ts';
   import { MemoryQueue } from 'tradewind/tasks/memory/queue.ts';
-  /** What survives a crash: exchanges, queues with their messages, and sessions. */
+  /**
+   * The data of the in-memory work queue, which survives a simulated crash: exchanges, queues with their messages, and
+   * sessions.
+   */
   export class DurableTasks implements DeclaredTopology {
     #private;
     readonly exchanges: Map<string, DeclaredExchange>;
     readonly queues: Map<string, MemoryQueue>;
     /** The last heartbeat of each session, in epoch ms. */
     readonly sessions: Map<number, number>;
-    /** Between the clients that share this. */
+    /** The wakeups between the clients that share this state. */
     readonly wakeup: Wakeup;
     beginSession(now: number): number;
-    /** Makes its deliveries ready again, and deletes its temporary queues. */
+    /** Ends a session: its deliveries become ready again, and its temporary queues are deleted. */
     endSession(session: number): void;
-    /** @throws CodedError `topology-differs` · `exchange-unknown` · `queue-unknown` */
+    /**
+     * Creates the missing parts of a topology.
+     * @throws CodedError `topology-differs` · `exchange-unknown` · `queue-unknown`
+     */
     declare(topology: Topology, session: number): void;
     dropQueue(queue: string): void;
     /** Puts a message at the end of a queue. */
@@ -5880,9 +6101,9 @@ declare module 'tradewind/tasks/memory/queue.ts' {
   import type { Settlement } from 'tradewind/tasks/settlement.ts';
   import { type DeclaredQueue } from 'tradewind/tasks/topology.ts';
   export interface StoredTask {
-    /** Grows from message to message over all queues: the order of each. */
+    /** The message's id. Ids increase across all queues, and so give each queue's order. */
     id: number;
-    /** As `encodeTask` makes it. */
+    /** The message, as `encodeTask` encodes it. */
     line: string;
     attempt: number;
     retries: number;
@@ -5904,7 +6125,10 @@ declare module 'tradewind/tasks/memory/queue.ts' {
     add(id: number, line: string): void;
     /** Gives the oldest ready messages to a session. */
     take(session: number, now: number, limit: number): StoredTask[];
-    /** @returns whether the session had the delivery. */
+    /**
+     * Settles a delivery.
+     * @returns whether the session held it.
+     */
     settle(session: number, id: number, settlement: Settlement, now: number): boolean;
     /** Makes the deliveries of a session that died ready again. */
     releaseSession(session: number): void;
@@ -5934,7 +6158,7 @@ declare module 'tradewind/tasks/memory/tasks.ts' {
   export interface MemoryTasksOptions {
     clock: Clock;
     random: Random;
-    /** What an earlier client left behind, or what several share. */
+    /** The state that an earlier client left behind, or that several clients share. */
     durable?: DurableTasks;
     /** Wakeups between the clients that share `durable`, which has its own by default. */
     wakeup?: Wakeup;
@@ -5945,9 +6169,12 @@ declare module 'tradewind/tasks/memory/tasks.ts' {
   export interface MemoryTasks extends Tasks {
     /** Ends this client without notice, as a broken connection does: its deliveries come again at once. */
     crash(): void;
-    /** The broker takes this client for dead while it goes on: its deliveries come again, to any consumer. */
+    /**
+     * Makes the broker take this client for dead while it keeps running, so its deliveries are redelivered to any
+     * consumer.
+     */
     expireSession(): void;
-    /** Whether a handler runs. */
+    /** Whether any handler is running. */
     busy(): boolean;
   }
   export const memoryTasksFeatures: TasksFeatures;
@@ -5960,13 +6187,16 @@ declare module 'tradewind/tasks/memory/tasks.ts' {
 
 declare module 'tradewind/tasks/port.ts' {
   import type { Envelope } from 'tradewind/messages/envelope.ts';
-  /** Work queues: one consumer handles each message, and then it is gone. RabbitMQ, or a stand-in. */
+  /**
+   * The port to the work queues, in which one consumer handles each message, and then it is gone. It is RabbitMQ or a
+   * replacement for it.
+   */
   export interface Tasks {
     readonly features: TasksFeatures;
     /**
-     * Creates what does not exist yet.
+     * Creates the exchanges, queues and bindings that do not exist yet.
      * @throws CodedError `topology-differs`, with the difference, when something exists with other settings ·
-     *   `exchange-unknown`, `queue-unknown` when a binding names what nobody has declared
+     * `exchange-unknown`, `queue-unknown` when a binding names something undeclared
      */
     declare(topology: Topology): Promise<void>;
     /**
@@ -5984,7 +6214,10 @@ declare module 'tradewind/tasks/port.ts' {
       prefetch: number;
     }, handle: (delivery: Delivery) => Promise<DeliveryOutcome>): Promise<Consumer>;
     depths(): Promise<QueueDepth[]>;
-    /** Oldest first. @throws CodedError `queue-unknown` */
+    /**
+     * Lists a queue's dead letters, oldest first.
+     * @throws CodedError `queue-unknown`
+     */
     deadLetters(queue: string, limit: number): Promise<DeadLetter[]>;
     /**
      * Puts dead letters back at the end of their queue, as if never tried: all, or those with these ids.
@@ -5997,12 +6230,12 @@ declare module 'tradewind/tasks/port.ts' {
     adapter: string;
     durable: boolean;
     processes: boolean;
-    /** A delayed retry keeps its place in the order of its queue. */
+    /** Whether a delayed retry keeps its place in the order of its queue. */
     retryKeepsOrder: boolean;
-    /** A batch with an unroutable message is not published at all; else its other messages may be. */
+    /** Whether a batch with an unroutable message is not published at all. Otherwise its other messages may be. */
     wholeBatches: boolean;
     /**
-     * `depths` tells the present state; else it may be some seconds old, and leave out messages that are moving between
+     * Whether `depths` is exact. Otherwise it may be some seconds old, and leave out messages that are moving between
      * queues.
      */
     exactDepths: boolean;
@@ -6017,9 +6250,15 @@ declare module 'tradewind/tasks/port.ts' {
   }
   export interface QueueSpec {
     name: string;
-    /** Default: 8 attempts, delays 200 ms × 2^n with jitter, 30 s at most; then the message is dead. */
+    /**
+     * The queue's retry policy. Default: 8 attempts, delays of 200 ms × 2^n with jitter, 30 s at most; then the message
+     * is dead.
+     */
     retry?: RetryPolicy;
-    /** Belongs to one client, and is deleted with its consumer or client: a replica's own copy of a broadcast. */
+    /**
+     * Whether the queue belongs to one client, and is deleted with its consumer or client, as for a replica's own copy of
+     * a broadcast.
+     */
     temporary?: boolean;
   }
   export interface RetryPolicy {
@@ -6028,7 +6267,10 @@ declare module 'tradewind/tasks/port.ts' {
     factor: number;
     maxDelayMs: number;
   }
-  /** `pattern`: the routing key (direct), ignored (fanout), or words with `*` for one and `#` for any number (topic). */
+  /**
+   * A binding of a queue to an exchange. `pattern` is the routing key (direct), ignored (fanout), or words with `*` for
+   * one and `#` for any number (topic).
+   */
   export interface Binding {
     exchange: string;
     queue: string;
@@ -6044,9 +6286,9 @@ declare module 'tradewind/tasks/port.ts' {
     exchange: string;
     routingKey: string;
     envelope: Envelope;
-    /** Counted from 1; grows with each retry. */
+    /** The number of this attempt, counted from 1. */
     attempt: number;
-    /** A consumer that died may have handled it already. */
+    /** Whether a consumer that died may have handled the message already. */
     redelivered: boolean;
   }
   /** A handler's answer to a delivery. */
@@ -6054,7 +6296,7 @@ declare module 'tradewind/tasks/port.ts' {
     type: 'done';
   }
   /**
-   * It comes again after `delayMs`, by default after what the queue's policy says, until its attempts are used up. An
+   * The message is delivered again after `delayMs`, or the policy's delay, until its attempts are used up. An
    * `uncounted` retry uses up none.
    */
    | {
@@ -6070,7 +6312,10 @@ declare module 'tradewind/tasks/port.ts' {
     /** Accepts no more deliveries, waits for the handlers that run, and gives the rest back. */
     stop(): Promise<void>;
   }
-  /** Messages in a queue, by what happens to them. `null`: the broker cannot tell at the moment, so there may be some. */
+  /**
+   * The numbers of a queue's messages in each state. `null` means that the broker cannot tell at the moment, so there may
+   * be some.
+   */
   export interface QueueDepth {
     queue: string;
     ready: number | null;
@@ -6082,14 +6327,14 @@ declare module 'tradewind/tasks/port.ts' {
     id: string;
     reason: string;
     attempts: number;
-    /** Epoch ms. */ at: number;
+    /** When the message was dead-lettered, in epoch milliseconds. */ at: number;
     exchange: string;
     routingKey: string;
     envelope: Envelope;
   }
   export const DEFAULT_RETRY: RetryPolicy;
   export const tasksErrors: import("tradewind/messages/errors.ts").ErrorCatalogue<"message-too-large" | "exchange-unknown" | "queue-unknown" | "unroutable" | "topology-differs" | "tasks-unavailable" | "tasks-credentials-refused" | "tasks-forbidden">;
-  /** Largest message, encoded, in bytes: the log's own limit, since commands follow from events there. */
+  /** The largest encoded message in bytes. It equals the log's limit, since commands follow from events there. */
   export const MAX_TASK_BYTES = 1000000;
 }
 
@@ -6111,11 +6356,11 @@ declare module 'tradewind/tasks/routing.ts' {
 declare module 'tradewind/tasks/settlement.ts' {
   import type { Random } from 'tradewind/chassis/random.ts';
   import type { RetryPolicy, DeliveryOutcome } from 'tradewind/tasks/port.ts';
-  /** What happens to a delivery's message. */
+  /** The decision about a delivered message: done, retry or dead letter. */
   export type Settlement = {
     type: 'done';
   }
-  /** Comes again after `delayMs`, with these counts. */
+  /** The message is delivered again after `delayMs`, with these counts. */
    | {
     type: 'again';
     delayMs: number;
@@ -6129,9 +6374,9 @@ declare module 'tradewind/tasks/settlement.ts' {
   };
   /** How often a message has been tried. */
   export interface AttemptCounts {
-    /** Counted from 1, up to the policy's limit. */
+    /** The number of the attempt, counted from 1, up to the policy's limit. */
     attempt: number;
-    /** All retries so far, the uncounted ones too: delays grow with them. */
+    /** The number of retries so far, including the uncounted ones. Delays grow with it. */
     retries: number;
   }
   /**
@@ -6173,14 +6418,21 @@ declare module 'tradewind/tasks/topology.ts' {
    * @throws CodedError `exchange-unknown` · `unroutable`
    */
   export function routeToQueues(known: DeclaredTopology, exchange: string, routingKey: string): string[];
-  /** @throws CodedError `queue-unknown` */
+  /**
+   * Looks up a queue.
+   * @throws CodedError `queue-unknown`
+   */
   export function requireQueue<Queue>(known: {
     queues: Map<string, Queue>;
   }, name: string): Queue;
-  /** @throws CodedError `queue-unknown` for a temporary queue of another session */
+  /**
+   * Checks that a session may use a queue.
+   * @throws CodedError `queue-unknown` for a temporary queue of another session
+   */
   export function assertOwnQueue(name: string, { owner }: DeclaredQueue, session: number): void;
   /**
-   * Each temporary queue with its bindings: they are deleted with their session, and the next one declares them again.
+   * Extracts each temporary queue with its bindings. They are deleted with their session, and the next one declares them
+   * again.
    */
   export function splitTemporaryQueues({ queues, bindings }: Topology): Map<string, Topology>;
   /** Channel of the wakeups that say that a queue may have messages. */
@@ -6316,7 +6568,7 @@ declare module 'tradewind/views/declared-view.ts' {
   import type { FieldValue } from 'tradewind/views/definition.ts';
   import type { Fold } from 'tradewind/views/fold/fold.ts';
   export type AnyRow = Record<string, unknown>;
-  /** A view as it is declared: a part of a service, and something that a `GET` can show. */
+  /** A declared view. It is a part of a service, and a target for `get`. */
   export interface View<Row = AnyRow, By extends string = string> extends Part<ViewReader<Row, By>, never>, Readable {
     readonly kind: 'view';
     readonly name: string;
@@ -6328,33 +6580,33 @@ declare module 'tradewind/views/declared-view.ts' {
     readonly fold: Fold;
   }
   /**
-   * What other parts get from `context.use(view)`.
-   * Its methods throw CodedError `view-behind`, `view-rebuilding` and `view-unavailable` (all canRetry).
+   * Reads a view's rows; other parts get it from `context.use(view)`. Its methods throw CodedError `view-behind`,
+   * `view-rebuilding` and `view-unavailable` (all canRetry).
    */
   export interface ViewReader<Row = AnyRow, By extends string = string> {
     get(key: string | number, options?: ReadOptions<By>): Promise<Row | undefined>;
-    /** Rows in the order of their keys. */
+    /** Lists rows in the order of their keys. */
     list(options?: ListOptions<By>): Promise<Page<Row>>;
   }
   export interface ReadOptions<By extends string = string> {
-    /** Only rows that have these values. */
+    /** Returns only rows that have these field values. */
     where?: {
       [Field in By]?: FieldValue | undefined;
     };
-    /** The token of a write that the answer must show. */
+    /** The token of a write that the result must include, for read-your-writes. */
     after?: string | undefined;
     /** Epoch milliseconds at which to stop waiting for `after`, if that is before the usual limit. */
     deadline?: number;
   }
   export interface ListOptions<By extends string = string> extends ReadOptions<By> {
-    /** `nextCursor` of the previous page. */
+    /** The `nextCursor` of the previous page. */
     cursor?: string | undefined;
-    /** Default 50. */
+    /** The most rows to return. Default 50. */
     limit?: number;
   }
   export interface Page<Row> {
     items: Row[];
-    /** Absent on the last page. */
+    /** The cursor of the next page; absent on the last page. */
     nextCursor?: string;
   }
   export function isView(part: {
@@ -6374,9 +6626,15 @@ declare module 'tradewind/views/definition.ts' {
   export type FieldValue = string | number | boolean;
   /** The fields of a row that can be listed in `by`. */
   export type LookupField<Row> = FieldsOf<Row, FieldValue | null | undefined>;
-  /** A field that all handled events have, or a function. If the function returns `undefined`, the event is skipped. */
+  /**
+   * Selects an event's row key: a field that all handled events have, or a function. If that returns `undefined`, the
+   * event is skipped.
+   */
   type KeyOf<Data> = FieldsOf<Data, string | number> | ((data: Data, event: EventFacts) => string | number | undefined);
-  /** TypeScript resolves a conditional type before it checks a handler's body, so a literal such as 'pending' stays one. */
+  /**
+   * The type of a view's handler. The conditional type is resolved before the handler's body is checked, which keeps a
+   * literal such as 'pending' from widening to string.
+   */
   type HandlerOf<Schema, Data> = [Schema] extends [z.ZodType] ? RowHandler<z.output<Schema>, Data> : never;
   export interface ViewDefinition<C extends Contract, Schema extends z.ZodObject, Name extends string, By> {
     /** The contracts whose events the view folds. */
@@ -6387,14 +6645,17 @@ declare module 'tradewind/views/definition.ts' {
     key: NoInfer<KeyOf<DataNamed<C, Name>>>;
     /** Fields of the row that lists can be filtered by. Each has an index. */
     by?: readonly By[];
-    /** Raise it when a handler, `key`, `row` or `by` changes: the view is then built again from the log. Default 1. */
+    /**
+     * The view's version. Raise it when a handler, `key`, `row` or `by` changes: the view is then built again from the
+     * log. Default 1.
+     */
     version?: number;
     /** A pure function for each event that changes a row. Other events are skipped. */
     on: {
       [N in Name]: HandlerOf<Schema, DataNamed<C, N>>;
     };
   }
-  /** A definition without its types. */
+  /** A view's definition without its type parameters. */
   export interface AnyDefinition {
     from: readonly Contract[];
     row: z.ZodObject;
@@ -6417,7 +6678,7 @@ declare module 'tradewind/views/fold/fold.ts' {
     /** The topics that have those events. */
     readonly topics: readonly string[];
     /**
-     * What an event does to the view, after upcasting.
+     * Returns an event's effect on the view, after upcasting.
      * @returns undefined if the view skips the event
      * @throws CodedError `view-key-invalid` · `view-fold-failed` · `message-from-the-future`
      */
@@ -6427,14 +6688,18 @@ declare module 'tradewind/views/fold/fold.ts' {
   export interface Step {
     key: string;
     /**
-     * Rows are JSON text, so that a handler cannot change one in place. `undefined` stands for no row.
+     * Returns the row after the event. Rows are JSON text, so that a handler cannot change one in place. `undefined`
+     * stands for no row.
      * @throws CodedError `view-fold-failed` · `view-row-invalid`
      */
     apply(row: string | undefined): string | undefined;
   }
-  /** A key must fit into an entry of a PostgreSQL index, and into a URL. */
+  /** The longest row key. It must fit into an entry of a PostgreSQL index, and into a URL. */
   export const MAX_KEY_LENGTH = 256;
-  /** @throws CodedError `declaration-invalid` */
+  /**
+   * Compiles a view's definition into its fold.
+   * @throws CodedError `declaration-invalid`
+   */
   export function createFold(view: string, { from, row: schema, key, on }: AnyDefinition): Fold;
   export function isKey(text: string): boolean;
 }
@@ -6451,7 +6716,7 @@ declare module 'tradewind/views/rebuild/state.ts' {
   export const candidateSources: readonly ["candidate", "scratch", "retired"];
   export type CandidateSource = (typeof candidateSources)[number];
   export const rebuildStates: readonly ["never", "running", "differs", "failed", "done", "discarding", "discarded"];
-  /** What every comparison of two generations tells. */
+  /** The fields that every comparison of two generations has. */
   export interface Verdict {
     equal: boolean;
     differing: number;
@@ -6462,13 +6727,13 @@ declare module 'tradewind/views/rebuild/state.ts' {
    */
   export interface RebuildState<C = Verdict> {
     state: (typeof rebuildStates)[number];
-    /** What the candidate is still to be made from. */
+    /** The source from which the candidate is still to be created. */
     from: CandidateSource;
-    /** Switch even if the generations differ. */
+    /** Whether to switch even if the generations differ. */
     acceptDifferences: boolean;
     /**
-     * Records that had been redriven from the parking lot when the candidate was started. Any redriven later is in the
-     * live generation, but not in the candidate.
+     * The number of records that had been redriven from the parking lot when the candidate was started. Any redriven
+     * later is in the live generation, but not in the candidate.
      */
     departed?: number;
     /** Records that the candidate has folded, of `total` that the live generation has. */
@@ -6476,7 +6741,7 @@ declare module 'tradewind/views/rebuild/state.ts' {
     total: number;
     startedAt?: number;
     endedAt?: number;
-    /** Why it failed or was not switched; while it runs, the outage that it waits for. */
+    /** Why the rebuild failed or did not switch; while it runs, the outage that it waits for. */
     error?: {
       code: string;
       detail: string;
@@ -6485,7 +6750,7 @@ declare module 'tradewind/views/rebuild/state.ts' {
     comparison?: C;
   }
   export const neverRebuilt: RebuildState<never>;
-  /** What an operator asks for. */
+  /** An operator's request for a rebuild. */
   export interface RebuildRequest {
     from?: CandidateSource;
     acceptDifferences?: boolean;
@@ -6496,11 +6761,11 @@ declare module 'tradewind/views/rebuild/state.ts' {
     retired: boolean;
   }
   /**
-   * The state after a request. Asking again for a running rebuild changes nothing.
+   * Returns the rebuild's state after a request. Asking again for a running rebuild changes nothing.
    * @throws CodedError `rebuild-running` · `rebuild-waits` · `nothing-retired`
    */
   export function requestRebuild<C>(is: RebuildState<C>, { from, acceptDifferences }: RebuildRequest, there: ExistingGenerations, now: number): RebuildState<C>;
-  /** New progress also means that an outage is over. */
+  /** Records a rebuild's progress, and clears its error, since progress means that an outage is over. */
   export function recordProgress<C>(is: RebuildState<C>, { records, total }: {
     records: number;
     total: number;
@@ -6509,18 +6774,19 @@ declare module 'tradewind/views/rebuild/state.ts' {
    * Starts the candidate from scratch if records were redriven from the parking lot after it was started: it lacks them.
    */
   export function restartIfOutdated<C>(is: RebuildState<C>, departed: number): RebuildState<C>;
-  /** Starts again from scratch, unless someone has asked to discard the rebuild. */
+  /** Restarts the rebuild from scratch, unless an operator has asked to discard it. */
   export function restartFromScratch<C>(is: RebuildState<C>): RebuildState<C>;
-  /** Nothing to do if there is neither a rebuild nor a candidate. */
+  /** Records a request to discard the rebuild. It changes nothing if there is neither a rebuild nor a candidate. */
   export function requestDiscard<C>(is: RebuildState<C>, { candidate }: ExistingGenerations): RebuildState<C>;
-  /** After the candidate is dropped. */
+  /** Returns the rebuild's state after its candidate was dropped. */
   export function recordDiscard<C>({ startedAt }: RebuildState<C>, now: number): RebuildState<C>;
   /**
-   * `done` asks for the switch. Changes nothing if someone has asked to discard the rebuild.
+   * Records the result of a comparison; the state `done` asks for the switch. It changes nothing if an operator has asked
+   * to discard the rebuild.
    * @param things what the comparison counts, for the error's text.
    */
   export function recordComparison<C extends Verdict>(is: RebuildState<C>, comparison: C, now: number, things?: string): RebuildState<C>;
-  /** A rebuild goes on after an error that may pass, and fails after any other. The candidate stays. */
+  /** Records an error. A rebuild continues after a transient one, and fails after any other. The candidate stays. */
   export function recordFailure<C>(is: RebuildState<C>, error: {
     code: string;
     detail: string;

@@ -27,9 +27,9 @@ export type Customer = { barred: string[] } & (
       limit: number;
       reserved: CreditReservation[];
       used: number;
-      /** A paid order frees its credit. */
+      /** Set if the credit is revolving, so that a paid order frees its credit. */
       revolving?: true;
-      /** The refunds that have got their answer. */
+      /** The ids of the refunds that have been answered. */
       restored?: string[];
     }
 );
@@ -47,8 +47,9 @@ export const customer: Decider<CustomerCommand, CustomerEvent, Customer> = {
 };
 
 /**
+ * Decides a customer command.
  * @throws Refusal `customer-exists` · `customer-unknown` · `currency-mismatch` · `credit-limit-too-low`; never for a
- *   command of the saga.
+ * command of the saga.
  */
 function decide(command: CustomerCommand, state: Customer): CustomerEvent[] {
   switch (command.type) {
@@ -100,7 +101,10 @@ function reserve(credit: CreditRequest, state: Customer): CustomerEvent[] {
   return [{ type: 'CreditReserved', data: credit }];
 }
 
-/** Always answers, because the saga waits. An order without a reservation releases 0 and is barred. */
+/**
+ * Releases an order's credit. It always answers, because the saga waits. An order without a reservation releases 0 and
+ * is barred.
+ */
 function release(credit: CreditRequest, state: Customer): CustomerEvent[] {
   const { orderId, customerId } = credit;
   if (state.barred.includes(orderId)) return [];
@@ -109,7 +113,10 @@ function release(credit: CreditRequest, state: Customer): CustomerEvent[] {
   return [{ type: 'CreditReleased', data: { customerId, orderId, amount: { amount, currency } } }];
 }
 
-/** The saga uses credit only after the payment was taken, so revolving credit is repaid in the same commit. */
+/**
+ * Turns reserved credit into used credit. The saga does so only after the payment, so revolving credit is repaid in the
+ * same commit.
+ */
 function use({ orderId, customerId }: CreditRequest, state: Customer): CustomerEvent[] {
   const open = findReservation(orderId, state);
   if (!open || state.status === 'absent') return [];
@@ -118,7 +125,10 @@ function use({ orderId, customerId }: CreditRequest, state: Customer): CustomerE
   return state.revolving ? [used, { type: 'CreditRepaid', data }] : [used];
 }
 
-/** Always answers, because the saga waits. Revolving credit is not used any more, so a refund restores 0 of it. */
+/**
+ * Restores credit for a refund. It always answers, because the saga waits. Revolving credit is already free, so a
+ * refund restores 0 of it.
+ */
 function restore(refund: CommandOf<'RestoreCredit'>['data'], state: Customer): CustomerEvent[] {
   const { used = 0, restored = [] } = state.status === 'registered' ? state : {};
   if (restored.includes(refund.refundId)) return [];

@@ -135,7 +135,9 @@ function changeLimit({ customers, switched }: Parts): Route {
   });
 }
 
-/** Customers see only their own account, and do not learn who else exists. */
+/**
+ * Checks that the caller may read a customer. Customers see only their own account, and do not learn who else exists.
+ */
 function assertMayRead(customerId: string, caller: Caller): void {
   if (caller.role === 'customer' && caller.customerId !== customerId)
     throw new Problem('forbidden', 'A customer may see their own account only.');

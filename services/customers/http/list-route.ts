@@ -10,7 +10,7 @@ import { customerSchema, toCustomerBody } from './views.ts';
 
 const PREFIX = streamName.customer('');
 
-/** The id of the last customer on a page. */
+/** The pagination cursor of customers, which holds the id of the last one on a page. */
 const customerCursor = createCursorCodec<string>({
   write: streamName.customer,
   read: (text) => (text.startsWith(PREFIX) ? id.safeParse(text.slice(PREFIX.length)).data : undefined),

@@ -20,7 +20,10 @@ export const customerSchema = z
   })
   .meta({ id: 'Customer' });
 
-/** @throws Problem `customer-unknown` */
+/**
+ * Builds the response body for a customer.
+ * @throws Problem `customer-unknown`
+ */
 export function toCustomerBody(customerId: string, { state, version }: LoadedCustomer): z.infer<typeof customerSchema> {
   if (state.status === 'absent') throw new Problem('customer-unknown', `There is no customer ${customerId}.`);
   const { currency } = state;

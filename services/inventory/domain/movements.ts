@@ -2,7 +2,7 @@ import { unitsByProduct, type Line } from './lines.ts';
 import type { Product, ProductEvent } from './product.ts';
 import type { ReservationEvent } from './reservation.ts';
 
-/** What an event adds to the units of a product, or takes from them. */
+/** The change that an event makes to the units of one product. */
 export interface Movement {
   productId: string;
   available: number;
@@ -19,7 +19,7 @@ const RELEASED: Direction = { available: 1, reserved: -1, sold: 0 };
 const SOLD: Direction = { available: 0, reserved: -1, sold: 1 };
 const RETURNED: Direction = { available: 1, reserved: 0, sold: -1 };
 
-/** One movement a product. All events of a store together make the units of each product. */
+/** Returns an event's movements, one for each product. Those of all events add up to each product's units. */
 export function movementsOf(event: ProductEvent | ReservationEvent): Movement[] {
   switch (event.type) {
     case 'StockReceived':

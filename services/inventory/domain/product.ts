@@ -10,7 +10,10 @@ export type ProductCommand =
 
 export type ProductEvent = EventOf<'ProductRegistered' | 'ProductChanged' | 'StockReceived' | 'StockWrittenOff'>;
 
-/** Units of one product: received = available + reserved + sold + written off. The reservations say for which orders. */
+/**
+ * The stock of one product: received = available + reserved + sold + written off. The reservations say for which
+ * orders.
+ */
 export type Product =
   | { status: 'absent' }
   | {
@@ -23,7 +26,10 @@ export type Product =
       writtenOff?: number;
     };
 
-/** @throws Refusal `product-exists` · `product-unknown` · `write-off-too-large` */
+/**
+ * Decides a product command.
+ * @throws Refusal `product-exists` · `product-unknown` · `write-off-too-large`
+ */
 export function decideProduct(command: ProductCommand, state: Product): ProductEvent {
   if (command.type === 'RegisterProduct') {
     if (state.status === 'registered') throw new Refusal('product-exists', 'This product is registered already.');

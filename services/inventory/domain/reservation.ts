@@ -14,7 +14,7 @@ type StockRejectionReason = EventOf<'StockRejected'>['data']['reason'];
 export type Reservation =
   | { status: 'absent' | 'rejected' | 'barred' | 'released' }
   | { status: 'reserved'; lines: Line[] }
-  /** `returned` has the refunds that have got their answer. */
+  /** The stock is sold. `returned` has the ids of the refunds that have been answered. */
   | { status: 'sold'; returned?: string[] };
 
 export const reservation: Pick<Decider<never, ReservationEvent, Reservation>, 'evolve' | 'initial'> = {
@@ -22,18 +22,18 @@ export const reservation: Pick<Decider<never, ReservationEvent, Reservation>, 'e
   initial: { status: 'absent' },
 };
 
-/** What follows from a command: the event of the order's reservation, if anything does. */
+/** The result of a stock command: the event of the order's reservation, if there is one. */
 export interface StockDecision {
   events: ReservationEvent[];
-  /** What led to a rejection, since it is not there: the append checks that it still is not. */
+  /** The lines whose shortage caused a rejection. The append checks that they are still short. */
   dependsOn: Line[];
 }
 
 const NO_CHANGE: StockDecision = { events: [], dependsOn: [] };
 
 /**
- * Reserves all lines or none. What is impossible is rejected, never thrown.
- * @param productOf state of each product; without it, enough is taken to be there: the append finds out
+ * Decides a stock command. It reserves all lines or none, and rejects by an event, never by throwing.
+ * @param productOf gives each product's state. Without it, enough stock is assumed, and the append checks that.
  */
 export function decideStock(
   command: StockCommand,
@@ -75,7 +75,10 @@ function reject(orderId: string, reason: StockRejectionReason, products: [string
   return { events: [{ type: 'StockRejected', data: { orderId, reason, productIds } }], dependsOn };
 }
 
-/** Always answers, because the saga waits. An order without a reservation releases no lines, and is barred. */
+/**
+ * Releases an order's stock. It always answers, because the saga waits. An order without a reservation releases no
+ * lines, and is barred.
+ */
 function release(orderId: string, state: Reservation): StockDecision {
   if (!['absent', 'rejected', 'reserved'].includes(state.status)) return NO_CHANGE;
   const lines = state.status === 'reserved' ? state.lines : [];
@@ -87,7 +90,10 @@ function sell(orderId: string, state: Reservation): StockDecision {
   return { events: [{ type: 'StockSold', data: { orderId, lines: state.lines } }], dependsOn: [] };
 }
 
-/** Always answers, because the saga waits. Orders sees to it that all refunds together have no more than was sold. */
+/**
+ * Takes refunded units back. It always answers, because the saga waits. The service orders ensures that refunds never
+ * exceed what was sold.
+ */
 function takeBack(refund: CommandOf<'ReturnStock'>['data'], state: Reservation): StockDecision {
   if (state.status === 'sold' && state.returned?.includes(refund.refundId)) return NO_CHANGE;
   const lines = state.status === 'sold' ? refund.lines : [];

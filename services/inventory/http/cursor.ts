@@ -3,7 +3,7 @@ import { id } from '@tradewind/messages/id.ts';
 
 const PREFIX = 'product:';
 
-/** The id of the last product on a page. */
+/** The pagination cursor of products, which holds the id of the last one on a page. */
 export const productCursor = createCursorCodec<string>({
   write: (productId) => `${PREFIX}${productId}`,
   read: (text) => (text.startsWith(PREFIX) ? id.safeParse(text.slice(PREFIX.length)).data : undefined),

@@ -46,7 +46,7 @@ const writeOffSchema = stockReceiptSchema
   .extend({ reason: textLine(200).optional().meta({ description: 'Such as `broken` or `stocktaking`.' }) })
   .meta({ id: 'WriteOff' });
 
-/** For operators: register and change products, receive stock and write it off. */
+/** Creates the operators' routes that register and change products, receive stock and write it off. */
 export function productCommandRoutes(parts: Parts): Route[] {
   const answers = new IdempotentResponses(parts.store);
   return [register(parts, answers), receiveStock(parts, answers), change(parts, answers), writeOff(parts, answers)];
@@ -157,7 +157,10 @@ function writeOff(parts: Parts, answers: Answers): Route {
 
 interface ProductChange {
   command: ProductCommand;
-  /** What a refusal calls the change, if it needs `CORRECTIONS=true`. A repeated request gets its first answer without it. */
+  /**
+   * The change's name in a refusal, if it needs `CORRECTIONS=true`. A repeated request gets its first answer without
+   * that setting.
+   */
   correction?: string;
   status: number;
   headers?: Record<string, string>;

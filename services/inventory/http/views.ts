@@ -28,7 +28,10 @@ export const productPageSchema = z
 
 export type ProductBody = z.infer<typeof productSchema>;
 
-/** @returns undefined for a product that is not registered. */
+/**
+ * Builds the response body for a product.
+ * @returns undefined if it is not registered.
+ */
 export function toProductBody({ productId, state, version }: KeptProduct): ProductBody | undefined {
   if (state.status === 'absent') return undefined;
   const { name, price, available, reserved, sold, writtenOff = 0 } = state;

@@ -4,7 +4,7 @@ import type { EnvelopeAttributes } from '@tradewind/messages/codec.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
 import { inventory } from '@tradewind/contracts/inventory.ts';
 
-/** Makes every replica that caches products drop this one. */
+/** Builds the broadcast that makes every replica drop this product from its cache. */
 export function catalogueChangedMessage(
   productId: string,
   stamp: Omit<EnvelopeAttributes, 'partitionkey'>,

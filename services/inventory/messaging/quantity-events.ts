@@ -5,14 +5,17 @@ import { eventDefinitions, type EventName } from '@tradewind/contracts/catalogue
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
 
-/** The event of a line, by that of the order's reservation. */
+/** Maps each event of a reservation to the event that is derived for each of its lines. */
 const BY_LINE: Partial<Record<EventName, 'QuantityReserved' | 'QuantityReleased' | 'QuantitySold'>> = {
   StockReserved: 'QuantityReserved',
   StockReleased: 'QuantityReleased',
   StockSold: 'QuantitySold',
 };
 
-/** Makes an event for each line of a reservation, for those who read the log by product. @param wanted undefined: where the store says so */
+/**
+ * Derives an event for each line of a reservation, for consumers that read the log by product.
+ * @param wanted whether to derive them; undefined leaves it to the store
+ */
 export function quantityEventMaker(wanted: boolean | undefined): PartsOf {
   return ({ envelope, parts }) => {
     if (parts === 'stored' || !(wanted ?? parts === 'made')) return [];
@@ -24,7 +27,7 @@ export function quantityEventMaker(wanted: boolean | undefined): PartsOf {
 
 function eventsByLine(envelope: Envelope, name: 'QuantityReserved' | 'QuantityReleased' | 'QuantitySold'): Envelope[] {
   const whole = { ...envelope };
-  delete whole.streamversion; // a part has no place in a stream
+  delete whole.streamversion; // A derived event has no position in a stream.
   const { orderId, lines } = decodeEvent<'StockReserved' | 'StockReleased' | 'StockSold'>(envelope).data;
   return lines.map(({ productId, quantity }, line) => ({
     ...whole,

@@ -15,7 +15,7 @@ import { migrate } from './migrate.ts';
 const lineage = { correlationid: 'order', causationid: 'cause' };
 const price = { amount: 250, currency: 'EUR' };
 let database: { url: string; drop(): Promise<void> };
-/** A process of the version before: it gives its connections no name, and appends events of products for each order. */
+/** A connection that acts as the previous release: it has no name, and appends product events for each order. */
 let former: pg.Client;
 let store: EventStore & Outbox;
 
@@ -37,7 +37,7 @@ async function unitsOf(productId: string): Promise<unknown> {
     : undefined;
 }
 
-/** What the version before loads when it has nothing of a product in memory. */
+/** Returns what the previous release loads for a product that it has not cached. */
 async function loadedByFormer(stream: string): Promise<unknown> {
   const { rows } = await former.query(
     `select version, state from snapshots where stream = $1 and schema = 'product.1'`,

@@ -4,7 +4,7 @@ import type { NotificationCursor, NotificationModel } from '../model/port.ts';
 
 export interface NotificationModelUnderTest {
   model: NotificationModel;
-  /** Another process on the same data. */
+  /** Opens the same data as another process would. */
   other(): Promise<NotificationModel>;
   close(): Promise<void>;
 }
@@ -21,7 +21,7 @@ export function notification(orderId: string, change: Partial<Notification> = {}
   };
 }
 
-/** What every store of notifications must do. */
+/** The contract suite that every store of notifications must pass. */
 export function notificationModelContract(adapter: string, open: () => Promise<NotificationModelUnderTest>): void {
   describe(`notifications in ${adapter}`, () => {
     let under: NotificationModelUnderTest;

@@ -2,7 +2,7 @@ import type { CommandOf } from '@tradewind/contracts/catalogue.ts';
 
 export type NotifyCustomer = CommandOf<'NotifyCustomer'>['data'];
 export type NotifyRefund = CommandOf<'NotifyRefund'>['data'];
-/** Each refund is a kind of its own, by its number in the order. */
+/** The kind of a notification. Each refund of an order is a separate kind, by its number. */
 export type NotificationKind = NotifyCustomer['kind'] | `order-refunded~${number}`;
 
 /** A notification to a customer. An order has at most one of each kind. */
@@ -12,6 +12,6 @@ export interface Notification {
   kind: NotificationKind;
   subject: string;
   text: string;
-  /** Epoch milliseconds. */
+  /** When the notification was stored, in epoch milliseconds. */
   at: number;
 }

@@ -28,7 +28,7 @@ const templates: Record<NotifyCustomer['kind'], (about: NotifyCustomer) => Notif
   }),
 };
 
-/** The text that the customer reads. */
+/** Renders the subject and text that the customer reads. */
 export function renderNotification(about: NotifyCustomer): NotificationText {
   return templates[about.kind](about);
 }

@@ -42,7 +42,8 @@ export function consumeNotifications(
       const kind = type === 'NotifyRefund' ? 'order-refunded' : data.kind;
       const first = await model.keep({ orderId, customerId, ...content, at: clock.now() });
       told.inc({ kind, news: first ? 'yes' : 'no' });
-      // One that is stored already is sent too: its first attempt may have ended between the two.
+      // A notification that is already stored is still sent, since its first attempt may have ended between storing and
+      // sending.
       const { subject, text } = content;
       await sender?.send({ key: `${orderId}:${content.kind}`, customerId, orderId, subject, text });
     },

@@ -1,6 +1,6 @@
 import type { Notification, NotificationKind } from '../domain/notification.ts';
 
-/** The notifications that customers got. */
+/** The port to the stored notifications of customers. */
 export interface NotificationModel {
   /**
    * Stores a notification unless the order has one of the same kind.
@@ -9,7 +9,7 @@ export interface NotificationModel {
    */
   keep(notification: Notification): Promise<boolean>;
 
-  /** Newest first by (at, orderId, kind), after `cursor`; of one customer or of all. */
+  /** Lists the notifications of one customer or of all, after `cursor`, newest first by (at, orderId, kind). */
   list(
     filter: { customerId?: string },
     cursor: NotificationCursor | undefined,
@@ -21,14 +21,14 @@ export interface NotificationModel {
   close(): Promise<void>;
 }
 
-/** The last notification of a page. */
+/** A pagination cursor, which identifies the last notification of a page. */
 export interface NotificationCursor {
   at: number;
   orderId: string;
   kind: NotificationKind;
 }
 
-/** `next` is missing on the last page. */
+/** One page of notifications. `next` is missing on the last page. */
 export interface NotificationPage {
   notifications: Notification[];
   next?: NotificationCursor;

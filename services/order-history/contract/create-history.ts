@@ -4,7 +4,7 @@ import { createService, type ServicePorts } from '@tradewind/declaration/runtime
 import type { ReadModel } from '../read-model/port.ts';
 import orderHistory, { readModel } from '../service.ts';
 
-/** The service on the ports of a test. */
+/** Creates the order-history service on a test's ports. */
 export function createHistory(
   { model, ...ports }: Pick<ServicePorts, 'log' | 'lot' | 'http'> & { model: ReadModel },
   runtime: ServiceRuntime,

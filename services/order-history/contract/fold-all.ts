@@ -12,7 +12,7 @@ export async function foldAll(model: Projection, published: PublishedEvent[]): P
     await projector.project(toLogRecords(topic, envelopesOfTopic(topic, published)));
 }
 
-/** All that readers can see. */
+/** Reads everything that a read model shows to its readers. */
 export async function readEverything(model: ReadModel) {
   const { orders } = await model.list({}, undefined, 1_000);
   const trails = await Promise.all(orders.map(async (order) => timeline(await model.audit(order.orderId), order)));

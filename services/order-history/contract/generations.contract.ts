@@ -16,7 +16,7 @@ const endsWith =
   (state: RebuildState['state']) =>
   (is: RebuildState, comparison: Comparison): RebuildState => ({ ...is, state, comparison });
 
-/** What the generations of every read model must do. */
+/** The contract suite for the generations of every read model. */
 export function generationsContract(under: () => { model: ReadModel; other(): Promise<ReadModel> }): void {
   describe('a generation beside the live one', () => {
     let model: ReadModel;

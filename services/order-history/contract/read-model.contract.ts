@@ -14,14 +14,14 @@ import { START_TIME, envelopesOfTopic, toLogRecords, OrderEvents, type Published
 
 export interface ReadModelUnderTest {
   model: ReadModel;
-  /** Another process on the same data. */
+  /** Opens the same data as another process would. */
   other(): Promise<ReadModel>;
   close(): Promise<void>;
 }
 
 const emptyLog: Pick<Log, 'read'> = { read: () => Promise.resolve([]) };
 
-/** What every read model must do. */
+/** The contract suite that every read model must pass. */
 export function readModelContract(adapter: string, open: () => Promise<ReadModelUnderTest>): void {
   describe(`the read model in ${adapter}`, () => {
     let under: ReadModelUnderTest;

@@ -2,48 +2,51 @@ import type { Money } from '@tradewind/messages/money.ts';
 import type { CancelReason, OrderLine, OrderStatus, SagaState } from './order-view.ts';
 import type { StreamKind } from './order-stream.ts';
 
-/** What a read model has of a stream. Only the order's stream has a `status`, and only the saga's has `saga`. */
+/**
+ * The state that a read model keeps for a stream. Only the order's stream has a `status`, and only the saga's has
+ * `saga`.
+ */
 export interface ProjectedStream {
   version: number;
   status?: OrderStatus;
-  /** Epoch milliseconds. */
+  /** When the order was placed, in epoch milliseconds. */
   placedAt?: number;
   saga?: SagaState;
 }
 
-/** By `streamKey`. A stream without events in the model is missing. */
+/** The projected streams by `streamKey`. A stream without events in the model is missing. */
 export type ProjectedStreams = ReadonlyMap<string, ProjectedStream>;
 
 /** The changes of a read model by a batch of events. */
 export interface Changes {
-  /** One for each order. */
+  /** The changes to orders, one for each order. */
   orders: OrderChange[];
-  /** One for each stream. */
+  /** The new audit trail entries, one chunk for each stream. */
   audit: AuditChunk[];
   /** Changes of the number of orders in each status, and of sagas in each state. */
   tally: Tally;
   /** Orders that were confirmed or cancelled by these events. */
   settlements: Settlement[];
-  /** Events that the model had already. */
+  /** The number of events that the model already had. */
   duplicates: number;
 }
 
 export interface Settlement {
   outcome: Exclude<OrderStatus, 'placed'>;
-  /** From placed to settled. */
+  /** The time from placing the order until it was settled. */
   ms: number;
-  /** Of the event that settled it. */
+  /** The trace context of the event that settled the order. */
   traceparent?: string | undefined;
 }
 
 export type Tally = { [Name in `order:${OrderStatus}` | `saga:${SagaState}`]?: number };
 
-/** A missing field does not change. */
+/** The change to one order's view. A missing field does not change. */
 export interface OrderChange {
   orderId: string;
   order?: OrderPart;
   saga?: { version: number; state: SagaState };
-  /** Epoch milliseconds. The model keeps the later one. */
+  /** The time of the change, in epoch milliseconds. The model keeps the later of this and its own. */
   updatedAt: number;
 }
 
@@ -65,9 +68,9 @@ export interface AuditChunk {
 
 export interface AuditEntry {
   version: number;
-  /** Epoch milliseconds. */
+  /** The event's time, in epoch milliseconds. */
   at: number;
-  /** Wire type. */
+  /** The event's wire type. */
   type: string;
   id: string;
   causation: string;

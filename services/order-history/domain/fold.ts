@@ -81,7 +81,10 @@ function foldOrderChange(
   return { version, saga: state };
 }
 
-/** Counts the step of an order, and how long it took to settle. @returns the new state of its stream */
+/**
+ * Updates the status counts for an order's event, and records how long it took to settle.
+ * @returns the new state of its stream
+ */
 function countOrder(
   { tally, settlements }: FoldState,
   { version, status, placed }: OrderPart,

@@ -11,7 +11,7 @@ export interface OrderStream {
   orderId: string;
 }
 
-/** The stream of each event; `none` if it concerns no order. */
+/** The kind of stream that each event belongs to; `none` if it concerns no order. */
 export const streamKindByEvent: Record<EventName, StreamKind | 'none'> = {
   OrderPlaced: 'order',
   OrderConfirmed: 'order',

@@ -24,15 +24,15 @@ export interface OrderView {
   orderId: string;
   customerId: string;
   status: OrderStatus;
-  /** Absent until the saga starts. */
+  /** The state of the order's saga; absent until the saga starts. */
   saga?: SagaState;
   lines: OrderLine[];
   total: Money;
-  /** Why it was cancelled. */
+  /** Why the order was cancelled. */
   reason?: CancelReason;
   detail?: string;
   placedAt: number;
-  /** When it was confirmed or cancelled. */
+  /** When the order was confirmed or cancelled. */
   settledAt?: number;
   /** Version of the order's stream that this view shows. */
   version: number;

@@ -31,7 +31,7 @@ function placedView(orderId: string, { placed }: OrderPart): OrderView | undefin
   return { orderId, customerId, status: 'placed', lines, total, placedAt: at, version: 1, updatedAt: at };
 }
 
-/** An audit trail with those of the events that it lacks. Each is a chunk of its own, so that it can fill a gap. */
+/** Adds the events that an audit trail lacks. Each is a chunk of its own, so that it can fill a gap. */
 export function trailAhead(chunks: AuditChunk[], events: RecordedEvent[]): AuditChunk[] {
   const lacking = events.filter(
     ({ kind, version }) =>

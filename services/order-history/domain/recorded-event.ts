@@ -24,7 +24,7 @@ export function decodeOrderEvents(envelopes: Iterable<Envelope>): RecordedEvent[
   return found;
 }
 
-/** The streams of these events, each once. */
+/** Lists the distinct streams of these events. */
 export function listStreamsOf(events: Iterable<RecordedEvent>): OrderStream[] {
   const strands = new Map<string, OrderStream>();
   for (const { key, kind, orderId } of events) if (!strands.has(key)) strands.set(key, { kind, orderId });

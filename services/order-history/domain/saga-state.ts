@@ -36,13 +36,19 @@ export function evolveSagaState(before: SagaState | undefined, event: SagaEvent)
   }
 }
 
-/** A failed compensation may be reported as done after all: the saga then goes on. */
+/**
+ * Returns a saga's state after a completed step. A failed compensation may be reported as done after all, and the saga
+ * then goes on.
+ */
 function stepDone(before: SagaState, step: Step): SagaState {
   if (before === 'compensation-failed') return sagaSteps[step].state === 'compensating' ? 'compensating' : before;
   return before === 'compensating' || before === 'ended' ? before : (stateAfter(step) ?? before);
 }
 
-/** @returns undefined after the last step, and after a compensation */
+/**
+ * Returns the state that follows a step.
+ * @returns undefined after the last step, and after a compensation
+ */
 function stateAfter(step: Step): SagaState | undefined {
   const steps: readonly Step[] = sagaStep.options;
   const next = steps.includes(step) ? steps[steps.indexOf(step) + 1] : undefined;

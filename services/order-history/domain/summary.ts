@@ -21,7 +21,7 @@ const REASON_TEXTS = {
   'refunded-before-taken': 'it was refunded before',
 };
 
-/** A release or refund of 0 found nothing to give back, and bars the late command. */
+/** Whether an amount is zero. A release or refund of 0 found nothing to give back, and bars the late command. */
 const isZero = (amount: Money): boolean => amount.amount === 0;
 
 const summaries: Summaries = {
@@ -72,13 +72,16 @@ const summaries: Summaries = {
     lines.length ? `Stock returned: ${count(units(lines), 'unit')}` : 'No stock comes back',
 };
 
-/** An event in plain words. Read models store them: another text makes a rebuild differ from the live generation. */
+/**
+ * Summarises an event in plain words. Read models store this text, so changing it makes a rebuild differ from the live
+ * generation.
+ */
 export function summarizeEvent(event: DomainEvent): string {
   const say = summaries[event.type] as ((data: DomainEvent['data']) => string) | undefined;
   return say ? say(event.data) : event.type;
 }
 
-/** Free text that every store can hold: without NUL and lone surrogates. */
+/** Removes NUL and lone surrogates from free text, so that every store can hold it. */
 export function toStorableText(text: string): string {
   return text.replaceAll('\0', '').toWellFormed();
 }

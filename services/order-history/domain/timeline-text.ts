@@ -2,8 +2,8 @@ import type { OrderView } from './order-view.ts';
 import type { AuditEvent } from './timeline.ts';
 
 /**
- * An audit trail for people: a line for each event, with columns for the time of day, the time since the first event,
- * actor, stream and summary.
+ * Renders an audit trail as text: a line for each event, with the time of day, the time since the first event, actor,
+ * stream and summary.
  */
 export function renderTimeline(order: OrderView, events: AuditEvent[]): string {
   const start = Date.parse(events[0]?.time ?? new Date(order.placedAt).toISOString());
@@ -31,7 +31,7 @@ function elapsed(ms: number): string {
   return `${ms < 0 ? '-' : '+'}${(Math.abs(ms) / 1000).toFixed(3)}s`;
 }
 
-/** Elapsed times are aligned to the right, all else to the left; the last column is not padded. */
+/** Pads a table cell. Elapsed times are aligned to the right, all else to the left; the last column is not padded. */
 function alignCell(cell: string, column: number, width: number): string {
   return column === 1 ? cell.padStart(width) : cell.padEnd(width);
 }

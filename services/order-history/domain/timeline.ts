@@ -4,7 +4,7 @@ import { streamKinds, eventStreamName, type StreamKind } from './order-stream.ts
 
 /** One event of an order's audit trail. */
 export interface AuditEvent {
-  /** RFC 3339, UTC. */
+  /** The event's time, in RFC 3339 format and UTC. */
   time: string;
   /** Name of the event, such as `OrderPlaced`. */
   event: string;
@@ -14,9 +14,9 @@ export interface AuditEvent {
   stream: string;
   version: number;
   id: string;
-  /** Id of the message or request that caused it. */
+  /** The id of the message or request that caused the event. */
   causation: string;
-  /** `customer:ID`, `operator:NAME` or `service:NAME`. */
+  /** Who caused the event: `customer:ID`, `operator:NAME` or `service:NAME`. */
   actor: string;
 }
 

@@ -29,7 +29,7 @@ function parseMediaRange(text: string): MediaRange {
   return { type, quality: Number.isNaN(quality) ? 0 : quality };
 }
 
-/** The most specific range that matches decides. */
+/** Returns a media type's quality in an Accept header. The most specific range that matches decides. */
 function findQuality(type: MediaType, ranges: MediaRange[]): number {
   const group = `${type.slice(0, type.indexOf('/'))}/*`;
   for (const wanted of [type, group, '*/*']) {

@@ -15,7 +15,7 @@ const entityTag = z
 
 const HINT = "must be a version of 1 or more, or an order's ETag";
 
-/** A proxy that compresses a body may append the coding to its tag, as Apache does. */
+/** Strips the coding that a compressing proxy, such as Apache, may append to an entity tag. */
 function withoutCoding(given: unknown): unknown {
   return typeof given === 'string' ? given.replace(/(?<=\.[\w-]{22})--?(gzip|br|zstd|deflate)(?="?$)/, '') : given;
 }

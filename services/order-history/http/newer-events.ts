@@ -5,17 +5,17 @@ import { decodeOrderEvents, type RecordedEvent } from '../domain/recorded-event.
 
 export interface NewerEventsQuery {
   orderId: string;
-  /** The version that the view has; 0 if it lacks the order. */
+  /** The order's version in the view; 0 if the view lacks the order. */
   after: number;
-  /** Epoch milliseconds. */
+  /** The request's deadline, in epoch milliseconds. */
   deadline: number;
   traceparent: string | undefined;
 }
 
 /**
- * Asks orders for the events of an order's own stream that follow a version.
- * @returns undefined if orders does not tell: it is down, slow, refuses, is of a release without that route, or has
- *   events that this release cannot decode.
+ * Fetches an order's events after a version from the service orders.
+ * @returns undefined if orders is down, slow, refuses, is of a release without that route, or has events that this
+ * release cannot decode.
  */
 export async function fetchNewerEvents(
   http: HttpClient,
@@ -41,7 +41,7 @@ export async function fetchNewerEvents(
   }
 }
 
-/** An address that is set wrongly may lead to a server that answers 200 with anything. */
+/** Parses and validates the response, since a wrong address may lead to a server that answers 200 with anything. */
 function parseEvents(body: Buffer): Envelope[] | undefined {
   try {
     const { events } = JSON.parse(body.toString()) as { events?: Envelope[] };

@@ -7,7 +7,7 @@ interface Parts {
   model: ReadModel;
 }
 
-/** For operators. The gateway does not offer `recent`: the console calls it directly. */
+/** Creates the operators' routes. The gateway does not offer `recent`: the console calls it directly. */
 export function operatorRoutes(parts: Parts): Route[] {
   return [counts(parts), recent(parts)];
 }

@@ -66,7 +66,10 @@ async function publish(events: PublishedEvent[]): Promise<void> {
   await clock.until(async () => (await log.lag('order-history')).every(({ committed, next }) => committed === next));
 }
 
-/** @returns the answer, and how much virtual time it took */
+/**
+ * Sends a GET.
+ * @returns the response, and how much virtual time it took
+ */
 async function get(path: string, headers: Record<string, string> = {}) {
   const began = clock.now();
   const request = { method: 'GET', path, headers: { 'x-caller': 'customer:c1', ...headers }, body: Buffer.from('') };

@@ -10,11 +10,14 @@ import { waitForVersion, type VersionWaitParts } from './wait-for-version.ts';
 
 /** The longest time that a read without `minVersion` spends on asking orders and on waiting for the view, together. */
 const CATCH_UP_MS = 500;
-/** While orders does not tell, the view gets this long to show an order before the order counts as unknown. */
+/**
+ * While the service orders does not answer, the view gets this long to show an order before the order counts as
+ * unknown.
+ */
 const GRACE_MS = 250;
 
 export interface ReadOrderParts extends VersionWaitParts {
-  /** Reaches orders; undefined if its address is not configured. */
+  /** The client for the service orders; undefined if its address is not configured. */
   http: HttpClient | undefined;
   readTimeoutMs: number;
   metrics: ReadMetrics;
@@ -38,7 +41,8 @@ interface PlainRead {
 }
 
 /**
- * The order as the caller may see it: at `minVersion` or later if that is given, otherwise as orders has it.
+ * Reads an order as the caller may see it: at `minVersion` or later if that is given, otherwise as current as in the
+ * service orders.
  * @throws Problem `order-unknown` · `read-model-behind`
  */
 export async function readOrder(all: ReadOrderParts, read: OrderRead): Promise<ShownOrder> {
@@ -67,16 +71,16 @@ async function readAtVersion(
 }
 
 /**
- * A settled order is final, so its view is current. For any other, orders tells which events the view lacks. The read
- * waits for the view first, so that the list and the saga's state agree with its answer. If the view is too far behind,
- * the read folds those events itself: it never fails for that.
+ * Reads an order's current state. A settled order is final, so its view is current. For any other, the service orders
+ * reports which events the view lacks. The read waits for the view first, so that the list and the saga's state agree
+ * with its answer. If the view is too far behind, the read folds those events itself: it never fails for that.
  */
 async function readCurrent(parts: ReadOrderParts, read: OrderRead): Promise<PlainRead> {
   const { orderId, caller, traceparent } = read;
   const view = await parts.model.order(orderId);
   if (view && view.status !== 'placed') return { outcome: 'settled', order: view };
   const began = parts.clock.now();
-  // Half of the caller's time is left for the answer, which must not become a timeout.
+  // Half of the caller's time is left for the response, so that the wait does not become a timeout.
   const until = began + Math.min(CATCH_UP_MS, (read.deadline - began) / 2);
   const query = { orderId, after: view?.version ?? 0, deadline: Math.ceil(until), traceparent };
   const newer = parts.http && (await fetchNewerEvents(parts.http, query));
@@ -92,8 +96,7 @@ async function readCurrent(parts: ReadOrderParts, read: OrderRead): Promise<Plai
 }
 
 /**
- * Customers see only their own orders. The order of another customer gives the same answer, after the same steps, as one
- * that does not exist.
+ * Hides an order from other customers. It gives the same answer, after the same steps, as an order that does not exist.
  */
 function visibleTo(caller: Caller, order: OrderView | undefined): OrderView | undefined {
   return caller.role === 'customer' && order?.customerId !== caller.customerId ? undefined : order;

@@ -67,7 +67,7 @@ const rebuildQuery = z.strictObject({
     .meta({ description: 'Switch even if the new generation differs from the live one.' }),
 });
 
-/** For operators: rebuild the read model. A request is stored and carried out in the background. */
+/** Creates the operators' routes that rebuild the read model. A request is stored and carried out in the background. */
 export function rebuildRoutes(parts: Parts): Route[] {
   return [rebuild(parts), rebuildState(parts), discard(parts), dropRetired(parts)];
 }

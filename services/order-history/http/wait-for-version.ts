@@ -3,7 +3,7 @@ import type { OrderView } from '../domain/order-view.ts';
 import type { VersionWaiters } from '../messaging/version-waiters.ts';
 import type { ReadModel } from '../read-model/port.ts';
 
-/** Another process may fold the order, which this one does not notice: so it asks the model again. */
+/** The polling interval of a waiting read. Another process may fold the order, and that wakes nothing here. */
 const POLL_INTERVAL_MS = 50;
 
 export interface VersionWaitParts {
@@ -13,7 +13,7 @@ export interface VersionWaitParts {
 }
 
 /**
- * The order, as soon as the read model has it at `version` or later.
+ * Waits until the read model has an order at `version` or later, and returns it.
  * @param until epoch milliseconds
  * @returns undefined if the model did not have it in time
  */

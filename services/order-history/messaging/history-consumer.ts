@@ -16,7 +16,7 @@ import type { Projector } from './projector.ts';
 /** The consumer group, and the name of its parking lot. */
 export const HISTORY_GROUP = consumerGroups.history;
 
-/** Under load, changes may show this much later, and share statements for it. */
+/** Under load, changes may show this much later, so that they share statements. */
 const GATHER_MS = 50;
 
 interface Parts {
@@ -86,5 +86,5 @@ async function projectOrPark(record: LogRecord, projector: Projector, parking: P
   const failure = await parking.handleWithRetries(record, () => projector.project([record]));
   if (!failure) return;
   await parking.park(record, failure);
-  await projector.project([record]); // the filter leaves it out now: only the position moves
+  await projector.project([record]); // The filter now leaves the parked record out, so only the position moves.
 }

@@ -6,7 +6,7 @@ import { readModelErrors } from '../read-model/errors.ts';
 import type { Advance, Projection } from '../read-model/projection.ts';
 import { acceptAll, type RecordFilter } from './record-filter.ts';
 
-/** Records read at a time to close a gap before a batch. */
+/** The number of records read at a time to close a gap before a batch. */
 const GAP_BATCH_SIZE = 1000;
 /** How often another consumer may overtake a batch before it fails. */
 const MAX_ATTEMPTS = 20;

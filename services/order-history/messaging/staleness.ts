@@ -5,12 +5,14 @@ import { Gauge, type Registry } from 'prom-client';
 
 const SECONDS = [0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 30, 60, 300];
 
-/** Subscribes as the log does, and shows how far the handler is behind: batches that fail come again, and keep their age. */
+/**
+ * Wraps the log's `subscribe` with a metric for the age of the oldest unhandled record. A failed batch keeps its age.
+ */
 export function measureStaleness(
   log: Pick<Log, 'subscribe'>,
   { clock, metrics }: { clock: Clock; metrics: Registry },
 ): Log['subscribe'] {
-  /** When the log appended the oldest record in hand, by partition. */
+  /** When the log appended the oldest record that is being handled, by partition. */
   const oldest = new Map<string, number>();
   let subscription: Subscription | undefined;
   new Gauge({

@@ -15,7 +15,7 @@ interface VersionWaiter {
 export class VersionWaiters {
   readonly #waiting = new Map<string, Set<VersionWaiter>>();
 
-  /** The signal aborts as soon as the order has the version. */
+  /** Registers a waiting read. Its signal aborts as soon as the order has the version. */
   add(orderId: string, version: number): VersionWait {
     const waiting = { version, arrived: new AbortController() };
     const all = this.#waiting.get(orderId) ?? new Set();

@@ -9,7 +9,10 @@ export interface Generations {
   /** The stored state of the last rebuild. */
   loadState(): Promise<StoredRebuildState>;
 
-  /** Stores `state` if nobody has changed it since `revision`. @returns whether it did */
+  /**
+   * Stores `state` if it is still at `revision`.
+   * @returns whether it was stored
+   */
   saveState(state: RebuildState, revision: number): Promise<boolean>;
 
   /** The existing generations: how many orders each shows, and how many records of the log it has folded. */
@@ -37,7 +40,7 @@ export interface GenerationSize {
 }
 
 /**
- * The building of the candidate by the one process that has claimed it. If the process loses its claim, its calls
+ * The operations on the candidate, for the one process that has claimed it. If the process loses its claim, its calls
  * change nothing and reject with `store-unavailable`.
  */
 export interface CandidateBuild extends Projection {

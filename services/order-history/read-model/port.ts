@@ -3,11 +3,13 @@ import type { OrderStatus, OrderView } from '../domain/order-view.ts';
 import type { Generations } from './generations.ts';
 import type { Counts, Position, Projection } from './projection.ts';
 
-/** Orders as their readers see them, folded from the log. A read sees complete batches of one generation. */
+/**
+ * The port to the read model of orders, which is folded from the log. A read sees complete batches of one generation.
+ */
 export interface ReadModel extends Projection {
   order(orderId: string): Promise<OrderView | undefined>;
 
-  /** Newest first by (placedAt, orderId), after `cursor`. New orders do not shift the pages. */
+  /** Lists orders after `cursor`, newest first by (placedAt, orderId). New orders do not shift the pages. */
   list(filter: OrderFilter, cursor: OrderCursor | undefined, limit: number): Promise<OrderPage>;
 
   /** The order's audit trail, unordered. */
@@ -18,7 +20,7 @@ export interface ReadModel extends Projection {
   /** Positions of all partitions, by topic and partition. */
   positions(): Promise<Position[]>;
 
-  /** The other generations, and rebuilds. */
+  /** Access to the other generations, for rebuilds. */
   readonly generations: Generations;
 
   /** Rejects with `store-unavailable` when the database does not answer. */
@@ -29,18 +31,18 @@ export interface ReadModel extends Projection {
 export interface OrderFilter {
   customerId?: string;
   status?: OrderStatus;
-  /** Epoch milliseconds, both exclusive. */
+  /** Exclusive bounds on when an order was placed, in epoch milliseconds. */
   placedAfter?: number;
   placedBefore?: number;
 }
 
-/** The last order of a page. */
+/** A pagination cursor, which identifies the last order of a page. */
 export interface OrderCursor {
   placedAt: number;
   orderId: string;
 }
 
-/** `next` is missing on the last page. */
+/** One page of orders. `next` is missing on the last page. */
 export interface OrderPage {
   orders: OrderView[];
   next?: OrderCursor;

@@ -7,7 +7,7 @@ export interface Projection {
   /** Next offset to fold in a partition; undefined before its first batch. */
   position(topic: string, partition: number): Promise<number | undefined>;
 
-  /** The state of these streams in the model. One round trip. */
+  /** Reads the projected state of these streams, in one round trip. */
   projectedStreams(strands: OrderStream[]): Promise<ProjectedStreams>;
 
   /**

@@ -10,13 +10,13 @@ import type { Position, Projection } from '../read-model/projection.ts';
 export const historyTopics: string[] = Object.values(names);
 
 export interface CatchUpOptions {
-  /** Records folded in one transaction. Default 2,000: more of them would outlive the young generation of the heap. */
+  /** The number of records folded in one transaction. Default 2,000: more would outlive the heap's young generation. */
   batchSize?: number;
-  /** Partitions folded at the same time: while one is written, another is read. Default 2. */
+  /** The number of partitions folded at a time, so that one is read while another is written. Default 2. */
   concurrency?: number;
   /** Chooses the events to fold. Default: all. */
   filter?: RecordFilter;
-  /** Stops between two batches. */
+  /** Aborting this signal stops the catch-up between two batches. */
   signal?: AbortSignal;
   /** Called after each batch with the number of records. The next batch waits for it; a rejection ends the catch-up. */
   onProgress?: (records: number) => Promise<void>;
@@ -45,6 +45,7 @@ export class CatchUp {
   }
 
   /**
+   * Folds the log from one set of positions to another.
    * @param from the positions of the projection, `to` the wanted ones, which the log must reach.
    * @throws CodedError `log-too-short` · what the ports throw · the signal's reason. What was folded before that stays.
    */
@@ -71,7 +72,7 @@ export class CatchUp {
     );
   }
 
-  /** The beginning of the log matters only for partitions without a position. */
+  /** Reads the ends of the log's partitions. Their beginning matters only for partitions without a position. */
   async #ends(stretches: OffsetRange[]): Promise<Map<string, PartitionEnds[]>> {
     const unknown = new Set(stretches.flatMap(({ topic, from }) => (from === undefined ? [topic] : [])));
     return new Map(await Promise.all([...unknown].map(async (topic) => [topic, await this.#log.ends(topic)] as const)));
@@ -98,8 +99,8 @@ export class CatchUp {
   }
 
   /**
-   * The log has no records in the rest of the range. If it has later ones, it has dropped these, and the comparison
-   * will show it.
+   * Handles a range whose remaining records the log does not have. If it has later ones, it has dropped these, and the
+   * comparison will show it.
    */
   async #beyond({ topic, partition, from, to }: OffsetRange, goesOn: boolean): Promise<void> {
     if (!goesOn) throw rebuildErrors.error('log-too-short', `${topic}/${partition} does not reach to ${to}`);

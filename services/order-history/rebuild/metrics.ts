@@ -3,7 +3,7 @@ import { shareRead } from '@tradewind/chassis/share-read.ts';
 import { Gauge, type Registry } from 'prom-client';
 import type { RebuildWorker } from './rebuild-worker.ts';
 
-/** Shows the rebuild that is in progress, if there is one. */
+/** Registers the gauges for a rebuild that is in progress. */
 export function registerRebuildMetrics(
   registry: Registry,
   worker: Pick<RebuildWorker, 'state' | 'builds'>,

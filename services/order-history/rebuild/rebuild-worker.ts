@@ -23,7 +23,7 @@ import type { RebuildState } from '../read-model/comparison.ts';
  * How soon another process continues the rebuild of one that died, and how often a rebuild retries during an outage.
  */
 const POLL_INTERVAL_MS = 5_000;
-/** Other processes may change the stored state at the same time. */
+/** The most attempts to update the stored state, which other processes may change at the same time. */
 const MAX_ATTEMPTS = 20;
 
 interface Parts {
@@ -35,8 +35,8 @@ interface Parts {
 }
 
 /**
- * Carries out what the stored state asks for. A request is stored first, then done by the first replica that claims it.
- * So a rebuild continues after its process is killed, in the same replica or in another.
+ * Carries out the rebuild that the stored state asks for. A request is stored first, then done by the first replica
+ * that claims it. So a rebuild continues after its process is killed, in the same replica or in another.
  */
 export class RebuildWorker {
   readonly #parts: Parts;
@@ -67,7 +67,7 @@ export class RebuildWorker {
     return this.#builds;
   }
 
-  /** Of the last rebuild, in any replica. */
+  /** Reads the state of the last rebuild, whichever replica ran it. */
   async state(): Promise<RebuildState> {
     return (await this.#parts.model.generations.loadState()).state;
   }
@@ -145,7 +145,8 @@ export class RebuildWorker {
     if (state === 'discarding') return discardCandidate({ build: site, clock });
     if (state !== 'running') return;
     const { departed, wanted } = await lot.standing(HISTORY_GROUP);
-    if (wanted || !(await this.#begunSince(departed))) return; // a redrive goes first: the candidate would lack its records
+    // A pending redrive goes first, since the candidate would lack its records.
+    if (wanted || !(await this.#begunSince(departed))) return;
     const stale = async (): Promise<boolean> => {
       const now = await lot.standing(HISTORY_GROUP);
       return now.wanted || now.departed !== departed;

@@ -67,7 +67,7 @@ async function rebuilt(
   });
 }
 
-/** As if it had failed: another rebuild may be requested. */
+/** Marks the rebuild as failed, so that another may be requested. */
 async function stopped(generations: ReadModel['generations']): Promise<void> {
   const { revision, state } = await generations.loadState();
   if (state.state === 'running') await generations.saveState({ ...state, state: 'failed' }, revision);
@@ -147,14 +147,14 @@ test('one that differs is not switched to until that is accepted, and there is a
   });
 });
 
-/** A projection that has the wanted positions needs nothing from the log. */
+/** A log that cannot be read, to show that a projection with the wanted positions needs nothing from it. */
 const unreadable: Log = {
   ...({} as Log),
   read: () => Promise.reject(new Error('read again')),
   ends: () => Promise.reject(new Error('asked again')),
 };
 
-/** The live generation lacks events of two orders that the log has. */
+/** Builds a live generation that lacks events of two orders that the log has. */
 async function spoilt(model: ReadModel): Promise<{ differing: string[] }> {
   const differing = ['o1', 'o3'];
   const lacking: Log = {

@@ -23,7 +23,7 @@ export interface RebuildOptions extends Omit<CatchUpOptions, 'onProgress'> {
   stale?: () => Promise<boolean>;
 }
 
-/** The stored state no longer asks for this rebuild. */
+/** Thrown when the stored state no longer asks for this rebuild. */
 export class RebuildAborted extends Error {
   override readonly name = 'RebuildAborted';
 }
@@ -86,7 +86,7 @@ function createProgressRecorder({ generations, clock }: RebuildParts) {
   let silent = false;
   return {
     sums: () => sums,
-    /** Stores nothing during a switch: writers are blocked, and may use every connection. */
+    /** Runs `work` without storing progress, since during a switch the blocked writers may use every connection. */
     async silently<Result>(work: () => Promise<Result>): Promise<Result> {
       silent = true;
       return work().finally(() => {

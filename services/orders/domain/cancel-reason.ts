@@ -2,7 +2,10 @@ import { cancelReason } from '@tradewind/contracts/saga-events.ts';
 import { toDetail } from '@tradewind/declaration/commands/engine-events.ts';
 import type { CancelReason } from './order.ts';
 
-/** Released messages have a closed list of reasons. Any other is told as a declined payment, and named in the detail. */
+/**
+ * Maps a cancellation's reason to the closed list in released messages. Any other reason is reported as a declined
+ * payment, and named in the detail.
+ */
 export function toReleasedReason({ reason, detail }: { reason: string; detail?: string }): {
   reason: CancelReason;
   detail?: string;

@@ -6,7 +6,7 @@ export interface NotifyCustomerMessage {
   command: CommandOf<'NotifyCustomer' | 'NotifyRefund'>;
 }
 
-/** Notifications about these events. The id is the same each time, so that the customer gets each once. */
+/** Builds the notifications for these events. Their ids are deterministic, so that the customer gets each once. */
 export function notifyCustomerMessages(events: (OrderEvent | RefundEvent)[]): NotifyCustomerMessage[] {
   return events.flatMap((event): NotifyCustomerMessage[] => {
     switch (event.type) {
@@ -43,7 +43,7 @@ export function notifyCustomerMessages(events: (OrderEvent | RefundEvent)[]): No
   });
 }
 
-/** One word of a routing key: with a dot, `order.confirmed.*` would not match it. */
+/** Makes an id one word of a routing key. With a dot in it, `order.confirmed.*` would not match. */
 function toRoutingWord(id: string): string {
   return id.replaceAll('.', '_');
 }

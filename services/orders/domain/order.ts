@@ -28,8 +28,9 @@ export type Order =
 export const MAX_LINES = 15;
 
 /**
+ * Decides an order command.
  * @throws Refusal `order-exists` · `order-unknown` · `order-already-confirmed` · `order-already-cancelled` ·
- *   `lines-out-of-range` · `product-repeated` · `currency-mixed` · `order-too-large`
+ * `lines-out-of-range` · `product-repeated` · `currency-mixed` · `order-too-large`
  */
 function decide(command: OrderCommand, order: Order): OrderEvent[] {
   if (command.type === 'PlaceOrder')
@@ -65,10 +66,10 @@ function evolve(order: Order, event: OrderEvent): Order {
   }
 }
 
-/** An order: placed once, then confirmed or cancelled, never both. */
+/** The decider of an order, which is placed once, and then confirmed or cancelled, never both. */
 export const order: Decider<OrderCommand, OrderEvent, Order> = { decide, evolve, initial: { status: 'absent' } };
 
-/** What lines cost together, in minor units. */
+/** Returns the total price of an order's lines, in minor units. */
 export function totalOf(lines: NewOrderData['lines']): number {
   return lines.reduce((sum, line) => sum + line.quantity * line.unitPrice.amount, 0);
 }

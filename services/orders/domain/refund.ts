@@ -19,7 +19,7 @@ export interface RefundedOrder {
 }
 
 export interface RefundRequest extends Pick<Refund, 'restock' | 'reason' | 'by'> {
-  /** Without them, all that is left is refunded. */
+  /** The units to refund. Without them, all that is left is refunded. */
   lines?: Units[] | undefined;
 }
 

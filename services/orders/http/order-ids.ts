@@ -3,12 +3,12 @@ import { requestInvalid } from '@tradewind/chassis/http/validation.ts';
 import { z } from 'zod';
 
 /**
- * The order ids that a customer may choose. All customers share one space of ids. With `uuid` nobody can guess an id,
- * so a customer can neither take nor probe the ids of others; with `any` they can do both.
+ * The rule for the order ids that a customer may choose, in a space that all customers share. With `uuid` an id cannot
+ * be guessed, so a customer can neither take nor probe the ids of others; with `any` they can do both.
  */
 export type CustomerOrderIds = 'uuid' | 'any';
 
-/** What OpenAPI says of `orderId` under each rule. */
+/** The description of `orderId` in OpenAPI under each rule. */
 export const orderIdDescriptions: Record<CustomerOrderIds, string> = {
   uuid: "Left out, one is made. A customer's own must be a random UUID (version 4 or 7), which is less than the pattern allows; an operator's, as of an import, may be any id.",
   any: 'Left out, one is made. Customers and operators may choose any id that fits the pattern. All customers share these ids: one that is taken gives 409 `order-exists`.',
@@ -16,7 +16,10 @@ export const orderIdDescriptions: Record<CustomerOrderIds, string> = {
 
 const randomUuid = z.union([z.uuidv4(), z.uuidv7()]);
 
-/** @throws Problem `request-invalid` if the rule does not allow the caller this id */
+/**
+ * Checks an id that a caller has chosen.
+ * @throws Problem `request-invalid` if the rule does not allow it
+ */
 export function assertMayChooseId(rule: CustomerOrderIds, { role }: Caller, orderId: string | undefined): void {
   if (rule === 'any' || role !== 'customer' || orderId === undefined || randomUuid.safeParse(orderId).success) return;
   throw requestInvalid([

@@ -173,7 +173,7 @@ function cancel({ orders, clock, orderLocation }: Parts, answers: IdempotentResp
   });
 }
 
-/** Customers order for themselves; an operator names the customer. */
+/** Returns the order's customer. Customers order for themselves, and an operator names the customer. */
 function resolveCustomerId(caller: Caller, { customerId }: NewOrder): string {
   if (caller.role === 'customer') {
     if (customerId !== undefined && customerId !== caller.customerId)

@@ -5,7 +5,7 @@ import { PriceCache } from './price-cache.ts';
 
 const asker = { deadline: Number.MAX_SAFE_INTEGER };
 
-/** Inventory behind HTTP; it answers when the test says so. */
+/** A fake inventory service that answers when the test says so. */
 function inventory() {
   const waiting: { request: HttpRequest; answer(amount: number): void }[] = [];
   return {

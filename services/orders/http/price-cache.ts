@@ -38,7 +38,7 @@ export class PriceCache {
   }
 
   /**
-   * Price of each product.
+   * Returns the price of each product.
    * @throws Problem `order-product-unknown` with the products that do not exist · `service-unavailable`
    */
   async find(productIds: string[], asker: PriceRequestContext): Promise<Map<string, Money>> {
@@ -56,7 +56,7 @@ export class PriceCache {
     return prices;
   }
 
-  /** The next order of these products asks inventory again. */
+  /** Drops cached prices, so that the next order of these products asks inventory again. */
   invalidate(productIds: string[]): void {
     this.#drops += 1;
     for (const id of productIds) this.#known.delete(id);

@@ -21,7 +21,7 @@ const failedSagasSchema = z
   })
   .meta({ id: 'ParkedSagas' });
 
-/** For operators: list the sagas that need a person, and resume them. */
+/** Creates the operators' routes that list and resume the sagas whose compensation failed. */
 export function sagaRoutes(sagas: Sagas): Route[] {
   return [
     defineRoute({

@@ -7,7 +7,7 @@ const streamSchema = z.strictObject({
   events: z.array(z.looseObject({})).meta({ description: 'CloudEvents, as the log carries them.' }),
 });
 
-/** For order-history, which asks for the events that its view of an order may lack. */
+/** Creates the route from which order-history fetches the events that its view of an order may lack. */
 export function streamRoutes({ store }: { store: Pick<EventStore, 'load'> }): Route[] {
   return [
     defineRoute({

@@ -24,7 +24,7 @@ export const orderHeaders = {
 /** The form of an order's `Location`: `/orders/ID`, or with `?minVersion=` as in release 0.2.0. */
 export type OrderLocation = 'plain' | 'versioned';
 
-/** An order after a change, and where to read it. */
+/** Builds the response after a change to an order, with the `Location` at which to read it. */
 export function toOrderResponse(
   status: number,
   orderId: string,

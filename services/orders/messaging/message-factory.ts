@@ -19,7 +19,7 @@ export class MessageFactory extends EventWriter {
     super({ contract: orders, runtime }, orderId, { ...cause, correlationid: orderId });
   }
 
-  /** Notifications to the customer about these events. */
+  /** Builds the notifications to the customer about these events. */
   notifications(events: (OrderEvent | RefundEvent)[]): OutgoingTask[] {
     return notifyCustomerMessages(events).map(({ id, routingKey, command: { type, data } }) => ({
       exchange: notifications[type].exchange.name,

@@ -13,7 +13,8 @@ export function createOrderMetrics(registry: Registry): (events: OrderEvent[]) =
     labelNames: ['reason'],
     registers,
   });
-  for (const reason of cancelReason.options) cancelled.inc({ reason }, 0); // so that the first one is an increase
+  // The counters start at 0, so that Prometheus sees the first event as an increase.
+  for (const reason of cancelReason.options) cancelled.inc({ reason }, 0);
   return (events) => {
     for (const event of events) {
       if (event.type === 'OrderPlaced') placed.inc();

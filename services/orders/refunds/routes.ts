@@ -123,7 +123,10 @@ function refund(context: PartContext): Route {
   });
 }
 
-/** Credit and stock can come back only after the order's own saga has used and sold them. @throws Refusal `order-not-settled` */
+/**
+ * Waits until the order's own saga has used the credit and sold the stock, since only then can they come back.
+ * @throws Refusal `order-not-settled`
+ */
 async function waitUntilSettled({ use, runtime }: PartContext, orderId: string): Promise<void> {
   for (let poll = 0; (await use(orderSaga).load(orderId)).status !== 'ended'; poll += 1) {
     if (poll === SETTLING.polls)

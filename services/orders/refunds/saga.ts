@@ -35,7 +35,10 @@ const subject = part<SagaSubject>({
 
 const dormant = part({ uses: [switches], create: ({ use }) => ({ value: use(switches).CORRECTIONS === 'false' }) });
 
-/** Money that went back cannot be taken again. So the saga never gives up on the provider, and undoes nothing. */
+/**
+ * The saga of a refund. Money that went back cannot be taken again, so it never gives up on the provider, and undoes
+ * nothing.
+ */
 export const refundSaga = saga(orders, 'refund', {
   input: orders.RefundRequested.definition.schema,
   id: 'refundId',

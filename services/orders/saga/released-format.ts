@@ -9,7 +9,7 @@ import { toReleasedReason } from '../domain/cancel-reason.ts';
 type Terms = DataOf<typeof orders.SagaStarted>;
 type Stored = EventIn<typeof orders>;
 
-/** The steps of a saga that has stored none. */
+/** The plan assumed for a saga that has no stored plan, as those of earlier releases. */
 const releasedPlan: Plan = {
   steps: [['reserve-credit'], ['reserve-stock'], ['take-payment']],
   afterwards: [['use-credit', 'sell-stock']],

@@ -14,8 +14,8 @@ const credit = ({ orderId, customerId, total }: Terms) => ({ orderId, customerId
 const stock = ({ orderId, lines }: Terms) => ({ orderId, lines });
 
 /**
- * What an order needs before it is confirmed, and what follows then. Where a step is rejected, the saga undoes those before
- * it, last first: a declined payment releases the stock, then the credit.
+ * The order saga: the steps before an order is confirmed, and those after. If a step is rejected, the saga undoes those
+ * before it, last first: a declined payment releases the stock, then the credit.
  */
 export const orderSaga = saga(orders, 'saga', {
   input: orders.SagaStarted.definition.schema,

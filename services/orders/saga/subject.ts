@@ -35,7 +35,10 @@ export const orderAsSubject = part<SagaSubject>({
   },
 });
 
-/** An order that the store does not have, as after a restore, is never confirmed. */
+/**
+ * Returns why an order counts as cancelled, if it does. One that the store does not have, as after a restore, is never
+ * confirmed.
+ */
 function cancelledFor(state: Order): string | undefined {
   if (state.status === 'cancelled') return state.reason;
   return state.status === 'absent' ? 'step-timed-out' : undefined;

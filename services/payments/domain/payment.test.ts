@@ -68,7 +68,10 @@ test('a provider that forgot a charge is not taken at its word', () => {
   expect(names([charged, nothingTaken])).toEqual(['PaymentTaken', 'RefundFailed']);
 });
 
-/** A provider that keeps the promises of its port: one outcome for each key, closed by a refund that finds nothing. */
+/**
+ * A fake provider that keeps its port's promises: one outcome for each key, and a refund that finds nothing closes the
+ * key.
+ */
 class Provider {
   status: 'none' | 'taken' | 'declined' | 'refunded' | 'closed' = 'none';
   readonly willing: boolean;
@@ -90,7 +93,10 @@ class Provider {
   }
 }
 
-/** A handler calls the provider in one step and records in another. It may stop in between, or be overtaken. */
+/**
+ * One step of a handler, which calls the provider in one step and records in another. It may stop in between, or be
+ * overtaken.
+ */
 type Step = { ask: 'take' | 'refund' } | { record: number };
 const anyStep: fc.Arbitrary<Step> = fc.oneof(
   fc.constantFrom('take' as const, 'refund' as const).map((ask) => ({ ask })),

@@ -6,7 +6,7 @@ import type { Money } from '@tradewind/messages/money.ts';
 /** The provider's answer to a charge. `closed`: a refund came first, so this key is never charged. */
 export type ChargeResult = { status: 'taken'; reference: string } | { status: 'declined' } | { status: 'closed' };
 
-/** The provider's answer to a refund. `nothing-taken`: nothing was, and nothing will be under this key. */
+/** The provider's answer to a refund. `nothing-taken`: no money was taken under this key, and none will be. */
 export type RefundResult =
   | { status: 'refunded'; amount: Money; reference: string }
   | { status: 'nothing-taken' }
@@ -26,7 +26,7 @@ export type PaymentCommand =
 /** The payment of one order. `barred`: the refund arrived before the charge, which is declined when it arrives. */
 export type Payment =
   | { status: 'absent' }
-  /** `returns` has the minor units that went back for each refund that has got its answer. */
+  /** The payment was taken. `returns` has the minor units that went back for each answered refund. */
   | { status: 'taken'; amount: Money; reference: string; returns?: Record<string, number> }
   | { status: 'declined'; amount: Money }
   | { status: 'barred' }
@@ -38,7 +38,7 @@ export const payment: Decider<PaymentCommand, PaymentEvent, Payment> = {
   initial: { status: 'absent' },
 };
 
-/** For a refund without a charge, whose currency is unknown: XXX is ISO 4217's "no currency". */
+/** The amount of a refund without a charge, whose currency is unknown. XXX is ISO 4217's "no currency". */
 const NO_MONEY: Money = { amount: 0, currency: 'XXX' };
 
 /** Whether the provider must be asked. In other states the payment's own state decides. */
@@ -70,11 +70,11 @@ function take(
   }
 }
 
-/** Always answers, because the saga waits. If nothing was taken, it refunds 0. */
+/** Records a refund. It always answers, because the saga waits. If nothing was taken, it refunds 0. */
 function refund({ orderId, result }: { orderId: string; result: RefundResult }, state: Payment): PaymentEvent[] {
   switch (state.status) {
     case 'absent':
-      // The handler of the charge may have stopped, or still wait, between the provider and the store.
+      // The charge's handler may have stopped, or may still be waiting, between the provider's answer and the append.
       return result.status === 'refunded'
         ? [taken(orderId, result.amount, result.reference), refunded(orderId, result)]
         : nothingTaken(orderId, result);

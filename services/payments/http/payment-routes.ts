@@ -61,7 +61,7 @@ function reportCharge(payments: Payments): Route {
   });
 }
 
-/** For a provider of one's own, which has no token. Its adapter decides what to believe. */
+/** Creates the callback route for a custom provider, which has no token. Its adapter decides what to believe. */
 export function providerCallbackRoute(payments: Payments, { readCallback }: Required<ProviderAdapter>): Route {
   return defineRoute({
     method: 'POST',

@@ -31,13 +31,13 @@ export interface ChargeStore {
 
 export interface PartRefundRecord {
   chargeKey: string;
-  /** Counts the refunds of the charge, from 1. */
+  /** The refund's number among those of its charge, counted from 1. */
   number: number;
   key: string;
   /** Minor units that went back; 0 if the refund was refused. */
   amount: number;
   outcome: PartRefundOutcome;
-  /** Epoch milliseconds. */
+  /** When the refund was recorded, in epoch milliseconds. */
   at: number;
 }
 
@@ -48,16 +48,19 @@ export interface NewChargeRecord {
   paymentMethod: string;
   status: 'taken' | 'declined';
   reference: string;
-  /** Epoch milliseconds. */
+  /** When the charge was recorded, in epoch milliseconds. */
   at: number;
 }
 
-/** A record that was closed before any charge has no order, method or reference, and an amount of 0 XXX. */
+/**
+ * The provider's record of one key. One that was closed before any charge has no order, method or reference, and an
+ * amount of 0 XXX.
+ */
 export interface ChargeRecord extends Omit<NewChargeRecord, 'status'> {
   status: 'taken' | 'declined' | 'refunded' | 'closed';
   /** How often money was taken, and refunded. */
   charges: number;
   refunds: number;
-  /** Someone at the provider allowed a refund that it refused. */
+  /** Whether the provider's staff has allowed a refund that it had refused. */
   refundAllowed: boolean;
 }

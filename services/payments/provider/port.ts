@@ -4,7 +4,7 @@ import { orderId } from '@tradewind/contracts/ids.ts';
 import { money, type Money } from '@tradewind/messages/money.ts';
 import { z } from 'zod';
 
-/** Moves the money. It has its own durable records, by idempotency key. */
+/** The port to the payment provider, which moves the money and keeps its own durable records by idempotency key. */
 export interface PaymentProvider {
   /**
    * Takes the money once for each key; later calls get the first answer.
@@ -13,7 +13,10 @@ export interface PaymentProvider {
    */
   charge(charge: Charge): Promise<ChargeOutcome>;
 
-  /** The provider's record of a key. @throws CodedError as `charge` */
+  /**
+   * Looks up the provider's record of a key.
+   * @throws CodedError as `charge`
+   */
   lookup(key: string): Promise<LookupOutcome>;
 
   /**
@@ -32,7 +35,7 @@ export interface PaymentProvider {
   onCallback(listener: (callback: ProviderCallback) => Promise<void>): () => void;
 }
 
-/** What payments needs of a provider. One outside of this process sends its callbacks over HTTP. */
+/** The adapter that the payments service needs for a provider. An external provider sends its callbacks over HTTP. */
 export interface ProviderAdapter extends Omit<PaymentProvider, 'onCallback'> {
   /**
    * Finds out what a request to `POST /payments/provider-callbacks` reports. Anybody can send one, so believe only what the
@@ -61,7 +64,7 @@ export type PartRefundOutcome = { status: 'refunded'; reference: string } | { st
 export type ChargeOutcome =
   | { status: 'taken'; reference: string }
   | { status: 'declined'; reason: string }
-  /** There was a refund, before the charge or since. */
+  /** The key is closed, because there was a refund before the charge or since. */
   | { status: 'closed' };
 
 export type LookupOutcome =
@@ -72,7 +75,7 @@ export type LookupOutcome =
 
 export type RefundOutcome = { status: 'refunded'; reference: string; amount: Money } | { status: 'nothing-taken' };
 
-/** Sent by the provider when a charge has an outcome. */
+/** The schema of the callback that the provider sends when a charge has an outcome. */
 export const callbackSchema = z.strictObject({
   id: textLine(100).meta({ description: 'The same for every report of the same outcome.' }),
   orderId,

@@ -27,7 +27,7 @@ export interface SimulatedProviderSettings {
 }
 
 export interface SimulatedProvider extends PaymentProvider {
-  /** Someone at the provider allows a refund that it refused. */
+  /** Allows a refund that the provider had refused, as its staff would. */
   allowRefund(key: string): Promise<void>;
   /** Ends all waiting calls and callbacks. The records stay open. */
   close(): void;

@@ -8,11 +8,11 @@ import { describeMetrics } from './metrics-page.ts';
 import { listen, type ListeningServer, type ListenOptions } from './listen.ts';
 
 export interface AdminOptions extends ListenOptions {
-  /** Adds further paths. */
+  /** Wraps the admin handler to add further paths. */
   extend?: (handler: Handler) => Handler;
-  /** Served at `/log-levels`. */
+  /** The log levels to serve at `/log-levels`. */
   levels?: LogLevels;
-  /** Of each service of the process; served at `/status`. */
+  /** The report of each service in the process, served at `/status`. */
   reports?: Parameters<typeof withStatus>[1];
 }
 

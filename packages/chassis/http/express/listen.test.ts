@@ -9,7 +9,7 @@ import { listen, type ListenOptions } from './listen.ts';
 
 const options: ListenOptions = { port: 0, clock: systemClock };
 
-/** A server that keeps what reached it; `use` gets its address. */
+/** Runs `use` with the address of a server that records the requests it receives. */
 async function serving<T>(
   handler: Handler,
   use: (url: string, port: number) => Promise<T>,
@@ -156,7 +156,8 @@ test.each([
 test('while it drains, it accepts new connections, and closes each after its response', async () => {
   const server = await listen(keep, options);
   server.drain();
-  const answers = await raw(server.port, 'GET / HTTP/1.1\r\nHost: x\r\n\r\n'); // comes once the connection has ended
+  // This resolves only once the connection has ended.
+  const answers = await raw(server.port, 'GET / HTTP/1.1\r\nHost: x\r\n\r\n');
   expect(answers).toMatch(/^HTTP\/1.1 201 .*\r\nconnection: close\r\n/s);
   await server.stop();
 });

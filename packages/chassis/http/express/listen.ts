@@ -12,9 +12,12 @@ import { acceptHead, chain, type Middleware } from '../node/middleware.ts';
 import type { Handler } from '../raw.ts';
 
 export interface ListenOptions {
-  /** 0 picks a free one. */
+  /** The port to listen on; 0 picks a free one. */
   port: number;
-  /** Default 127.0.0.1. `::` is every address of IPv6 and IPv4, or of IPv4 alone where the kernel has no IPv6. */
+  /**
+   * The address to listen on. Default 127.0.0.1. `::` is every address of IPv6 and IPv4, or of IPv4 alone if the kernel
+   * has no IPv6.
+   */
   host?: string;
   clock: Clock;
   /** Largest body in bytes. Default 100 KB. */
@@ -29,17 +32,17 @@ export interface ListenOptions {
   rewrite?: ((target: string) => string) | undefined;
   /** Adds pages to an Express app, in front of middleware and handler. Express is loaded only for them. */
   mounts?: ((app: Express) => void) | undefined;
-  /** In front of the handler, but not of pages. */
+  /** Middleware that runs before the handler, but not before mounted pages. */
   middleware?: Middleware[] | undefined;
   /** Gives the handler a LightSignal, which is far cheaper than Node's own but not accepted by `fetch`. Default false. */
   lightSignals?: boolean;
-  /** Makes the server listen, where that is more than to ask for the port once. */
+  /** Replaces the plain `listen` call, for cases such as a port that several processes share. */
   bind?: (server: Server) => Promise<void>;
 }
 
 export interface ListeningServer extends Stoppable {
   port: number;
-  /** Without a slash at the end. */
+  /** The server's origin, without a trailing slash. */
   url: string;
   /**
    * Closes each connection after its next response, so that clients move to another replica. New ones are still
@@ -53,7 +56,7 @@ export const listenErrors = errorCatalogue('listen', {
   'port-refused': { title: 'The process must not listen on this port or address', canRetry: false },
 });
 
-/** Longer than the 60 s for which many proxies keep an idle connection, so that they close it first. */
+/** The idle timeout of connections. It exceeds the 60 s that many proxies use, so that the proxy closes first. */
 export const KEEP_ALIVE_TIMEOUT_MS = 65_000;
 
 const SERVER_OPTIONS = {
@@ -94,7 +97,8 @@ export async function listen(handler: Handler, options: ListenOptions): Promise<
     if (options.rewrite) request.url = options.rewrite(request.url ?? '/');
     answer(request, response);
   });
-  server.maxHeadersCount = 0; // their size is limited; beyond a count, Node would drop them silently
+  // The number of headers is not limited, since Node would drop the excess silently. Their total size is.
+  server.maxHeadersCount = 0;
   server.on('checkContinue', (request: IncomingMessage, response: ServerResponse) => {
     if (!isTooLarge(request, bodyLimit)) response.writeContinue();
     server.emit('request', request, response);

@@ -22,7 +22,7 @@ function openRegistry() {
   const requestCame = createRequestMetrics(metrics, 'orders');
   return { metrics, observe: (seen: AnsweredRequest) => requestCame()(seen) };
 }
-/** Names with their labels. */
+/** Lists the series of a metrics page, as names with their labels. */
 const series = (page: string) =>
   page.split('\n').flatMap((line) => (/^[a-z]/.test(line) ? [line.replace(/ #.*/, '').replace(/ [^ ]*$/, '')] : []));
 

@@ -3,8 +3,8 @@ import { Registry, type Metric, type OpenMetricsContentType } from 'prom-client'
 const OPEN_METRICS = 'application/openmetrics-text';
 
 /**
- * All metrics, in OpenMetrics for scrapers that take it, since only that format has exemplars, and else in Prometheus' own.
- * Names and labels are the same in both.
+ * Renders all metrics: as OpenMetrics if the scraper accepts it, since only that format has exemplars, or else in
+ * Prometheus' text format. Names and labels are the same in both.
  */
 export async function describeMetrics(
   metrics: Registry,
@@ -13,7 +13,7 @@ export async function describeMetrics(
   if (!accept?.includes(OPEN_METRICS)) return { contentType: metrics.contentType, body: await metrics.metrics() };
   const page = new Registry<OpenMetricsContentType>();
   page.setContentType(Registry.OPENMETRICS_CONTENT_TYPE);
-  // A registry renames the counters that it writes in this format: here, ones that only look like ours.
+  // A registry renames its counters for OpenMetrics, so it gets stand-ins instead of the real metrics.
   for (const metric of metrics.getMetricsAsArray()) page.registerMetric(Object.create(metric) as Metric);
   return { contentType: page.contentType, body: await page.metrics() };
 }

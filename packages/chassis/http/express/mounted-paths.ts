@@ -8,7 +8,7 @@ const ANY_PATH = /^/;
 interface MountedPaths {
   /** Stands in for the app, and notes each path that is mounted through it. */
   recorder: Express;
-  /** False only if nothing that is mounted can match the path. Express itself decides about the others. */
+  /** Returns false only if nothing that is mounted can match the path. Express itself decides about the others. */
   mayMatch: (path: string) => boolean;
 }
 
@@ -38,7 +38,7 @@ export function recordPaths(app: Express): MountedPaths {
  */
 function toPattern(path: unknown, isPrefix: boolean): RegExp {
   if (path instanceof RegExp) return path;
-  if (typeof path !== 'string') return ANY_PATH; // middleware without a path
+  if (typeof path !== 'string') return ANY_PATH; // Middleware that is mounted without a path matches every path.
   const [literal = ''] = path.split(/[:*{\\]/);
   const start = literal.replace(/\/+$/, '').replace(/[^\w/]/g, '\\$&');
   return new RegExp(isPrefix || literal !== path ? `^${start}` : `^${start}/*$`, 'i');

@@ -7,9 +7,9 @@ import { endToEndHeaders } from '../end-to-end.ts';
 const ANSWER_TIMEOUT_MS = 30_000;
 
 export interface ProxyTarget {
-  /** Such as `http://console:8080`. The request itself cannot choose another host. */
+  /** The target's origin, such as `http://console:8080`. The request itself cannot choose another host. */
   origin: string;
-  /** Goes before the request's path, such as `/shop`. */
+  /** A prefix for the request's path, such as `/shop`. */
   prefix?: string;
   /** Name for the error message when the target does not answer. */
   name: string;
@@ -29,7 +29,7 @@ export function proxyRequest(incoming: Request, response: Response, target: Prox
     { ...urlToHttpOptions(new URL(origin)), path: prefix + originalUrl, method, headers, timeout: ANSWER_TIMEOUT_MS },
     (answer) => {
       response.writeHead(answer.statusCode ?? 502, endToEndHeaders(answer.headers));
-      pipeline(answer, response, () => undefined); // if the target's response breaks off, so does ours
+      pipeline(answer, response, () => undefined); // If the target's response breaks off, so does the proxied one.
     },
   );
   outgoing.on('timeout', () => outgoing.destroy());

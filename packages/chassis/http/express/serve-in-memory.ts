@@ -7,20 +7,22 @@ import { Problem } from '../problem.ts';
 import type { RawRequest, RawResponse } from '../raw.ts';
 import type { Caller, RouteRequest } from '../route.ts';
 
-/** A response is held in memory until it ends. */
+/** The largest response of a router, since it is held in memory until it ends. */
 const MAX_RESPONSE_BYTES = 16 * 1024 * 1024;
 
-/** What the server's end of a connection knows of its one request. */
+/** The context of the single request on an in-memory connection. */
 interface Call {
   caller: Caller;
-  /** Answers in the place of the router: with the problem of an error, or with 404. */
+  /** Responds when the router does not: with the problem of an error, or with 404. */
   fallBack(error: unknown): void;
 }
 
 const CALL = Symbol('call');
 type Connected = { [CALL]?: Call };
 
-/** Who sent a request that a router of a service handles. Token and role are checked by then. */
+/**
+ * Returns the caller of a request that a service's Express router handles. Token and role have been checked by then.
+ */
 export function callerOf(request: IncomingMessage): Caller {
   const call = (request.socket as Connected)[CALL];
   if (!call) throw new Error('callerOf needs a request of a router that a service declares');
@@ -39,7 +41,7 @@ export function serveInMemory(
 ): (raw: RawRequest, admitted: Pick<RouteRequest, 'caller' | 'deadline'>) => Promise<RawResponse> {
   const app = express().disable('x-powered-by').use(path, router);
   const server = createServer((request, response) => {
-    // The real server adds the date. This one would read the real clock for it, also in the simulation.
+    // The real server adds the Date header. This one would read the real clock for it, even in the simulation.
     response.sendDate = false;
     app(request as Request, response as Response, (error?: unknown) => {
       // A router may pass a request on after it has answered.
@@ -74,7 +76,7 @@ export function serveInMemory(
   };
 }
 
-/** Express and its body parsers mark the errors that are the request's fault with a status. */
+/** Whether an error is the client's fault. Express and its body parsers mark such errors with a status. */
 function isBlameOfRequest(error: unknown): error is { status: number; message: string } {
   const { status, expose } = Object(error) as { status?: unknown; expose?: unknown };
   return typeof status === 'number' && status >= 400 && status < 500 && expose === true;

@@ -1,8 +1,8 @@
 import type { IncomingMessage } from 'node:http';
 
 /**
- * Up to this size, the rest of a body that is too large is read and dropped: many clients read no answer while they
- * send.
+ * Up to this size, the rest of a body that is too large is read and dropped: many clients read no response while they
+ * are sending.
  */
 const MAX_DISCARDED_BYTES = 16 * 1024 * 1024;
 

@@ -8,13 +8,13 @@ const PROBLEM_CODES: Record<string, string> = {
   ERR_HTTP_REQUEST_TIMEOUT: 'request-too-slow',
 };
 
-/** Answers bytes that are no valid request with a problem, and closes the connection. */
+/** Responds to bytes that are not a valid request with a problem, and closes the connection. */
 export function respondToClientError({ code = '' }: NodeJS.ErrnoException, socket: Duplex): void {
   if (code === 'ECONNRESET') socket.destroy();
   else refuseConnection(socket, new Problem(PROBLEM_CODES[code] ?? 'malformed-http', 'No request could be read.'));
 }
 
-/** Answers CONNECT, which asks for a tunnel to another host. */
+/** Refuses a CONNECT request, which asks for a tunnel to another host. */
 export function refuseTunnel(_: IncomingMessage, socket: Duplex): void {
   refuseConnection(socket, new Problem('method-not-allowed', 'This server is no proxy for other hosts.'));
 }

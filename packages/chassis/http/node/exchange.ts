@@ -14,7 +14,7 @@ export interface ExchangeOptions {
   closing(): boolean;
   /** Whether the handler gets a LightSignal in the place of a signal of Node's. */
   lightSignals?: boolean | undefined;
-  /** The handler is called when its promise resolves. */
+  /** If given, the handler is called only when this function's promise resolves. */
   endOfTurn?: () => Promise<void>;
 }
 
@@ -38,7 +38,9 @@ export async function exchange(
   }
 }
 
-/** For errors in middleware and mounted pages, and paths that Express cannot decode. Handlers never reject. */
+/**
+ * Responds to an error in middleware or a mounted page, or to a path that Express cannot decode. Handlers never reject.
+ */
 export function sendError({ headers }: IncomingMessage, response: ServerResponse, error: unknown): void {
   if (response.headersSent) return void response.destroy();
   const blamed = typeof error === 'object' && error !== null && 'status' in error && Number(error.status) < 500;
@@ -70,7 +72,7 @@ function refuseBody(limit: number): RawResponse {
   return mapErrorToProblem(new Problem('body-too-large', `The body is larger than ${limit} bytes.`)).response;
 }
 
-/** Every header but `set-cookie` is a string, and requests have no `set-cookie`. */
+/** Treats a request's headers as plain strings. Only `set-cookie` is a list, and requests do not have it. */
 function toPlainHeaders(headers: IncomingMessage['headers']): Record<string, string> {
   const plain: Record<string, string> = {};
   for (const name in headers) {

@@ -7,7 +7,10 @@ export type Middleware = (request: IncomingMessage, response: ServerResponse, ne
 
 type Answer = (request: IncomingMessage, response: ServerResponse) => void;
 
-/** Comes before all pages and routes, so that they read the same host and path. It answers `OPTIONS *` (RFC 9110, 9.3.7). */
+/**
+ * Validates a request's head before all pages and routes, so that they read the same host and path. It also answers
+ * `OPTIONS *` (RFC 9110, 9.3.7).
+ */
 export const acceptHead: Middleware = (request, response, next) => {
   try {
     normalizeHead(request);

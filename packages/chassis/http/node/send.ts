@@ -6,8 +6,9 @@ import type { RawResponse } from '../raw.ts';
 const ONE_WRITE_BYTES = 8 * 1024;
 
 /**
+ * Writes a response.
  * @param last closes the connection afterwards
- * @param patienceMs a client that reads nothing of a large answer for so long is cut off
+ * @param patienceMs a client that reads nothing of a large response for this long is cut off
  */
 export function sendResponse(response: ServerResponse, answer: RawResponse, last: boolean, patienceMs = 60_000): void {
   const { status, body, rest } = answer;
@@ -25,7 +26,7 @@ export function sendResponse(response: ServerResponse, answer: RawResponse, last
 function toHeaders(response: ServerResponse, answer: RawResponse, last: boolean): Record<string, string> {
   const { headers } = answer;
   let all: Record<string, string> = last ? { ...headers, connection: 'close' } : headers;
-  const varies = response.getHeader('vary'); // set by middleware such as CORS
+  const varies = response.getHeader('vary'); // Middleware such as CORS may already have set `Vary`.
   if (typeof varies === 'string' && headers['vary'] !== undefined)
     all = { ...all, vary: `${varies}, ${headers['vary']}` };
   if (headers['content-length'] === undefined && response.req.method !== 'HEAD' && hasLength(answer))
@@ -37,7 +38,7 @@ function hasLength({ status, rest }: RawResponse): boolean {
   return !rest && status !== 204 && status !== 304;
 }
 
-/** If `rest` breaks off, so does the connection: the client must not take a part for the whole. */
+/** Streams a response. If `rest` breaks off, so does the connection: the client must not take a part for the whole. */
 function sendPieces(response: ServerResponse, first: RawResponse['body'], rest: Readable): void {
   if (first.length) response.write(first);
   else response.flushHeaders();

@@ -2,7 +2,9 @@ import type { IncomingMessage } from 'node:http';
 import { Problem } from '../problem.ts';
 
 const ABSOLUTE = /^https?:\/\/([^/?#]*)(.*)$/i;
-/** A name or an address, with or without a port. A comma is what joins two `Host` headers. */
+/**
+ * Matches a host name or address, with or without a port. It has no comma, which would mean two joined `Host` headers.
+ */
 const AUTHORITY = /^(\[[\w:.%-]+\]|[\w.~%!$&'()*+;=-]+)(:\d*)?$/;
 
 type RequestHead = Pick<IncomingMessage, 'url' | 'headers' | 'httpVersion'>;
@@ -34,7 +36,10 @@ export function toOriginForm(target: string, host: string | undefined): string {
   return rest.startsWith('/') ? rest : `/${rest}`;
 }
 
-/** Node.js decodes `chunked` only, and would hand on a body that still has another coding (RFC 9112, 6.1). */
+/**
+ * Refuses any transfer coding but `chunked`. Node.js decodes only that, and would pass on a body that is still encoded
+ * (RFC 9112, 6.1).
+ */
 function checkTransferCoding({ headers: { 'transfer-encoding': codings }, httpVersion }: RequestHead): void {
   if (codings === undefined) return;
   if (httpVersion === '1.0') throw new Problem('malformed-http', 'HTTP/1.0 has no Transfer-Encoding.');

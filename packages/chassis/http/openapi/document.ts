@@ -5,7 +5,7 @@ export interface OpenApiDocument {
   tags?: { name: string }[];
   paths: Record<string, Record<string, Operation>>;
   components: { schemas: Record<string, JsonSchema>; securitySchemes: Record<string, object> };
-  /** The routes of the gateway whose services have sent it no document, as while they are down. */
+  /** The gateway's routes whose services have not sent it their document, as while they are down. */
   'x-undescribed-routes'?: { method: string; path: string; idempotent: boolean }[];
 }
 
@@ -19,7 +19,7 @@ export interface Operation {
   operationId: string;
   summary: string;
   tags: string[];
-  /** The gateway offers only public operations. */
+  /** Who the operation is for. The gateway offers only public operations. */
   'x-audience': 'public' | 'internal';
   security: Record<string, string[]>[];
   parameters: Parameter[];
@@ -44,5 +44,5 @@ export interface ResponseObject {
   content?: Record<string, MediaTypeObject>;
 }
 
-/** JSON Schema 2020-12. */
+/** A schema in JSON Schema 2020-12. */
 export type JsonSchema = Record<string, unknown>;

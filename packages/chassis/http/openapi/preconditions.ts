@@ -25,7 +25,7 @@ export function conditionParameters({ method, conditional }: Route): Parameter[]
   return conditional ? [ifMatch] : [];
 }
 
-/** Adds to the responses of a GET what every GET supports. */
+/** Adds the conditional-request responses that every GET supports. */
 export function describeConditionalGet(responses: Record<string, ResponseObject>): Record<string, ResponseObject> {
   const { 200: found } = responses;
   return {

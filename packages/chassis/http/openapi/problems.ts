@@ -50,7 +50,10 @@ export function problemCodes(route: Route): string[] {
   return [...new Set(codes)];
 }
 
-/** @throws Error if a route names a code that neither its service nor the general problems define */
+/**
+ * Describes the problem responses of a route.
+ * @throws Error if it names a code that neither its service nor the general problems define
+ */
 export function problemResponses(route: Route, own: ProblemKinds): Record<string, ResponseObject> {
   const kinds = { ...generalProblems, ...own };
   const codes = problemCodes(route);
@@ -59,7 +62,7 @@ export function problemResponses(route: Route, own: ProblemKinds): Record<string
   return describeProblems(codes, kinds);
 }
 
-/** One response for each status, with an example of each code. */
+/** Builds one OpenAPI response for each status, with an example of each problem code. */
 export function describeProblems(codes: string[], known = generalProblems): Record<string, ResponseObject> {
   const byStatus = new Map<number, { code: string; title: string; help: string }[]>();
   for (const code of codes) {

@@ -11,22 +11,22 @@ export interface UndiciOptions {
   clock: Clock;
   /** Maximum number of connections to one origin; further requests wait for a free one. Default 64. */
   connections?: number;
-  /** Default 1 s. */
+  /** The timeout for opening a connection. Default 1 s. */
   connectTimeoutMs?: number;
-  /** A server has closed or reset a connection that this client would have kept, even one without a request. */
+  /** Called when a server has closed or reset a connection that this client would have kept, even an idle one. */
   onHangUp?: (origin: string) => void;
 }
 
 /**
- * Less than servers drain, by more than a second, since undici's timers are that coarse: the server never closes an
- * idle connection just as we send on it.
+ * The idle timeout of pooled connections. It is over a second shorter than a server's drain time, since undici's timers
+ * are that coarse, so a server never closes an idle connection just as we send on it.
  */
 const IDLE_TIMEOUT_MS = 2_000;
 
-/** An answer that comes in pieces breaks off when its server sends nothing for so long. Event streams send comments. */
+/** A streamed response fails when its server sends nothing for this long. Event streams send comments to stay alive. */
 const SILENCE_MS = 60_000;
 
-/** How a socket ends whose server has gone. undici gives other codes to the closes that it expects or causes. */
+/** Error codes of a socket whose server has gone. undici gives other codes to the closes that it expects or causes. */
 const HANG_UPS = new Set(['UND_ERR_SOCKET', 'ECONNRESET', 'EPIPE']);
 
 /** An HTTP client with a connection pool for each origin. It sends each request once. `close` waits for requests in flight. */
@@ -43,7 +43,7 @@ export function createUndiciHttpClient({
     keepAliveTimeout: IDLE_TIMEOUT_MS,
     keepAliveMaxTimeout: IDLE_TIMEOUT_MS,
     connect: onHangUp ? createWatchingConnector(connectTimeoutMs, onHangUp) : { timeout: connectTimeoutMs },
-    // The request's deadline is the only timeout, but for answers in pieces.
+    // The request's deadline is the only timeout, except for streamed responses.
     headersTimeout: 0,
     bodyTimeout: 0,
   });

@@ -2,16 +2,16 @@ import { Readable } from 'node:stream';
 import type { Dispatcher } from 'undici';
 import { httpErrors, type HttpRequest, type HttpResponse } from '../client.ts';
 
-/** Answers up to this size are whole before anybody gets them, so that a broken one can be asked for again. */
+/** Responses up to this size are buffered whole, so that a request whose response breaks off can be retried. */
 const MAX_WHOLE_BYTES = 256 * 1024;
 
 type Controller = Dispatcher.DispatchController;
 
-/** Collects the answer to one request. */
+/** Collects the response to one request. */
 export class HttpExchange implements Dispatcher.DispatchHandler {
   readonly answer: Promise<HttpResponse>;
   readonly #request: HttpRequest;
-  /** Runs once, when the answer is there or will not come. */
+  /** Called once, when the response has arrived or has failed. */
   readonly #onSettled: () => void;
   readonly #endOfTurn: () => Promise<void>;
   #chunks: Buffer[] = [];
@@ -41,12 +41,12 @@ export class HttpExchange implements Dispatcher.DispatchHandler {
     this.#abandon(httpErrors.error('http-timeout', `${this.#request.service} did not answer in time`));
   }
 
-  /** The request's signal aborts. */
+  /** Handles the abort of the request's signal. */
   handleEvent(): void {
     this.#abandon(httpErrors.error('http-aborted', `nobody waits for ${this.#request.service} any more`));
   }
 
-  /** From here on, the server may have received something. */
+  /** Marks the request as sent: from here on, the server may have received something. */
   onRequestStart(controller: Controller): void {
     this.#controller = controller;
     if (this.#failure) controller.abort(this.#failure);
@@ -92,7 +92,7 @@ export class HttpExchange implements Dispatcher.DispatchHandler {
     this.#settle(() => this.#reject(error));
   }
 
-  /** Hands over what has come. The connection is read only as fast as the rest is. */
+  /** Returns the response so far, and streams the rest. The connection is read only as fast as that stream is. */
   #continueInPieces(): void {
     if (!this.#request.acceptsRest || this.#request.method === 'HEAD') return;
     const controller = this.#controller;
@@ -103,7 +103,7 @@ export class HttpExchange implements Dispatcher.DispatchHandler {
         done(error);
       },
     });
-    rest.on('error', () => undefined); // it may break off before anybody reads it
+    rest.on('error', () => undefined); // The stream may fail before it has a reader.
     this.#rest = rest;
     this.#settle(() => this.#resolve({ ...this.#response(), rest }));
   }
@@ -119,7 +119,8 @@ export class HttpExchange implements Dispatcher.DispatchHandler {
 
   #abandon(error: Error): void {
     this.#failure = error;
-    this.#settle(() => this.#reject(error)); // first: an abort is reported as a broken connection
+    // The request is rejected first, since undici reports an abort as a broken connection.
+    this.#settle(() => this.#reject(error));
     this.#controller?.abort(error);
   }
 

@@ -80,7 +80,7 @@ test('nothing is read ahead of whoever reads slowly', async () => {
     before = sent;
     await clock.sleep(50);
   }
-  expect(sent).toBeLessThan(50 * MEGABYTE.length); // what the sockets' buffers hold
+  expect(sent).toBeLessThan(50 * MEGABYTE.length); // The bound is what the sockets' buffers can hold.
   rest!.destroy();
 });
 

@@ -12,7 +12,7 @@ interface DirectoryConfig {
   ROUTES_PODS?: string | undefined;
 }
 
-/** Undefined if the settings name no source of routes. */
+/** Opens the directory of discovered routes; undefined if the settings name no source of routes. */
 export async function openDirectory(
   own: readonly PublicRoute[],
   { ROUTES_FILE: file, ROUTES_PODS: pods }: DirectoryConfig,
@@ -43,7 +43,10 @@ function listenersInFile(file: string): RouteSource {
   return async () => parseListenerRoutes(await readFile(file, 'utf8'));
 }
 
-/** @param pods `host:port` */
+/**
+ * Returns a function that resolves the pods' DNS name to their origins.
+ * @param pods `host:port`
+ */
 function originsOf(pods: string): () => Promise<string[]> {
   const look = createLook();
   const [host = '', port = ''] = pods.split(':');

@@ -10,24 +10,24 @@ import type { SagaProgress } from '../../saga-progress.ts';
 import type { LedgerSources } from '../../sources.ts';
 import type { StateTable } from '../../states.ts';
 
-/** What is known of the saga with one id. */
+/** The ledger's findings about the saga with one id. */
 interface Run {
-  /** The version of its stream before any store was read. */
+  /** The version of the saga's stream before any store was read. */
   before?: number;
-  /** Absent if its store had no event of it. */
+  /** The saga's state; absent if its store had no event of it. */
   state?: SagaState;
   endedAt?: number;
-  /** The version of an event that started or ended it once more. */
+  /** The version of an event that started or ended the saga a second time. */
   againAt?: number;
-  /** A step that its stream has as done twice. */
+  /** The name of a step that the saga's stream records as done twice. */
   doneTwice?: string;
-  /** It started after its store was read, or it is about to start. */
+  /** Set if the saga started after its store was read, or is about to start. */
   starting?: true;
 }
 
 export type SagaTally = Required<Pick<Finding, 'breaches' | 'judged' | 'inFlight' | 'waiting'>>;
 
-/** All runs of one declared saga. */
+/** Tracks all instances of one declared saga during a check. */
 export class SagaRuns {
   readonly #service: DeclaredService;
   readonly #saga: Saga;
@@ -117,7 +117,9 @@ export class SagaRuns {
     this.#runs.set(id, run);
   }
 
-  /** An event of an unknown type is a breach of `streams-gap-free`. */
+  /**
+   * Applies an event to a saga's state. An event of an unknown type is skipped, since `streams-gap-free` reports it.
+   */
   #evolveIfKnown(state: SagaState, envelope: Envelope): SagaState {
     try {
       return this.#fold.evolve(state, envelope);
@@ -136,11 +138,11 @@ export class SagaRuns {
       const id = (trigger?.read(data, { time }) as Record<string, unknown> | undefined)?.[field];
       return typeof id === 'string' ? id : undefined;
     } catch {
-      return undefined; // The saga's consumer fails alike, and parks the record.
+      return undefined; // The saga's consumer fails in the same way, and parks the record.
     }
   }
 
-  /** Whether the saga's service has records of the log before it, or parked. */
+  /** Whether the saga's service has unread or parked log records. */
   async #isBehind(): Promise<boolean> {
     const groups = this.#service.needs.groups.map(({ name }) => name);
     for (const group of groups)

@@ -6,8 +6,8 @@ import type { LedgerSources } from '../../sources.ts';
 import { SagaRuns } from './saga-runs.ts';
 
 /**
- * Every saga ends once, and has a timer until then. The streams of sagas are also listed before and after the stores are
- * read: only of a saga that had ended before do all stores show all effects.
+ * Checks that every saga ends once, and has a timer until then. The sagas' streams are also listed before and after the
+ * stores are read, since all stores show all effects only of a saga that had ended before.
  */
 export class Sagas implements AuditRun {
   readonly #all: SagaRuns[];

@@ -18,7 +18,7 @@ const [appending, sorting] = [
   foldOf((text, letter) => [...text, letter].sort().join('')),
 ];
 
-/** A partition with one event for each letter, of one key unless `keyOf` says otherwise. */
+/** Builds a partition with one event for each letter, all of one key unless `keyOf` says otherwise. */
 function lane(letters: string, keyOf: (letter: string) => string = () => letters): Lane {
   const events = [...letters].map((letter) => ({
     ...encode(

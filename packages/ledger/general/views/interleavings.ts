@@ -5,7 +5,7 @@ import type { Fold } from '@tradewind/views/fold/fold.ts';
 export type Row = string | null;
 export const FAILED = 'failed';
 
-/** Events whose order is fixed. */
+/** A sequence of events whose order is fixed. */
 export interface Lane {
   length: number;
   at(index: number): Envelope | undefined;
@@ -27,8 +27,9 @@ export function foldStep(fold: Fold, envelope: Envelope, row: Row, onFailure?: (
 }
 
 /**
- * Whether some order of a row's events gives the stored row. Where there are too many orders to try, the order of time and
- * each partition as the last stand for them: if these agree, the order does not matter; if not, the answer is `unknown`.
+ * Checks whether some order of a row's events gives the stored row. If there are too many orders to try, it tries the
+ * order of time, and each partition as the last: if these agree, the order does not matter; if not, the answer is
+ * `unknown`.
  */
 export function explainRow(fold: Fold, partitions: Lane[], stored: Row): 'possible' | 'impossible' | 'unknown' {
   const orders = [byTime(partitions), ...partitions.map((_, first) => rotated(partitions, first))];
@@ -63,12 +64,15 @@ function* eventsOf(lane: Lane): Iterable<Envelope> {
   for (let index = 0, envelope = lane.at(0); envelope; envelope = lane.at((index += 1))) yield envelope;
 }
 
-/** Only the events of one key of the log keep their order, since a parked key is overtaken by the rest of its partition. */
+/**
+ * Splits partitions by log key. Only the events of one key keep their order, since a parked key is overtaken by the
+ * rest of its partition.
+ */
 function byKey(partitions: Lane[]): Envelope[][] {
   return partitions.flatMap((lane) => [...Map.groupBy(eventsOf(lane), ({ partitionkey }) => partitionkey).values()]);
 }
 
-/** Depth first, and each pair of a progress and a row once. */
+/** Searches the interleavings depth first, visiting each pair of progress and row once. */
 function search(fold: Fold, lanes: Envelope[][], stored: Row): 'possible' | 'impossible' | 'unknown' {
   const open = [{ taken: lanes.map(() => 0), row: null as Row }];
   const seen = new Set<string>();

@@ -5,7 +5,7 @@ import type { AuditContext } from '../../audit.ts';
 import type { StateTable } from '../../states.ts';
 import type { Lane } from './interleavings.ts';
 
-/** Keeps the events of some rows, each as a state of its own: one row may have more of them than fit into memory. */
+/** Stores the events of some rows, each as a separate state, since one row may have more than fit into memory. */
 export class RowEvents {
   /** For each row, how many events each partition has. */
   readonly #counts: StateTable<Record<string, number>>;
@@ -24,7 +24,7 @@ export class RowEvents {
     this.#counts.set(key, { ...counts, [partition]: index + 1 });
   }
 
-  /** One lane for each partition. */
+  /** Returns a row's events, as one lane for each partition. */
   of(key: string): Lane[] {
     return Object.entries(this.#counts.get(key) ?? {}).map(([partition, length]) => ({
       length,

@@ -17,25 +17,25 @@ import { RowEvents } from './row-events.ts';
 
 type Tally = Pick<Finding, 'breaches' | 'judged' | 'inFlight'>;
 
-/** One key of a view. */
+/** The stored and the recomputed row for one key of a view. */
 interface RowState {
   stored: Row;
   /** The fold of the log up to the view's positions, one partition after the other. */
   folded: Row;
   /** The event on which that fold failed, and why. */
   failure?: string;
-  /** A record of it lies beyond those positions. */
+  /** Set if a record for this row lies beyond the view's positions. */
   lags?: true;
-  /** A record of it has a key that is parked, so the view may or may not have folded it. */
+  /** Set if a record for this row has a parked key, so the view may or may not have folded it. */
   parked?: true;
 }
 
-/** Where a record stands with a view. */
+/** Whether a view has folded a record, has not reached it yet, or has parked it. */
 type Standing = 'folded' | 'lags' | 'parked';
 
 const SHOWN = 200;
 
-/** The rows of each view are the fold of the log, up to the positions that were stored with them. */
+/** Checks that each view's rows are the fold of the log, up to the positions that were stored with them. */
 export function viewsEqualFold(context: AuditContext): AuditRun {
   const views = context.system.services.flatMap(({ name, parts }) =>
     parts.filter(isView).map((view) => ({ name, view })),
@@ -56,7 +56,7 @@ class ViewCheck {
   readonly #view: View;
   readonly #context: AuditContext;
   readonly #rows: StateTable<RowState>;
-  /** By the place of the record. */
+  /** The parked and dropped records, keyed by their position in the log. */
   readonly #setAside: StateTable<'parked' | 'dropped'>;
   readonly #positions = new Map<string, number>();
 
@@ -69,7 +69,7 @@ class ViewCheck {
   }
 
   async addTo(tally: Tally): Promise<void> {
-    // Before and after the snapshot: a key that was parked at its instant may be redriven since, or not parked yet before.
+    // The parking lot is read before and after the snapshot, since a key may be parked or redriven in between.
     await this.#readParkingLot();
     if (!(await this.#readSnapshot())) return void (tally.inFlight += 1);
     await this.#readParkingLot();
@@ -90,7 +90,10 @@ class ViewCheck {
     if (differ) await this.#judgeDiffering(tally);
   }
 
-  /** The view read its partitions side by side, so a row that differs may be the fold of the same events in another order. */
+  /**
+   * Judges the rows that differ. The view read its partitions concurrently, so such a row may be the fold of the same
+   * events in another order.
+   */
   async #judgeDiffering(tally: Tally): Promise<void> {
     const events = new RowEvents(this.#context);
     await this.#replay((key, record, standing) => {
@@ -114,7 +117,10 @@ class ViewCheck {
         this.#setAside.set(placeOf(record), record.state);
   }
 
-  /** @returns false while this version of the view is not built */
+  /**
+   * Reads the view's stored rows.
+   * @returns false while this version of the view is not built
+   */
   async #readSnapshot(): Promise<boolean> {
     const snapshot = await this.#context.open({
       postgres: (url) => snapshotInDatabase(url(databaseName(this.#service)), this.#view),
@@ -130,7 +136,10 @@ class ViewCheck {
     return true;
   }
 
-  /** Shows each event that the view handles, with the key of its row. An event that was folded is not shown again. */
+  /**
+   * Calls `show` for each event that the view handles, with the key of its row. Duplicates of a folded event are
+   * skipped.
+   */
   async #replay(show: (key: string, record: LogRecord, standing: Standing) => void): Promise<void> {
     const versions = this.#context.table<number>();
     const parkedKeys = this.#context.table<true>();
@@ -150,7 +159,10 @@ class ViewCheck {
       for (const ends of await log.ends(topic)) yield* readPartition(log, topic, ends);
   }
 
-  /** Once a record is parked, the later ones of its key wait behind it. @returns undefined for a record that is dropped */
+  /**
+   * Classifies a record. Once one is parked, the later ones of its key wait behind it.
+   * @returns undefined for a record that is dropped
+   */
   #standingOf(record: LogRecord, parkedKeys: StateTable<true>): Standing | undefined {
     const aside = this.#setAside.get(placeOf(record));
     if (aside === 'dropped') return undefined;

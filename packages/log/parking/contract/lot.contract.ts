@@ -5,7 +5,7 @@ import { WAITS_BEHIND, type HandlingFailure, type ParkingLot } from '../port.ts'
 
 export interface ParkingLotFixture {
   lot: ParkingLot;
-  /** The same lot as another process sees it. */
+  /** The same parking lot, as another process sees it. */
   other: ParkingLot;
   close(): Promise<void>;
 }
@@ -23,7 +23,7 @@ const failure: HandlingFailure = {
 };
 let groups = 0;
 
-/** What every parking lot must do. */
+/** The contract suite that every adapter of `ParkingLot` must pass. */
 export function parkingLotContract(adapter: string, open: () => Promise<ParkingLotFixture>): void {
   describe(`the parking lot in ${adapter}`, () => {
     let under: ParkingLotFixture;

@@ -9,7 +9,7 @@ import {
   type ParkingStatus,
 } from '../port.ts';
 
-/** What survives a crash. */
+/** The data of the in-memory parking lot, which survives a simulated crash. */
 export class DurableParkingLot {
   readonly groups = new Map<string, DurableParkingGroup>();
   ids = 0;
@@ -28,9 +28,9 @@ interface ParkedKey {
 }
 
 class DurableParkingGroup {
-  /** By id, in the order of parking. */
+  /** The records by id, in the order of parking. */
   readonly records = new Map<string, ParkedRecord>();
-  /** Those with parked records. */
+  /** The keys that have parked records. */
   readonly keys = new Map<string, ParkedKey>();
   departed = 0;
 

@@ -18,7 +18,7 @@ import * as sql from './statements.ts';
 export interface PostgresParkingLotOptions {
   /** The consumer's own database, where the lot has a schema of its own. */
   url: string;
-  /** Default 1: it is rarely used. */
+  /** The number of connections. Default 1, since the lot is rarely used. */
   connections?: number;
   watch?: WatchConnections | undefined;
 }

@@ -1,10 +1,10 @@
-/** Prepared once for each connection. */
+/** A statement that each connection prepares once. */
 export interface ParkingStatement {
   name: string;
   text: string;
 }
 
-/** Offsets and times are 64-bit integers, which a number represents exactly. */
+/** The columns of a parked record. Offsets and times are 64-bit integers, which a number represents exactly. */
 const RECORD = `r.record_id::text as id, r.key, r.topic, r.partition, r.record_offset::float8 as offset, r.taken_at::float8 as "takenAt", r.envelope,
   r.state, r.code, r.reason, r.attempts, r.first_at::float8 as "firstAt", r.last_at::float8 as "lastAt",
   r.dropped_at::float8 as "droppedAt", r.dropped_by as "droppedBy", r.dropped_because as "droppedBecause"`;

@@ -14,7 +14,7 @@ import {
 
 class MemoryGeneration {
   readonly rows = new Map<string, { row: string; terms: string[] }>();
-  /** Keys by term. */
+  /** The row keys for each index term. */
   readonly index = new Map<string, Set<string>>();
   readonly streams = new Map<string, number>();
   readonly positions = new Map<string, Position>();
@@ -64,14 +64,14 @@ class MemoryGeneration {
   }
 }
 
-/** What survives a crash. */
+/** The data of the in-memory view store, which survives a simulated crash. */
 export class DurableViews {
-  /** As JSON, by view and version. */
+  /** The catalogues as JSON, by view and version. */
   readonly catalogues = new Map<string, Map<number, string>>();
   readonly generations = new Map<string, MemoryGeneration>();
 }
 
-/** Views in memory. Every operation is atomic. */
+/** Creates an in-memory view store. Every operation is atomic. */
 export function memoryViewStore(durable = new DurableViews()): ViewStore {
   const { catalogues, generations } = durable;
   const parse = (text: string) => ({ live: undefined, ...JSON.parse(text) }) as StoredCatalogue;

@@ -5,7 +5,10 @@ import { QUERY_TIMEOUT_MS, rethrow, SETTINGS } from './connection.ts';
 import * as sql from './statements.ts';
 
 const PAGE_SIZE = 1_000;
-/** A snapshot waits while its reader folds the log. The limit ends that of a process which hangs. */
+/**
+ * The idle timeout of a snapshot's transaction. It waits while its reader folds the log, but must end if that process
+ * hangs.
+ */
 const MAX_IDLE = '15min';
 
 /** A read-only transaction on a connection of its own. */
@@ -14,12 +17,15 @@ interface Reading {
   close(): Promise<void>;
 }
 
-/** A generation as it is now. */
+/** Opens a snapshot of a generation. */
 export function openSnapshot(url: string, generation: string): Promise<Snapshot> {
   return beginReading(url, (reading) => snapshotOf(reading, generation));
 }
 
-/** The live generation as it is now. It needs only the right to read. @returns undefined if there is none */
+/**
+ * Opens a snapshot of the live generation, which needs only the right to read.
+ * @returns undefined if there is none
+ */
 export function openLiveSnapshot(url: string, { view, version }: ViewVersion): Promise<Snapshot | undefined> {
   return beginReading(url, async (reading) => {
     const catalogues = await reading.query<{ version: number; live: string | null }>(sql.CATALOGUES, [view]);

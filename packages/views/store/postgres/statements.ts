@@ -1,4 +1,4 @@
-/** Each connection prepares a statement once. */
+/** A statement that each connection prepares once. */
 export interface Statement {
   name: string;
   text: string;
@@ -24,7 +24,10 @@ export const UPDATE_CATALOGUE = statement(
   where view = $1 and version = $2 and revision = $3 returning revision`,
 );
 
-/** `limit 1` keeps each lookup one probe of the primary key, whatever the statistics say of a new generation. */
+/**
+ * The statement that loads rows and streams. `limit 1` keeps each lookup one probe of the primary key, whatever the
+ * statistics say of a new generation.
+ */
 export const LOAD = statement(
   'load',
   `select wanted.key, found.data::text as row, null::float8 as version from unnest($2::text[]) as wanted(key),

@@ -12,7 +12,7 @@ import * as sql from './statements.ts';
 const CONNECTIONS = 4;
 const PURGE_BATCH_SIZE = 10_000;
 
-/** What `views.commit_batch` raises, by SQLSTATE. */
+/** Maps the SQLSTATEs that `views.commit_batch` raises to commit results. */
 const REFUSALS: Record<string, CommitResult> = {
   TW001: 'closed',
   TW002: 'overtaken',

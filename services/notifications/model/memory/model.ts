@@ -2,12 +2,15 @@ import type { Notification } from '../../domain/notification.ts';
 import { toPage } from '../page.ts';
 import type { NotificationCursor, NotificationModel } from '../port.ts';
 
-/** What survives a crash: notifications by order and kind. */
+/** The in-memory notifications by order and kind, which survive a simulated crash. */
 export class DurableNotifications {
   readonly kept = new Map<string, Notification>();
 }
 
-/** @param durable shared by all replicas and restarts of one service. */
+/**
+ * Creates an in-memory store of notifications.
+ * @param durable shared by all replicas and restarts of one service.
+ */
 export function memoryNotifications({ kept } = new DurableNotifications()): NotificationModel {
   return {
     async keep(notification) {

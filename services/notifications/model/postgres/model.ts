@@ -11,7 +11,10 @@ import { migrate } from './migrate.ts';
 
 const toStoreError = mapTransientErrors(storeErrors, 'store-unavailable');
 
-/** Inserts rows in one order, so that two processes with the same rows cannot deadlock. */
+/**
+ * The statement that stores notifications. It inserts rows in a fixed order, so that two processes with the same rows
+ * cannot deadlock.
+ */
 const KEEP_FIRST = {
   name: 'keep-first',
   text: `
@@ -81,14 +84,17 @@ export async function openPostgresNotifications({
   };
 }
 
-/** One with a name is prepared once for each connection. */
+/** An SQL statement. One with a name is prepared once for each connection. */
 interface Statement {
   name?: string;
   text: string;
 }
 type Query = <Result extends pg.QueryResultRow>(statement: Statement, values: unknown[]) => Promise<Result[]>;
 
-/** Sends only the first of several for the same order and kind: the statement would keep any of them. */
+/**
+ * Stores a batch of notifications. Only the first for each order and kind is sent, since the statement would keep an
+ * arbitrary one.
+ */
 async function keepAll(notifications: Notification[], query: Query): Promise<boolean[]> {
   const firsts = new Map<string, Notification>();
   for (const each of notifications) if (!firsts.has(keyOf(each))) firsts.set(keyOf(each), each);

@@ -14,7 +14,7 @@ interface BuildClaim {
   holder: object;
 }
 
-/** What survives a crash: the generations and the state of the rebuild. A claim ends with its holder. */
+/** The in-memory generations and rebuild state, which survive a simulated crash. A claim ends with its holder. */
 export class DurableReadModel {
   live = new MemoryProjection();
   candidate: MemoryProjection | undefined;
@@ -22,13 +22,16 @@ export class DurableReadModel {
   kept: StoredRebuildState = { revision: 0, state: neverRebuilt };
   builder: BuildClaim | undefined;
 
-  /** As if the connection of the builder broke. */
+  /** Ends the builder's claim, as if its connection had broken. */
   endClaim(): void {
     this.builder = undefined;
   }
 }
 
-/** @param holder identifies a process: its claim is released when it closes. */
+/**
+ * Creates the in-memory generations.
+ * @param holder identifies a process: its claim is released when it closes.
+ */
 export function memoryGenerations(durable: DurableReadModel, holder: object): Generations {
   return {
     loadState: () => Promise.resolve(durable.kept),
@@ -147,7 +150,7 @@ function toTotals(generation: MemoryProjection, contents: Map<string, string>): 
   return { counts: generation.counts(), entries: generation.entries(), digest: digest.toString(16).padStart(16, '0') };
 }
 
-/** FNV-1a, of 64 bits in two halves. */
+/** Hashes a string with 64-bit FNV-1a, computed in two halves. */
 function hash(text: string): bigint {
   let [high, low] = [0xcbf29ce4, 0x84222325];
   for (let at = 0; at < text.length; at += 1) {

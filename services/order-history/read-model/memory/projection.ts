@@ -21,7 +21,7 @@ interface OrderRecord {
 /** One generation of the read model in memory. */
 export class MemoryProjection implements Projection {
   readonly positions = new Map<string, Position>();
-  /** Number of writes. */
+  /** The number of batches that were written. */
   applyCount = 0;
   readonly #rows = new Map<string, OrderRecord>();
   readonly #strands = new Map<string, ProjectedStream>();
@@ -65,7 +65,7 @@ export class MemoryProjection implements Projection {
     return [...this.positions.values()].sort((a, b) => compare(a.topic, b.topic) || a.partition - b.partition);
   }
 
-  /** All that is stored of each order, as text that does not depend on the batches. */
+  /** Returns everything stored for each order, as text that does not depend on how the events were batched. */
   contents(): Map<string, string> {
     const ids = [...this.#rows.keys(), ...this.#audit.keys()];
     return new Map(
@@ -87,7 +87,7 @@ export class MemoryProjection implements Projection {
     );
   }
 
-  /** Of all audit trails. */
+  /** Counts the entries of all audit trails. */
   entries(): number {
     return [...this.#audit.values()].flat().reduce((sum, { entries }) => sum + entries.length, 0);
   }
@@ -134,7 +134,7 @@ function toProjectedOrder({ version, status, placed }: OrderPart): ProjectedStre
   return { version, status, ...(placed && { placedAt: placed.at }) };
 }
 
-/** An order is visible once its `OrderPlaced` is folded. Events of its saga may be folded before. */
+/** Builds an order's view, once its `OrderPlaced` is folded. Events of its saga may be folded before. */
 function toOrderView(orderId: string, { order, saga, updatedAt }: OrderRecord): OrderView | undefined {
   if (!order?.placed) return undefined;
   const { placed, settled, status, version } = order;

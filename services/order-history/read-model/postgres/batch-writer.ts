@@ -36,7 +36,7 @@ export function createBatchWriter(
     }
   };
 
-  /** One after another, so that a batch that the server refuses fails alone. */
+  /** Writes the parts one after another, so that a batch that the server refuses fails alone. */
   const inTurn = async (parts: ChangeBatch[][]): Promise<WriteResult[]> => {
     const outcomes: WriteResult[] = [];
     for (const part of parts) outcomes.push(...(await write(part)));
@@ -46,7 +46,10 @@ export function createBatchWriter(
   return (batches) => inTurn(splitByConflict(batches));
 }
 
-/** A statement can change a row only once: batches that share an order or a partition go into separate statements. */
+/**
+ * Splits batches that share an order or a partition into separate statements, since a statement can change a row only
+ * once.
+ */
 function splitByConflict(batches: ChangeBatch[]): ChangeBatch[][] {
   const parts: ChangeBatch[][] = [];
   let taken = new Set<string>();
@@ -63,7 +66,9 @@ function splitByConflict(batches: ChangeBatch[]): ChangeBatch[][] {
   return parts;
 }
 
-/** Sorts the rows, so that two consumers whose batches share orders cannot deadlock. */
+/**
+ * Builds the statement's parameters with sorted rows, so that two consumers whose batches share orders cannot deadlock.
+ */
 function toStatementParameters(batches: ChangeBatch[]): unknown[] {
   const advances = batches.map(({ advance }) => advance);
   const orders = batches.flatMap(({ changes }, at) => changes.orders.map((change) => toOrderRow(change, at + 1)));
@@ -78,7 +83,7 @@ function toStatementParameters(batches: ChangeBatch[]): unknown[] {
   ];
 }
 
-/** Leaves out what did not change: the column is null then, and the statement keeps the stored value. */
+/** Builds an order's row. Unchanged columns are null, and the statement keeps their stored values. */
 function toOrderRow({ orderId, order, saga, updatedAt }: OrderChange, n: number) {
   return {
     n,
@@ -114,7 +119,7 @@ function toTallyRows({ tally }: Changes, n: number) {
     .map(([name, count]) => ({ n, name, count }));
 }
 
-/** Null for no rows, which costs PostgreSQL nothing. */
+/** Serialises rows as JSON, or as null if there are none, which costs PostgreSQL nothing. */
 function toJsonRows(of: object[]): string | null {
   return of.length > 0 ? JSON.stringify(of) : null;
 }

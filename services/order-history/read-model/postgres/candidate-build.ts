@@ -29,15 +29,15 @@ const SWITCH =
   'drop schema if exists retired cascade; alter schema live rename to retired; alter schema next rename to live';
 
 /**
- * The server closes the connection, and releases its lock, soon after the client dies or stops in the middle of a
+ * Timeouts that make the server close the connection and release its lock soon after the client dies or stalls in a
  * switch.
  */
 const SESSION_TIMEOUTS = `
   set idle_in_transaction_session_timeout = 10000; set tcp_keepalives_idle = 5; set tcp_keepalives_interval = 5; set tcp_keepalives_count = 3`;
 
 /**
- * Builds in the schema `next`. All writes use the connection that holds the lock: a process that loses the lock can no
- * longer write.
+ * Opens a build of the candidate in the schema `next`. All writes use the connection that holds the lock, so a process
+ * that loses the lock can no longer write.
  * @param aside another connection, which makes the digests of the live generation while the candidate is filled.
  */
 export async function openCandidateBuild(session: Session, aside: Session): Promise<CandidateBuild> {
@@ -91,7 +91,7 @@ export async function openCandidateBuild(session: Session, aside: Session): Prom
   };
 }
 
-/** One transaction, on disk when it is committed. */
+/** Runs `work` in one transaction, whose commit waits for the disk. */
 async function inTransaction<Result>({ query }: Session, work: () => Promise<Result>): Promise<Result> {
   await query('begin; set local synchronous_commit = on');
   try {
@@ -137,7 +137,7 @@ function sumPositions(positions: Position[]): number {
   return positions.reduce((all, { next }) => all + next, 0);
 }
 
-/** Locks the state until the transaction ends. */
+/** Reads the rebuild's state, and locks it until the transaction ends. */
 async function lockState({ query }: Session): Promise<RebuildState> {
   const [row] = await query<StoredRebuildState & Record<string, unknown>>(
     'select revision, state from rebuild for update',

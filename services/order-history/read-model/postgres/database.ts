@@ -9,7 +9,10 @@ const toStoreError = mapTransientErrors(storeErrors, 'store-unavailable');
 
 const INT8 = 20;
 const QUERY_TIMEOUT_MS = 30_000;
-/** Indexes and digests of a large generation take long. Keep-alive notices a dead server earlier. */
+/**
+ * The query timeout of a rebuild's session. Indexes and digests of a large generation take long; keep-alive notices a
+ * dead server earlier.
+ */
 const SESSION_QUERY_TIMEOUT_MS = 900_000;
 
 /** A statement that each connection prepares once. For statements whose plan does not depend on the data. */
@@ -20,11 +23,17 @@ export interface PreparedStatement {
 
 /** A pool of connections to one database. */
 export interface Database {
-  /** @throws CodedError `store-unavailable` if the server does not answer; its other errors as they are. */
+  /**
+   * Runs a statement.
+   * @throws CodedError `store-unavailable` if the server does not answer; its other errors as they are.
+   */
   query<Row extends pg.QueryResultRow>(statement: string | PreparedStatement, values?: unknown[]): Promise<Row[]>;
   /** A connection outside the pool, which holds its locks until `close`. */
   session(): Promise<Session>;
-  /** @throws CodedError `store-unavailable` if the server does not answer, or takes no writes. */
+  /**
+   * Checks the connection.
+   * @throws CodedError `store-unavailable` if the server does not answer, or takes no writes.
+   */
   ping(): Promise<void>;
   close(): Promise<void>;
 }
@@ -83,7 +92,7 @@ function queryOn(client: Pick<PostgresPool, 'query'>): Database['query'] {
   };
 }
 
-/** 64-bit integers are versions, offsets and times here, which a JavaScript number holds exactly. */
+/** Parses 64-bit integers as numbers. Here they are versions, offsets and times, which a number holds exactly. */
 function getTypeParser(oid: number, format?: 'text' | 'binary') {
   return oid === INT8 ? Number : pg.types.getTypeParser(oid, format as 'text');
 }

@@ -5,13 +5,13 @@ import { toCounts } from './rows.ts';
 type ComparedSchema = 'live' | 'next';
 
 /**
- * Unlogged tables in `next`, so that both connections of a rebuild see them. They do not survive a crash of the server,
- * which ends the rebuild too.
+ * The tables for the digests. They are unlogged tables in `next`, so both connections of a rebuild see them. They do
+ * not survive a crash of the server, which ends the rebuild too.
  */
 const digestTables: Record<ComparedSchema, string> = { live: 'next.digests_of_live', next: 'next.digests_of_next' };
 
 /**
- * One number for all that is stored of an order: its row, and each entry of its audit trail, regardless of their
+ * Builds the SQL for each order's digest, which covers its row and each entry of its audit trail, regardless of their
  * batches. PostgreSQL stores the type `json` as written, so equal entries are equal texts.
  */
 function digestsSql(schema: ComparedSchema, of = ''): string {
@@ -25,7 +25,7 @@ function digestsSql(schema: ComparedSchema, of = ''): string {
     ) as parts group by order_id`;
 }
 
-/** For large scans, which several processes of the server may share. */
+/** The settings for large scans, which let the server use parallel workers. */
 const SCAN_SETTINGS =
   "set local enable_seqscan = on; set local max_parallel_workers_per_gather = 2; set local work_mem = '64MB'";
 

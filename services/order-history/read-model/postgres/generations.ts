@@ -3,7 +3,10 @@ import type { Database, Session } from './database.ts';
 import { openCandidateBuild } from './candidate-build.ts';
 import type { Schema } from './statements.ts';
 
-/** Any number, the same in every process: the holder of this lock builds the candidate. */
+/**
+ * The key of the advisory lock whose holder builds the candidate. The number is arbitrary, but the same in every
+ * process.
+ */
 const REBUILD_LOCK = 4_207_198_114;
 
 const schemas: Record<GenerationName, Schema | 'retired'> = { live: 'live', candidate: 'next', retired: 'retired' };
@@ -43,12 +46,15 @@ export function postgresGenerations(database: Database): Generations {
   };
 }
 
-/** Its commit waits for the disk, because a client was told that the request is stored. */
+/**
+ * The statement that saves the rebuild's state. Its commit waits for the disk, because a client is told that the
+ * request is stored.
+ */
 const SAVE_STATE = `
   with durably as (select set_config('synchronous_commit', 'on', true))
   update rebuild set state = $1, revision = revision + 1 from durably where revision = $2 returning revision`;
 
-/** A generation may be dropped while it is counted. */
+/** Counts a generation's size, and tolerates that it is dropped meanwhile. */
 async function loadSize({ query }: Pick<Session, 'query'>, name: GenerationName): Promise<GenerationSize[]> {
   const schema = schemas[name];
   try {

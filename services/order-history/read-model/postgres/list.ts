@@ -1,7 +1,10 @@
 import type { OrderCursor, OrderFilter } from '../port.ts';
 import { ORDER_COLUMNS } from './rows.ts';
 
-/** One page of orders and the row after it, newest first. Each filter has an index that ends in this order. */
+/**
+ * Builds the SQL for one page of orders and the row after it, newest first. Each filter has an index that ends in this
+ * order.
+ */
 export function listSql(
   { customerId, status, placedAfter, placedBefore }: OrderFilter,
   cursor: OrderCursor | undefined,

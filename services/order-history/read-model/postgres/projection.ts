@@ -10,7 +10,7 @@ import { projectedStreamsSql, type Schema } from './statements.ts';
 
 interface ProjectedStreamRow {
   order_id: string;
-  /** Null for a row of `orders`. */
+  /** The stream's kind; null for a row of the table `orders`. */
   kind: number | null;
   version: number | null;
   status: OrderStatus | null;

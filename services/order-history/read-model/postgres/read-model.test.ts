@@ -26,7 +26,7 @@ afterAll(async () => {
   await database.drop();
 });
 
-/** The same database for each test, emptied. */
+/** Opens the same database for each test, after emptying it. */
 async function emptied(): Promise<[ReadModel, ReadModel, ReadModel]> {
   await admin.query(
     'drop schema if exists next, retired cascade; truncate live.positions, live.orders, live.audit, live.tally',

@@ -10,7 +10,9 @@ export class StaleDigests {
   #orders = new Set<string>();
   #all = false;
 
-  /** Before the first digests. The live generation has these positions or later ones when it gets them. */
+  /**
+   * Starts tracking, before the first digests are made. The live generation has these positions or later ones by then.
+   */
   begin(live: Position[]): void {
     this.#orders = new Set();
     this.#all = false;
@@ -18,7 +20,10 @@ export class StaleDigests {
     for (const { topic, partition, next } of live) this.#beyond.set(`${topic}/${partition}`, next);
   }
 
-  /** From now on the candidate has digests too. @returns whether it had them before */
+  /**
+   * Tracks all folded orders from now on, because the candidate has digests too.
+   * @returns whether it did so before
+   */
   trackAll(): boolean {
     const before = this.#all;
     this.#all = true;
@@ -30,7 +35,7 @@ export class StaleDigests {
     for (const { orderId } of trails) this.#orders.add(orderId);
   }
 
-  /** The outdated ones since the last call. */
+  /** Returns the orders whose digests became outdated since the last call. */
   take(): string[] {
     const orders = [...this.#orders];
     this.#orders = new Set();

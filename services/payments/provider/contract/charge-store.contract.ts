@@ -3,7 +3,7 @@ import type { ChargeStore, NewChargeRecord } from '../charge-store.ts';
 
 interface ChargeStoreFixture {
   store: ChargeStore;
-  /** The same records, opened again. */
+  /** Opens the same records again. */
   openAnother(): Promise<ChargeStore>;
   close(): Promise<void>;
 }
@@ -19,7 +19,7 @@ const newRecord = (key: string, more: Partial<NewChargeRecord> = {}): NewChargeR
   ...more,
 });
 
-/** What every store of the provider's records must do. */
+/** The contract suite that every store of the provider's records must pass. */
 export function chargeStoreContract(adapter: string, open: () => Promise<ChargeStoreFixture>): void {
   describe(`the provider's book in ${adapter}`, () => {
     let opened: ChargeStoreFixture;

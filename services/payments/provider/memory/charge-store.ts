@@ -1,6 +1,6 @@
 import type { ChargeStore, ChargeRecord, PartRefundRecord } from '../charge-store.ts';
 
-/** Records in memory. The object survives simulated crashes. */
+/** Creates an in-memory store of the provider's records. It survives simulated crashes. */
 export function createMemoryChargeStore(): ChargeStore {
   const entries = new Map<string, ChargeRecord>();
   const parts = new Map<string, PartRefundRecord[]>();

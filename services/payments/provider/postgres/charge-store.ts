@@ -21,11 +21,14 @@ interface ChargeRow {
   at: Date;
 }
 
-/** Charges that share a statement, at most, and the least time from one such statement to the next. */
+/** The most charges that share a statement, and the least time between two such statements. */
 const MAX_BATCH = 200;
 const BATCH_EVERY_MS = 10;
 
-/** In the order of keys, so that two processes do not deadlock. Of two charges with one key, the first counts. */
+/**
+ * Inserts charges in the order of their keys, so that two processes do not deadlock. Of two with one key, the first
+ * counts.
+ */
 const RECORD = {
   name: 'book-enter',
   text: `insert into entries (key, order_id, amount, currency, payment_method, status, reference, charges, refunds, at)
@@ -151,7 +154,7 @@ class PostgresChargeStore implements ChargeStore {
     return (await this.#query<ChargeRow>(statement, values, 'provider-unavailable')).map(toChargeRecord);
   }
 
-  /** A write that failed may have been committed. */
+  /** Runs a write. If it fails, it may still have been committed. */
   async #write(statement: pg.QueryConfig, values: unknown[]): Promise<ChargeRecord[]> {
     return (await this.#query<ChargeRow>(statement, values, 'provider-timeout')).map(toChargeRecord);
   }
