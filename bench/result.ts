@@ -76,7 +76,10 @@ export function row({ what, unit, better, ours, peer, noRatio, goal }: Measured)
 
 export type Verdict = 'holds' | 'missed' | 'undecided';
 
-/** A goal holds if both ends of the row's interval reach it, and is missed if neither does. */
+/**
+ * Judges a row against its goal. A goal holds if both ends of the row's interval reach it, and is missed if neither
+ * does.
+ */
 export function verdict({ goal, ours, ratio: times }: BenchmarkRow): Verdict | undefined {
   if (!goal) return undefined;
   const judged = 'ratio' in goal ? times : ours;
@@ -99,7 +102,7 @@ export function write(result: BenchmarkResult): void {
   writeFileSync(file, `${JSON.stringify(result, null, 2)}\n`);
 }
 
-/** All saved results, by name. */
+/** Returns all saved results, by name. */
 export function readAll(): BenchmarkResult[] {
   return readdirSync(folder, { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.json'))

@@ -20,9 +20,9 @@ export function summarize(values: number[]): Spread {
 }
 
 /**
- * The factor by which ours is better than the peer: above 1 is in our favour. The middle is the ratio of the medians.
- * Sides with equally many runs took turns, so the bounds are those of the ratios within a turn, which leaves out
- * what the machine did to both. Otherwise the bounds pair the worst run of one side with the best of the other.
+ * Returns the factor by which ours is better than the peer: above 1 is in our favour. The middle is the ratio of the
+ * medians. Sides with equally many runs took turns, so the bounds are those of the ratios within a turn, which leaves
+ * out what the machine did to both. Otherwise the bounds pair the worst run of one side with the best of the other.
  */
 export function ratio(ours: number[], peer: number[], better: Better): Spread {
   const [above, below] = better === 'higher' ? [ours, peer] : [peer, ours];
@@ -34,14 +34,16 @@ export function ratio(ours: number[], peer: number[], better: Better): Spread {
   return { median: top.median / bottom.median, min, max };
 }
 
-/** The median with its 95 % confidence interval, by ranks: it assumes nothing about how the values are spread. */
+/**
+ * Returns the median with its 95 % confidence interval, by ranks: it assumes nothing about how the values are spread.
+ */
 export function interval(values: number[]): Spread {
   const sorted = [...values].sort((a, b) => a - b);
   const below = outside(sorted.length);
   return { median: summarize(values).median, min: sorted[below] ?? NaN, max: sorted.at(-1 - below) ?? NaN };
 }
 
-/** How many values to leave out at each end: the median is beyond them in at most 2.5 % of all cases. */
+/** Returns how many values to leave out at each end: the median is beyond them in at most 2.5 % of all cases. */
 function outside(count: number): number {
   let chance = 0.5 ** count;
   let sum = chance;

@@ -14,7 +14,7 @@ const workspaces = new Map(
   }),
 );
 
-/** The source file that a match of `OWN_IMPORT` names. */
+/** Returns the source file that a match of `OWN_IMPORT` names. */
 export function resolveImport(specifier: string, importer: string): string {
   const source = specifier.replace(/\.js$/, '.ts');
   if (source.startsWith('.')) return path.resolve(path.dirname(importer), source);
@@ -24,7 +24,7 @@ export function resolveImport(specifier: string, importer: string): string {
   return path.join(folder, ...rest);
 }
 
-/** A program with the repository's options that emits without checking, since `make lint` checks. */
+/** Creates a program with the repository's options that emits without checking, since `make lint` checks. */
 export function createEmitter(sources: string[]): ts.Program {
   const { config } = ts.readConfigFile(path.join(ROOT, 'tsconfig.json'), ts.sys.readFile.bind(ts.sys)) as {
     config: { compilerOptions: object };
@@ -41,7 +41,7 @@ export function createEmitter(sources: string[]): ts.Program {
   });
 }
 
-/** The JavaScript or the declarations of a source file. Its imports are left as they are written. */
+/** Emits the JavaScript or the declarations of a source file. Its imports are left as they are written. */
 export function emit(program: ts.Program, file: string, kind: 'code' | 'declaration'): string {
   const name = path.relative(ROOT, file);
   const source = program.getSourceFile(file);

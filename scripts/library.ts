@@ -31,7 +31,7 @@ function toModuleName(file: string): string {
   return ENTRY_NAMES.get(file) ?? `tradewind/${path.relative(file.startsWith(PACKAGES) ? PACKAGES : ROOT, file)}`;
 }
 
-/** The modules that the README lists, and those of packages/ that the shop's services import. */
+/** Returns the modules that the README lists, and those of packages/ that the shop's services import. */
 function findOfferedModules(): string[] {
   const listed = read(path.join(LIBRARY, 'README.md')).match(/(?<=^\| `)tradewind\/[^`]+/gm) ?? [];
   const ofShop = globSync('services/**/*.ts', { cwd: ROOT, exclude: NO_PART })
@@ -41,7 +41,7 @@ function findOfferedModules(): string[] {
   return [...new Set(files)].filter((file) => file.startsWith(PACKAGES)).sort();
 }
 
-/** One ambient module for each root, and for each module that a declaration imports. */
+/** Builds one ambient module for each root, and for each module that a declaration imports. */
 function describeTypes(program: ts.Program, roots: string[]): string {
   const files = new Set(roots);
   const modules: string[] = [];

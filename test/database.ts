@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import pg from 'pg';
 
-/** A new, empty database on the tests' server. `drop` closes open connections. */
+/** Creates a new, empty database on the tests' server. `drop` closes open connections. */
 export async function testDatabase(): Promise<{ url: string; drop(): Promise<void> }> {
   const server = process.env.TRADEWIND_TEST_POSTGRES;
   if (!server) throw new Error('the tests run by `npm test`, which starts a PostgreSQL for them');

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { startPostgres } from '../platform/embedded/postgres/server.ts';
 import { compileCache } from './compile-cache.ts';
 
-/** One real PostgreSQL for all tests of a run; each test makes databases of its own (test/database.ts). */
+/** Starts one real PostgreSQL for all tests of a run; each test makes databases of its own (test/database.ts). */
 export default async function setUp() {
   const folder = mkdtempSync('/var/tmp/tradewind-test-');
   chmodSync(folder, 0o755);

@@ -11,7 +11,7 @@ export type Program = keyof typeof SOURCES;
 
 const MISSING = 'not tested without ';
 
-/** Title of a group of skipped tests, by which `listNotTested` knows what they lack. */
+/** Returns the title of a group of skipped tests, by which `listNotTested` knows what they lack. */
 export function titleForMissing(programOrImage: string): string {
   return MISSING + programOrImage;
 }
@@ -22,7 +22,7 @@ export interface FileResult {
   testResults: { ancestorTitles: string[] }[];
 }
 
-/** One sentence for each program or image that was missing. A test that lacks two counts for both. */
+/** Returns one sentence for each program or image that was missing. A test that lacks two counts for both. */
 export function listNotTested(files: FileResult[]): string[] {
   const skipped = files.flatMap(({ testFilePath, testResults }) =>
     testResults

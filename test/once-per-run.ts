@@ -3,8 +3,8 @@ import { existsSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import path from 'node:path';
 
 /**
- * A folder that the test files of one run share. The first to ask for a key fills it, and the end of the run removes it.
- * Two files that ask at the same time both fill one, and both get the one that was ready first.
+ * Returns a folder that the test files of one run share. The first to ask for a key fills it, and the end of the run
+ * removes it. Two files that ask at the same time both fill one, and both get the one that was ready first.
  */
 export function oncePerRun(key: string, fill: (folder: string) => void): string {
   const run = process.env.TRADEWIND_TEST_FOLDER;

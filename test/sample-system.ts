@@ -5,7 +5,7 @@ import { assembleSystem, system, type System } from '@tradewind/declaration/syst
 import { contract } from '@tradewind/messages/contract.ts';
 import { z } from 'zod';
 
-/** A system whose services each have an event store and the setting `MOOD`, and do nothing. */
+/** Creates a system whose services each have an event store and the setting `MOOD`, and do nothing. */
 export function sampleSystem(...names: string[]): System {
   const mood = settings({ MOOD: z.enum(['calm', 'wild']).default('calm') });
   const services = names.map((name) =>

@@ -174,7 +174,7 @@ export class ServiceTestBed {
     });
   }
 
-  /** Everything in the service's topic, in the order of each partition. */
+  /** Returns everything in the service's topic, in the order of each partition. */
   async envelopes(): Promise<Envelope[]> {
     const ends = await this.ports.log.ends(this.#topic);
     const partitions = await Promise.all(
@@ -183,7 +183,7 @@ export class ServiceTestBed {
     return partitions.flat().map((record) => record.envelope);
   }
 
-  /** The events of one stream as the log has them. */
+  /** Returns the events of one stream as the log has them. */
   async events(stream: string): Promise<DomainEvent[]> {
     return (await this.envelopes())
       .filter(({ subject }) => subject === stream)

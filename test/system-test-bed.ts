@@ -78,7 +78,7 @@ export class SystemTestBed {
     return { status: answer.status, body: JSON.parse(answer.body.toString()) as Record<string, unknown> };
   }
 
-  /** The events in the store of a service, oldest first. */
+  /** Returns the events in the store of a service, oldest first. */
   stored(service: string): Envelope[] {
     return this.memory.of(service).store.events.map(({ event }) => event);
   }

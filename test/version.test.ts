@@ -14,7 +14,7 @@ const root = path.join(import.meta.dirname, '..');
 const read = (file: string) => readFileSync(path.join(root, file), 'utf8');
 const { version, workspaces = [] } = JSON.parse(read('package.json')) as Manifest;
 
-/** The versions that a manifest gives for itself and for the project's other packages. */
+/** Returns the versions that a manifest gives for itself and for the project's other packages. */
 const versionsIn = (manifest: Manifest) => [
   manifest.version,
   ...Object.entries(manifest.dependencies ?? {}).flatMap(([name, wanted]) =>

@@ -20,7 +20,7 @@ interface Dot {
 
 /** How many dots fit beside each other in a panel. */
 const COLUMNS = 100;
-/** How many fit above each other where latency grows tenfold. */
+/** How many dots fit above each other in one decade of latency. */
 const ROWS = 12;
 
 /** Leaves out dots that others cover: otherwise the picture takes megabytes. */

@@ -63,7 +63,7 @@ export class Clients {
     return atRate({ perSecond, forMs }, (number, due) => this.send(next(number), due));
   }
 
-  /** Closed loop: each client sends its next request when the last was answered. */
+  /** Sends requests in a closed loop: each client sends its next request when the last was answered. */
   async sendInTurns(clients: number, total: number, next: (number: number) => Request): Promise<Answer[]> {
     const answers: Answer[] = [];
     let sent = 0;

@@ -13,7 +13,7 @@ import type { StartProxy } from './proxies/proxy.ts';
 export const OURS = 'Tradewind';
 export type Sides = Map<string, StartProxy>;
 
-/** The gateway, and those of its peers that are installed. */
+/** Returns the gateway, and those of its peers that are installed. */
 export function findSides(say: (line: string) => void): Sides {
   const sides: Sides = new Map([[OURS, startGateway]]);
   const peers = { HAProxy: ['haproxy', '-v', startHaproxy], Envoy: ['envoy', '--version', startEnvoy] } as const;
@@ -23,7 +23,7 @@ export function findSides(say: (line: string) => void): Sides {
   return sides;
 }
 
-/** The gateway of the newest release, in a checkout of its own, if this copy has its commit. */
+/** Finds the gateway of the newest release, in a checkout of its own, if this copy has its commit. */
 export async function findReleasedGateway(say: (line: string) => void): Promise<Sides> {
   const release = releases.at(-1);
   if (!release || !isInHistory(release)) {
@@ -40,7 +40,7 @@ export interface Scratch {
   issuer: LocalIssuer;
 }
 
-/** A folder with the issuer's keys, for as long as `use` takes. */
+/** Runs `use` with a temporary folder that holds the issuer's keys. */
 export async function withScratch<T>(use: (scratch: Scratch) => Promise<T>): Promise<T> {
   const folder = `/var/tmp/tradewind-balancing-${process.pid}`;
   mkdirSync(folder, { recursive: true });

@@ -21,7 +21,7 @@ export interface Pressure {
   perSecond?: number;
 }
 
-/** A client of a measured program's API, as an operator. */
+/** Creates a client of a measured program's API, as an operator. */
 export function openClient(program: Pick<MeasuredProgram, 'origin' | 'token'>): RetryingClient {
   return new RetryingClient({
     origin: () => program.origin,

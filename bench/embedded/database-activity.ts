@@ -46,7 +46,7 @@ export async function readActivity(data: string): Promise<DatabaseActivity> {
   return { ...server, tables: new Map(tables.flat().map(({ name, ...table }) => [name, table])) };
 }
 
-/** The activity between two readings, divided by a number of orders. */
+/** Returns the activity between two readings, divided by a number of orders. */
 export function activityPerOrder(before: DatabaseActivity, after: DatabaseActivity, orders: number): DatabaseActivity {
   const ofTable = (name: string, table: TableActivity): TableActivity => {
     const of = (count: keyof TableActivity) => (table[count] - (before.tables.get(name)?.[count] ?? 0)) / orders;

@@ -38,7 +38,7 @@ export interface MeasuredProgram {
 export interface StartOptions {
   /** More flags for Node. */
   flags?: string[];
-  /** More variables of its environment. */
+  /** Further environment variables of the measured program. */
   env?: Record<string, string>;
   /** A command that runs Node, such as a tracer. */
   wrapper?: string[];
@@ -99,7 +99,7 @@ async function waitForMessage<Type extends ProgramMessage['type']>(
   }
 }
 
-/** For the measured program: reports that it is ready, and handles commands until it is told to stop. */
+/** Runs in the measured program: reports that it is ready, and handles commands until it is told to stop. */
 export async function serveMeasuredProgram(
   ready: ProgramReady,
   acts: { check(): Promise<string[]>; stop(): Promise<void> },

@@ -15,7 +15,7 @@ export const PEERS = { DBOS: side('dbos/main.ts'), Restate: side('restate/main.t
 /** A peer that only the long form of the benchmark has, since it is slower than Restate with tables. */
 export const RESTATE_OBJECTS = { 'Restate, objects': side('restate/objects/main.ts') };
 
-/** The same program of each release, by its version. A release that this copy's history lacks is left out. */
+/** Returns the same program of each release, by its version. A release that this copy's history lacks is left out. */
 export async function releasedSides(
   releases: readonly Release[],
   file: string,

@@ -25,7 +25,7 @@ export function processTreeUsage(roots: number[]): ProcessTreeUsage {
   return usage;
 }
 
-/** CPU of one thread, or of all children of a process that have ended. */
+/** The CPU time of one thread, or of all ended children of a process. */
 export interface ThreadUsage {
   /** The service that the thread's process runs, or else the process's name. */
   program: string;

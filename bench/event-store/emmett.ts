@@ -2,7 +2,7 @@ import { getPostgreSQLEventStore, type PostgresEventStore } from '@event-driven-
 import pg from 'pg';
 import { event, newStream } from './payload.ts';
 
-/** Emmett's store as in its documentation, with a pool of this size. Creates its tables in advance. */
+/** Opens Emmett's store as its documentation does, with a pool of this size, and creates its tables in advance. */
 export async function openEmmett(
   url: string,
   connections: number,
@@ -19,7 +19,10 @@ export async function openEmmett(
   };
 }
 
-/** One append to a new stream. @returns the id of the event. */
+/**
+ * Appends one event to a new stream.
+ * @returns the id of the event.
+ */
 export async function appendToEmmett(store: PostgresEventStore): Promise<string> {
   const stream = newStream();
   const { data, type, ...metadata } = event(stream);

@@ -1,7 +1,7 @@
 import type { NewEvent } from '@tradewind/messages/envelope.ts';
 import { randomUUID } from 'node:crypto';
 
-/** An event of the size of a small order's: about 0.9 KB as JSON. */
+/** Creates an event of the size of a small order's: about 0.9 KB as JSON. */
 export function event(stream: string): NewEvent {
   return {
     specversion: '1.0',

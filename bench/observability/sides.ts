@@ -4,7 +4,10 @@ import type { StartOptions } from '../embedded/measured-program.ts';
 export const OFF = 'without tracing';
 export type SideName = typeof OFF | '1 % traced' | 'every order traced' | 'automatic instrumentation';
 
-/** The environment of each platform. @param url of the collector */
+/**
+ * Returns the environment of each platform.
+ * @param url of the collector
+ */
 export function programs(url: string): Record<SideName, StartOptions> {
   const exported = { OTEL_EXPORTER_OTLP_ENDPOINT: url };
   return {

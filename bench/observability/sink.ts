@@ -9,7 +9,7 @@ export interface Sink {
   stop(): void;
 }
 
-/** A collector that takes everything and keeps nothing. */
+/** Starts a collector that accepts everything and keeps nothing. */
 export async function startSink(): Promise<Sink> {
   let bytes = 0;
   const server = createServer((request, response) => {

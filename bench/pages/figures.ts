@@ -14,7 +14,10 @@ export function withInterval({ median, min, max }: Spread, { suffix = '', moreDi
   return least === greatest ? `${middle}${suffix}` : `${middle}${suffix} [${least}–${greatest}]`;
 }
 
-/** Our figure gets a further digit where rounding would make it look as if it reached a goal that it misses. */
+/**
+ * Formats our figure. Our figure gets a further digit where rounding would make it look as if it reached a goal that it
+ * misses.
+ */
 export function ourFigure(row: BenchmarkRow): string {
   const { goal, ours } = row;
   const bound = goal && !('ratio' in goal) ? ('atMost' in goal ? goal.atMost : goal.atLeast) : NaN;
@@ -22,7 +25,7 @@ export function ourFigure(row: BenchmarkRow): string {
   return withInterval(ours, { moreDigits: isClose ? 1 : 0 });
 }
 
-/** A ratio is left out where one of the sides has zero. */
+/** Formats the ratio of a row. It is left out if one of the sides has zero. */
 export function ratioOf({ ratio }: BenchmarkRow): string {
   return ratio?.median && Number.isFinite(ratio.median) ? withInterval(ratio, { suffix: '×' }) : '';
 }

@@ -33,7 +33,10 @@ export function overview(results: BenchmarkResult[]): string[] {
   ];
 }
 
-/** The anchor lets a link to `benchmarks.md#title` find the benchmark, whichever page it is on. */
+/**
+ * Renders a benchmark's line in the index. The anchor lets a link to `benchmarks.md#title` find the benchmark,
+ * whichever page it is on.
+ */
 function indexLine(result: BenchmarkResult, topic: string): string {
   const count = (wanted: string) => String(result.rows.filter((row) => verdict(row) === wanted).length || '');
   const link = `<a id="${anchorOf(result)}"></a>[${result.title}](benchmarks/${addressOf(result)})`;
@@ -89,7 +92,7 @@ const unitOf = ({ unit }: BenchmarkRow) => (unit === '1/s' ? ' a second' : ` ${u
 
 const addressOf = (result: BenchmarkResult) => `${topicOf(result.name).file}.md#${anchorOf(result)}`;
 
-/** The anchor that GitHub makes of the title. */
+/** Returns the anchor that GitHub makes of the title. */
 const anchorOf = ({ title }: BenchmarkResult) =>
   title
     .toLowerCase()

@@ -3,7 +3,7 @@ import { goalOf, ourFigure, ratioOf, tableRow, verdictOf, withInterval } from '.
 
 const HEAD = ['| what | unit | ours | peer | ratio | goal | verdict |', '|---|---|--:|--:|--:|---|---|'];
 
-/** The lines of one benchmark on the page of its topic. */
+/** Returns the lines of one benchmark on the page of its topic. */
 export function section(result: BenchmarkResult): string[] {
   const { name, title, method, machine, at, runs, rows, table = [], pictures = [], ratiosOnly = [], limits } = result;
   const reasons = new Set(rows.flatMap(({ noRatio }) => noRatio ?? []));

@@ -32,13 +32,13 @@ const TOPICS: Topic[] = [
   { file: 'scaling', title: 'The operator', benchmarks: ['scaling/reaction', 'scaling/'] },
 ];
 
-/** A benchmark that no topic lists goes to the end of the page about orders. */
+/** Returns the topic of a benchmark. A benchmark that no topic lists goes to the end of the page about orders. */
 export function topicOf(name: string): Topic {
   const listing = (entry: string) => TOPICS.find(({ benchmarks }) => benchmarks.includes(entry));
   return listing(name) ?? listing(name.replace(/[^/]*$/, '')) ?? ORDERS;
 }
 
-/** The topics that have results, each with them in the order of its page. */
+/** Returns the topics that have results, each with them in the order of its page. */
 export function byTopic(results: BenchmarkResult[]): [Topic, BenchmarkResult[]][] {
   return TOPICS.flatMap((topic) => {
     const place = ({ name }: BenchmarkResult) =>

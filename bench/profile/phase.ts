@@ -1,6 +1,6 @@
 import type { Phase } from '../embedded/measure-program.ts';
 
-/** The load of a profile: `WINDOW` orders in flight (80), at most `RATE` a second, for `SECONDS` (10). */
+/** Returns the load of a profile: `WINDOW` orders in flight (80), at most `RATE` a second, for `SECONDS` (10). */
 export function profiledPhase({ WINDOW, RATE, SECONDS }: NodeJS.ProcessEnv): Phase {
   return {
     window: Number(WINDOW || 80),

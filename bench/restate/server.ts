@@ -28,7 +28,10 @@ const SETTINGS = {
 const NODE = 'bench';
 const START_TIMEOUT_MS = 30_000;
 
-/** A Restate server of one node, a child of this process, on the Unix sockets of its data folder: it takes no port. */
+/**
+ * Starts a Restate server of one node, a child of this process, on the Unix sockets of its data folder: it takes no
+ * port.
+ */
 export async function startRestate(folder: string): Promise<RestateServer> {
   mkdirSync(folder, { recursive: true });
   const program = fileURLToPath(

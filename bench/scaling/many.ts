@@ -100,7 +100,7 @@ async function measureMany(test: TestCluster, resources: number, changes: number
   }
 }
 
-/** A Deployment like this one, without pods. */
+/** Returns a Deployment like this one, without pods. */
 function idle(deployment: object, name: string): object {
   const { spec } = deployment as { spec: object };
   return { ...deployment, metadata: { name }, spec: { ...spec, replicas: 0 } };

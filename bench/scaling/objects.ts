@@ -9,7 +9,7 @@ export const MOST = 10;
 export const BURST = 10_000;
 
 export const NAMESPACE = 'tradewind-scaling';
-/** Kafka's port for pods, and its address, also for those of other namespaces. */
+/** The port on which pods reach Kafka, and its address, which also works from other namespaces. */
 const INSIDE = 9092;
 export const BROKER = `kafka.${NAMESPACE}:${INSIDE}`;
 
@@ -61,7 +61,7 @@ export function kafka(outside: number): object[] {
   ];
 }
 
-/** The consumer's program. */
+/** Returns the consumer's program. */
 export function program(): object {
   const text = readFileSync(path.join(import.meta.dirname, 'consumer.js'), 'utf8');
   return { apiVersion: 'v1', kind: 'ConfigMap', metadata: meta('consumer'), data: { 'consumer.js': text } };

@@ -13,7 +13,7 @@ const CHARTS = path.join(import.meta.dirname, '../../charts');
 const PARTITIONS = 32;
 const SCALERS: ScalerName[] = ['operator', 'keda', 'hpa'];
 
-/** A namespace of its own, with Kafka and the operator. */
+/** A test installation of Kafka and the operator, in a separate namespace. */
 export class TestCluster {
   readonly cluster: Cluster;
   readonly producer: Producer;

@@ -32,7 +32,7 @@ export async function withTestCluster<Result>(
   }
 }
 
-/** A node that pods may run on. */
+/** Finds a node that pods may run on. */
 export async function findWorker({ cluster }: TestCluster): Promise<string> {
   const { items } = await kubectlJson<{ items: { metadata: { name: string }; spec: { taints?: object[] } }[] }>(
     cluster,

@@ -27,7 +27,7 @@ interface Body {
   lines: { productId: string; quantity: number }[];
 }
 
-/** The endpoints that the load needs, as the platform has them. */
+/** Creates the endpoints that the load needs, as the platform has them. */
 export function shop(store: ShopStore, engine: SagaEngine): Express {
   const prices = new Map<string, number>();
   const app = express();

@@ -20,7 +20,7 @@ export type AskTables = (name: string, values: unknown[]) => Promise<boolean>;
 /** A step that the engine checkpoints: once its result is kept, it is not run again. */
 export type Step = <T>(name: string, work: () => Promise<T>) => Promise<T>;
 
-/** The saga on the shop's tables, the same for every engine. A rejection releases what was reserved. */
+/** Runs the saga on the shop's tables, the same for every engine. A rejection releases what was reserved. */
 export async function settleOrder(
   order: NewOrder,
   step: Step,

@@ -66,7 +66,10 @@ const closed = `balancer_breaker_state{${ofPod('gateway')}, exported_service="or
 const refused = `balancer_refused_total{${ofPod('gateway')}, exported_service="orders", reason="breaker-open"}`;
 const keys = `token_keys_current{${ofPod('gateway')}, issuer="shop"}`;
 const ledgerJob = 'kube_job_status_failed{namespace="tradewind", job_name="ledger-29384760"}';
-/** The ledger's CronJob is ten days old and has been due. Times are hours from the start of a scenario. */
+/**
+ * Builds the series of a ledger CronJob that is ten days old and has been due. Times are hours from the start of a
+ * scenario.
+ */
 const ledgerCronJob = (suspend: number, endedWellAt?: number): GivenSeries =>
   Object.fromEntries(
     Object.entries({

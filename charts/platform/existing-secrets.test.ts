@@ -6,7 +6,7 @@ import { podOf, type Manifest } from '../test/manifest.ts';
 const ALL = ['--set', 'global.secrets.existing={*}'];
 const secretsOf = (manifests: Manifest[]) => manifests.filter(({ kind }) => kind === 'Secret');
 
-/** Every Secret that a pod reads, with the keys it needs. */
+/** Returns every Secret that a pod reads, with the keys it needs. */
 function readBy(manifests: Manifest[]): string[] {
   interface Source {
     secret?: { name: string; items: { key: string }[] };

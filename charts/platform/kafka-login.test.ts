@@ -8,7 +8,7 @@ interface Volume {
   projected?: { sources: { secret: { name: string; items: { key: string; path: string }[] } }[] };
 }
 
-/** How a pod logs in to Kafka. A password or a file is shown as the Secret and key that it comes from. */
+/** Returns how a pod logs in to Kafka. A password or a file is shown as the Secret and key that it comes from. */
 function loginOf(manifest: Manifest): Record<string, string | undefined> | undefined {
   const { containers: [container] = [], volumes = [] } = podOf(manifest)?.spec ?? {};
   if (!container?.env?.some(({ name }) => name === 'KAFKA_BROKERS')) return undefined;

@@ -10,7 +10,7 @@ export interface PanelQuery {
   expression: string;
 }
 
-/** The queries of a generated dashboard, in the order of its panels. */
+/** Returns the queries of a generated dashboard, in the order of its panels. */
 export function readQueries(dashboard: (typeof dashboards)[number] | 'scaling'): PanelQuery[] {
   const file = path.join(import.meta.dirname, `../platform/dashboards/${dashboard}.json`);
   const { panels } = JSON.parse(readFileSync(file, 'utf8')) as {

@@ -48,7 +48,9 @@ const STACK_INTERVAL = '30s';
 /** Grafana asks for one point a pixel. This is the width of a narrow panel. */
 const POINTS = 450;
 
-/** The scrape interval of each data source that kube-prometheus-stack makes from a file of values, or from none. */
+/**
+ * Returns the scrape interval of each data source that kube-prometheus-stack makes from a file of values, or from none.
+ */
 export function readDataSourceIntervals(file?: URL): Record<string, string> {
   const { prometheus, grafana = {} } = (file ? parse(readFileSync(file, 'utf8')) : {}) as StackValues;
   const own =
@@ -60,8 +62,8 @@ export function readDataSourceIntervals(file?: URL): Record<string, string> {
 }
 
 /**
- * The queries that Grafana 12 sends when somebody opens the dashboard. The browser computes an interval from the
- * panel's minimum, or else the data source's. The server (pkg/promlib/models) takes the query's own minimum for the
+ * Returns the queries that Grafana 12 sends when somebody opens the dashboard. The browser computes an interval from
+ * the panel's minimum, or else the data source's. The server (pkg/promlib/models) takes the query's own minimum for the
  * step and for the scrape interval in `$__rate_interval`, or else those of browser and data source.
  */
 export function planQueries(dashboard: DashboardModel, dataSourceInterval: string): RangeQuery[] {

@@ -16,7 +16,7 @@ export const valuesFiles = [
   ['values-traces.yaml', 'values-scaling.yaml'],
 ];
 
-/** A chart in a copy that all tests share, with its dependencies. */
+/** Returns a chart in a copy that all tests share, with its dependencies. */
 export function chartFolder(name: 'platform' | 'service' | 'operator'): string {
   const copy = oncePerRun('charts', (folder) => {
     cpSync(CHARTS, folder, { recursive: true, filter: (source) => !/\/(test|charts\/[^/]+\/charts)$/.test(source) });
@@ -41,7 +41,10 @@ export function runHelm(
   return { ok: status === 0, out: stdout, complaint: stderr };
 }
 
-/** A chart by itself, with its own values. @throws Error with helm's complaint */
+/**
+ * Renders one chart alone, with its default values.
+ * @throws Error with helm's complaint
+ */
 export function renderChart(name: 'platform' | 'service' | 'operator', ...more: string[]): string {
   return execFileSync('helm', ['template', name, chartFolder(name), ...KUBERNETES, ...more], {
     encoding: 'utf8',
@@ -55,7 +58,10 @@ export function valueArguments(given: Record<string, unknown>): string[] {
   return Object.entries(given).flatMap(([name, value]) => ['--set-json', `${name}=${JSON.stringify(value)}`]);
 }
 
-/** Everything that an installation with these values would make, as text. @throws Error with helm's complaint */
+/**
+ * Renders everything that an installation with these values would make, as text.
+ * @throws Error with helm's complaint
+ */
 export function renderText(files: string[] = [], ...more: string[]): string {
   return remember(['text', files, more], () => {
     const { ok, out, complaint } = runHelm('template', files, ...more);

@@ -61,7 +61,7 @@ interface Selector {
   matchLabels?: Record<string, string>;
 }
 
-/** The pod that an object makes, if it makes any. */
+/** Returns the pod that an object makes, if it makes any. */
 export function podOf({ kind, spec }: Manifest): Pod | undefined {
   if (kind === 'CronJob') return (spec as { jobTemplate: { spec: { template: Pod } } }).jobTemplate.spec.template;
   return ['Deployment', 'StatefulSet', 'Job'].includes(kind) ? (spec as { template: Pod }).template : undefined;

@@ -21,7 +21,7 @@ interface Answer {
   data?: { result: { metric: Record<string, string>; value?: [number, string]; values?: [number, string][] }[] };
 }
 
-/** A Prometheus of its own on loopback, which scrapes a local platform every second. */
+/** A Prometheus that a test starts on loopback, and that scrapes a local platform every second. */
 export interface Prometheus {
   readonly url: string;
   /** Series of a dashboard's expression now, or in the last `seconds`; those without a number are left out. */

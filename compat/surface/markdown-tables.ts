@@ -3,11 +3,11 @@ export interface TableRow {
   heading: string;
   /** The text between that heading and the table. */
   introduction: string;
-  /** Each cell under the name of its column. */
+  /** The row's cells, by the name of their column. */
   cells: Record<string, string>;
 }
 
-/** The rows of all tables of a page. */
+/** Reads the rows of all tables of a page. */
 export function readTableRows(page: string): TableRow[] {
   return page.split(/^#+ /m).flatMap((section) => {
     const [heading = '', ...lines] = section.split('\n');
@@ -24,7 +24,7 @@ export function readTableRows(page: string): TableRow[] {
   });
 }
 
-/** The code spans of a cell, without their backticks. */
+/** Returns the code spans of a cell, without their backticks. */
 export function codeSpans(cell = ''): string[] {
   return [...cell.matchAll(/`([^`]*)`/g)].map(([, span = '']) => span);
 }

@@ -4,7 +4,8 @@ const VERSION = /^(0|[1-9]\d*)\.(0|[1-9]\d*)\.(0|[1-9]\d*)$/;
 const COMMIT = /^[0-9a-f]{7,40}$/;
 
 /**
- * The list of releases with one more, oldest first. A release that is listed with the same commit stays as it is.
+ * Returns the list of releases with one more, oldest first. A release that is listed with the same commit stays as it
+ * is.
  * @throws Error in one line if the version or the commit is malformed, or belongs to another release
  */
 export function withRelease(listed: readonly Release[], { version, commit }: Release): Release[] {

@@ -73,7 +73,7 @@ export interface Break extends Difference {
   kind: Kind;
 }
 
-/** The members of an object that are objects themselves; none for any other value. */
+/** Returns the members of an object that are objects themselves; none for any other value. */
 export function objectsIn(value: Json | undefined): [string, JsonObject][] {
   const members = isObject(value) ? Object.entries(value) : [];
   return members.flatMap(([name, member]) => (isObject(member) ? [[name, member]] : []));

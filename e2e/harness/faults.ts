@@ -22,7 +22,7 @@ export interface FaultTarget {
   deaths(): number;
 }
 
-/** Every server and every service, by name. */
+/** Returns every server and every service, by name. */
 export function faultTargetsOf({
   services,
   containers,
@@ -30,7 +30,7 @@ export function faultTargetsOf({
   return [...containers.map(containerTarget), ...services.map(processTarget)];
 }
 
-/** One target that stands for several, all hit at the same time. */
+/** Creates one target that stands for several, all hit at the same time. */
 export function combineTargets(victims: FaultTarget[]): FaultTarget {
   return {
     name: 'all',

@@ -15,7 +15,7 @@ export interface FaultUnderLoad extends FaultInjection {
   load: number;
   warmMs: number;
   withinMs: number;
-  /** How often its supervisor restarted the target, if it has one. */
+  /** How often the target's supervisor has restarted it, if the target has a supervisor. */
   deaths?(): number;
 }
 

@@ -22,7 +22,7 @@ export function saveRow(name: string, load: number, row: FaultRow): void {
   saveResult(name, load, at < 0 ? [...before, row] : before.with(at, row));
 }
 
-/** All saved results. */
+/** Reads all saved results. */
 export function readResults(): FaultResults[] {
   return !existsSync(FOLDER)
     ? []

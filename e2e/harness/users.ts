@@ -62,7 +62,10 @@ export class ServerUsers {
     );
   }
 
-  /** The environment of one more process of a service. @param change changes its settings for servers */
+  /**
+   * Returns the environment for one more process of a service.
+   * @param change changes the process's settings for servers
+   */
   environment(
     service: string,
     change: (servers: Extract<ServerConnections, { type: 'servers' }>) => ServerConnections,

@@ -84,7 +84,10 @@ async function untilAnswers(
   throw new Error(`${route} says ${String(said)}, not ${String(wanted)}`);
 }
 
-/** Start time of the process that answers, in seconds since 1970. @throws when it does not answer */
+/**
+ * Returns the start time of the process that answers, in seconds since 1970.
+ * @throws when it does not answer
+ */
 async function begunAt(admin: string): Promise<number> {
   const metrics = await (
     await fetch(`${admin}/metrics`, { headers: { connection: 'close' }, signal: AbortSignal.timeout(2_000) })

@@ -69,7 +69,7 @@ async function follow(heading: string) {
   return { output, panel };
 }
 
-/** The query that Grafana sends for a panel of a dashboard, as the chart has installed it. */
+/** Returns the query that Grafana sends for a panel of a dashboard, as the chart has installed it. */
 async function queryOf(dashboard: string, title: string): Promise<RangeQuery> {
   const { items } = await kubectlJson<{ items: { data: Record<string, string> }[] }>(target, [
     'get',
@@ -84,7 +84,7 @@ async function queryOf(dashboard: string, title: string): Promise<RangeQuery> {
   return planQueries({ ...model, panels: model.panels.filter((each) => each.title === title) }, interval)[0]!;
 }
 
-/** The series of a query that have these labels, from a time until now. */
+/** Returns the series of a query that have these labels, from a time until now. */
 async function seriesOf({ expression }: RangeQuery, since: number, labels: Record<string, string>): Promise<Series[]> {
   const prometheus = await openPortForward({ ...target, namespace: 'monitoring' }, 'prometheus-operated', 9090);
   try {

@@ -1,7 +1,9 @@
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo } from 'node:net';
 
-/** One address before the servers. Like a Service of Kubernetes, it leads only new connections to a new target. */
+/**
+ * Opens a TCP proxy in front of the servers. Like a Kubernetes Service, it sends only new connections to a new target.
+ */
 export async function openAddress(target: () => number): Promise<number> {
   const server = createServer({ noDelay: true }, (client) => {
     const upstream = connect({ host: '127.0.0.1', port: target(), noDelay: true });

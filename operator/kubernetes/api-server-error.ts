@@ -21,7 +21,10 @@ function readMessage(body: string): string | undefined {
   }
 }
 
-/** Node's `fetch` reports every network error as "fetch failed" or "terminated", and keeps the reason in `cause`. */
+/**
+ * Returns the real cause of a network error. Node's `fetch` reports every network error as "fetch failed" or
+ * "terminated", and keeps the reason in `cause`.
+ */
 export function unwrapFetchError(error: unknown): unknown {
   const cause = (error as Error | undefined)?.cause ?? error;
   // A name with several addresses fails with one error for each, and without a message of its own.

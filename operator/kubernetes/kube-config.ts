@@ -25,7 +25,10 @@ export function kubeConfigAt({ url, account }: Address): KubeConfig {
   return kubeConfig;
 }
 
-/** The client refuses an http:// server, such as `kubectl proxy`, unless TLS verification is switched off. */
+/**
+ * Allows plain HTTP for a cluster. The client refuses an http:// server, such as `kubectl proxy`, unless TLS
+ * verification is switched off.
+ */
 export function allowPlainHttp(cluster: Cluster): Cluster {
   return cluster.server.startsWith('http:') ? { ...cluster, skipTLSVerify: true } : cluster;
 }

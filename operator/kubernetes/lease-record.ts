@@ -64,7 +64,10 @@ export class LeaseRecord {
   }
 }
 
-/** The client declares the times of a Lease as `V1MicroTime`, but leaves them as the strings that it received. */
+/**
+ * Converts a Lease's times to dates. The client declares the times of a Lease as `V1MicroTime`, but leaves them as the
+ * strings that it received.
+ */
 function withTimes(lease: V1Lease): Lease {
   const { spec = {} } = lease;
   for (const field of ['acquireTime', 'renewTime'] as const)

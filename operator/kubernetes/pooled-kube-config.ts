@@ -63,7 +63,10 @@ export class PooledKubeConfig extends KubeConfig {
     return result;
   }
 
-  /** A pool that is replaced needs no closing: undici ends its connections once they are idle. */
+  /**
+   * Chooses the connection pool for a request. A pool that is replaced needs no closing: undici ends its connections
+   * once they are idle.
+   */
   #choosePool(authenticated: RequestContext): Dispatcher {
     const now = this.#clock.elapsed();
     if (!this.#pool || now - this.#pool.openedAt >= POOL_LIFETIME_MS) {

@@ -8,8 +8,8 @@ interface TopicEvidence {
 }
 
 /**
- * The topics that a consumer group reads. Kafka keeps the offsets of a topic for days after the group has left it, so offsets
- * alone do not tell.
+ * Returns the topics that a consumer group reads. Kafka keeps the offsets of a topic for days after the group has left
+ * it, so offsets alone do not tell.
  * @param known the last result; undefined until members have been seen.
  */
 export function topicsOfGroup(

@@ -135,7 +135,7 @@ export class GroupWatch {
   }
 
   /**
-   * The lag of each partition, in which `next - committed` is the number of records that wait.
+   * Returns the lag of each partition, in which `next - committed` is the number of records that wait.
    * @param presumes whether markers may be presumed in topics that cannot be read.
    */
   lag(now: number, presumes: boolean): GroupLag[] {

@@ -58,7 +58,7 @@ function stillValid(counted: PartitionLag['counted'], now: number): PartitionLag
   return counted && now - counted.at < COUNT_LASTS_MS ? counted : undefined;
 }
 
-/** The offsets that may hold unread records, and of which nothing more is known. */
+/** Returns the offsets that may hold unread records, and of which nothing more is known. */
 export function unknownRange({ offsets, markersUntil, counted }: PartitionLag): { from: number; to: number } {
   const { committed, first, stable, next } = offsets;
   // A group that has committed within an open transaction does not wait for transactions to end.
@@ -88,8 +88,9 @@ interface Presumption {
 }
 
 /**
- * Without the right to read, a marker looks like a record. The last offset of a partition is presumed to be a marker if a live
- * member leaves it unread for long, and nothing shows it to be a record. In a topic with transactions, so are the last few.
+ * Presumes transaction markers in a topic that cannot be read. Without the right to read, a marker looks like a record.
+ * The last offset of a partition is presumed to be a marker if a live member leaves it unread for long, and nothing
+ * shows it to be a record. In a topic with transactions, so are the last few.
  */
 export function presumeMarkers(
   partition: PartitionLag,

@@ -34,7 +34,7 @@ export function chooseContainer(
   );
 }
 
-/** The port of a probe that can be made over the network. */
+/** Returns the port of a probe that can be made over the network. */
 export function portOf(probe: Probe | undefined): number | string | undefined {
   return (probe?.httpGet ?? probe?.tcpSocket ?? probe?.grpc)?.port;
 }

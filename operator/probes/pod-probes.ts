@@ -98,12 +98,12 @@ export class PodProbes {
     };
   }
 
-  /** When a pod last answered in time, by `Clock.elapsed`. */
+  /** Returns when a pod last answered in time, by `Clock.elapsed`. */
   heardAt(podName: string): number | undefined {
     return this.#runs.get(podName)?.heard?.at;
   }
 
-  /** When a pod last answered although it had been silent, by `Clock.elapsed`. */
+  /** Returns when a pod last answered although it had been silent, by `Clock.elapsed`. */
   slowAt(podName: string): number | undefined {
     return this.#runs.get(podName)?.slowAt;
   }

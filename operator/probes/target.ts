@@ -104,7 +104,7 @@ function describeTarget({ httpGet, grpc }: Probe, where: { host: string; port: n
   };
 }
 
-/** The kubelet reads a probe's path as a URL, and sends its path and query. */
+/** Normalizes a probe's path as the kubelet does, which reads it as a URL and sends its path and query. */
 function normalizePath(text: string): string {
   const path = text
     .replace(/#.*/s, '')
@@ -114,7 +114,10 @@ function normalizePath(text: string): string {
   return path.startsWith('/') ? path : `/${path}`;
 }
 
-/** A probe's own header replaces the default of that name. An empty value removes the default. */
+/**
+ * Returns the headers of an HTTP probe. A probe's own header replaces the default of that name. An empty value removes
+ * the default.
+ */
 function describeHeaders({ host, httpHeaders = [] }: HttpGet, port: number): HttpTarget['headers'] {
   const defaults = { 'user-agent': [USER_AGENT], accept: ['*/*'], ...(host && { host: [`${urlHost(host)}:${port}`] }) };
   const own = [...Map.groupBy(httpHeaders, ({ name }) => name.toLowerCase())].map(

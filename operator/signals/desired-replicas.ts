@@ -3,7 +3,7 @@ import type { Pace } from '../plan/pace.ts';
 import type { WorkReading } from '../plan/plan.ts';
 import { readDelay, type Goal } from '../resource/signals.ts';
 
-/** How many replicas a backlog needs to reach its goal. */
+/** Returns how many replicas a backlog needs to reach its goal. */
 export function desiredReplicas(
   backlog: Backlog,
   pace: Pace,

@@ -71,7 +71,8 @@ export class KafkaLagReader {
 }
 
 /**
- * The partitions whose lag counts. With `fromBeginning`, the group stands at the first record wherever it has not committed.
+ * Returns the partitions whose lag counts. With `fromBeginning`, the group stands at the first record wherever it has
+ * not committed.
  * @param learned the topics that the group was seen to read.
  * @throws CodedError `topic-unknown` · `log-forbidden`, for a topic that the resource names.
  */

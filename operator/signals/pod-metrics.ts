@@ -25,7 +25,10 @@ export async function readPodMetrics({ metadata: { name }, status }: Pod, port: 
   }
 }
 
-/** The sum of a metric over its labels. @returns undefined when there is none of that name */
+/**
+ * Returns the sum of a metric over its labels.
+ * @returns undefined when there is none of that name
+ */
 export function sumMetric(text: string, name: string): number | undefined {
   const samples = [...text.matchAll(new RegExp(`^${name}(?:\\{.*\\})? +(\\S+)`, 'gm'))];
   return samples.length > 0 ? samples.reduce((sum, [, value]) => sum + Number(value), 0) : undefined;

@@ -157,8 +157,9 @@ export class Balancer {
   }
 
   /**
-   * An endpoint has closed a connection without notice, which is the first sign of a process that dies. It gets no requests
-   * until it answers a probe, unless it is the last of its tier. Answers to requests prove nothing: it may have sent them before.
+   * Notes that an endpoint has closed a connection without notice, which is the first sign of a process that dies. It
+   * gets no requests until it answers a probe, unless it is the last of its tier. Answers to requests prove nothing: it
+   * may have sent them before.
    */
   observeHangUp(origin: string): void {
     const endpoint = this.#endpoints.get(origin);

@@ -37,7 +37,7 @@ export function latencyMs({ log, answers }: Latency): number | undefined {
   return answers < FEW ? undefined : Math.exp(log) - 1;
 }
 
-/** Share of its weight that each replica gets: 1 unless it is far slower than the better half. */
+/** Returns the share of its weight that each replica gets: 1 unless it is far slower than the better half. */
 export function speeds(latencies: readonly Latency[], now: number): number[] {
   if (areAlike(latencies)) return latencies.map(() => 1);
   const known = latencies.filter(({ answers }) => answers >= FEW).sort((one, other) => one.log - other.log);

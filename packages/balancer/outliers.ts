@@ -45,7 +45,10 @@ export function isOutlier(suspicion: Suspicion, suspect: Counted, peers: readonl
   });
 }
 
-/** The suspect's successes and own errors. Its other errors are left out: their requests may still be under way elsewhere. */
+/**
+ * Returns the suspect's successes and own errors. Its other errors are left out: their requests may still be under way
+ * elsewhere.
+ */
 function evidence(suspicion: Suspicion, suspect: Counted): Tally {
   const { answers, errors } = tallySince(suspicion, suspect);
   return { answers: answers - errors + suspicion.ownErrors, errors: suspicion.ownErrors };
@@ -60,7 +63,7 @@ function errorRate({ answers, errors }: Tally): number {
   return errors / answers;
 }
 
-/** The G-test's measure of how much better two error rates explain two tallies than one shared rate does. */
+/** Returns the G-test's measure of how much better two error rates explain two tallies than one shared rate does. */
 function gStatistic(one: Tally, other: Tally): number {
   const both = { answers: one.answers + other.answers, errors: one.errors + other.errors };
   return 2 * (logLikelihood(one) + logLikelihood(other) - logLikelihood(both));

@@ -213,7 +213,10 @@ describe.each(strategyNames)('with %s', (strategy) => {
     }
     return statuses;
   }
-  /** Three replicas, each of which answers with the status that `statusOf` gives. Errors come sooner than answers. */
+  /**
+   * Creates three replicas, each of which answers with the status that `statusOf` gives. Errors come sooner than
+   * answers.
+   */
   const openThree = (statusOf: (origin: string) => number) =>
     open(
       3,

@@ -52,7 +52,7 @@ export class LightSignal implements AbortSignal {
   }
 }
 
-/** A signal of Node's that aborts with the given one, for code that is not ours. */
+/** Returns a native AbortSignal that aborts with the given signal, for third-party code. */
 export function toNativeSignal(signal: AbortSignal): AbortSignal {
   if (!(signal instanceof LightSignal)) return signal;
   if (signal.aborted) return AbortSignal.abort(signal.reason);

@@ -6,7 +6,7 @@ import { Readiness } from './readiness.ts';
 import { readServiceReport } from './service-report.ts';
 import { systemClock } from './system/clock.ts';
 
-/** A registry with these values, as the adapters of a service register them. */
+/** Creates a registry with these values, as the adapters of a service register them. */
 function registryOf(values: Record<string, [labels: Record<string, string>, value: number][]>): Registry {
   const registry = new Registry();
   for (const [name, samples] of Object.entries(values)) {

@@ -43,7 +43,7 @@ export interface Stoppable {
   stop(): Promise<void>;
 }
 
-/** `unreadyReasons` of a service that cannot take requests without its database. */
+/** Implements `unreadyReasons` for a service that cannot take requests without its database. */
 export function storeUnreadyReasons(store: { ping(): Promise<void> }): Promise<string[]> {
   return store.ping().then(
     () => [],

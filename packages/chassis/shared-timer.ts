@@ -1,10 +1,10 @@
 import type { Clock } from './clock.ts';
 
 export interface Alarm {
-  /** By `Clock.elapsed`. */
+  /** When the alarm is due, by `Clock.elapsed`. */
   dueAt: number;
   ring(): void;
-  /** Where its timer keeps it. */
+  /** The alarm's index in its SharedTimer. */
   place?: number;
 }
 
@@ -27,7 +27,10 @@ export class SharedTimer {
     if (alarm.dueAt < this.#wakesAt) this.#wakeAt(alarm.dueAt);
   }
 
-  /** @returns false if it rang, or was cancelled before */
+  /**
+   * Cancels an alarm.
+   * @returns false if the alarm has already rung or been cancelled
+   */
   cancel(alarm: Alarm): boolean {
     const { place = -1 } = alarm;
     if (this.#alarms[place] !== alarm) return false;

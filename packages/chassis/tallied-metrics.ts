@@ -1,6 +1,6 @@
 import { Counter, Gauge, type LabelValues, type Registry } from 'prom-client';
 
-/** The number of one series, which its owner changes in place. */
+/** The value of one metric series, which the caller changes in place. */
 export interface Tally {
   value: number;
 }

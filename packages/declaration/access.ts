@@ -45,12 +45,12 @@ function databasesOf({ name, needs, ports }: DeclaredService): Record<string, st
   };
 }
 
-/** The name of the database of a service, or of a port that has its own. */
+/** Returns the name of the database of a service, or of a port that has its own. */
 export function databaseName(name: string): string {
   return name.replaceAll('-', '_');
 }
 
-/** The environment variable with the URL of a port's database. */
+/** Returns the environment variable with the URL of a port's database. */
 export function databaseVariable({ name, database }: Port): string {
   return database === 'own' ? `${databaseName(name).toUpperCase()}_DATABASE_URL` : 'DATABASE_URL';
 }
@@ -68,7 +68,7 @@ export function topicsOf(declared: DeclaredService, partitions = PARTITIONS): To
   return unique([...writes, ...reads]).map((name) => ({ name, partitions, acceptExisting: true }));
 }
 
-/** The exchanges that a service uses, and the queues of its commands. */
+/** Returns the exchanges that a service uses, and the queues of its commands. */
 export function taskTopologyOf({ needs }: DeclaredService): Topology {
   const exchanges = new Map<string, Exchange>();
   for (const { exchange } of [...needs.handles, ...needs.sends]) exchanges.set(exchange.name, exchange);
@@ -82,7 +82,10 @@ export function taskTopologyOf({ needs }: DeclaredService): Topology {
   };
 }
 
-/** The durable queues of a service: one for each command on the exchange of commands, and those that its parts name. */
+/**
+ * Returns the durable queues of a service: one for each command on the exchange of commands, and those that its parts
+ * name.
+ */
 export function queuesOf({ handles, queues }: ServiceNeeds): ServiceNeeds['queues'] {
   const own = handles
     .filter(hasOwnQueue)

@@ -84,7 +84,7 @@ export class Aggregates<State, Event> {
     return result === 'already-handled' ? { after: await this.loadOne(stream), events: [] } : result;
   }
 
-  /** The state of one stream, as `load` gives it. */
+  /** Reads the state of one stream, as `load` gives it. */
   async loadOne(stream: string, fresh = false): Promise<VersionedState<State>> {
     const [loaded = this.#initial(stream)] = await this.load([stream], fresh);
     return loaded;

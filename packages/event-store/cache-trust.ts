@@ -14,7 +14,10 @@ export class CacheTrust {
     return this.#staleShare < CHECK_FROM_SHARE;
   }
 
-  /** A cached state that is used unchecked counts as current. If it was not, the conflict leads to a check that says so. */
+  /**
+   * Records whether a cached state was stale. A state that is used unchecked counts as current; if it was stale, the
+   * conflict leads to a check that records that.
+   */
   observe(isStale: boolean): void {
     this.#staleShare += NEWEST_WEIGHT * (Number(isStale) - this.#staleShare);
   }

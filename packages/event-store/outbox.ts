@@ -6,7 +6,10 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
  */
 export type OutboxLane = 'log' | 'tasks';
 
-/** The `Wakeup` channel that tells a lane's relay of new rows. @param name of the store. */
+/**
+ * Returns the `Wakeup` channel that tells a lane's relay of new rows.
+ * @param name of the store.
+ */
 export function outboxChannel(name: string, lane: OutboxLane): string {
   return `outbox:${name}:${lane}`;
 }

@@ -76,7 +76,7 @@ function invalid(detail: string): Error {
   return storeErrors.error('event-invalid', detail);
 }
 
-/** The rows of a response: one for its key, and one for its alias. */
+/** Returns the rows of a response: one for its key, and one for its alias. */
 export function rowsOf(response: StoredResponse | undefined): StoredResponse[] {
   if (response?.alias === undefined) return response ? [response] : [];
   const { alias, ...row } = response;

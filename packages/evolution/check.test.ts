@@ -17,7 +17,7 @@ type Specs = Record<string, MessageSpec>;
 interface Release {
   commands?: Specs;
   events?: Specs;
-  /** The command that each event answers, where that is not the first. */
+  /** The command that each event answers, if it is not the first command. */
   answers?: Record<string, string>;
 }
 

@@ -48,7 +48,7 @@ export function checkContracts(
   };
 }
 
-/** The report on contracts that cannot even be loaded, because a version lacks its upcaster. */
+/** Creates the report on contracts that cannot even be loaded, because a version lacks its upcaster. */
 export function reportMissingUpcaster({ service, name, version }: MissingUpcaster, recorded: ServiceRecord[]): Report {
   const message = labelOf({ owner: service, name });
   const parties = partiesOf({ current: [], recorded }).find((each) => labelOf(each.message) === message);

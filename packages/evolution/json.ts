@@ -16,7 +16,7 @@ export function mapMembers(
 
 const WIDTH = 200;
 
-/** JSON for files that are read in diffs: keys are sorted, and a value that fits on one line gets one line. */
+/** Formats JSON for files that are read in diffs: keys are sorted, and a value that fits on one line gets one line. */
 export function formatJson(value: Json, indent = ''): string {
   const line = JSON.stringify(sortKeys(value));
   if (line.length <= WIDTH || typeof value !== 'object' || value === null) return line;
@@ -28,7 +28,7 @@ export function formatJson(value: Json, indent = ''): string {
   return `{\n${members.join(',\n')}\n${indent}}`;
 }
 
-/** The same value with the keys of each object in order, so that equal values have equal JSON. */
+/** Returns the same value with the keys of each object in order, so that equal values have equal JSON. */
 export function sortKeys(value: Json): Json {
   if (Array.isArray(value)) return value.map(sortKeys);
   if (!isObject(value)) return value;

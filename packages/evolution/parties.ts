@@ -63,7 +63,7 @@ function presumeOwner(message: MessageRecord, users: Party[]): Party {
   return { service: message.owner, checked: false, deployed: true, before, after };
 }
 
-/** The services that read or write a message, before or after the change. */
+/** Returns the services that read or write a message, before or after the change. */
 export function servicesThat(role: 'reads' | 'writes', { all }: Parties): string[] {
   return all.filter(({ before, after }) => before?.[role] || after?.[role]).map(({ service }) => service);
 }

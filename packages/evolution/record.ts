@@ -60,7 +60,10 @@ export function recordOf(declared: DeclaredService): ServiceRecord {
   return { format: 1, service, messages: messages.sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1)) };
 }
 
-/** The messages of a service's contract, the inputs of its sagas, and those of other contracts that it reads, sends or handles. */
+/**
+ * Returns the messages of a service's contract, the inputs of its sagas, and those of other contracts that it reads,
+ * sends or handles.
+ */
 export function messagesKnownTo({ contract, needs, parts }: DeclaredService): Message[] {
   const inputs = parts.filter(isSaga).map((saga) => inputOf(contract.service, saga));
   const own = [...Object.values(contract.commands), ...Object.values(contract.events), ...inputs];

@@ -141,7 +141,7 @@ const directoryConfig = {
     .describe('URL of a service that `ROUTES_PODS` finds, written like the other URLs, with `{name}` for its name'),
 };
 
-/** Environment variables of the gateway's process. It has an address for each service of the system. */
+/** Returns the environment variables of the gateway's process, with an address for each service of the system. */
 export function gatewayConfigOf({ services }: { services: { name: string }[] }) {
   const addresses: object = Object.fromEntries(services.map(({ name }) => [peerVariable(name), addressesOf(name)]));
   return z.object({

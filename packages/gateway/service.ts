@@ -48,7 +48,7 @@ export interface GatewaySettings {
   bodyLimit: number;
   /** Proxies whose headers are trusted, as in `createClientAddress`. */
   proxies: string[];
-  /** The header in which those proxies name the client, in lower case. */
+  /** The header in which trusted proxies name the client, in lower case. */
   clientHeader: string;
   /** The path under which clients reach the gateway, such as `/shop`; empty for none. */
   pathPrefix?: string;
@@ -66,9 +66,9 @@ const DEFAULTS: GatewaySettings = {
 const LOG_INTERVAL_MS = 1_000;
 
 /**
- * The entry point of the platform. It finds the route, verifies the token, applies the rate limit, and forwards the
- * request with the caller's identity, a deadline and a trace context, which no caller can forge. It does not read
- * bodies.
+ * Creates the gateway, the entry point of the platform. It finds the route, verifies the token, applies the rate limit,
+ * and forwards the request with the caller's identity, a deadline and a trace context, which no caller can forge. It
+ * does not read bodies.
  */
 export function gateway(
   manifest: GatewayManifest,
@@ -224,7 +224,10 @@ function createAsk(http: HttpClient, { clock, logger }: ServiceRuntime) {
   };
 }
 
-/** A 401 for a caller whose token the gateway has verified means that the service does not trust the gateway. */
+/**
+ * Detects a service that distrusts the gateway. A 401 for a caller whose token the gateway has verified means that the
+ * service does not trust the gateway.
+ */
 function rejectDistrust({ status, rest }: HttpResponse, { role }: Caller): void {
   if (status !== 401 || role === 'anonymous') return;
   rest?.destroy();

@@ -35,7 +35,10 @@ export class KeyedRun implements AuditRun {
   readonly #context: AuditContext;
   readonly #initial: string;
   readonly #entries: StateTable<Entry>;
-  /** Each pair of a key and a correlation id of its events. A key may have any number of them, so they are not in its entry. */
+  /**
+   * All pairs of a key and a correlation id of its events. A key may have any number of correlation ids, so they are
+   * kept outside the key's entry.
+   */
   readonly #correlations: StateTable<[key: string, id: string]>;
   readonly #breaches = new Breaches();
   #checked = 0;
@@ -104,7 +107,7 @@ export class KeyedRun implements AuditRun {
     this.#entries.set(facts.key, problem === undefined ? { state } : { problem });
   }
 
-  /** The keys that have an event of a saga which has not ended. */
+  /** Returns the keys that have an event of a saga which has not ended. */
   #findUnsettled(): StateTable<SagaProgress> {
     const unsettled = this.#context.table<SagaProgress>();
     for (const [, [key, id]] of this.#correlations.entries()) {

@@ -3,7 +3,7 @@ import type { LedgerSources } from './sources.ts';
 
 const PAGE = 2_000;
 
-/** The records of a partition from `first` to before `next`, in pages. */
+/** Yields the records of a partition from `first` to before `next`, in pages. */
 export async function* readPartition(
   log: LedgerSources['log'],
   topic: string,

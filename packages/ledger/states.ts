@@ -44,7 +44,7 @@ export class States {
     return table;
   }
 
-  /** Called before a table takes one more state into memory. */
+  /** Makes room in memory before a table loads one more state. */
   #makeRoom(): void {
     if (this.#limit && this.#held >= this.#limit.maxStates) {
       const fullest = this.#tables.reduce((most, each) => (each.held > most.held ? each : most));

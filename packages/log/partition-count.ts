@@ -10,7 +10,7 @@ export function requireAcceptedCount({ name, partitions, acceptExisting }: Topic
 }
 
 /**
- * The number of partitions over which a publish spreads its keys.
+ * Returns the number of partitions over which a publish spreads its keys.
  * @throws CodedError `log-unavailable`, so that the publisher tries again: partitions can be added.
  */
 export function spreadOver(topic: string, actual: number, { partitions = actual }: PublishOptions = {}): number {

@@ -1,6 +1,6 @@
 /**
- * The partition of a key, as Kafka's default partitioner chooses it (murmur2 over UTF-8): every adapter, and any other
- * client of a Kafka cluster, puts a key in the same partition.
+ * Returns the partition of a key, as Kafka's default partitioner chooses it (murmur2 over UTF-8): every adapter, and
+ * any other client of a Kafka cluster, puts a key in the same partition.
  */
 export function partitionForKey(key: string, partitions: number): number {
   return (murmur2(Buffer.from(key, 'utf8')) & 0x7fffffff) % partitions;
@@ -10,7 +10,7 @@ const SEED = 0x9747b28c;
 const M = 0x5bd1e995;
 const R = 24;
 
-/** Austin Appleby's MurmurHash2, 32 bits, with the seed that Kafka's Java client uses. */
+/** Computes Austin Appleby's MurmurHash2, 32 bits, with the seed that Kafka's Java client uses. */
 export function murmur2(bytes: Uint8Array): number {
   const { length } = bytes;
   const view = new DataView(bytes.buffer, bytes.byteOffset, length);

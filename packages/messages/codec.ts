@@ -30,7 +30,7 @@ export class Decoder<Known extends KnownMessage = KnownMessage> {
     this.#byWireType = new Map([...messages].map((each) => [each.definition.type, each]));
   }
 
-  /** The type of the message in an envelope, in any version; undefined if it is none of these. */
+  /** Returns the type of the message in an envelope, in any version; undefined if it is none of these. */
   find(message: Pick<Envelope, 'type'>): Known | undefined {
     return this.#byWireType.get(parseWireType(message.type).type);
   }
@@ -74,7 +74,7 @@ export function parseData(definition: MessageDefinition, data: unknown, type = w
   return parsed.data;
 }
 
-/** The wire type of a message at its current version, such as `tradewind.rooms.held.v2`. */
+/** Returns the wire type of a message at its current version, such as `tradewind.rooms.held.v2`. */
 export function wireType(definition: MessageDefinition): string {
   return `${definition.type}.v${definition.version}`;
 }

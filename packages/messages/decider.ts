@@ -20,7 +20,7 @@ export class Refusal extends Error {
   }
 }
 
-/** The state after `events`, from `state` or from the initial one. */
+/** Returns the state after `events`, from `state` or from the initial one. */
 export function fold<State, Event>(
   decider: Pick<Decider<never, Event, State>, 'evolve' | 'initial'>,
   events: Iterable<Event>,

@@ -20,7 +20,7 @@ export function checkName(what: string, name: string, maxLength = 30): void {
     );
 }
 
-/** The first value that occurs twice. */
+/** Returns the first value that occurs twice. */
 export function findRepeated<T>(values: Iterable<T>): T | undefined {
   const seen = new Set<T>();
   for (const value of values) {

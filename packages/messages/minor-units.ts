@@ -28,7 +28,7 @@ const MINOR_UNIT_DIGITS: Record<string, number> = {
   UYW: 4,
 };
 
-/** How many decimals an amount in this currency has: 2 for EUR, 0 for JPY, 3 for KWD. */
+/** Returns how many decimals an amount in this currency has: 2 for EUR, 0 for JPY, 3 for KWD. */
 export function minorUnitDigits(currency: string): number {
   return MINOR_UNIT_DIGITS[currency] ?? 2;
 }

@@ -10,12 +10,12 @@ export interface Exchange {
 /** The exchange of all commands that have a queue of their own. The routing key is the name of that queue. */
 export const commandExchange: Exchange = { name: 'tradewind.commands', kind: 'direct' };
 
-/** The topic that has the events of a service. */
+/** Returns the topic that has the events of a service. */
 export function topicOf(service: string): string {
   return `tradewind.${service}`;
 }
 
-/** The `source` of the messages that a service writes. */
+/** Returns the `source` of the messages that a service writes. */
 export function sourceOf(service: string): string {
   return `/tradewind/${service}`;
 }

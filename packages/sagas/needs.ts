@@ -28,7 +28,7 @@ export function eventsReadBy({ steps, triggers }: SagaDefinition): EventType[] {
   return [...triggers.map(({ event }) => event), ...[...steps.values()].flatMap(answersTo)];
 }
 
-/** The events that end a step. */
+/** Returns the events that end a step. */
 export function answersTo(step: StepDefinition): EventType[] {
   if (step.kind === 'command') return [...step.done, ...step.rejected];
   return step.kind === 'event' ? [step.event] : [];

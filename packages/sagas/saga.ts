@@ -179,7 +179,7 @@ export class Saga<Input = unknown, Answers = unknown, Emits extends string = str
     return readRoute(this, route);
   }
 
-  /** The id of the timer that a saga has until it ends. */
+  /** Returns the id of the timer that a saga has until it ends. */
   timerId(id: string): string {
     return timerIdOf(this.definition, id);
   }

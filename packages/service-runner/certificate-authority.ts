@@ -8,8 +8,8 @@ export interface CertificateAuthority {
 }
 
 /**
- * An authority whose certificate is read from its file each time it is needed, since it is renewed while processes run.
- * While the file cannot be read, the last certificate stays in use.
+ * Creates an authority whose certificate is read from its file each time it is needed, since it is renewed while
+ * processes run. While the file cannot be read, the last certificate stays in use.
  * @param variable the environment variable that names the file, for messages.
  * @throws CodedError `config-invalid`
  */

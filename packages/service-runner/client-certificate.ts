@@ -20,7 +20,7 @@ export function reloadingClientCertificate(certificate: NamedFile, key: NamedFil
     try {
       pair = readPair(certificate, key);
     } catch {
-      // The last pair stays in use.
+      // The certificate and key that were read last stay in use.
     }
     return pair;
   };

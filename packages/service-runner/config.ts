@@ -184,7 +184,7 @@ export type TopicsConfig = Settings<typeof topicsConfig>;
 export type TasksConfig = Settings<typeof tasksConfig>;
 type Settings<Shape extends z.ZodRawShape> = z.infer<z.ZodObject<Shape>>;
 
-/** The variable that says where another service listens: `INVENTORY_URL` for `inventory`. */
+/** Returns the variable that says where another service listens: `INVENTORY_URL` for `inventory`. */
 export function peerVariable(service: string): string {
   return `${service.replaceAll('-', '_').toUpperCase()}_URL`;
 }
@@ -203,8 +203,8 @@ export function requireSetting<Name extends string>(
 }
 
 /**
- * The address that a process listens on. The charts do not simply set `HOST=::`, because an image of an earlier release
- * would then fail on a kernel without IPv6. Such an image ignores `DUAL_STACK`.
+ * Returns the address that a process listens on. The charts do not simply set `HOST=::`, because an image of an earlier
+ * release would then fail on a kernel without IPv6. Such an image ignores `DUAL_STACK`.
  */
 export function listenHost({ HOST, DUAL_STACK }: Pick<ProcessConfig, 'HOST' | 'DUAL_STACK'>): string {
   return HOST === '0.0.0.0' && DUAL_STACK === 'true' ? '::' : HOST;

@@ -12,7 +12,7 @@ import {
   topicsConfig,
 } from './config.ts';
 
-/** All environment variables of a service's process: those of the ports that it needs, and its own settings. */
+/** Returns all environment variables of a service's process: those of the ports that it needs, and its own settings. */
 export function configOf(declared: DeclaredService): z.ZodObject<typeof processConfig> {
   const { log, tasks, calls } = accessOf(declared);
   const ofPorts: object = {
@@ -26,7 +26,7 @@ export function configOf(declared: DeclaredService): z.ZodObject<typeof processC
   return z.object({ ...processConfig, ...ofPorts });
 }
 
-/** The variables that name the databases of a service. */
+/** Returns the variables that name the databases of a service. */
 export function databasesConfigOf(declared: DeclaredService): Record<string, typeof databaseConfig.DATABASE_URL> {
   const { DATABASE_URL: url } = databaseConfig;
   const ofPorts = declared.ports.filter(({ database }) => database === 'own');

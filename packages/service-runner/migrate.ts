@@ -39,7 +39,7 @@ export async function runMigration(declared: DeclaredService, env: Record<string
   }
 }
 
-/** The migrations of a service in their order, each with the variable that names its database. */
+/** Returns the migrations of a service in their order, each with the variable that names its database. */
 function migrationsOf(declared: DeclaredService): { variable: string; migrate(url: string): Promise<void> }[] {
   const { needs, ports } = declared;
   const variable = 'DATABASE_URL';

@@ -36,7 +36,7 @@ export type RunnableService = Service & { handler?: Handler };
 
 type Schema = z.ZodObject<typeof processConfig>;
 
-/** What `runService` needs to run a service as a process. */
+/** The definition from which `runService` runs a service as a process. */
 export interface ServiceDefinition<Config extends Schema, M extends RunnableService> {
   name: string;
   /** The schema of the service's environment variables. */

@@ -13,7 +13,7 @@ export interface StartupRetryWindow {
   signal: AbortSignal;
 }
 
-/** A retry window from now on; SIGTERM and SIGINT end it. */
+/** Creates a retry window from now on; SIGTERM and SIGINT end it. */
 export function createRetryWindow(
   withinMs: number,
   { clock, logger }: Pick<StartupRetryWindow, 'clock' | 'logger'>,

@@ -48,7 +48,7 @@ export function decideSettlement(
   }
 }
 
-/** The outcome of a handler that rejected. */
+/** Returns the outcome of a handler that rejected. */
 export function retryAfterError(error: unknown): DeliveryOutcome {
   return { type: 'retry', reason: error instanceof Error ? error.message : String(error) };
 }

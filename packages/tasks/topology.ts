@@ -19,10 +19,10 @@ export interface DeclaredTopology {
 }
 
 /**
- * The part of a topology that does not exist yet.
+ * Returns the part of a topology that does not exist yet.
  * @param session may declare its own temporary queues again.
  * @throws CodedError `topology-differs` · `exchange-unknown` and `queue-unknown` when a binding names what neither side
- *   has
+ * has
  */
 export function findMissingTopology(known: DeclaredTopology, wanted: Topology, session: number): Topology {
   const exchanges = wanted.exchanges.filter(({ name, kind }) => {

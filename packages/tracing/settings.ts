@@ -21,7 +21,7 @@ const DESTINATIONS = ['OTEL_TRACES_EXPORTER', 'OTEL_EXPORTER_OTLP_ENDPOINT', 'OT
 /** Matches the variables whose values come from a fixed list. The specification wants those read case-insensitively. */
 const CHOICES = /^OTEL_(TRACES_EXPORTER|TRACES_SAMPLER|SDK_DISABLED|EXPORTER_OTLP_(TRACES_)?(PROTOCOL|COMPRESSION))$/;
 
-/** The variables of OpenTelemetry that are set, as its SDK understands them. An empty one counts as absent. */
+/** Returns the variables of OpenTelemetry that are set, as its SDK understands them. An empty one counts as absent. */
 export function readTelemetryVariables(env: Record<string, string | undefined>): Record<string, string> {
   return Object.fromEntries(
     Object.entries(env).flatMap(([name, given = '']) => {

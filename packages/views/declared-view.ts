@@ -54,7 +54,7 @@ export function isView(part: { kind: string }): part is View {
   return part.kind === 'view';
 }
 
-/** The consumer group of one version of a view. Its records are parked under the same name. */
+/** Returns the consumer group of one version of a view. Its records are parked under the same name. */
 export function groupOf(service: string, { name, version }: Pick<View, 'name' | 'version'>): string {
   return `${service}.view.${name}.v${version}`;
 }

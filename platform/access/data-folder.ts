@@ -73,7 +73,7 @@ export function lockDataFolder(wanted: string, system: string): DataFolderLock {
   };
 }
 
-/** The name of the system whose data the folder has; undefined if it has none. */
+/** Returns the name of the system whose data the folder has; undefined if it has none. */
 export function systemOf(folder: string): string | undefined {
   if (!SIGNS_OF_DATA.some((name) => existsSync(path.join(folder, name)))) return undefined;
   const mark = path.join(folder, MARK);
@@ -154,7 +154,7 @@ function isCopy(folder: string): boolean {
   return holder !== undefined && holder === readLock(path.join(folder, LOCK))?.line && locked !== identify(folder);
 }
 
-/** Device and inode, which stay when a folder is renamed or reached by a link. */
+/** Identifies a folder by device and inode, which stay the same when it is renamed or reached by a link. */
 function identify(folder: string): string {
   const { dev, ino } = statSync(folder, { bigint: true });
   return `${dev} ${ino}`;

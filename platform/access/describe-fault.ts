@@ -26,7 +26,7 @@ export function describeAt(place: string | undefined, error: unknown): string {
   return text.replaceAll('file://', '').replaceAll(new RegExp(`(?<=^|[ '])${escapeRegExp(process.cwd())}/`, 'g'), '');
 }
 
-/** The innermost line of the user's files that an error came through, as `file:line`. */
+/** Returns the innermost line of the user's files that an error came through, as `file:line`. */
 export function findInStack(error: unknown): string | undefined {
   for (const [, place = '', line] of stacksOf(error).matchAll(PLACE)) {
     const url = place.startsWith('file:') ? place : pathToFileURL(place).href;
@@ -35,7 +35,7 @@ export function findInStack(error: unknown): string | undefined {
   return undefined;
 }
 
-/** The stacks of an error's causes, and then its own. */
+/** Returns the stacks of an error's causes, and then its own. */
 function stacksOf(error: unknown, causes = MAX_CAUSES): string {
   if (!isErrorLike(error)) return '';
   return `${causes > 0 ? stacksOf(error.cause, causes - 1) : ''}\n${error.stack ?? ''}`;

@@ -32,7 +32,10 @@ export function readLocalPlatform(data: string | undefined, env: NodeJS.ProcessE
   return announced && isProcessAlive(announced.pid) ? { folder, ...announced } : undefined;
 }
 
-/** @param data the value of `--data`. */
+/**
+ * Returns the path of the data folder.
+ * @param data the value of `--data`.
+ */
 export function dataFolder(data: string | undefined, env: NodeJS.ProcessEnv): string {
   return path.resolve(data ?? (env.DATA || '.tradewind'));
 }

@@ -38,7 +38,10 @@ export function resolveSystemFile(given: string): string {
   return found;
 }
 
-/** The file that a command's argument names, or else that of the current folder, if it has one. @throws UserError */
+/**
+ * Returns the file that a command's argument names, or else that of the current folder, if it has one.
+ * @throws UserError
+ */
 export function chooseSystemFile(given: string | undefined): string | undefined {
   return given === undefined ? findSystemFile('.') : resolveSystemFile(given);
 }

@@ -144,7 +144,7 @@ function isUncertain(reply: ClientReply | Error): boolean {
   return isNativeError(reply) ? !('code' in reply && NEVER_SENT.has(String(reply.code))) : reply.status >= 500;
 }
 
-/** Why a request failed: status and code of the answer, or the code of an error. */
+/** Returns why a request failed: status and code of the answer, or the code of an error. */
 export function describeCause(reply: ClientReply | Error): string {
   if (isNativeError(reply)) return 'code' in reply ? String(reply.code) : reply.message;
   const { code = '', detail = '' } =

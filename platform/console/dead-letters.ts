@@ -15,7 +15,10 @@ interface DeadLetterPage {
   cutAt?: number;
 }
 
-/** One page of a queue's dead letters, oldest first. `search` keeps those that have this text anywhere, in any case. */
+/**
+ * Reads one page of a queue's dead letters, oldest first. `search` keeps those that have this text anywhere, in any
+ * case.
+ */
 export async function readDeadLetters(
   tasks: Pick<Tasks, 'deadLetters'>,
   queue: string,

@@ -50,7 +50,7 @@ function findRoot(start: string): string {
   }
 }
 
-/** The path of a file from the project's root, as images and generated files name it. */
+/** Returns the path of a file from the project's root, as images and generated files name it. */
 export function pathInProject({ root }: Pick<Project, 'root'>, file: string): string {
   return path.relative(root, file).split(path.sep).join('/');
 }

@@ -4,7 +4,7 @@ import { systemClock } from '@tradewind/chassis/system/clock.ts';
 import { Counter, Histogram, Registry } from 'prom-client';
 import { mountMetrics } from './metrics.ts';
 
-/** A service that has counted `count` requests, each of half a second. */
+/** Creates a service that has counted `count` requests, each of half a second. */
 function service(name: string, count: number) {
   const metrics = new Registry();
   new Counter({ name: 'requests_total', help: 'Requests.', labelNames: ['route'], registers: [metrics] }).inc(

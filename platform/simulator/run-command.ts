@@ -57,7 +57,7 @@ export async function runCommand(options: CommandOptions): Promise<{ report: Sim
 interface Played extends Pick<SimulationReport, 'seen'> {
   verdict: Verdict;
   count: number;
-  /** The lines before the verdict. */
+  /** The lines of output that are printed before the verdict. */
   before: string[];
   /** The verdict to print if no seed has a breach. */
   clean: string;

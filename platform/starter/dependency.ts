@@ -45,7 +45,7 @@ export function parseDependency(given: string): Dependency {
   throw new Error(`${JSON.stringify(given)} is neither a tarball nor a clone of Tradewind, nor a git or https URL`);
 }
 
-/** The line of `.npmrc` without which npm 12 refuses a dependency, if it needs one. */
+/** Returns the line of `.npmrc` without which npm 12 refuses a dependency, if it needs one. */
 export function permissionFor(spec: string): string | undefined {
   if (spec.startsWith('file:')) return undefined;
   if (GIT.test(spec)) return 'allow-git=root';

@@ -8,7 +8,10 @@ const OPERATOR_SCHEMA = 'operator/values.schema.json';
 const schemaOf = (file: string) =>
   JSON.parse(readFileSync(new URL(`../../charts/${file}`, import.meta.url), 'utf8')) as ValuesSchema;
 
-/** The dashboards, and the operator's resource and schema, by their path below charts/. `tradewind generate` writes the shop's chart. */
+/**
+ * Returns the dashboards, and the operator's resource and schema, by their path below charts/. `tradewind generate`
+ * writes the shop's chart.
+ */
 export function chartFiles(): Map<string, string> {
   const inChart = (chart: string, all: Record<string, object>) =>
     Object.entries(all).map(([name, each]) => [`${chart}/dashboards/${name}.json`, json(each)] as const);

@@ -41,8 +41,8 @@ const SHARED_GLOBALS = [
 ];
 
 /**
- * The schema of the operator's values, with those that it shares taken from the service's.
- * It accepts unknown keys everywhere, since the chart was released without a schema.
+ * Returns the schema of the operator's values, with those that it shares taken from the service's. It accepts unknown
+ * keys everywhere, since the chart was released without a schema.
  */
 export function withSharedValues(operator: ValuesSchema, service: ValuesSchema): ValuesSchema {
   const pick = (names: string[], { properties }: Pick<ValuesSchema, 'properties'>) =>

@@ -37,7 +37,7 @@ interface Property {
   enum?: unknown[];
 }
 
-/** docs/configuration.md: every environment variable of every service's process. */
+/** Renders docs/configuration.md: every environment variable of every service's process. */
 export function configurationPage(configurations: Record<string, z.ZodObject>): string {
   const common = new Set(Object.values(SHARED).flatMap((shape) => Object.keys(shape)));
   return [

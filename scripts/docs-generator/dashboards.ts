@@ -28,7 +28,7 @@ export const dashboards = {
   'service-levels': serviceLevels,
 };
 
-/** The dashboards for an import by hand, by their path below k8s/. */
+/** Returns the dashboards for an import by hand, by their path below k8s/. */
 export function dashboardsForImport(): Map<string, string> {
   return new Map(Object.entries(dashboards).map(([name, each]) => [`dashboards/${name}.json`, json(forImport(each))]));
 }

@@ -14,7 +14,7 @@ import { shop } from './shop.ts';
 
 const LICENSE = { name: 'Apache-2.0', url: 'https://www.apache.org/licenses/LICENSE-2.0' };
 
-/** Every generated document, by its path below docs/. */
+/** Returns every generated document, by its path below docs/. */
 export function documents(): Map<string, string> {
   return new Map([
     ...[...messageSchemasOf(shop)].map(([name, schema]) => [`schemas/${name}`, json(schema)] as const),

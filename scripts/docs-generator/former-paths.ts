@@ -8,8 +8,8 @@ const moved = {
 };
 
 /**
- * A copy of each moved file, by its former path below platform/.
- * A symbolic link would not do: it leads nowhere in an image or the npm package, and some checkouts turn it into text.
+ * Returns a copy of each moved file, by its former path below platform/. A symbolic link would not do: it leads nowhere
+ * in an image or the npm package, and some checkouts turn it into text.
  */
 export function copiesAtFormerPaths(): Map<string, string> {
   return new Map(

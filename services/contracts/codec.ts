@@ -36,7 +36,7 @@ export function validateEvent(message: WireMessage): void {
   eventDecoder.parse(message);
 }
 
-/** The name of the event in an envelope, in any version; undefined if this program does not know it. */
+/** Returns the name of the event in an envelope, in any version; undefined if this program does not know it. */
 export function decodeEventName(message: Pick<Envelope, 'type'>): EventName | undefined {
   return eventDecoder.find(message)?.type;
 }

@@ -42,7 +42,7 @@ export function assertCorrectionsOn({ CORRECTIONS }: Switches, what: string): vo
   );
 }
 
-/** The largest amount that a request may have or lead to, in minor units. */
+/** Returns the largest amount that a request may have or lead to, in minor units. */
 export function largestAmount({ LARGE_AMOUNTS }: Switches): number {
   return LARGE_AMOUNTS === 'true' ? MAX_AMOUNT : RELEASED_MAX_AMOUNT;
 }

@@ -121,7 +121,7 @@ export class Stock {
   }
 }
 
-/** Envelope attributes of every message from inventory, except its key. */
+/** Returns the envelope attributes of every message from inventory, except its key. */
 export function messageAttributes(
   { clock, random }: { clock: Clock; random: Random },
   lineage: Lineage,

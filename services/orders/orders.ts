@@ -24,7 +24,7 @@ interface Parts {
   random: Random;
   /** The largest total of an order, in minor units. */
   largestTotal: number;
-  /** Called with events after their commit. */
+  /** Counts events in the metrics, after their commit. */
   count(events: OrderEvent[]): void;
 }
 

@@ -77,7 +77,7 @@ export async function startKafka(
   return { ...server, brokers: [`127.0.0.1:${port}`], proxied };
 }
 
-/** Two brokers that ZooKeeper coordinates, as only a Kafka older than 4.0 can. */
+/** Starts two brokers that ZooKeeper coordinates, as only a Kafka older than 4.0 can. */
 export async function startKafkaOnZooKeeper(): Promise<ServerContainer & { brokers: string[] }> {
   const ports = await findFreePorts(2);
   const script = fileURLToPath(new URL('./zookeeper-kafka.sh', import.meta.url));

@@ -62,7 +62,7 @@ export async function startTcpProxy(target: () => NetConnectOpts, port = 0): Pro
   };
 }
 
-/** A proxy for the server of a URL, and the URL that leads through it. */
+/** Starts a proxy for the server of a URL, and the URL that leads through it. */
 export async function startUrlProxy(url: string): Promise<TcpProxy & { url: string }> {
   const { hostname, port } = new URL(url);
   const proxy = await startTcpProxy(() => ({ host: hostname, port: Number(port) }));

@@ -15,7 +15,9 @@ export interface TestProxy {
   close(): void;
 }
 
-/** A proxy that serves `origin` under `prefix`. Like NGINX, it names the upstream in `Host`, and not the prefix. */
+/**
+ * Starts a proxy that serves `origin` under `prefix`. Like NGINX, it names the upstream in `Host`, and not the prefix.
+ */
 export async function startProxy(origin: string, prefix: string): Promise<TestProxy> {
   const faults = new Map<string, Fault[]>();
   const strays: string[] = [];

@@ -50,7 +50,8 @@ export async function expectHotelToSurviveKill(project: InstallFolder): Promise<
 }
 
 /**
- * Each client adds a room and books it three times, again and again. In every other room, the first card is declined.
+ * Runs a booking load. Each client adds a room and books it three times, again and again. In every other room, the
+ * first card is declined.
  * @param interrupt is called after enough bookings, while the other clients still wait for their answers.
  * @returns the ids of the bookings that were accepted
  */

@@ -47,7 +47,7 @@ export class InstallFolder {
     writeFileSync(path.join(this.folder, file), text);
   }
 
-  /** The tarballs in the folder whose names match, as `install` takes them. */
+  /** Returns the tarballs in the folder whose names match, as `install` takes them. */
   tarballs(pattern: string): string[] {
     return globSync(`${pattern}.tgz`, { cwd: this.folder }).map((file) => `./${file}`);
   }
@@ -68,7 +68,7 @@ export class InstallFolder {
     return stdout;
   }
 
-  /** The first line of each error that the compiler finds. */
+  /** Returns the first line of each error that the compiler finds. */
   typeErrors(...args: string[]): string[] {
     const compiler = path.join(ROOT, 'node_modules/typescript/bin/tsc');
     const { status, stdout, stderr } = this.spawn(process.execPath, [compiler, '--noEmit', ...args]);

@@ -10,8 +10,8 @@ const POLICY = { 'round-robin': 'ROUND_ROBIN', 'least-connections': 'LEAST_REQUE
 const FLUSH_MS = 50;
 
 /**
- * Envoy with the same probes as ours. It ejects a host by its first error, and tries again on another one, as its pages on
- * retries and outlier detection advise. `per_try_timeout` takes a request back from a host that hangs.
+ * Starts Envoy with the same probes as ours. It ejects a host by its first error, and tries again on another one, as
+ * its pages on retries and outlier detection advise. `per_try_timeout` takes a request back from a host that hangs.
  */
 export async function startEnvoy({
   replicas,

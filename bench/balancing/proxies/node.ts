@@ -13,7 +13,7 @@ export const startExpress = (options: ProxyOptions): Promise<Proxy> => startNode
 /** Starts the minimal proxy, which shows what Node and undici alone cost. */
 export const startBare = (options: ProxyOptions): Promise<Proxy> => startNode('bare', options);
 
-/** A proxy on Node that knows nothing of the replicas' health. */
+/** Starts a proxy on Node that knows nothing of the replicas' health. */
 async function startNode(name: 'express' | 'bare', { replicas, folder, preload }: ProxyOptions): Promise<Proxy> {
   const [port = 0] = await findFreePorts(1);
   const main = path.join(import.meta.dirname, '..', name, 'main.ts');

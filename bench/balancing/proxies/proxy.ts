@@ -55,7 +55,7 @@ export async function ask(child: ChildProcess, message: Serializable): Promise<u
   return answer;
 }
 
-/** Every proxy on Node has the young generation that the gateway has in its image. */
+/** Returns the flags for a proxy on Node, which give it the same young generation as the gateway has in its image. */
 export function nodeFlags(preload: string | undefined): string[] {
   return ['--max-semi-space-size=6', ...(preload === undefined ? [] : ['--import', preload])];
 }

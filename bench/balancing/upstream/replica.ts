@@ -52,7 +52,7 @@ export class Replica {
     this.#process?.send(behaviour satisfies UpstreamCommand);
   }
 
-  /** When requests arrived since this was last asked, in epoch ms. Probes do not count. */
+  /** Returns the arrival times of the requests since the last call, in epoch ms. Probes do not count. */
   async seen(): Promise<number[]> {
     if (!this.#process) return [];
     this.#process.send('seen' satisfies UpstreamCommand);

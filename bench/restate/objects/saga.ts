@@ -15,7 +15,8 @@ export interface Order extends NewOrder {
 type Context = WorkflowContext<{ order: Order }>;
 
 /**
- * The saga as a workflow per order that calls virtual objects. A rejection releases what was reserved, the latest first.
+ * Defines the saga as a workflow per order that calls virtual objects. A rejection releases what was reserved, the
+ * latest first.
  * @param ended called when an order's workflow returns; again if the server repeats it
  */
 export function orderSaga(provider: PaymentProvider, ended: (orderId: string) => void) {

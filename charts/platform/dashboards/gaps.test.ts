@@ -27,7 +27,7 @@ function readDashboards(manifests: Manifest[]): DashboardModel[] {
     .flatMap(({ data = {} }) => Object.values(data).map((text) => JSON.parse(text) as DashboardModel));
 }
 
-/** The intervals at which Prometheus scrapes our own processes, in seconds. */
+/** Returns the intervals at which Prometheus scrapes our own processes, in seconds. */
 function readScrapeIntervals(manifests: Manifest[]): number[] {
   const endpoints = manifests
     .filter(({ kind }) => kind === 'ServiceMonitor')
@@ -35,7 +35,7 @@ function readScrapeIntervals(manifests: Manifest[]): number[] {
   return [...new Set(endpoints.filter(({ port }) => port === 'admin').map(({ interval }) => toSeconds(interval)))];
 }
 
-/** A counter for each range selector of the queries. A pattern such as `5..` serves as the label's value. */
+/** Returns a counter for each range selector of the queries. A pattern such as `5..` serves as the label's value. */
 function findCounters(queries: RangeQuery[]): string[] {
   const selectors = queries.flatMap(({ expression }) => expression.match(/\w+\{[^}]*\}(?=\[)/g) ?? []);
   return [...new Set(selectors)]

@@ -69,7 +69,7 @@ export function increase(metric: string, ...labels: string[]): string {
   return `increase(${select(metric, ...labels)}[$__rate_interval])`;
 }
 
-/** A quantile of a histogram, by these labels. */
+/** Builds a quantile of a histogram, by these labels. */
 export function quantile(share: number, by: string[], histogram: string, ...labels: string[]): string {
   return `histogram_quantile(${share}, sum by (${['le', ...by].join(', ')}) (${rate(`${histogram}_bucket`, ...labels)}))`;
 }

@@ -18,7 +18,7 @@ describeWith('prometheus', () => {
   }, 90_000);
   afterAll(() => platform.stop());
 
-  /** The last value of each series of a panel. */
+  /** Returns the last value of each series of a panel. */
   async function look(panel: string): Promise<{ labels: Series['labels']; value: number }[]> {
     const { expression = '' } = queries.find((each) => each.panel === panel) ?? {};
     return (await platform.query(expression)).map(({ labels, points }) => ({

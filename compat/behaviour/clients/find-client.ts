@@ -3,7 +3,7 @@ import path from 'node:path';
 import { releases, type Release } from '../../releases.ts';
 import type { Client } from './client.ts';
 
-/** The client in the file named for a release. A release without one gets the newest client before it. */
+/** Returns the client in the file named for a release. A release without one gets the newest client before it. */
 export async function findClient(release: Release): Promise<Client> {
   const file = releases
     .slice(0, releases.indexOf(release) + 1)

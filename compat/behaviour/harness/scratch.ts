@@ -21,7 +21,7 @@ export function compileCacheFolder(): string {
   return path.join(currentScratch(), 'compile-cache');
 }
 
-/** The last lines of each log that a platform or a service wrote. */
+/** Reads the last lines of each log that a platform or a service wrote. */
 export function readLogEnds(scratch: string): string[] {
   return globSync('*/{platform,output,*-process}.log', { cwd: scratch }).flatMap((file) => {
     const lines = readFileSync(path.join(scratch, file), 'utf8').split('\n').filter(Boolean).slice(-LOG_LINES);

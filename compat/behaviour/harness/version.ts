@@ -14,7 +14,7 @@ export async function versionOf(release: Release): Promise<Version> {
   return { name: release.version, root: await installRelease(release) };
 }
 
-/** The Node.js that the version's own lock file names. */
+/** Returns the Node.js that the version's own lock file names. */
 export function nodeOf({ root }: Version): string {
   return path.join(root, 'node_modules/.bin/node');
 }

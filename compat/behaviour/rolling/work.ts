@@ -25,7 +25,7 @@ export const workOf: Record<string, { unit: string; samples?: RegExp }> = {
 
 const markOf = ({ name }: Version) => name.replaceAll(/\W/g, '_');
 
-/** A database URL whose sessions say which version they belong to. */
+/** Returns a database URL whose sessions say which version they belong to. */
 export function markedAs(version: Version, url: string): string {
   return `${url}${url.includes('?') ? '&' : '?'}options=${encodeURIComponent(`-c compat.version=${markOf(version)}`)}`;
 }
@@ -36,7 +36,10 @@ export async function startNotingAppends(databaseUrl: (name: string) => string):
     if (!samples) await sql(databaseUrl(service), NOTE_APPENDS);
 }
 
-/** A count that grows while the process works. Only the difference between two counts of one process has a meaning. */
+/**
+ * Returns a count that grows while the process works. Only the difference between two counts of one process has a
+ * meaning.
+ */
 export async function countWork(
   { service, admin }: ServiceProcess,
   version: Version,

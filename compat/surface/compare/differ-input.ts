@@ -22,7 +22,7 @@ export function wrapSchemas(schemas: Record<string, DirectedSchema>): JsonObject
   return { paths: Object.fromEntries(paths) };
 }
 
-/** An OpenAPI document of the operations of all `documents`, in the form in which oasdiff judges them best. */
+/** Builds an OpenAPI document of the operations of all `documents`, in the form in which oasdiff judges them best. */
 export function prepareDocument(...documents: JsonObject[]): JsonObject {
   const paths: Record<string, JsonObject> = {};
   for (const document of documents)

@@ -40,7 +40,7 @@ function kindOf(pattern: string): Kind {
   return kind;
 }
 
-/** A break without its release, as exceptions match it. */
+/** Describes a break without its release, as exceptions match it. */
 export function describeBreak({ kind, what, how }: Break): string {
   return `${kind}: ${what}: ${how}`;
 }

@@ -8,7 +8,7 @@ import type { Finding } from './differ-findings.ts';
 
 const OASDIFF = path.join(import.meta.dirname, '../../node_modules/.bin/oasdiff');
 
-/** All changes between two OpenAPI documents, as oasdiff finds them. */
+/** Finds all changes between two OpenAPI documents, as oasdiff finds them. */
 export async function runOasdiff(before: JsonObject, after: JsonObject): Promise<Finding[]> {
   const cwd = await mkdtemp(path.join(tmpdir(), 'tradewind-oasdiff-'));
   try {

@@ -2,7 +2,7 @@ import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 
 /**
- * The environment in which a process loads a probe before its own code. A probe watches a library, so it knows
+ * Returns the environment in which a process loads a probe before its own code. A probe watches a library, so it knows
  * nothing of the files of the program.
  * @param output the file that the probe writes its findings to, as JSON
  */

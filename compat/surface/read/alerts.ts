@@ -12,7 +12,10 @@ export function hasHelm(): boolean {
   return spawnSync('helm', ['version']).error === undefined;
 }
 
-/** The alerts and recorded series of the platform's chart. Routes of Alertmanager match an alert's name and labels. */
+/**
+ * Reads the alerts and recorded series of the platform's chart. Routes of Alertmanager match an alert's name and
+ * labels.
+ */
 export async function readAlerts(tree: Tree): Promise<Part> {
   await tree.run('helm', ['dependency', 'build', '--skip-refresh', 'charts/platform']);
   const flags = ['--namespace=tradewind', '--kube-version=1.34.0'];

@@ -6,7 +6,7 @@ import { withProbe } from '../probes/probe.ts';
 import type { Fact, Facts } from '../surface.ts';
 import type { Tree } from '../tree/tree.ts';
 
-/** The program that npm installs as `tradewind`. */
+/** Returns the program that npm installs as `tradewind`. */
 export function findCommandLine(tree: Tree): string {
   const { bin } = JSON.parse(tree.read('package.json')) as { bin: { tradewind: string } };
   return tree.path(bin.tradewind);

@@ -17,7 +17,7 @@ interface Definition {
   spec: { scope: string; names: { kind: string; singular: string; shortNames?: string[] }; versions: Version[] };
 }
 
-/** The custom resources of the charts. Users write a resource's `spec` and read its `status`. */
+/** Reads the custom resources of the charts. Users write a resource's `spec` and read its `status`. */
 export function readCrds(tree: Tree): Part {
   const facts: Facts = {};
   const schemas: Record<string, DirectedSchema> = {};

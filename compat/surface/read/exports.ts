@@ -14,8 +14,8 @@ interface Manifest {
 }
 
 /**
- * Each import path and exported name of the packages that `make packages` packs, as a project that installs them has
- * them. Of the root package: its command, and the modules that its `types` declare.
+ * Reads each import path and exported name of the packages that `make packages` packs, as a project that installs them
+ * has them. Of the root package: its command, and the modules that its `types` declare.
  */
 export async function readExports(tree: Tree): Promise<Part> {
   const { name, bin = {}, engines, types } = JSON.parse(tree.read('package.json')) as Manifest;

@@ -2,8 +2,8 @@ import { isObject, type Json } from '@tradewind/evolution/json.ts';
 import type { Facts } from '../surface.ts';
 
 /**
- * The shape of what a command printed: one JSON value, or one on each line. Each place, such as `.lines[].quantity`,
- * is a fact with the types that were seen there.
+ * Describes the shape of what a command printed: one JSON value, or one on each line. Each place, such as
+ * `.lines[].quantity`, is a fact with the types that were seen there.
  */
 export function describeShape(subject: string, printed: string): Facts {
   const facts: Facts = {};

@@ -1,7 +1,7 @@
 import type { Facts, Part } from '../surface.ts';
 import type { Tree } from '../tree/tree.ts';
 
-/** The targets that `make` lists, the variables that it names for each, and the Makefile's defaults. */
+/** Reads the targets that `make` lists, the variables that it names for each, and the Makefile's defaults. */
 export async function readMake(tree: Tree): Promise<Part> {
   const facts: Facts = {};
   for (const [, target, help = ''] of (await tree.run('make', [])).matchAll(/^ +make (\S+) +(.*)$/gm)) {

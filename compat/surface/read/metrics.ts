@@ -10,7 +10,7 @@ import type { Facts, Part } from '../surface.ts';
  */
 const OF_THE_LIBRARY = /^(?!process_cpu_seconds_total$|nodejs_eventloop_lag_seconds$)(process|nodejs)_/;
 
-/** The metrics that each process serves at `/metrics`, with their types, labels and buckets. */
+/** Reads the metrics that each process serves at `/metrics`, with their types, labels and buckets. */
 export async function readMetrics(platform: RunningPlatform, processes: RunningProcess[]): Promise<Part> {
   const facts: Facts = {};
   const embedded = { name: 'embedded', admin: platform.gateway, probed: platform.probed };

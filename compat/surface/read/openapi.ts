@@ -5,7 +5,7 @@ import type { RunningProcess } from '../running/processes.ts';
 import { objectsIn, type Fact, type Part } from '../surface.ts';
 import { poll } from '../tree/poll.ts';
 
-/** The public document as the gateway serves it, and of each service the operations that are not in that one. */
+/** Reads the public document as the gateway serves it, and of each service the operations that are not in that one. */
 export async function readOpenApi(platform: RunningPlatform, processes: RunningProcess[]): Promise<Part> {
   const services = new Map<string, JsonObject>();
   for (const { name, api } of processes)
@@ -31,7 +31,9 @@ async function fetchDocument(origin: string): Promise<JsonObject | undefined> {
   return { paths, components };
 }
 
-/** The problem codes of each operation. No schema lists them: they are the names of each response's examples. */
+/**
+ * Describes the problem codes of each operation. No schema lists them: they are the names of each response's examples.
+ */
 function describeProblems(document: JsonObject): [string, Fact][] {
   return operationsOf(document).map(({ path, method, operation }) => {
     const problems = objectsIn(operation.responses).flatMap(([status, { content }]) =>

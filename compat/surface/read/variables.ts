@@ -10,14 +10,16 @@ const PRINT_OPERATOR_SCHEMA = `
   const [{ config }, { z }] = await Promise.all([import('./operator/config.ts'), import('zod')]);
   console.log(JSON.stringify(z.toJSONSchema(config, { io: 'input', unrepresentable: 'any' })));`;
 
-/** The variables of each service and of the operator by their schemas, and those of other programs by the source. */
+/**
+ * Reads the variables of each service and of the operator by their schemas, and those of other programs by the source.
+ */
 export async function readVariables(tree: Tree): Promise<Part> {
   const ofServices = describeServiceVariables(tree.read('docs/configuration.md'));
   const ofOperator = existsSync(tree.path('operator')) ? await readOperatorVariables(tree) : {};
   return { facts: { ...ofServices, ...ofOperator, ...readProgramVariables(tree, ofServices) } };
 }
 
-/** The variables of docs/configuration.md, for each service that reads them. */
+/** Describes the variables of docs/configuration.md, for each service that reads them. */
 function describeServiceVariables(page: string): Facts {
   const services = [...page.matchAll(/^### (\S+)$/gm)].map(([, name = '']) => name);
   const facts: Facts = Object.fromEntries(services.map((service) => [service, {}]));

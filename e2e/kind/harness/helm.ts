@@ -53,7 +53,10 @@ export async function installOperator(cluster: Cluster, image: string): Promise<
   await helm(cluster, ['install', 'operator', path.join(CHARTS, 'operator'), ...set, ...WAIT]);
 }
 
-/** The manifests of an installation in that namespace. @param file of values, in the chart's folder */
+/**
+ * Renders the manifests of an installation in that namespace.
+ * @param file of values, in the chart's folder
+ */
 export async function template(cluster: Cluster, file: string): Promise<string> {
   await helm(cluster, ['dependency', 'build', CHART]);
   return helm(cluster, ['template', RELEASE, CHART, '--validate', '--values', path.join(CHART, file)]);
@@ -67,7 +70,7 @@ export function rollback(cluster: Cluster, to: number): Promise<string> {
   return helm(cluster, ['rollback', RELEASE, String(to), ...WAIT]);
 }
 
-/** Number and status of the newest revision. */
+/** Returns the number and status of the newest revision. */
 export async function revision(cluster: Cluster): Promise<{ number: number; status: string }> {
   const [newest] = JSON.parse(await helm(cluster, ['history', RELEASE, '--max', '1', '--output', 'json'])) as {
     revision: number;

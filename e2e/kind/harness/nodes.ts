@@ -13,17 +13,26 @@ export function workersOf(cluster: Cluster): Promise<string[]> {
   return nodesLabelled(cluster, '!node-role.kubernetes.io/control-plane');
 }
 
-/** The node that runs the API server. @throws Error when there is none */
+/**
+ * Returns the node that runs the API server.
+ * @throws Error when there is none
+ */
 export async function controlPlaneOf(cluster: Cluster): Promise<string> {
   return requireNode((await nodesLabelled(cluster, 'node-role.kubernetes.io/control-plane'))[0], 'no control plane');
 }
 
-/** The node that runs PostgreSQL. @throws Error when it is not ready */
+/**
+ * Returns the node that runs PostgreSQL.
+ * @throws Error when it is not ready
+ */
 export async function postgresNodeOf(cluster: Cluster): Promise<string> {
   return requireNode((await readyPodOf(cluster, 'postgres')).spec.nodeName, 'no node for PostgreSQL');
 }
 
-/** A worker that does not run PostgreSQL. @throws Error when there is none */
+/**
+ * Returns a worker that does not run PostgreSQL.
+ * @throws Error when there is none
+ */
 export async function workerWithoutPostgres(cluster: Cluster): Promise<string> {
   const home = await postgresNodeOf(cluster);
   return requireNode(

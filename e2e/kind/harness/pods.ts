@@ -37,7 +37,10 @@ export async function servicePodsOn(cluster: Cluster, node: string): Promise<Pod
   return items;
 }
 
-/** A ready pod of a service or server. @throws Error when there is none */
+/**
+ * Returns a ready pod of a service or server.
+ * @throws Error when there is none
+ */
 export async function readyPodOf(cluster: Cluster, name: string): Promise<Pod> {
   const pod = (await podsOf(cluster, name)).find(isReady);
   if (!pod) throw new Error(`no pod of ${name} is ready`);
@@ -108,7 +111,7 @@ export class PodProcess {
     return Number(await docker('exec', this.#node, 'sh', '-c', `kill -${signal} ${this.#pid} && date +%s%3N`));
   }
 
-  /** The kernel's state of the process: `T` when it is stopped. */
+  /** Returns the kernel's state of the process: `T` when it is stopped. */
   async state(): Promise<string> {
     const stat = await docker('exec', this.#node, 'cat', `/proc/${this.#pid}/stat`);
     return stat.slice(stat.lastIndexOf(')') + 2, stat.lastIndexOf(')') + 3);

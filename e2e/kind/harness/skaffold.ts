@@ -137,7 +137,10 @@ async function applySync(target: SkaffoldTarget, exec: string[], { write, remove
   if (remove.length > 0) await kubectl(target, [...exec, '--', 'rm', '-rf', '--', ...remove]);
 }
 
-/** A tar archive without entries for folders. @param files texts by absolute path */
+/**
+ * Creates a tar archive without entries for folders.
+ * @param files texts by absolute path
+ */
 function archive(files: Map<string, string>): string {
   const staged = mkdtempSync(path.join(tmpdir(), 'tradewind-sync-'));
   try {

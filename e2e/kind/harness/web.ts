@@ -114,7 +114,7 @@ export async function clientNode(cluster: Cluster): Promise<string | undefined> 
   return (await readyPodOf(cluster, CLIENT)).spec.nodeName;
 }
 
-/** Ready pods that the Deployment counts as its own. */
+/** Returns ready pods that the Deployment counts as its own. */
 export async function webPods(cluster: Cluster): Promise<Pod[]> {
   const selector = [...Object.entries(labels).map(([key, value]) => `${key}=${value}`), '!tradewind.dev/taken-out'];
   const pods = ['get', 'pods', '--selector', selector.join(',')];

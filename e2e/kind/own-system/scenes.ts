@@ -97,7 +97,7 @@ async function checkLedger(hotel: UsersProject, { acknowledged } = { acknowledge
   return 'the ledger holds';
 }
 
-/** The name of the workload of each pod that runs and is not ending, by the pod's UID. */
+/** Returns the name of the workload of each pod that runs and is not ending, by the pod's UID. */
 async function podsByUid(cluster: Cluster): Promise<Map<string, string>> {
   const { items } = await kubectlJson<{ items: Pod[] }>(cluster, [
     'get',

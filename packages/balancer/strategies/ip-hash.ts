@@ -7,8 +7,8 @@ const BOUND = 1.25;
 const ALWAYS_ROOM = 10;
 
 /**
- * Each client keeps its replica (rendezvous hashing): where one leaves, only its own clients move; where one joins, it
- * takes its share from all others.
+ * Creates the strategy in which each client keeps its replica (rendezvous hashing): where one leaves, only its own
+ * clients move; where one joins, it takes its share from all others.
  */
 export function ipHash(random: Random): Strategy {
   return (candidates, client) => {

@@ -18,7 +18,7 @@ afterEach(async () => {
   for (const close of closing.splice(0).reverse()) await close();
 });
 
-/** A replica that answers with its name, once `ready` lets it. */
+/** Starts a replica that answers with its name, once `ready` lets it. */
 async function replica(
   name: string,
   { port = 0, ready }: { port?: number; ready?: (path: string) => Promise<unknown> } = {},
@@ -160,7 +160,7 @@ test('a single replica that restarts is reached again', async () => {
   expect(await ask(client)).toBe('two');
 });
 
-/** A replica that says when it is about to stop, as `service-runner` does. */
+/** Starts a replica that says when it is about to stop, as `service-runner` does. */
 async function startDrainable(port = 0) {
   const reasons: string[] = [];
   const serve = async () => ({ status: 200, headers: {}, body: '' });

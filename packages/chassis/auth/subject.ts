@@ -5,9 +5,9 @@ import { id } from '@tradewind/messages/id.ts';
 const [ESCAPED_PREFIX, HASHED_PREFIX] = ['_.', '-.'];
 
 /**
- * The caller's id for a token's subject. A subject that is a valid id stays as it is. In any other, each byte except
- * letters, digits, `-` and `_` becomes `.` and two hexadecimal digits, after the prefix `_.`. If the result is too
- * long, the id is the subject's SHA-256 in base64url, after the prefix `-.`.
+ * Returns the caller's id for a token's subject. A subject that is a valid id stays as it is. In any other, each byte
+ * except letters, digits, `-` and `_` becomes `.` and two hexadecimal digits, after the prefix `_.`. If the result is
+ * too long, the id is the subject's SHA-256 in base64url, after the prefix `-.`.
  */
 export function subjectToId(subject: string): string {
   if (id.safeParse(subject).success && !subject.startsWith(ESCAPED_PREFIX) && !subject.startsWith(HASHED_PREFIX))

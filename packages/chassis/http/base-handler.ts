@@ -108,7 +108,10 @@ function toResponseHeaders(
   return all;
 }
 
-/** @param all the headers of the response, which this function completes. */
+/**
+ * Completes a response before it is sent.
+ * @param all the headers of the response, which this function completes.
+ */
 function finalizeResponse(
   { status, body, rest }: RawResponse,
   all: RawResponse['headers'],

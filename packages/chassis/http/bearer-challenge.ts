@@ -6,7 +6,7 @@ interface Challenge {
   scope?: string[];
 }
 
-/** Value of `WWW-Authenticate` for bearer tokens (RFC 6750, section 3). */
+/** Returns the value of `WWW-Authenticate` for bearer tokens (RFC 6750, section 3). */
 export function bearerChallenge({ error, description, scope }: Challenge = {}): string {
   const parameters = {
     realm: 'tradewind',

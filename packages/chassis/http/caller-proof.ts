@@ -10,7 +10,7 @@ import { parseTraceparent } from './trace-context.ts';
 const PROOF = 'x-caller-proof';
 const LOG_INTERVAL_MS = 60_000;
 
-/** An HTTP client that signs `x-caller`. The signature is valid for that caller and deadline only. */
+/** Creates an HTTP client that signs `x-caller`. The signature is valid for that caller and deadline only. */
 export function signCallers(http: HttpClient, secret: string): HttpClient {
   return {
     send(request) {

@@ -3,7 +3,10 @@ import { bearerChallenge } from './bearer-challenge.ts';
 import { Problem } from './problem.ts';
 import type { Caller, Route } from './route.ts';
 
-/** The value of `x-caller`: `customer:ID`, `operator:NAME`, `listener:NAME` or `service:NAME`; undefined for an anonymous caller. */
+/**
+ * Returns the value of `x-caller`: `customer:ID`, `operator:NAME`, `listener:NAME` or `service:NAME`; undefined for an
+ * anonymous caller.
+ */
 export function encodeCaller(caller: Caller): string | undefined {
   switch (caller.role) {
     case 'anonymous':

@@ -13,7 +13,7 @@ const CONNECTION_HEADERS = new Set([
   'server',
 ]);
 
-/** The headers that a proxy forwards: all but the hop-by-hop ones and those that `connection` names. */
+/** Returns the headers that a proxy forwards: all but the hop-by-hop ones and those that `connection` names. */
 export function endToEndHeaders<Value extends string | string[] | undefined>(
   headers: Record<string, Value>,
 ): Record<string, Value> {

@@ -15,9 +15,9 @@ export interface HandlerSettings {
 }
 
 /**
- * The whole HTTP pipeline of a service, without sockets: routing, roles, schemas, idempotency keys, preconditions,
- * deadlines, trace context, problems, metrics and access log. Express and the simulation call the same handler. It
- * never rejects, and serves the service's OpenAPI document at `/openapi.json`.
+ * Creates the whole HTTP pipeline of a service, without sockets: routing, roles, schemas, idempotency keys,
+ * preconditions, deadlines, trace context, problems, metrics and access log. Express and the simulation call the same
+ * handler. It never rejects, and serves the service's OpenAPI document at `/openapi.json`.
  */
 export function createServiceHandler(
   service: ServedService,

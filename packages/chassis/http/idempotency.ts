@@ -40,7 +40,10 @@ function parseKey(header: string): Pick<IdempotencyKey, 'key' | 'alias'> | undef
   return fitsBare ? { key, alias: header } : { key };
 }
 
-/** The key of a request to a route with `idempotent: true`. @throws Problem `idempotency-key-missing` on any other route */
+/**
+ * Returns the key of a request to a route with `idempotent: true`.
+ * @throws Problem `idempotency-key-missing` on any other route
+ */
 export function requireIdempotencyKey({ idempotency }: RouteRequest): IdempotencyKey {
   if (!idempotency) throw new Problem('idempotency-key-missing', 'This needs an Idempotency-Key.');
   return idempotency;

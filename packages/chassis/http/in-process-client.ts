@@ -2,7 +2,7 @@ import type { Clock } from '../clock.ts';
 import { httpErrors, type HttpClient } from './client.ts';
 import type { Handler } from './raw.ts';
 
-/** An HTTP client that calls handlers in the same process, without sockets. */
+/** Creates an HTTP client that calls handlers in the same process, without sockets. */
 export function createInProcessHttpClient(
   handlers: (service: string) => Handler | undefined,
   clock: Clock,

@@ -52,7 +52,7 @@ export async function invoke(
   });
 }
 
-/** A route may pass the signal on to any library. */
+/** Gives the request a native AbortSignal, since a route may pass the signal on to any library. */
 function withNativeSignal(raw: RawRequest): RawRequest {
   return raw.signal ? { ...raw, signal: toNativeSignal(raw.signal) } : raw;
 }

@@ -21,14 +21,14 @@ export interface MappedProblem {
   unexpected: boolean;
 }
 
-/** The stable URI of a problem type. */
+/** Returns the stable URI of a problem type. */
 export function problemType(code: string): string {
   return `https://tradewind.dev/problems/${code}`;
 }
 
 /**
- * The problem for an error: the one of its code in `kinds` or in the general problems, `service-unavailable` for other
- * errors that a retry may fix, and `internal`, without any detail, for all others.
+ * Returns the problem for an error: the one of its code in `kinds` or in the general problems, `service-unavailable`
+ * for other errors that a retry may fix, and `internal`, without any detail, for all others.
  */
 export function mapErrorToProblem(error: unknown, kinds: ProblemKinds = {}, requestId?: string): MappedProblem {
   const code = findProblemCode(error, kinds);

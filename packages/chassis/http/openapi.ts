@@ -143,7 +143,7 @@ function describeResponse(
   };
 }
 
-/** If a route and a problem have the same status, one response describes both. */
+/** Merges a route's responses with those of its problems. If both have the same status, one response describes both. */
 function mergeResponses(
   own: Record<string, ResponseObject>,
   problems: Record<string, ResponseObject>,

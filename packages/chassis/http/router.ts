@@ -59,7 +59,7 @@ export function hasTail({ path }: Pick<RoutePattern, 'path'>): boolean {
   return path.endsWith('+}');
 }
 
-/** Path and query string of a request target, without the question mark. */
+/** Splits a request target into its path and its query string, without the question mark. */
 export function splitTarget(target: string): { path: string; query: string } {
   const mark = target.indexOf('?');
   return mark < 0 ? { path: target, query: '' } : { path: target.slice(0, mark), query: target.slice(mark + 1) };

@@ -7,7 +7,7 @@ const MAX_ERRORS = 20;
 
 export type FieldError = { pointer: string; detail: string };
 
-/** The problem `request-invalid` with the invalid fields. */
+/** Creates the problem `request-invalid` with the invalid fields. */
 export function requestInvalid(errors: FieldError[]): Problem {
   const shown = errors
     .slice(0, MAX_ERRORS)
@@ -15,7 +15,7 @@ export function requestInvalid(errors: FieldError[]): Problem {
   return new Problem('request-invalid', 'The request does not fit the schema.', { errors: shown });
 }
 
-/** JSON pointer (RFC 6901) to a field of the request, such as `/body/lines/0/quantity`. */
+/** Returns the JSON pointer (RFC 6901) to a field of the request, such as `/body/lines/0/quantity`. */
 export function jsonPointer(path: PropertyKey[]): string {
   return path.map((step) => `/${String(step).replaceAll('~', '~0').replaceAll('/', '~1')}`).join('');
 }

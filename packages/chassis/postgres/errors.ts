@@ -4,7 +4,7 @@ import pg from 'pg';
 /** SQLSTATE classes of permanent errors: data exception, integrity violation, syntax or access rule, program limit. */
 const PERMANENT_ERROR_CLASSES = new Set(['22', '23', '42', '54']);
 
-/** The code of an error from the server. Do not match its message: the server may translate it. */
+/** Returns the code of an error from the server. Do not match its message: the server may translate it. */
 export function sqlstate(error: unknown): string | undefined {
   return error instanceof pg.DatabaseError ? error.code : undefined;
 }

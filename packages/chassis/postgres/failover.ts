@@ -72,7 +72,10 @@ export class Failover {
     Failover.#open.delete(this.#key);
   }
 
-  /** The given URL with the primary as its only host. @throws Error if no host is the primary */
+  /**
+   * Returns the given URL with the primary as its only host.
+   * @throws Error if no host is the primary
+   */
   async locate(url: string): Promise<string> {
     return splitHosts(url)[this.#place ?? (await this.#find(url))] ?? url;
   }
@@ -140,7 +143,10 @@ export class Failover {
     return this.#search;
   }
 
-  /** Behind one address, whoever owns the address says which server is the primary. */
+  /**
+   * Returns the lowest timeline that a primary may have. With a single address, whoever owns the address decides which
+   * server is the primary.
+   */
   #minTimeline(): number {
     return this.#isList ? (this.#primary?.timeline ?? 0) : 0;
   }

@@ -1,7 +1,7 @@
 /** Splits a URL into what precedes its hosts, the hosts, and what follows them. */
 const URL_PARTS = /^([^/]+:\/\/(?:[^/?#]*@)?)([^/?#]*)(.*)$/s;
 
-/** One URL for each host of `postgres://user@first:5432,second:5432/database`, a list as libpq reads it. */
+/** Returns one URL for each host of `postgres://user@first:5432,second:5432/database`, a list as libpq reads it. */
 export function splitHosts(url: string): [string, ...string[]] {
   const [, before = '', hosts = '', after = ''] = URL_PARTS.exec(url) ?? [];
   const [first, ...others] = hosts.split(',').map((host) => before + host + after);
@@ -14,12 +14,12 @@ export function isPostgresUrl(text: string): boolean {
   return urls.every((url) => url && /^postgres(ql)?:$/.test(url.protocol) && (urls.length === 1 || url.hostname));
 }
 
-/** The name of the URL's database. */
+/** Returns the name of the URL's database. */
 export function databaseOf(url: string): string {
   return new URL(splitHosts(url)[0]).pathname.slice(1);
 }
 
-/** A parameter of the URL's query, which holds for all of its hosts. */
+/** Returns a parameter of the URL's query, which holds for all of its hosts. */
 export function parameterOf(url: string, name: string): string | undefined {
   return URL.parse(splitHosts(url)[0])?.searchParams.get(name) ?? undefined;
 }

@@ -60,7 +60,7 @@ test('a refusal counts as final only if every host refuses', async () => {
   await expect(choose('locked,dead')).rejects.not.toHaveProperty('code');
 });
 
-/** A port that leads to the tests' server until it is closed. */
+/** Opens a port that leads to the tests' server until it is closed. */
 async function openHost(server: PostgresClient): Promise<{ host: string; close(): void }> {
   const cuts: (() => void)[] = [];
   const proxy = createServer((client) => {

@@ -22,7 +22,10 @@ export type AskHost = (url: string) => Promise<Primary | undefined>;
 /** Once one host has answered as a primary, the others have this long to answer with a higher timeline. */
 const GRACE_MS = 250;
 
-/** @returns undefined if the connection leads to a standby */
+/**
+ * Asks a server for its start time and timeline.
+ * @returns undefined if the connection leads to a standby
+ */
 export async function readPrimary(connection: Connection): Promise<Primary | undefined> {
   const { rows } = await connection.query<Omit<Primary, 'timeline'>>(
     `select extract(epoch from pg_postmaster_start_time())::text as "startedAt",

@@ -1,8 +1,8 @@
 import type { Random } from '../random.ts';
 
 /**
- * Reproducible randomness: the same seed gives the same numbers and ids on every machine. Ids look like UUIDs of
- * version 7 with a counter in place of the time, so that later ones sort after earlier ones.
+ * Creates a reproducible source of randomness: the same seed gives the same numbers and ids on every machine. Ids look
+ * like UUIDs of version 7 with a counter in place of the time, so that later ones sort after earlier ones.
  * @param seed a number, or a name such as `7:orders` for an independent sequence under seed 7
  */
 export function seededRandom(seed: number | string): Random {
@@ -37,7 +37,7 @@ function sfc32(seed: number | string): () => number {
   return next;
 }
 
-/** FNV-1a, 32 bits: gives similar seeds different states. */
+/** Computes the 32-bit FNV-1a hash, which gives similar seeds different states. */
 function hash(text: string): number {
   let value = 0x811c9dc5;
   for (let index = 0; index < text.length; index += 1) value = Math.imul(value ^ text.charCodeAt(index), 0x01000193);

@@ -2,7 +2,7 @@ import { randomFillSync } from 'node:crypto';
 import type { Random } from '../random.ts';
 
 const DIGITS = Buffer.from('0123456789abcdef');
-/** Where the digits of the counter begin in an id, and where those of each random byte do. */
+/** The positions in an id at which the counter's digits and each random byte's digits begin. */
 const COUNT_AT = 15;
 const TAIL_AT = [19, 21, 24, 26, 28, 30, 32, 34];
 const POOL_BYTES = 8192;

@@ -47,7 +47,7 @@ export class AggregateExecutor implements Executor {
     });
   }
 
-  /** The state of an aggregate as the store holds it now; version 0 if it has no events. */
+  /** Reads the state of an aggregate as the store holds it now; version 0 if it has no events. */
   load(id: string): Promise<VersionedState<unknown>> {
     return this.#states.loadOne(this.#streamOf(id), true);
   }

@@ -99,7 +99,10 @@ export class Guard {
     return { receiptId: undoes, compensation: { id, unless: undoesunless.split(' ') } };
   }
 
-  /** Most commands are new: the receipt is first assumed to be absent, and the append checks that. */
+  /**
+   * Handles a guarded command. Most commands are new: the receipt is first assumed to be absent, and the append checks
+   * that.
+   */
   async #handle(guarded: Guarded, known = guarded.compensation ? undefined : NO_RECEIPT): Promise<void> {
     await retryOnConflict(this.#context.runtime, async (again) =>
       this.#attempt(guarded, (!again && known) || (await this.#findReceipt(guarded)), again),

@@ -36,7 +36,10 @@ const KAFKA_RECORD = {
   },
 };
 
-/** The AsyncAPI 3 document of everything that the services of a system send to each other. It refers to no other file. */
+/**
+ * Builds the AsyncAPI 3 document of everything that the services of a system send to each other. It refers to no other
+ * file.
+ */
 export function asyncApiOf(
   system: System,
   { title = `${system.name} messages`, version, license }: AsyncApiInfo,

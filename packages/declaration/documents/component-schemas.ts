@@ -24,7 +24,10 @@ export function schemaReference(name: string): { $ref: string } {
   return { $ref: `#/components/schemas/${name}` };
 }
 
-/** The schemas of an AsyncAPI document: the envelope, and the data of each version of each message by its wire type. */
+/**
+ * Builds the schemas of an AsyncAPI document: the envelope, and the data of each version of each message by its wire
+ * type.
+ */
 export function componentSchemasOf(messages: Message[]): Record<string, object> {
   const envelope = toComponent(ENVELOPE, envelopeSchema);
   const data = messages.flatMap(versionsOf).map(({ wireType, schema }) => [wireType, toComponent(wireType, schema)]);
@@ -34,7 +37,10 @@ export function componentSchemasOf(messages: Message[]): Record<string, object> 
   };
 }
 
-/** AsyncAPI's schemas extend draft 7. A reference within a schema must start at the root of the whole document. */
+/**
+ * Converts a schema to an AsyncAPI component. AsyncAPI's schemas extend draft 7. A reference within a schema must start
+ * at the root of the whole document.
+ */
 function toComponent(name: string, schema: z.ZodType): { properties?: object } {
   const standalone = z.toJSONSchema(schema, { io: 'input', target: 'draft-7' });
   delete standalone.$schema;

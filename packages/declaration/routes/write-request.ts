@@ -73,7 +73,10 @@ export function isOwnedBy(caller: Caller, { owner }: Pick<RouteSpec, 'owner'>, f
   return (fields as Record<string, unknown> | null | undefined)?.[owner] === caller.customerId;
 }
 
-/** The schema of a path whose only parameter is an id. @throws CodedError `declaration-invalid` */
+/**
+ * Returns the schema of a path whose only parameter is an id.
+ * @throws CodedError `declaration-invalid`
+ */
 export function idParam({ path, params }: RouteSpec): { schema: z.ZodType; read(params: unknown): string } {
   const [name] = params;
   if (name === undefined || params.length > 1) refuseDeclaration(`${path} needs one parameter, the id: ${path}/{id}`);

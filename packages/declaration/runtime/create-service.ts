@@ -122,7 +122,7 @@ function startWorkers(
   return [watch, startPruning({ store, ...options }, pruning), relay];
 }
 
-/** The values of the settings that have a default. */
+/** Returns the values of the settings that have a default. */
 export function defaultsOf({ settings }: DeclaredService): SettingValues {
   return Object.fromEntries(
     Object.entries(settings).map(([name, schema]) => [name, z.safeParse(schema, undefined).data]),

@@ -37,7 +37,7 @@ export class DurableState {
     return this.streams.get(stream)?.length ?? 0;
   }
 
-  /** The events beyond a position, in order. */
+  /** Returns the events beyond a position, in order. */
   eventsAfter(position: number, limit = Infinity): StoredEvent[] {
     const { events } = this;
     let from = 0;
@@ -49,7 +49,7 @@ export class DurableState {
     return events.slice(from, from + limit);
   }
 
-  /** The events beyond a position that wait for the log, in order. */
+  /** Returns the events beyond a position that wait for the log, in order. */
   waitingEvents(after = 0, limit = Infinity): StoredEvent[] {
     const passed = [...this.outbox.log.values()].filter(({ position }) => position > after);
     return [...passed, ...this.eventsAfter(Math.max(after, this.relayPosition), limit)].slice(0, limit);

@@ -22,7 +22,7 @@ export interface MemoryEventStoreOptions {
   durable?: DurableState;
 }
 
-/** A store in memory. Every call takes effect at once; what it returns is frozen, not copied. */
+/** Creates a store in memory. Every call takes effect at once; what it returns is frozen, not copied. */
 export function memoryEventStore(options: MemoryEventStoreOptions): EventStore & Outbox {
   const { topic, name, clock, wakeup, durable = new DurableState() } = options;
   return {

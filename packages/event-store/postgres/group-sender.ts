@@ -93,7 +93,7 @@ export class GroupSender<Item extends { keys: string[]; locks: number }, Result>
     this.#schedule();
   }
 
-  /** How many of the ready items fit in one group, at most `most`. */
+  /** Returns how many of the ready items fit in one group, at most `most`. */
   #fitting(most: number): number {
     const { size, locks } = this.#options;
     const limit = Math.min(size, most);

@@ -17,7 +17,7 @@ export class GroupSizer {
     this.#commitMs += NEWEST_WEIGHT * (Math.max(0, ms - items * ITEM_MS) - this.#commitMs);
   }
 
-  /** How many groups to make of `ready` items; at least one if none is in flight. */
+  /** Returns how many groups to make of `ready` items; at least one if none is in flight. */
   groupCount(ready: number, inFlight: number): number {
     const worth = this.#commitMs === 0 ? ready : Math.floor((ready * ITEM_MS) / this.#commitMs);
     return Math.max(worth, inFlight === 0 ? 1 : 0);

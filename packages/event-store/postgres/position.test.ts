@@ -80,7 +80,10 @@ async function publish(except?: string): Promise<void> {
   await remove(rows.map(({ id }) => id));
 }
 
-/** The position moves only after many events, so the page is filled up with ids that no event has. */
+/**
+ * Removes published events from the outbox. The position moves only after many events, so the page is filled up with
+ * ids that no event has.
+ */
 async function remove(ids: number[]): Promise<void> {
   expect(await store.removePublished('log', epoch, [...ids, ...Array<number>(100).fill(0)])).toBe(true);
 }

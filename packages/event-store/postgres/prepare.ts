@@ -10,7 +10,7 @@ export interface PreparedAppend {
   /** Versions that the streams are known to have reached: see stream-heads.ts. */
   heads: Map<string, number>;
   inbox?: string;
-  /** The response, once for each of its keys. */
+  /** The stored response, repeated for each of its idempotency keys. */
   responses: string[];
   tasks: string[];
   timers: string[];
@@ -71,7 +71,7 @@ function keysOf(writes: StreamWrite[], { inbox, response, timers, levels = [] }:
   ];
 }
 
-/** The values of `append_group`, in the order of its parameters. */
+/** Returns the values of `append_group`, in the order of its parameters. */
 export function createGroupParameters(group: PreparedAppend[], now: number): unknown[] {
   const writes = group.flatMap((append, at) => append.writes.map((write) => ({ ...write, owner: at + 1 })));
   return [
@@ -110,12 +110,15 @@ function list(items: string[]): string | null {
   return items.length > 0 ? `[${items.join(',')}]` : null;
 }
 
-/** The advisory locks of these names, in the order to take them. Names that share a lock only wait for each other. */
+/**
+ * Returns the advisory locks of these names, in the order to take them. Names that share a lock only wait for each
+ * other.
+ */
 export function lockKeys(names: string[]): number[] {
   return [...new Set(names.map(fnv1a))].sort((a, b) => a - b);
 }
 
-/** FNV-1a over UTF-16 code units, as a signed 32-bit integer. */
+/** Computes FNV-1a over UTF-16 code units, as a signed 32-bit integer. */
 function fnv1a(text: string): number {
   let hash = 0x811c9dc5;
   for (let at = 0; at < text.length; at += 1) hash = Math.imul(hash ^ text.charCodeAt(at), 0x01000193);

@@ -21,7 +21,10 @@ export function shareReads(database: Database): Pick<EventStore, 'load' | 'findL
   };
 }
 
-/** If the server refuses a statement, each of its calls is sent by itself: only the one at fault fails. */
+/**
+ * Lets concurrent calls share one statement. If the server refuses a statement, each of its calls is sent by itself:
+ * only the one at fault fails.
+ */
 function share<Wanted, Found>(maxWeight: number, send: (calls: Wanted[][]) => Promise<Found[][]>) {
   const batcher = new Batcher({ send, weigh: (wanted: Wanted[]) => wanted.length, maxWeight });
   return (wanted: Wanted[]): Promise<Found[]> =>

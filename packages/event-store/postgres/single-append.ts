@@ -116,7 +116,10 @@ function createStatementText(counts: number[], effects: EffectFlags): string {
   return `with ${[...parts, ...createEffectParts(effects, next)].join(',\n')}\nselect from stored`;
 }
 
-/** @param next numbers a parameter of that type. */
+/**
+ * Builds the parts of the statement that write an append's effects.
+ * @param next returns the placeholder of a new parameter of that type.
+ */
 function createEffectParts(effects: EffectFlags, next: (type: string) => string): string[] {
   const parts: string[] = [];
   if (effects.inbox)

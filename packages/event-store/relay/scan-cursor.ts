@@ -21,7 +21,7 @@ export class ScanCursor {
     this.#fullScanMs = fullScanMs;
   }
 
-  /** The id after which a scan at `now` begins. */
+  /** Returns the id after which a scan at `now` begins. */
   positionAt(now: number): number {
     while (this.#seen[0] && this.#seen[0].at <= this.#answeringMs - this.#trailMs)
       this.#position = Math.max(this.#position, this.#seen.shift()?.id ?? 0);

@@ -156,7 +156,7 @@ async function end(child: ChildProcess): Promise<void> {
   await exited;
 }
 
-/** Longest time in ms between two records after the fault. */
+/** Returns the longest time in ms between two records after the fault. */
 function longestPause(all: LogRecord[], since: number): number {
   const times = all
     .map(({ at }) => at)

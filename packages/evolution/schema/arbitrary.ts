@@ -18,7 +18,10 @@ export function arbitraryOf<Type extends z.ZodType>(schema: Type): fc.Arbitrary<
   return candidatesOf(schema).filter((data) => schema.safeParse(data).success) as fc.Arbitrary<z.infer<Type>>;
 }
 
-/** As `arbitraryOf`, but a refinement may refuse some or all of the data. @throws Error for a pattern that fast-check cannot follow. */
+/**
+ * Like `arbitraryOf`, but a refinement may refuse some or all of the data.
+ * @throws Error for a pattern that fast-check cannot follow.
+ */
 export function candidatesOf(schema: z.ZodType): fc.Arbitrary<unknown> {
   const document = z.toJSONSchema(schema, { io: 'input' }) as Schema;
   return generate(document, { document, depth: 0 });

@@ -27,7 +27,7 @@ interface Bound {
   excluded: boolean;
 }
 
-/** The upper bound of the values times `sign`, so that -1 gives the lower bound. */
+/** Returns the upper bound of the values times `sign`, so that -1 gives the lower bound. */
 function upperBound(schema: Schema, sign: 1 | -1): Bound {
   const [closed, open] =
     sign > 0 ? [schema.maximum, schema.exclusiveMaximum] : [schema.minimum, schema.exclusiveMinimum];

@@ -132,7 +132,10 @@ class Comparison {
   }
 }
 
-/** Why two schemas that differ cannot be compared by their keywords. A writer's refinement only makes it write less. */
+/**
+ * Returns why two schemas that differ cannot be compared by their keywords. A writer's refinement only makes it write
+ * less.
+ */
 function findObstacle(writer: Schema, reader: Schema): string | undefined {
   const writerTransforms = writer['x-code']?.some((each) => each.startsWith('transform'));
   if (reader['x-code'] || writerTransforms) return 'what its code, such as a refinement or a transform, accepts';
@@ -154,7 +157,7 @@ function fieldsOf({ properties = {}, required = [], additionalProperties = true 
   ]);
 }
 
-/** The field by which an object of a discriminated union is told from the others. */
+/** Returns the field by which an object of a discriminated union is told from the others. */
 function tagOf({ properties = {} }: Schema): { name: string; value: unknown } | undefined {
   const [name, schema] = Object.entries(properties).find(([, each]) => 'const' in each) ?? [];
   return name === undefined ? undefined : { name, value: schema?.const };

@@ -1,7 +1,7 @@
 import { isObject, type Json } from '../json.ts';
 import type { Schema } from './describe.ts';
 
-/** The schema that a `$ref` of a document points at, with the keywords that stand beside the reference. */
+/** Returns the schema that a `$ref` of a document points at, with the keywords that stand beside the reference. */
 export function resolve(schema: Schema | boolean, document: Schema): Schema {
   if (typeof schema === 'boolean') return schema ? {} : { not: {} };
   const { $ref: reference, ...siblings } = schema;
@@ -41,7 +41,7 @@ export function variantsOf(schema: Schema): Schema[] | undefined {
   return type === 'null' ? [{ const: null }] : undefined;
 }
 
-/** The JSON type of a single alternative; `any` if it allows every value. An integer is a number. */
+/** Returns the JSON type of a single alternative; `any` if it allows every value. An integer is a number. */
 export function typeOf(schema: Schema): string {
   if ('const' in schema) return schema.const === null ? 'null' : typeof schema.const;
   return schema.type === 'integer' ? 'number' : String(schema.type ?? 'any');

@@ -6,7 +6,7 @@ import type { Caller } from '@tradewind/chassis/http/route.ts';
 const NO_TOKEN = 'The Authorization header has no bearer token.';
 
 /**
- * The caller that the bearer token in `authorization` names; anonymous without that header.
+ * Returns the caller that the bearer token in `authorization` names; anonymous without that header.
  * @throws Problem `token-invalid` if the header has no bearer token, or what `verify` throws
  */
 export function authenticate(header: string | undefined, tokens: TokenVerifier): Promise<Caller> {

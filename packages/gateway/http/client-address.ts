@@ -27,7 +27,7 @@ export function createClientAddress(proxies: string[], header = 'x-forwarded-for
   };
 }
 
-/** The parameter `for` of one element of `Forwarded` (RFC 7239). */
+/** Returns the parameter `for` of one element of `Forwarded` (RFC 7239). */
 function forwardedFor(element: string): string {
   return /(?:^|;)\s*for=([^;]*)/i.exec(element)?.[1] ?? 'unknown';
 }

@@ -19,7 +19,7 @@ const FORWARDED_HEADERS = [
 /** The gateway's `Via` header, which RFC 9110, 7.6.3, requires. */
 const VIA = '1.1 tradewind';
 
-/** The request headers that the service gets. */
+/** Returns the request headers that the service gets. */
 export function toServiceHeaders(
   given: Record<string, string>,
   caller: Caller,

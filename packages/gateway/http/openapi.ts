@@ -20,8 +20,8 @@ interface ServiceDocument {
 }
 
 /**
- * The OpenAPI document of the public API, merged from those of the services and cached for 30 s. If a service does not
- * answer, its last document is used.
+ * Creates the OpenAPI document of the public API, merged from those of the services and cached for 30 s. If a service
+ * does not answer, its last document is used.
  * @returns a function that returns it as JSON. It throws Problem `service-unavailable` if no service has ever answered.
  */
 export function createPublicDocument({
@@ -163,7 +163,7 @@ function renameClashingSchemas(
   return renamed;
 }
 
-/** The schemas that the paths use, directly or through other schemas. */
+/** Returns the schemas that the paths use, directly or through other schemas. */
 function findReferencedSchemas({ paths, components }: OpenApiDocument): Record<string, JsonSchema> {
   const kept: Record<string, JsonSchema> = {};
   const visit = (value: unknown): void => {

@@ -49,7 +49,7 @@ export function acknowledged(streams: Streams, context: AuditContext, judgesIds:
   };
 }
 
-/** The parts whose streams are called `NAME-ID`. */
+/** Returns the parts whose streams are called `NAME-ID`. */
 function streamOwners({ services }: System): { service: string; name: string }[] {
   return services.flatMap(({ name: service, parts }) =>
     parts.flatMap(({ kind, name }) => (name && (kind === 'saga' || kind === 'aggregate') ? [{ service, name }] : [])),

@@ -20,7 +20,9 @@ export interface UnknownEvent {
 export interface StreamState {
   /** The version of the stream's last event. */
   version: number;
-  /** Each version that did not follow the one before it, with the highest that had come by then. */
+  /**
+   * The gaps in the stream: each version that did not follow its predecessor, with the highest version seen before it.
+   */
   jumps?: { from: number; to: number }[];
   /** The first event that cannot be decoded. */
   unknown?: UnknownEvent;
@@ -84,7 +86,7 @@ export class Streams {
     table.set(name, stream);
   }
 
-  /** How many events of a stream have this version. */
+  /** Returns how many events of a stream have this version. */
   timesStored(service: string, name: string, version: number): number {
     const { version: last = 0, jumps = [] } = this.get(service, name) ?? {};
     if (version > last) return 0;

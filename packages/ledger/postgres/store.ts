@@ -28,7 +28,7 @@ interface EventRow {
   waiting: boolean;
 }
 
-/** The store of one service, read in one transaction that takes no lock. */
+/** Creates the store of one service, read in one transaction that takes no lock. */
 export function postgresStore(url: string): StoreSource {
   return {
     read: (levels = []) => snapshot(url, (from) => read(from, levels)),

@@ -80,7 +80,7 @@ export async function until(
   }
 }
 
-/** Every record of a topic, partition by partition. */
+/** Reads every record of a topic, partition by partition. */
 export async function readTopic(log: Log, topic: string): Promise<LogRecord[]> {
   const all: LogRecord[] = [];
   for (const { partition, first } of await log.ends(topic)) {

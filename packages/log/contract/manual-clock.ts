@@ -52,7 +52,7 @@ export class ManualClock implements Clock {
   }
 }
 
-/** The clock of one process: while it is stopped, no timer fires; when it starts again, all missed ones do. */
+/** Creates the clock of one process: while it is stopped, no timer fires; when it starts again, all missed ones do. */
 export function stoppable(clock: Clock): Clock & { stop(): void; start(): void } {
   let stopped = false;
   const missed: (() => void)[] = [];

@@ -26,7 +26,7 @@ export function groupStoreContract(name: string, open: () => Promise<GroupStoreF
       await opened?.close();
     });
 
-    /** Two members of a group, on a topic of its own with one partition. */
+    /** Creates two members of a group, on a topic of its own with one partition. */
     async function two(topic: string) {
       const { store } = use();
       await use().topic(topic);

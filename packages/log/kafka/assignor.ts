@@ -7,9 +7,10 @@ export interface SubscribedMember extends MemberSubscription {
 }
 
 /**
- * A cooperative sticky assignor: members that read a topic differ by one partition of it at most, and keep what they own as
- * far as that allows. A partition that should move is assigned to nobody at first: its owner sees that it was revoked,
- * finishes its batch, releases the partition and triggers the next rebalance, which assigns it.
+ * Assigns partitions as a cooperative sticky assignor: members that read a topic differ by one partition of it at most,
+ * and keep what they own as far as that allows. A partition that should move is assigned to nobody at first: its owner
+ * sees that it was revoked, finishes its batch, releases the partition and triggers the next rebalance, which assigns
+ * it.
  * @param partitions number of partitions by topic.
  */
 export function assignPartitions(
@@ -28,7 +29,7 @@ export function assignPartitions(
   return assigned;
 }
 
-/** The member that should own each partition of a topic. */
+/** Returns the member that should own each partition of a topic. */
 function targetOwners(
   topic: string,
   count: number,

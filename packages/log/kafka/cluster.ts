@@ -51,7 +51,10 @@ export class KafkaCluster {
     return this.#topics.get(topic)?.size ?? this.retry(async () => (await this.#topic(topic)).size);
   }
 
-  /** As `partitionCount`, but it asks a broker again after a while: no error tells a client that partitions were added. */
+  /**
+   * Like `partitionCount`, but it asks a broker again after a while: no error tells a client that partitions were
+   * added.
+   */
   async recentPartitionCount(topic: string): Promise<number> {
     const age = this.#options.clock.elapsed() - (this.#learnedAt.get(topic) ?? Infinity);
     if (age > RECENT_MS) await this.retry(() => this.#ask(topic));
@@ -67,7 +70,7 @@ export class KafkaCluster {
       throw logErrors.error('topic-unknown', `topic ${topic} has no partition ${partition}`);
   }
 
-  /** The leader of a partition, from the cache where possible. */
+  /** Returns the leader of a partition, from the cache where possible. */
   async leader({ topic, partition }: TopicPartition): Promise<BrokerNode> {
     const id = (await this.#topic(topic)).get(partition);
     const node = this.#brokers.get(id ?? -1);

@@ -26,7 +26,7 @@ export function decodeSubscription(data: Buffer): MemberSubscription {
   return { topics, owned: readPartitions(reader) };
 }
 
-/** The topics in a subscription of any version, as any client writes it. */
+/** Reads the topics in a subscription of any version, as any client writes it. */
 export function decodeSubscribedTopics(data: Buffer): string[] {
   if (data.length === 0) return [];
   const reader = new ProtocolReader(data);

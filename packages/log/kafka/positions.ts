@@ -33,7 +33,7 @@ export async function listOffsets(
   );
 }
 
-/** A group's committed offsets, in all partitions unless some are given. Does not retry. */
+/** Reads a group's committed offsets, in all partitions unless some are given. Does not retry. */
 export async function fetchCommittedOffsets(
   cluster: KafkaCluster,
   group: string,
@@ -77,7 +77,7 @@ export async function topicPartitions(cluster: KafkaCluster, topic: string): Pro
   return Array.from({ length: await cluster.recentPartitionCount(topic) }, (_, partition) => ({ topic, partition }));
 }
 
-/** The part of the log's port that deals with offsets. */
+/** Creates the part of the log's port that deals with offsets. */
 export function kafkaPositions(cluster: KafkaCluster): Pick<Log, 'ends' | 'lag' | 'groups' | 'seek'> {
   return {
     async ends(topic): Promise<PartitionEnds[]> {

@@ -42,7 +42,7 @@ function saslReason(code: number, mechanism: string | undefined): string | undef
   }
 }
 
-/** The codes of an error and of all errors that it wraps. */
+/** Returns the codes of an error and of all errors that it wraps. */
 function codesOf(error: unknown): unknown[] {
   if (typeof error !== 'object' || error === null) return [];
   const { code, apiCode, cause, errors = [] } = error as Record<string, unknown> & { errors?: unknown[] };

@@ -43,7 +43,7 @@ const SUFFICES: Record<string, (value: string) => boolean> = {
   'max.message.bytes': (value) => Number(value) >= MAX_BATCH_BYTES,
 };
 
-/** The settings that an existing topic needs to have changed. */
+/** Returns the settings that an existing topic needs to have changed. */
 export function differingSettings(spec: TopicSpec, values: ReadonlyMap<string, string | null>): Setting[] {
   return topicSettings(spec).filter(([name, wanted]) => {
     const value = values.get(name);

@@ -49,7 +49,7 @@ async function topicExists(cluster: KafkaCluster, name: string): Promise<boolean
   return true;
 }
 
-/** The number of partitions, once each has a leader. Brokers learn of a new topic with a delay. */
+/** Returns the number of partitions, once each has a leader. Brokers learn of a new topic with a delay. */
 async function countLedPartitions(cluster: KafkaCluster, name: string): Promise<number> {
   cluster.forgetTopic(name);
   if (!(await topicExists(cluster, name))) throw new BrokerError('LEADER_NOT_AVAILABLE', `topic ${name}`);

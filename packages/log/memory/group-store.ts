@@ -11,7 +11,7 @@ import { decodeMessage } from '../message.ts';
 import type { LogRecord } from '../port.ts';
 import type { DurableLog } from './durable.ts';
 
-/** Consumer groups in memory: leases expire by the given clock. */
+/** Creates a store of consumer groups in memory: leases expire by the given clock. */
 export function memoryGroupStore(durable: DurableLog, clock: Clock): GroupStore {
   const held = ({ group, member, epoch, ...where }: Lease) => {
     const lease = durable.group(group).leases.get(partitionName(where));

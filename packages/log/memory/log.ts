@@ -27,8 +27,8 @@ export interface MemoryLogOptions {
 }
 
 /**
- * A log in memory, as deterministic as its clock. Every operation is atomic. After a simulated crash the clock of that log
- * stops, so it does nothing more, and its leases expire by the clocks of the others.
+ * Creates a log in memory, as deterministic as its clock. Every operation is atomic. After a simulated crash the clock
+ * of that log stops, so it does nothing more, and its leases expire by the clocks of the others.
  */
 export function memoryLog(options: MemoryLogOptions): Log {
   const {

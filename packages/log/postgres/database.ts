@@ -30,9 +30,9 @@ const SETTINGS = {
 };
 
 /**
- * One connection, opened on demand, which runs one statement at a time.
- * @param durable whether a commit waits for the disk. Positions and leases need not: after a crash of the server, leases are
- *   acquired again, and records after the last durable position are read again.
+ * Creates one connection, opened on demand, which runs one statement at a time.
+ * @param durable whether a commit waits for the disk. Positions and leases need not: after a crash of the server,
+ * leases are acquired again, and records after the last durable position are read again.
  */
 export function connectLogDatabase(
   url: string,

@@ -92,7 +92,7 @@ describe('templates', () => {
 });
 
 describe('a member in the process of the publisher', () => {
-  /** The member waits in its first batch until `resume` is called. */
+  /** Starts a member that waits in its first batch until `resume` is called. */
   async function pausedMember() {
     const { topic, id } = await createTopic();
     const seen: LogRecord[] = [];

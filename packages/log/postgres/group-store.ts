@@ -70,7 +70,7 @@ interface GroupStorage {
   recent: Pick<RecentRecords, 'read'>;
 }
 
-/** Consumer groups in PostgreSQL: leases expire by the server's clock. */
+/** Creates a store of consumer groups in PostgreSQL: leases expire by the server's clock. */
 export function postgresGroupStore({ durable, quick, topics, reader, recent }: GroupStorage): GroupStore {
   const commits = new Batcher<PendingCommit, boolean>({
     send: (batch) => commitPositions(quick, topics, batch),

@@ -22,7 +22,7 @@ const FORGET = {
 };
 const SEEK = { name: 'log-seek', text: 'select log.seek($1, $2, $3, $4)' };
 
-/** The part of the log's port that deals with offsets. */
+/** Creates the part of the log's port that deals with offsets. */
 export function postgresPositions(
   database: LogDatabase,
   topics: TopicCache,

@@ -76,7 +76,10 @@ export class PostgresPublisher {
   }
 }
 
-/** The partitions in ascending order with their message counts; for each message the index of its partition (from 1) and its index there (from 0). */
+/**
+ * Returns the partitions in ascending order with their message counts; for each message the index of its partition
+ * (from 1) and its index there (from 0).
+ */
 function groupByPartition(lots: PublishBatch[]): {
   ids: number[];
   counts: number[];

@@ -12,7 +12,7 @@ const MAX_LENGTH = 8_000_000;
 /** A record that this process has published, and whose commit the server has confirmed. */
 export interface PublishedRecord extends TopicPartition {
   offset: number;
-  /** When the log appended it, in epoch milliseconds. */
+  /** When the log appended the record, in epoch milliseconds. */
   at: number;
   /** The message, as `encodeMessage` wrote it. */
   line: string;
@@ -54,7 +54,10 @@ export class RecentRecords {
     for (const published of records) if (this.#topics.has(published.topic)) this.#keep(published, now + KEEP_MS);
   }
 
-  /** Another process has published to the partition of this channel, so its end is no longer known. */
+  /**
+   * Drops the kept records of a channel's partition. Another process has published to it, so its end is no longer
+   * known.
+   */
   forget(channel: string): void {
     const kept = this.#partitions.get(channel);
     if (kept) this.#drop(kept, kept.length);

@@ -6,7 +6,7 @@ const SEPARATOR = '\u0001';
 const KEY_MARK = '\u0002';
 /** Attributes that have the same value in all messages of a type. */
 const CONSTANT_ATTRIBUTES: ReadonlySet<string> = new Set(['specversion', 'type', 'source', 'datacontenttype']);
-/** A longer message is stored as it is: PostgreSQL compresses it. */
+/** A message longer than this is not split: PostgreSQL compresses it. */
 const MAX_SPLIT_LENGTH = 8_000;
 /** A longer template might not fit into its index. */
 const MAX_TEMPLATE_LENGTH = 800;

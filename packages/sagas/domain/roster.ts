@@ -42,7 +42,7 @@ export function isInputKnown(roster: Roster, saga: string, version: number): boo
   return abilitiesIn(roster, saga).every(({ inputVersion }) => inputVersion >= version);
 }
 
-/** The steps of a plan, and their compensations. */
+/** Returns the steps of a plan, and their compensations. */
 export function stepsOf({ steps, afterwards, undo }: Plan): string[] {
   return [...steps.flat(), ...afterwards.flat(), ...Object.values(undo)];
 }

@@ -64,19 +64,19 @@ export function underway(saga: SagaState): Underway | undefined {
   return 'pending' in saga ? saga : undefined;
 }
 
-/** The outcome of a saga, as soon as it is decided. */
+/** Returns the outcome of a saga, as soon as it is decided. */
 export function outcomeOf(state: SagaState): 'confirmed' | 'cancelled' | undefined {
   if (state.status === 'ended') return state.outcome;
   const status = underway(state)?.status;
   return status === 'completing' ? 'confirmed' : status === 'compensating' ? 'cancelled' : undefined;
 }
 
-/** Why a saga was cancelled, if it was. */
+/** Returns why a saga was cancelled, if it was. */
 export function cancellationOf(state: SagaState): Cancellation | undefined {
   return (state.status === 'ended' ? state : underway(state))?.cancellation;
 }
 
-/** The names of the steps that a saga is at, also while it waits for an operator. */
+/** Returns the names of the steps that a saga is at, also while it waits for an operator. */
 export function stepsAt(state: SagaState): string[] {
   return pendingSteps(underway(state) ?? state).map(({ step }) => step);
 }

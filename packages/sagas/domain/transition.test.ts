@@ -281,7 +281,9 @@ test('a message that is delivered again changes nothing, whenever it comes, thou
   expect([...seen]).toEqual(expect.arrayContaining([...unstored, ...halting, 'rejected running in time false']));
 });
 
-/** A rejection that is found by its key does not say which resumption it answers. */
+/**
+ * Builds the answer to a pending step. A rejection that is found by its key does not say which resumption it answers.
+ */
 function answerTo(answers: PendingStep, kind: string): Message {
   const { step, resumed } = answers;
   const input =

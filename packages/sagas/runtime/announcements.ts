@@ -4,7 +4,7 @@ import type { SagaDefinition } from '../definition.ts';
 import type { SagaState } from '../domain/state.ts';
 import type { Transition } from '../domain/transition.ts';
 
-/** The events of the contract that a saga publishes when it starts, and when its outcome is decided. */
+/** Returns the events of the contract that a saga publishes when it starts, and when its outcome is decided. */
 export function announcedBy(
   { contract, started, confirmed, cancelled }: SagaDefinition,
   before: SagaState,

@@ -17,7 +17,7 @@ import type { TimerData } from './timer.ts';
 /** The message or request that led to an input, and its trace. */
 export type Cause = Omit<Lineage, 'correlationid'>;
 
-/** What one transition of a saga writes, or several in a row. It is committed whole, or not at all. */
+/** The writes of one saga transition, or of several in a row. They are committed atomically. */
 export interface Change {
   /** The write to the saga's own stream. Without events, it only checks the version that the change was decided on. */
   write: StreamWrite;
@@ -38,7 +38,7 @@ export interface ChangeParts {
   commands: SagaCommands;
   timers: SagaTimers;
   subject: SagaSubject | undefined;
-  /** Called with events after their commit. */
+  /** Counts events in the metrics, after their commit. */
   count(events: SagaEvent[]): void;
 }
 
@@ -86,7 +86,7 @@ export class SagaChanges {
     };
   }
 
-  /** The subject is loaded only for a transition that confirms or cancels it. */
+  /** Decides a transition. The subject is loaded only for a transition that confirms or cancels it. */
   async #decide(input: SagaInput, before: SagaState, { id, fresh }: Occasion) {
     const ruleOf = (step: string) => this.#parts.commands.stepOf(step);
     const result = transition(input, before, { ruleOf });
@@ -121,7 +121,7 @@ export class SagaChanges {
   }
 }
 
-/** One change with the effect of two. `next` was decided on the state that `first` leaves. */
+/** Merges two changes into one. `next` was decided on the state that `first` leaves. */
 export function joinChanges(first: Change, next: Change): Change {
   return {
     write: { ...first.write, events: [...first.write.events, ...next.write.events] },

@@ -69,7 +69,10 @@ export class EarlyStart {
     return undefined;
   }
 
-  /** A start that cannot be made, or that the store refuses, is left to the log: it never fails the append of its event. */
+  /**
+   * Appends an event together with the start of its saga. A start that cannot be made, or that the store refuses, is
+   * left to the log: it never fails the append of its event.
+   */
   async #append(append: EventStore['append'], { writes, effects }: Append, trigger: Envelope, isEarly: boolean) {
     const start = isEarly ? await this.#parts.prepare(trigger).catch(() => undefined) : undefined;
     const both = start && (await append([...writes, start.write], withStart(effects, start)).catch(unlessRefused));

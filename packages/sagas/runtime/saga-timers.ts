@@ -54,7 +54,7 @@ export class SagaTimers {
     return { type: 'timeout', awaited };
   }
 
-  /** The timers to commit with a transition. */
+  /** Returns the timers to commit with a transition. */
   effectsOf({ timer, after }: Transition, context: TimerContext): AppendEffects['timers'] {
     if (!timer) return undefined;
     const { id, traceparent } = context;

@@ -129,7 +129,7 @@ export class Sagas {
     return (await this.#states.loadOne(this.#streamOf(id), true)).state;
   }
 
-  /** The input of a saga, at its current version; undefined if there is no such saga. */
+  /** Returns the input of a saga, at its current version; undefined if there is no such saga. */
   inputOf(saga: SagaState): unknown {
     return this.#commands.inputIn(saga);
   }
@@ -264,7 +264,10 @@ export class Sagas {
     return change;
   }
 
-  /** A state that is not current comes from memory. An append checks it; an input that writes nothing is decided again. */
+  /**
+   * Loads the saga's state for an input. The state may come from memory and be stale: an append checks it, and an input
+   * that writes nothing is decided again.
+   */
   async #loadFor(id: string, { inbox, begins }: Handling, again: boolean) {
     const stream = this.#streamOf(id);
     const known = this.#states.cachedOrInitial(stream);

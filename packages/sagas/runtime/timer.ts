@@ -72,7 +72,7 @@ export function timeoutOf(step: StepDefinition, { attempt }: PendingStep, status
     : Math.min(firstMs * 2 ** (attempt - 1), Math.max(MAX_ANSWER_TIMEOUT_MS, firstMs));
 }
 
-/** The longest time for which a timer is set, for this step. */
+/** Returns the longest time for which a timer is set, for this step. */
 export function longestTimeoutOf(step: StepDefinition, usualMs: number): number {
   return timeoutOf(step, { step: step.name, attempt: Infinity, resumed: 0 }, 'compensating', usualMs);
 }
@@ -120,7 +120,7 @@ export async function countWaitingSagas(store: Pick<EventStore, 'countTimers'>):
   return (await Promise.all([count('answer'), count('operator')])).flat();
 }
 
-/** The steps that sagas in progress may still need, with the number of sagas for each set of them. */
+/** Returns the steps that sagas in progress may still need, with the number of sagas for each set of them. */
 export async function countNeeds(store: Pick<EventStore, 'countTimers'>) {
   const counted = await store.countTimers({ text: ['needs'], since: ['since'] });
   return counted.map(({ text, timers: sagas }) => {

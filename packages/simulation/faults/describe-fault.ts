@@ -34,7 +34,7 @@ const PUBLISH_FAULTS = {
   'partial-publish': 'arrive only in part, and fail',
 };
 
-/** The name of a port operation, such as `store:rooms.append`, in words. */
+/** Describes the name of a port operation, such as `store:rooms.append`, in words. */
 export function describeOperation(name: string): string {
   const [pattern, words] = OPERATIONS.find(([each]) => each.test(name)) ?? [/^/, 'the call '];
   return name.replace(pattern, words);

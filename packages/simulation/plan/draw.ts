@@ -1,6 +1,6 @@
 import type { Random } from '@tradewind/chassis/random.ts';
 
-/** A whole number from `least` to `most`, both included. */
+/** Returns a whole number from `least` to `most`, both included. */
 export function between(random: Random, least: number, most: number): number {
   return least + Math.floor(random.next() * (most - least + 1));
 }

@@ -40,7 +40,10 @@ export async function runUntil(
   return met;
 }
 
-/** @returns a function that says whether `ms` of virtual time have passed since now. */
+/**
+ * Starts a time limit.
+ * @returns a function that says whether `ms` of virtual time have passed since now.
+ */
 export function timeLimit({ clock }: Simulation, ms: number): () => boolean {
   const end = clock.now() + ms;
   return () => clock.now() >= end;

@@ -59,7 +59,10 @@ const USUAL_ERRORS = {
   tokens: { refused: () => tokenErrors.error('keys-unavailable'), lost: () => tokenErrors.error('keys-unavailable') },
 } satisfies Record<string, CallErrors>;
 
-/** The operations of one dependency, by method. @param methods `changing` are those that have an effect */
+/**
+ * Creates the operations of one dependency, by method.
+ * @param methods `changing` are those that have an effect
+ */
 export function portOperations<Method extends string>(
   target: Dependency,
   { reading, changing }: { reading: Method[]; changing: Method[] },

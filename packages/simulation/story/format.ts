@@ -8,7 +8,7 @@ const UNITS = [
   [1_000, 's'],
 ] as const;
 
-/** A length of time in its largest unit, such as `1.5 s` or `2 d`. */
+/** Formats a length of time in its largest unit, such as `1.5 s` or `2 d`. */
 export function formatSpan(ms: number): string {
   const [size, unit] = UNITS.find(([each]) => ms >= each) ?? [1, 'ms'];
   return `${Number((ms / size).toFixed(size === 1 ? 0 : 1))} ${unit}`;
@@ -23,7 +23,7 @@ export function shorten(text: string, most: number): string {
   return text.length > most ? `${text.slice(0, most - 1).toWellFormed()}…` : text;
 }
 
-/** The first line of a text, or of an error's message. */
+/** Returns the first line of a text, or of an error's message. */
 export function firstLineOf(cause: unknown): string {
   return errorMessage(cause).trim().split('\n')[0] ?? '';
 }

@@ -191,7 +191,7 @@ export function gate(): { opened: Promise<void>; open(): void } {
 
 export const done: DeliveryOutcome = { type: 'done' };
 
-/** A handler that answers with these outcomes in turn, then with `done`. It keeps its deliveries. */
+/** Creates a handler that answers with these outcomes in turn, then with `done`. It keeps its deliveries. */
 export function scripted(...outcomes: DeliveryOutcome[]): {
   seen: Delivery[];
   ids(): string[];
@@ -208,7 +208,7 @@ export function scripted(...outcomes: DeliveryOutcome[]): {
   };
 }
 
-/** A handler that answers only after `open()`. */
+/** Creates a handler that answers only after `open()`. */
 export function holding(outcome: DeliveryOutcome = done) {
   const { opened, open } = gate();
   const seen: Delivery[] = [];

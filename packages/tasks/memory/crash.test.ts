@@ -15,7 +15,7 @@ const topology: Topology = {
 };
 const publish = (count: number, first = 0) => Array.from({ length: count }, (_, n) => task('e', 'k', first + n));
 
-/** A clock that does nothing more once it is stopped. */
+/** Creates a clock that does nothing more once it is stopped. */
 function mortal(clock: Clock): Clock & { stop(): void } {
   let stopped = false;
   return {

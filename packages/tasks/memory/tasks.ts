@@ -55,8 +55,8 @@ export const memoryTasksFeatures: TasksFeatures = {
 };
 
 /**
- * Work queues in memory, as deterministic as their clock. Each operation is atomic; deliveries are timers of the clock.
- * A client whose clock stops is taken for dead by the others.
+ * Creates work queues in memory, as deterministic as their clock. Each operation is atomic; deliveries are timers of
+ * the clock. A client whose clock stops is taken for dead by the others.
  */
 export function memoryTasks(options: MemoryTasksOptions): MemoryTasks {
   const client = new MemoryTasksClient(options);
@@ -210,7 +210,7 @@ class MemoryTasksClient {
     for (const queue of new Set(queues)) this.#wakeup.wake(queueChannel(queue));
   }
 
-  /** A temporary queue is deleted with its last consumer. */
+  /** Deletes a temporary queue when its last consumer has gone. */
   #dropTemporary(queue: string): void {
     if (
       this.#over ||

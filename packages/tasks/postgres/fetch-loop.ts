@@ -254,7 +254,10 @@ export class FetchLoop {
     }
   }
 
-  /** The queues of a publication are fetched too, so that older messages and due retries come before the new ones. */
+  /**
+   * Plans the fetches of the next step. The queues of a publication are fetched too, so that older messages and due
+   * retries come before the new ones.
+   */
   async #planFetches(published: Set<string>): Promise<PlannedFetch[]> {
     const { topologies, clock } = this.#options;
     const { queues } = await topologies.cached();
@@ -268,7 +271,10 @@ export class FetchLoop {
     });
   }
 
-  /** @returns whether the fetch has emptied its queue */
+  /**
+   * Hands claimed deliveries to their consumers.
+   * @returns whether the fetch has emptied its queue
+   */
   #dispatch({ consumed, slots }: PlannedFetch, deliveries: ClaimedDelivery[]): boolean {
     consumed.watermark.scanned(this.#options.clock.elapsed(), deliveries.at(-1)?.id ?? 0);
     if (deliveries.length === slots) consumed.mayHaveMessages = true;

@@ -19,7 +19,10 @@ export class LowWatermark {
   #began: number | undefined;
   #nextAt = 0;
 
-  /** The id after which to scan. @param now milliseconds */
+  /**
+   * Returns the id after which to scan.
+   * @param now milliseconds
+   */
   scanFrom(now: number): number {
     if (now - this.#movedAt >= LATE_COMMIT_MS) {
       this.#floor = this.#lately;

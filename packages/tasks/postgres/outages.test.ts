@@ -39,7 +39,7 @@ async function opened(url: string, settings: Settings = {}): Promise<Tasks> {
   return tasks;
 }
 
-/** A broker and a connection to its database. */
+/** Creates a broker and a connection to its database. */
 async function broker(settings: Settings = {}): Promise<TasksTestBed & { sql: pg.Client; url: string }> {
   const { url, drop } = await testDatabase();
   ends.push(drop);

@@ -17,7 +17,7 @@ export function queuesOf(publication: Publication | undefined): Set<string> {
   return new Set(publication?.copies.map(({ queue }) => queue));
 }
 
-/** The parameters of `tasks.publish`. */
+/** Returns the parameters of `tasks.publish`. */
 export function publicationParameters({ version, copies }: Publication): [number, number[], string] {
   return [version, copies.map(({ id }) => id), `[${copies.map(({ line }) => line).join(',')}]`];
 }

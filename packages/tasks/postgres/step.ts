@@ -41,8 +41,10 @@ interface Row {
 }
 
 /**
+ * Runs one step on the server.
  * @returns for each fetch, the deliveries that the session has claimed, oldest first
- * @throws CodedError `tasks-unavailable`; the server's error if the session is over or the publication's topology outdated
+ * @throws CodedError `tasks-unavailable`; the server's error if the session is over or the publication's topology
+ * outdated
  */
 export async function runStep(database: Queryable, step: Step): Promise<ClaimedDelivery[][]> {
   const { session, settled, fetches, publication } = step;

@@ -23,7 +23,7 @@ interface BrowseResult<Result> {
   removed: number;
 }
 
-/** A channel that reads dead letters. It has taken the first already. */
+/** A channel that reads dead letters, and has already fetched the first one. */
 interface Browse {
   channel: Channel;
   /** How many dead letters there are, the first one included. */

@@ -40,7 +40,7 @@ export function unavailableError(detail: string, cause?: unknown): CodedError {
   return tasksErrors.error('tasks-unavailable', detail, { cause });
 }
 
-/** The server's message, without the driver's text around it. */
+/** Returns the server's message, without the driver's text around it. */
 function serverMessage(message: string): string {
   return /with message "(?:[A-Z_]+ - )?(.*)"$/s.exec(message)?.[1] ?? message;
 }
@@ -62,7 +62,7 @@ export function inequivalenceOf(error: unknown): Inequivalence | undefined {
   return { argument, current: / but current is '?(.*?)'?"?$/s.exec(message)?.[1] ?? 'something else' };
 }
 
-/** The exchange that a refused publish was for. */
+/** Returns the exchange that a refused publish was for. */
 export function refusedExchange({ message }: Refusal): string | undefined {
   return /exchange '(.*)' in vhost/.exec(message)?.[1];
 }

@@ -19,8 +19,8 @@ const SMALLEST_BUCKET = 128;
 const LARGEST_BUCKET = 2 ** 31;
 
 /**
- * The retry queue for a delay, named by the next power of two. Only the first message of a queue can expire, so a
- * message may wait for those ahead of it: for twice its delay at most, or for the smallest bucket's.
+ * Returns the retry queue for a delay, named by the next power of two. Only the first message of a queue can expire, so
+ * a message may wait for those ahead of it: for twice its delay at most, or for the smallest bucket's.
  */
 export function bucketForDelay(delayMs: number): number {
   let bucket = SMALLEST_BUCKET;
@@ -35,19 +35,19 @@ export function bucketsForPolicy({ delayMs, maxDelayMs }: RetryPolicy): number[]
   return buckets;
 }
 
-/** The `expiration` of a message in a retry queue, in whole ms. */
+/** Returns the `expiration` of a message in a retry queue, in whole ms. */
 export function encodeExpiration(delayMs: number): string {
   return String(Math.ceil(Math.min(delayMs, LARGEST_BUCKET - 1)));
 }
 
 export const retryQueue = (queue: string, bucket: number): string => `${queue}.retry.${bucket}`;
 
-/** The queue that a retry queue belongs to. */
+/** Returns the queue that a retry queue belongs to. */
 export function ownerOfRetryQueue(name: string): string | undefined {
   return /^(.+)\.retry\.\d+$/.exec(name)?.[1];
 }
 
-/** Where to publish a message that moves. A temporary queue has no exchange of its own. */
+/** Returns where to publish a message that moves. A temporary queue has no exchange of its own. */
 export function moveTarget(queue: string, key: MoveKey, temporary: boolean): { exchange: string; routingKey: string } {
   if (!temporary) return { exchange: movesExchange(queue), routingKey: key };
   if (key === 'due') return { exchange: '', routingKey: queue };

@@ -75,8 +75,8 @@ export class ManagementApi {
   }
 
   /**
-   * How many messages consumers have handled since the server began to count. They report it every 5 s, unless the server is
-   * set otherwise; one that keeps no statistics says 0.
+   * Returns how many messages consumers have handled since the server began to count. They report it every 5 s, unless
+   * the server is set otherwise; one that keeps no statistics says 0.
    * @throws CodedError as `countMessages`
    */
   async countHandled(queue: string): Promise<number> {

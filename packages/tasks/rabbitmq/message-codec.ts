@@ -134,7 +134,7 @@ function headersOf({ properties: { headers } }: Message): Headers {
   return (headers ?? {}) as Headers;
 }
 
-/** Where the message was first published, however often it has moved since. */
+/** Returns where the message was first published, however often it has moved since. */
 function originalAddress(
   { fields }: Message,
   { exchange, 'routing-key': routingKey, 'x-death': deaths }: Headers,

@@ -93,7 +93,7 @@ export class TopologyClient {
   }
 
   /**
-   * The settings of a queue, whoever declared it.
+   * Returns the settings of a queue, whoever declared it.
    * @throws CodedError `queue-unknown`, for a temporary queue of another client too
    */
   async findQueue(name: string): Promise<QueueSettings> {

@@ -13,7 +13,7 @@ import { viewErrors } from '../errors.ts';
 export interface Fold {
   /** The events that have a handler. */
   readonly events: readonly EventType[];
-  /** The topics that have those events. */
+  /** The topics that carry the view's events. */
   readonly topics: readonly string[];
   /**
    * Returns an event's effect on the view, after upcasting.

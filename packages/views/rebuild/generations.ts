@@ -84,7 +84,9 @@ export function prepareCandidate(is: Generations, prefix: string): Generations {
   return { ...prepared, candidate: is.retired, retired: undefined };
 }
 
-/** The candidate becomes live, the live generation is retired, and the one that was retired is dropped. */
+/**
+ * Switches generations: the candidate becomes live, the live one is retired, and the previously retired one is dropped.
+ */
 export function switchOver(is: Generations, rebuild: Generations['rebuild']): Generations {
   const { candidate: live, live: retired } = is;
   return { ...withGarbage(is, is.retired), live, retired, candidate: undefined, builder: undefined, rebuild };

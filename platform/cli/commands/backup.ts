@@ -57,7 +57,10 @@ export function restore(program: Command, context: CommandContext): void {
     );
 }
 
-/** @param work returns what prints its result, once the line of progress has ended. */
+/**
+ * Runs work while it shows a progress line.
+ * @param work returns a function that prints its result once the progress line has ended.
+ */
 async function withProgress(
   folder: string,
   command: Command,

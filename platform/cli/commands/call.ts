@@ -16,7 +16,7 @@ interface Options {
   json?: true;
 }
 
-/** `tradewind call`: one request to any route, with a token and an idempotency key. */
+/** `tradewind call`: sends one request to any route, with a token and an idempotency key. */
 export function call(program: Command, context: CommandContext): void {
   addCommand(program, 'call', {
     summary: 'call a route, with a token and an idempotency key',

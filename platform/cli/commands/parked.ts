@@ -58,7 +58,10 @@ function wordsOf({ system }: CommandContext): { group: string; noun: string } {
 const groupName = ({ system }: CommandContext) =>
   suggest(new Argument('<group>', 'consumer group of the log'), system.names.groups);
 
-/** All groups that park records, or the one that is named. @throws UserError if the platform has no such group. */
+/**
+ * Returns all groups that park records, or the one that is named.
+ * @throws UserError if the platform has no such group.
+ */
 async function fetchGroups(api: OperatorApi, only: string | undefined): Promise<string[]> {
   const { groups } = partsIn(await fetchRoutes(api));
   if (only === undefined) return groups;

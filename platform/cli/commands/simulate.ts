@@ -89,7 +89,7 @@ function checkWritable(file: string): void {
   }
 }
 
-/** The file as a word of a shell command, after a space; empty if the command finds it by itself. */
+/** Formats the file as a word of a shell command, after a space; empty if the command finds it by itself. */
 function toArgument(file: string | undefined): string {
   if (file === undefined || path.resolve(file) === findSystemFile('.')) return '';
   const word = file.startsWith('-') ? `./${file}` : file;

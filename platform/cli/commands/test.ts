@@ -15,7 +15,7 @@ interface Options {
 const HOOKS = path.resolve(import.meta.dirname, '../../node/hooks.js');
 const TEST_FILES = '**/*.test.{ts,mts,js,mjs}';
 
-/** `tradewind test`: `node --test` on a Node.js that can run the project, whichever the machine has. */
+/** `tradewind test`: runs `node --test` on a Node.js that can run the project, whichever the machine has. */
 export function runTests(program: Command, context: CommandContext): void {
   addCommand(program, 'test [paths...]', {
     summary: "run your project's tests with node:test",

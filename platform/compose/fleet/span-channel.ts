@@ -11,7 +11,10 @@ interface SpansMessage {
   spans: FinishedSpan[];
 }
 
-/** @returns a function that takes each span of this process. It sends them in batches, one batch at a time. */
+/**
+ * Sends this process's spans to its parent in batches, one batch at a time.
+ * @returns a function that takes each span.
+ */
 export function sendSpansToParent(): (span: FinishedSpan) => void {
   const waiting: FinishedSpan[] = [];
   let busy = false;

@@ -22,8 +22,8 @@ export type ServedSystem = System & { listeners?: readonly Listener[] };
 export const NAMES_OF_SERVERS = ['admin', 'broker', 'postgres', 'public', 'none'];
 
 /**
- * The users of the servers: the services and listeners, `operator` for the command line and the console, `ledger` to read only, and
- * `admin` to set things up.
+ * Returns the users of the servers: the services and listeners, `operator` for the command line and the console,
+ * `ledger` to read only, and `admin` to set things up.
  * @throws CodedError `declaration-invalid`
  */
 export function userNamesOf({ services, listeners = [] }: ServedSystem): string[] {

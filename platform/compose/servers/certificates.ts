@@ -127,7 +127,7 @@ function namesOf(certificate: X509Certificate): string[] {
   return certificate.getExtension(SubjectAlternativeNameExtension)?.names.items.map(({ value }) => value) ?? [];
 }
 
-/** The certificate and key in the folder, if both exist, last long enough and fit. */
+/** Returns the certificate and key in the folder, if both exist, last long enough and fit. */
 async function readValid(
   { folder, now }: CertificateFolder,
   name: string,

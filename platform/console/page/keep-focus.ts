@@ -1,6 +1,7 @@
 /**
- * A browser forgets the focus when the element that has it is removed or disabled, as a button is after it has done its
- * work. This moves the focus to the panel that the element was in, or else to the page, so that Tab goes on from there.
+ * Keeps the keyboard focus in the page. A browser forgets the focus when the element that has it is removed or
+ * disabled, as a button is after it has done its work. This moves the focus to the panel that the element was in, or
+ * else to the page, so that Tab goes on from there.
  */
 export function keepFocus(root: HTMLElement): void {
   let last: { element: Element; path: EventTarget[] } | undefined;

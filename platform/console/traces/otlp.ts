@@ -57,7 +57,7 @@ const request = z.object({
 const KINDS: FinishedSpan['kind'][] = ['internal', 'internal', 'server', 'client', 'producer', 'consumer'];
 const FAILED = 2;
 
-/** The spans in the body of a request by OTLP/HTTP; undefined if it is malformed. */
+/** Reads the spans in the body of a request by OTLP/HTTP; undefined if it is malformed. */
 export function readOtlpSpans(body: unknown): FinishedSpan[] | undefined {
   const { data } = request.safeParse(body);
   return data?.resourceSpans.flatMap(({ resource, scopeSpans }) => {

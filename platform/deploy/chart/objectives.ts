@@ -2,7 +2,7 @@ import { objectivesOf, serviceLevelRules } from '@tradewind/access/service-level
 import type { Objective } from '@tradewind/declaration/objective.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 
-/** The key of an objective in the chart's values: `readModel` for `read-model`. */
+/** Returns the key of an objective in the chart's values: `readModel` for `read-model`. */
 export function objectiveKey({ name }: Objective): string {
   return name.replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase());
 }
@@ -27,7 +27,7 @@ export function objectiveAlerts(system: System): object {
   );
 }
 
-/** The schema of `alerts.objectives`. */
+/** Returns the schema of `alerts.objectives`. */
 export function objectivesSchema(system: System): object {
   const closed = (properties: object) => ({ type: 'object', additionalProperties: false, properties });
   const schemaOf = ({ within }: Objective) =>

@@ -82,7 +82,10 @@ const MAX_REPLICAS = 4;
 const MAX_SIGNALS = 8;
 const COMMANDS_PER_REPLICA = 10;
 
-/** values-scaling.yaml: a ResilientService for each service, with a signal for each of its consumer groups and queues. */
+/**
+ * Renders values-scaling.yaml: a ResilientService for each service, with a signal for each of its consumer groups and
+ * queues.
+ */
 export function scalingValues({ declared }: Project): string {
   const scaled = declared.services
     .map(({ name, groups, queues }) => ({

@@ -97,7 +97,7 @@ export async function loadImages(name: string, images: string[]): Promise<void> 
   await runProgram('kind', ['load', 'docker-image', '--name', name, ...only, ...images]);
 }
 
-/** The pods of a namespace that are not ready, each with its status. */
+/** Returns the pods of a namespace that are not ready, each with its status. */
 export async function findUnreadyPods(cluster: Cluster): Promise<string[]> {
   const table = await kubectl(cluster, ['get', 'pods', '--no-headers']).catch(() => '');
   const pods = table.split('\n').map((row) => row.split(/\s+/));

@@ -38,7 +38,10 @@ export async function backUp(options: BackupOptions): Promise<BackupSummary> {
   }
 }
 
-/** @returns the URL of a database of the platform that runs on the folder, if one does */
+/**
+ * Looks for a platform that runs on the data folder.
+ * @returns the URL of one of its databases, if there is one
+ */
 function findRunningServer(data: string): string | undefined {
   const announced = readAnnouncement(data);
   if (!announced || !isProcessAlive(announced.pid)) return undefined;

@@ -34,7 +34,10 @@ export function summarise({ system, takenAt, files }: Contents): BackupSummary {
   return { system, takenAt, bytes: files.reduce((sum, { bytes }) => sum + bytes, 0) };
 }
 
-/** @throws Error in one line for a user */
+/**
+ * Reads the file that describes a backup.
+ * @throws Error in one line for a user
+ */
 export function readContents(backup: string): Contents {
   const file = path.join(backup, CONTENTS_FILE);
   let given: unknown;

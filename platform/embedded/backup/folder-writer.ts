@@ -24,7 +24,7 @@ export class FolderWriter {
   #written = 0;
   #expected = 0;
 
-  /** @param root exists. */
+  /** @param root a folder that already exists. */
   constructor(root: string, progress: Progress = {}) {
     this.#root = root;
     this.#progress = progress;

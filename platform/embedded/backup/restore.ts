@@ -78,7 +78,10 @@ async function recover(folder: string, say: (line: string) => void): Promise<voi
   }
 }
 
-/** @returns the folder to which the present data was moved, if there was any */
+/**
+ * Moves the restored data into the data folder.
+ * @returns the folder to which the present data was moved, if there was any
+ */
 function moveIn(staged: string, data: string, present: string[]): string | null {
   const aside = path.join(data, `replaced-${new Date().toISOString().replaceAll(':', '-')}`);
   if (present.length > 0) mkdirSync(aside);

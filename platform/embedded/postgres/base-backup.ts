@@ -83,7 +83,10 @@ async function copyWal(root: string, sink: BackupSink, first: string, last: stri
     await sink.copy(`pg_wal/${name}`, path.join(root, 'pg_wal', name));
 }
 
-/** No WAL repairs the control file, so a read that overlaps a write of the server must not count. */
+/**
+ * Reads a file until two reads agree. No WAL repairs the control file, so a read that overlaps a write of the server
+ * must not count.
+ */
 async function readSteadily(file: string): Promise<Buffer> {
   for (;;) {
     const content = await readFile(file);

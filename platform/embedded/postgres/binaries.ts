@@ -20,7 +20,7 @@ export interface PostgresBinaries {
 
 const NOBODY: SystemAccount = { uid: 65534, gid: 65534 };
 
-/** The account to run as, or undefined for the present one. */
+/** Returns the account to run as, or undefined for the present one. */
 export function postgresAccount(): SystemAccount | undefined {
   return process.getuid?.() === 0 ? NOBODY : undefined;
 }

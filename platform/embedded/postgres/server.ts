@@ -103,7 +103,10 @@ export async function startPostgres(options: PostgresOptions): Promise<PostgresS
 /** A path by which a process reaches its working directory, even if it cannot enter the folders above. */
 const WORKING_FOLDER = '/proc/self/cwd';
 
-/** The path by which PostgreSQL's own account gets at its data: the folder may lie beneath one that only root can enter. */
+/**
+ * Returns the path by which PostgreSQL's own account gets at its data: the folder may lie beneath one that only root
+ * can enter.
+ */
 function dataPathFor(folder: string, who: SystemAccount | undefined): string {
   return who && existsSync(WORKING_FOLDER) ? WORKING_FOLDER : folder;
 }

@@ -10,8 +10,8 @@ import { Version } from './version.ts';
 import { WatchedFiles } from './watched-files.ts';
 
 /**
- * As `servePlatform`, but it restarts the services whenever a file of the system is saved. This process keeps the data
- * folder and PostgreSQL. A version serves until the next one has loaded, so a broken save stops nothing.
+ * Like `servePlatform`, but it restarts the services whenever a file of the system is saved. This process keeps the
+ * data folder and PostgreSQL. A version serves until the next one has loaded, so a broken save stops nothing.
  * @throws Error in one line if the first version cannot start.
  */
 export async function watchPlatform(file: string, env: Environment, options: ServeOptions): Promise<void> {
@@ -129,7 +129,7 @@ class Watcher {
   }
 }
 
-/** The result of `work`, or undefined if `interrupted` comes first. */
+/** Returns the result of `work`, or undefined if `interrupted` comes first. */
 function unless<T>(interrupted: Promise<unknown>, work: Promise<T>): Promise<T | undefined> {
   return Promise.race([work, interrupted.then(() => undefined)]);
 }

@@ -56,7 +56,7 @@ export class TraceIntake {
     ]);
   }
 
-  /** The newest traces of all consoles. */
+  /** Returns the newest traces of all consoles. */
   async recent(): Promise<TraceSummary[]> {
     const all = [...this.#store.recent(), ...(await this.#askPeers<TraceSummary[]>('/traces')).flat()];
     return [...Map.groupBy(all, ({ traceId }) => traceId).values()].map((parts) => parts.reduce(mergeSummaries));

@@ -81,7 +81,10 @@ declare module 'tradewind/chassis/connections.ts' {
 
 declare module 'tradewind/chassis/http/caller.ts' {
   import type { Caller, Route } from 'tradewind/chassis/http/route.ts';
-  /** The value of `x-caller`: `customer:ID`, `operator:NAME`, `listener:NAME` or `service:NAME`; undefined for an anonymous caller. */
+  /**
+   * Returns the value of `x-caller`: `customer:ID`, `operator:NAME`, `listener:NAME` or `service:NAME`; undefined for an
+   * anonymous caller.
+   */
   export function encodeCaller(caller: Caller): string | undefined;
   /**
    * Parses the caller from the `x-caller` header, which the gateway or another service sent.
@@ -214,7 +217,10 @@ declare module 'tradewind/chassis/http/idempotency.ts' {
    * @throws Problem `idempotency-key-missing`
    */
   export function readIdempotencyKey(route: Route, caller: Caller, raw: RawRequest, body: unknown): IdempotencyKey;
-  /** The key of a request to a route with `idempotent: true`. @throws Problem `idempotency-key-missing` on any other route */
+  /**
+   * Returns the key of a request to a route with `idempotent: true`.
+   * @throws Problem `idempotency-key-missing` on any other route
+   */
   export function requireIdempotencyKey({ idempotency }: RouteRequest): IdempotencyKey;
   /** Serialises a value as JSON with sorted keys, so that equal values give equal texts. Undefined gives `''`. */
   export function canonicalJson(value: unknown): string;
@@ -452,7 +458,7 @@ declare module 'tradewind/chassis/http/router.ts' {
    */
   export function createRouter<T extends RoutePattern>(entries: readonly T[]): (method: string, path: string) => RouteMatch<T>;
   export function hasTail({ path }: Pick<RoutePattern, 'path'>): boolean;
-  /** Path and query string of a request target, without the question mark. */
+  /** Splits a request target into its path and its query string, without the question mark. */
   export function splitTarget(target: string): {
     path: string;
     query: string;
@@ -473,9 +479,9 @@ declare module 'tradewind/chassis/http/validation.ts' {
     pointer: string;
     detail: string;
   };
-  /** The problem `request-invalid` with the invalid fields. */
+  /** Creates the problem `request-invalid` with the invalid fields. */
   export function requestInvalid(errors: FieldError[]): Problem;
-  /** JSON pointer (RFC 6901) to a field of the request, such as `/body/lines/0/quantity`. */
+  /** Returns the JSON pointer (RFC 6901) to a field of the request, such as `/body/lines/0/quantity`. */
   export function jsonPointer(path: PropertyKey[]): string;
   /**
    * Parses a value with its schema.
@@ -645,7 +651,7 @@ declare module 'tradewind/chassis/postgres/connection.ts' {
 
 declare module 'tradewind/chassis/postgres/errors.ts' {
   import { type ErrorCatalogue } from 'tradewind/messages/errors.ts';
-  /** The code of an error from the server. Do not match its message: the server may translate it. */
+  /** Returns the code of an error from the server. Do not match its message: the server may translate it. */
   export function sqlstate(error: unknown): string | undefined;
   /** Whether the server refused the statement itself, so that no retry helps. */
   export function isPermanent(error: unknown): boolean;
@@ -732,7 +738,10 @@ declare module 'tradewind/chassis/postgres/primary.ts' {
    * @returns undefined for a standby
    */
   export type AskHost = (url: string) => Promise<Primary | undefined>;
-  /** @returns undefined if the connection leads to a standby */
+  /**
+   * Asks a server for its start time and timeline.
+   * @returns undefined if the connection leads to a standby
+   */
   export function readPrimary(connection: Connection): Promise<Primary | undefined>;
   /**
    * Asks all hosts at once, so that a silent host delays no other. Of several primaries it takes the one that was promoted
@@ -795,7 +804,7 @@ declare module 'tradewind/chassis/service.ts' {
   export interface Stoppable {
     stop(): Promise<void>;
   }
-  /** `unreadyReasons` of a service that cannot take requests without its database. */
+  /** Implements `unreadyReasons` for a service that cannot take requests without its database. */
   export function storeUnreadyReasons(store: {
     ping(): Promise<void>;
   }): Promise<string[]>;
@@ -962,9 +971,9 @@ declare module 'tradewind/declaration/access.ts' {
     calls: string[];
   }
   export function accessOf(declared: DeclaredService): ServiceAccess;
-  /** The name of the database of a service, or of a port that has its own. */
+  /** Returns the name of the database of a service, or of a port that has its own. */
   export function databaseName(name: string): string;
-  /** The environment variable with the URL of a port's database. */
+  /** Returns the environment variable with the URL of a port's database. */
   export function databaseVariable({ name, database }: Port): string;
   export function hasParkingLot({ needs }: Pick<DeclaredService, 'needs'>): boolean;
   /**
@@ -972,9 +981,12 @@ declare module 'tradewind/declaration/access.ts' {
    * @param partitions the number of partitions for topics that do not exist yet.
    */
   export function topicsOf(declared: DeclaredService, partitions?: number): TopicSpec[];
-  /** The exchanges that a service uses, and the queues of its commands. */
+  /** Returns the exchanges that a service uses, and the queues of its commands. */
   export function taskTopologyOf({ needs }: DeclaredService): Topology;
-  /** The durable queues of a service: one for each command on the exchange of commands, and those that its parts name. */
+  /**
+   * Returns the durable queues of a service: one for each command on the exchange of commands, and those that its parts
+   * name.
+   */
   export function queuesOf({ handles, queues }: ServiceNeeds): ServiceNeeds['queues'];
 }
 
@@ -1005,7 +1017,7 @@ declare module 'tradewind/declaration/commands/aggregate-executor.ts' {
     #private;
     readonly actsOutside = false;
     constructor(rules: AggregateRules, context: PartContext);
-    /** The state of an aggregate as the store holds it now; version 0 if it has no events. */
+    /** Reads the state of an aggregate as the store holds it now; version 0 if it has no events. */
     load(id: string): Promise<VersionedState<unknown>>;
     inTurn<T>({ data }: Named, _: unknown, work: () => Promise<T>): Promise<T>;
     execute({ type, data }: Named, { lineage, fresh }: ExecutionContext): Promise<AggregateExecution>;
@@ -1843,7 +1855,10 @@ declare module 'tradewind/declaration/routes/write-request.ts' {
   }
   /** Whether the caller may read or change a record with these fields, by the route's `owner` option. */
   export function isOwnedBy(caller: Caller, { owner }: Pick<RouteSpec, 'owner'>, fields: unknown): boolean;
-  /** The schema of a path whose only parameter is an id. @throws CodedError `declaration-invalid` */
+  /**
+   * Returns the schema of a path whose only parameter is an id.
+   * @throws CodedError `declaration-invalid`
+   */
   export function idParam({ path, params }: RouteSpec): {
     schema: z.ZodType;
     read(params: unknown): string;
@@ -1890,7 +1905,7 @@ declare module 'tradewind/declaration/runtime/create-service.ts' {
    * @param settings as `readSettings` gives them. What is left out has its default.
    */
   export function createService(declared: DeclaredService, ports: ServicePorts, runtime: ServiceRuntime, settings?: SettingValues): Service;
-  /** The values of the settings that have a default. */
+  /** Returns the values of the settings that have a default. */
   export function defaultsOf({ settings }: DeclaredService): SettingValues;
 }
 
@@ -2163,7 +2178,7 @@ declare module 'tradewind/event-store/aggregates.ts' {
      * @throws Refusal, and as `EventStore.append`
      */
     handle(stream: string, command: CommandHandler<State, Event>): Promise<CommandResult<State, Event>>;
-    /** The state of one stream, as `load` gives it. */
+    /** Reads the state of one stream, as `load` gives it. */
     loadOne(stream: string, fresh?: boolean): Promise<VersionedState<State>>;
     /** States of `streams`, in that order: from the cache, or as the store holds them now with `fresh`, or while the cache is often stale. */
     load(streams: string[], fresh?: boolean): Promise<VersionedState<State>[]>;
@@ -2241,9 +2256,9 @@ declare module 'tradewind/event-store/memory/durable.ts' {
     /** The last value of the sequence that events and outbox rows share. */
     position: number;
     version(stream: string): number;
-    /** The events beyond a position, in order. */
+    /** Returns the events beyond a position, in order. */
     eventsAfter(position: number, limit?: number): StoredEvent[];
-    /** The events beyond a position that wait for the log, in order. */
+    /** Returns the events beyond a position that wait for the log, in order. */
     waitingEvents(after?: number, limit?: number): StoredEvent[];
   }
   export {};
@@ -2256,7 +2271,10 @@ declare module 'tradewind/event-store/outbox.ts' {
    * other.
    */
   export type OutboxLane = 'log' | 'tasks';
-  /** The `Wakeup` channel that tells a lane's relay of new rows. @param name of the store. */
+  /**
+   * Returns the `Wakeup` channel that tells a lane's relay of new rows.
+   * @param name of the store.
+   */
   export function outboxChannel(name: string, lane: OutboxLane): string;
   /**
    * Whether an event's parts are published as events of their own: `made` by the relay, or not, because they are already
@@ -3025,7 +3043,7 @@ declare module 'tradewind/log/parking/memory/lot.ts' {
     parked(key?: string): ParkedRecord[];
     release(key: string): void;
   }
-  /** A parking lot in memory. Every operation is atomic; claims expire by the given clock. */
+  /** Creates a parking lot in memory. Every operation is atomic; claims expire by the given clock. */
   export function memoryParkingLot({ clock, durable, }: {
     clock: Clock;
     durable?: DurableParkingLot;
@@ -3482,7 +3500,7 @@ declare module 'tradewind/messages/codec.ts' {
   export class Decoder<Known extends KnownMessage = KnownMessage> {
     #private;
     constructor(messages: Iterable<Known>);
-    /** The type of the message in an envelope, in any version; undefined if it is none of these. */
+    /** Returns the type of the message in an envelope, in any version; undefined if it is none of these. */
     find(message: Pick<Envelope, 'type'>): Known | undefined;
     /**
      * Upcasts older versions to the current one. The data is trusted, as that of stored events is.
@@ -3500,7 +3518,7 @@ declare module 'tradewind/messages/codec.ts' {
    * @throws CodedError `message-invalid`
    */
   export function parseData(definition: MessageDefinition, data: unknown, type?: string): unknown;
-  /** The wire type of a message at its current version, such as `tradewind.rooms.held.v2`. */
+  /** Returns the wire type of a message at its current version, such as `tradewind.rooms.held.v2`. */
   export function wireType(definition: MessageDefinition): string;
   /** Splits `tradewind.rooms.held.v2` into its type and its version. */
   export function parseWireType(wire: string): {
@@ -3630,7 +3648,7 @@ declare module 'tradewind/messages/decider.ts' {
     readonly code: string;
     constructor(code: string, detail: string);
   }
-  /** The state after `events`, from `state` or from the initial one. */
+  /** Returns the state after `events`, from `state` or from the initial one. */
   export function fold<State, Event>(decider: Pick<Decider<never, Event, State>, 'evolve' | 'initial'>, events: Iterable<Event>, state?: State): State;
 }
 
@@ -3643,7 +3661,7 @@ declare module 'tradewind/messages/declaration-error.ts' {
   export function refuseDeclaration(fault: string): never;
   /** Validates a declared name. Names become parts of topics, queues, databases and ids, which all have limits. */
   export function checkName(what: string, name: string, maxLength?: number): void;
-  /** The first value that occurs twice. */
+  /** Returns the first value that occurs twice. */
   export function findRepeated<T>(values: Iterable<T>): T | undefined;
 }
 
@@ -3798,9 +3816,9 @@ declare module 'tradewind/messages/names.ts' {
   }
   /** The exchange of all commands that have a queue of their own. The routing key is the name of that queue. */
   export const commandExchange: Exchange;
-  /** The topic that has the events of a service. */
+  /** Returns the topic that has the events of a service. */
   export function topicOf(service: string): string;
-  /** The `source` of the messages that a service writes. */
+  /** Returns the `source` of the messages that a service writes. */
   export function sourceOf(service: string): string;
   /** Converts a name to kebab case, such as `HoldRoom` to `hold-room`. */
   export function kebabCase(name: string): string;
@@ -4173,7 +4191,7 @@ declare module 'tradewind/platform/client/client.ts' {
     /** Cancels the requests in flight. */
     close(): Promise<void>;
   }
-  /** Why a request failed: status and code of the answer, or the code of an error. */
+  /** Returns why a request failed: status and code of the answer, or the code of an error. */
   export function describeCause(reply: ClientReply | Error): string;
 }
 
@@ -4491,11 +4509,11 @@ declare module 'tradewind/sagas/domain/state.ts' {
   export function pendingSteps(saga: SagaState): PendingStep[];
   /** Returns the state of a saga in progress, or the state in which a failed one continues when it is resumed. */
   export function underway(saga: SagaState): Underway | undefined;
-  /** The outcome of a saga, as soon as it is decided. */
+  /** Returns the outcome of a saga, as soon as it is decided. */
   export function outcomeOf(state: SagaState): 'confirmed' | 'cancelled' | undefined;
-  /** Why a saga was cancelled, if it was. */
+  /** Returns why a saga was cancelled, if it was. */
   export function cancellationOf(state: SagaState): Cancellation | undefined;
-  /** The names of the steps that a saga is at, also while it waits for an operator. */
+  /** Returns the names of the steps that a saga is at, also while it waits for an operator. */
   export function stepsAt(state: SagaState): string[];
   export function isDone({ done }: Underway, step: string): boolean;
   /** Applies an event to a saga's state. It never throws: an event that does not fit the state changes nothing. */
@@ -4652,7 +4670,7 @@ declare module 'tradewind/sagas/runtime/changes.ts' {
   import type { TimerData } from 'tradewind/sagas/runtime/timer.ts';
   /** The message or request that led to an input, and its trace. */
   export type Cause = Omit<Lineage, 'correlationid'>;
-  /** What one transition of a saga writes, or several in a row. It is committed whole, or not at all. */
+  /** The writes of one saga transition, or of several in a row. They are committed atomically. */
   export interface Change {
     /** The write to the saga's own stream. Without events, it only checks the version that the change was decided on. */
     write: StreamWrite;
@@ -4672,7 +4690,7 @@ declare module 'tradewind/sagas/runtime/changes.ts' {
     commands: SagaCommands;
     timers: SagaTimers;
     subject: SagaSubject | undefined;
-    /** Called with events after their commit. */
+    /** Counts events in the metrics, after their commit. */
     count(events: SagaEvent[]): void;
   }
   interface Occasion {
@@ -4689,7 +4707,7 @@ declare module 'tradewind/sagas/runtime/changes.ts' {
     constructor(parts: ChangeParts);
     prepare(input: SagaInput, before: VersionedState<SagaState>, occasion: Occasion): Promise<Change>;
   }
-  /** One change with the effect of two. `next` was decided on the state that `first` leaves. */
+  /** Merges two changes into one. `next` was decided on the state that `first` leaves. */
   export function joinChanges(first: Change, next: Change): Change;
   export {};
 }
@@ -4757,7 +4775,7 @@ declare module 'tradewind/sagas/runtime/saga-timers.ts' {
     constructor(definition: SagaDefinition, commands: SagaCommands, clock: Clock, settings: TimerSettings);
     /** Translates a due timer into an input for a saga in this state. */
     toInput(id: string, saga: SagaState, data: TimerData): SagaInput;
-    /** The timers to commit with a transition. */
+    /** Returns the timers to commit with a transition. */
     effectsOf({ timer, after }: Transition, context: TimerContext): AppendEffects['timers'];
     /** Learns from a committed transition how long answers take. */
     learn(id: string, input: SagaInput, before: SagaState, { after, asked }: Transition): void;
@@ -4811,7 +4829,7 @@ declare module 'tradewind/sagas/runtime/sagas.ts' {
     resume(id: string, by: string, options: InputOptions): Promise<void>;
     /** Loads a saga's current state from the store. */
     load(id: string): Promise<SagaState>;
-    /** The input of a saga, at its current version; undefined if there is no such saga. */
+    /** Returns the input of a saga, at its current version; undefined if there is no such saga. */
     inputOf(saga: SagaState): unknown;
     /** Lists the sagas whose compensation failed, longest waiting first. `complete` is false if there may be more. */
     listFailed(): Promise<{
@@ -4884,7 +4902,7 @@ declare module 'tradewind/sagas/runtime/timer.ts' {
    * @param usualMs the timeout of a command that has none of its own.
    */
   export function timeoutOf(step: StepDefinition, { attempt }: PendingStep, status: Underway['status'], usualMs: number): number;
-  /** The longest time for which a timer is set, for this step. */
+  /** Returns the longest time for which a timer is set, for this step. */
   export function longestTimeoutOf(step: StepDefinition, usualMs: number): number;
   /**
    * Whether a step has timed out when its saga's timer fires. A command whose wait seems not to have begun was timed by a
@@ -4898,7 +4916,7 @@ declare module 'tradewind/sagas/runtime/timer.ts' {
   export function toFailedSaga({ id, data }: Timer): FailedSaga | undefined;
   /** Counts the sagas in progress by step, by having the store count their timers. */
   export function countWaitingSagas(store: Pick<EventStore, 'countTimers'>): Promise<WaitingSagas[]>;
-  /** The steps that sagas in progress may still need, with the number of sagas for each set of them. */
+  /** Returns the steps that sagas in progress may still need, with the number of sagas for each set of them. */
   export function countNeeds(store: Pick<EventStore, 'countTimers'>): Promise<{
     saga: string;
     inputVersion: number;
@@ -5021,7 +5039,7 @@ declare module 'tradewind/sagas/saga.ts' {
     get cancel(): Writable;
     post(route: RouteSpec): Part<unknown, never>;
     get(route: RouteSpec): Part<unknown, never>;
-    /** The id of the timer that a saga has until it ends. */
+    /** Returns the id of the timer that a saga has until it ends. */
     timerId(id: string): string;
     needs(contract: Contract): Needs;
     outline(): SagaOutline;
@@ -5207,9 +5225,9 @@ declare module 'tradewind/services/payments/provider/port.ts' {
     }, z.core.$strict>], "status">;
   }, z.core.$strict>;
   export type ProviderCallback = z.infer<typeof callbackSchema>;
-  /** Idempotency key of an order's payment: an order is charged once. */
+  /** Returns the idempotency key of an order's payment: an order is charged once. */
   export function paymentKey(order: string): string;
-  /** Idempotency key of a refund of a confirmed order. */
+  /** Returns the idempotency key of a refund of a confirmed order. */
   export function refundKey(refund: string): string;
   export const providerErrors: import("tradewind/messages/errors.ts").ErrorCatalogue<"provider-unavailable" | "provider-timeout" | "refund-refused">;
 }
@@ -5760,7 +5778,10 @@ declare module 'tradewind/simulation/runtime/port-operation.ts' {
     refused(): Error;
     lost(): Error;
   }
-  /** The operations of one dependency, by method. @param methods `changing` are those that have an effect */
+  /**
+   * Creates the operations of one dependency, by method.
+   * @param methods `changing` are those that have an effect
+   */
   export function portOperations<Method extends string>(target: Dependency, { reading, changing }: {
     reading: Method[];
     changing: Method[];
@@ -6179,8 +6200,8 @@ declare module 'tradewind/tasks/memory/tasks.ts' {
   }
   export const memoryTasksFeatures: TasksFeatures;
   /**
-   * Work queues in memory, as deterministic as their clock. Each operation is atomic; deliveries are timers of the clock.
-   * A client whose clock stops is taken for dead by the others.
+   * Creates work queues in memory, as deterministic as their clock. Each operation is atomic; deliveries are timers of
+   * the clock. A client whose clock stops is taken for dead by the others.
    */
   export function memoryTasks(options: MemoryTasksOptions): MemoryTasks;
 }
@@ -6383,7 +6404,7 @@ declare module 'tradewind/tasks/settlement.ts' {
    * Applies the queue's policy to a handler's outcome: after the last attempt, a retry means that the message is dead.
    */
   export function decideSettlement(outcome: DeliveryOutcome, { attempt, retries }: AttemptCounts, policy: RetryPolicy, random: Random): Settlement;
-  /** The outcome of a handler that rejected. */
+  /** Returns the outcome of a handler that rejected. */
   export function retryAfterError(error: unknown): DeliveryOutcome;
 }
 
@@ -6405,10 +6426,10 @@ declare module 'tradewind/tasks/topology.ts' {
     queues: Map<string, DeclaredQueue>;
   }
   /**
-   * The part of a topology that does not exist yet.
+   * Returns the part of a topology that does not exist yet.
    * @param session may declare its own temporary queues again.
    * @throws CodedError `topology-differs` · `exchange-unknown` and `queue-unknown` when a binding names what neither side
-   *   has
+   * has
    */
   export function findMissingTopology(known: DeclaredTopology, wanted: Topology, session: number): Topology;
   export function describeRetryPolicy({ attempts, delayMs, factor, maxDelayMs }: RetryPolicy): string;
@@ -6612,7 +6633,7 @@ declare module 'tradewind/views/declared-view.ts' {
   export function isView(part: {
     kind: string;
   }): part is View;
-  /** The consumer group of one version of a view. Its records are parked under the same name. */
+  /** Returns the consumer group of one version of a view. Its records are parked under the same name. */
   export function groupOf(service: string, { name, version }: Pick<View, 'name' | 'version'>): string;
 }
 
@@ -6675,7 +6696,7 @@ declare module 'tradewind/views/fold/fold.ts' {
   export interface Fold {
     /** The events that have a handler. */
     readonly events: readonly EventType[];
-    /** The topics that have those events. */
+    /** The topics that carry the view's events. */
     readonly topics: readonly string[];
     /**
      * Returns an event's effect on the view, after upcasting.

@@ -5,7 +5,7 @@ const FAULT_LINE = /^\s*[\d.]+ {2}fault|crash-(before|after)|stalls/;
 /** Matches trace lines about starts and ends of processes, which a filtered trace includes from its first line on. */
 const LIFECYCLE_LINE = /^\s*[\d.]+ {2}\S+ +(starts|has started|has ended|is told to stop|cannot start)/;
 
-/** The lines about one saga or aggregate, with all faults; empty when the id is unknown. */
+/** Returns the lines about one saga or aggregate, with all faults; empty when the id is unknown. */
 export function traceOf(id: string, lines: readonly string[]): string[] {
   const about = new RegExp(
     `(?<![\\p{L}\\p{N}])${id.replaceAll(/[\\^$.*+?()[\]{}|/]/g, '\\$&')}(?![\\p{L}\\p{N}])`,

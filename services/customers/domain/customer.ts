@@ -191,12 +191,12 @@ function findReservation(orderId: string, state: Customer): CreditReservation | 
   return state.status === 'absent' ? undefined : state.reserved.find((each) => each.orderId === orderId);
 }
 
-/** Minor units reserved for open orders. */
+/** Returns the credit that is reserved for open orders, in minor units. */
 export function reservedCredit(state: RegisteredCustomer): number {
   return state.reserved.reduce((sum, each) => sum + each.amount, 0);
 }
 
-/** Minor units that can still be reserved. */
+/** Returns the credit that can still be reserved, in minor units. */
 export function availableCredit(state: RegisteredCustomer): number {
   return state.limit - reservedCredit(state) - state.used;
 }

@@ -48,7 +48,7 @@ function move(lines: Line[], { available, reserved, sold }: Direction): Movement
   }));
 }
 
-/** The state of a product after an event that made it, changed it or moved its units. */
+/** Returns the state of a product after an event that made it, changed it or moved its units. */
 export function evolveProduct(state: Product, event: ProductEvent | ReservationEvent, productId: string): Product {
   if (event.type === 'ProductRegistered') {
     const { name, price } = event.data;

@@ -194,7 +194,7 @@ export function toLogRecords(topic: string, envelopes: Envelope[], { partition =
   }));
 }
 
-/** The envelopes of one topic. */
+/** Returns the envelopes of one topic. */
 export function envelopesOfTopic(topic: string, published: PublishedEvent[]): Envelope[] {
   return published.filter((each) => each.topic === topic).map(({ envelope }) => envelope);
 }

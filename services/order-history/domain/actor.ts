@@ -2,7 +2,7 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { DomainEvent } from '@tradewind/contracts/catalogue.ts';
 import { toStorableText } from './summary.ts';
 
-/** Who caused an event: `customer:ID`, `operator:NAME`, or else the service that decided, `service:NAME`. */
+/** Returns who caused an event: `customer:ID`, `operator:NAME`, or else the service that decided, `service:NAME`. */
 export function findActor(event: DomainEvent, envelope: Pick<Envelope, 'source'>): string {
   switch (event.type) {
     case 'OrderPlaced':

@@ -59,7 +59,7 @@ export function streamKey({ kind, orderId }: OrderStream): string {
   return `${kind}-${orderId}`;
 }
 
-/** Name of the stream in the event store. */
+/** Returns the name of one of an order's streams in the event store. */
 export function eventStreamName(kind: StreamKind, order: { orderId: string; customerId: string }): string {
   return streamName[kind](kind === 'customer' ? order.customerId : order.orderId);
 }

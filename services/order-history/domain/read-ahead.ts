@@ -4,8 +4,8 @@ import type { OrderView } from './order-view.ts';
 import type { RecordedEvent } from './recorded-event.ts';
 
 /**
- * The view that an order will have once the read model has folded these events of the order's own stream. The state of
- * the saga stays that of `view`, since it comes from another stream.
+ * Returns the view that an order will have once the read model has folded these events of the order's own stream. The
+ * state of the saga stays that of `view`, since it comes from another stream.
  * @param view undefined if the read model lacks the order.
  */
 export function viewAhead(view: OrderView | undefined, events: RecordedEvent[]): OrderView | undefined {

@@ -51,7 +51,7 @@ function decodeRecordedEvent(kind: StreamKind, envelope: Envelope): RecordedEven
   };
 }
 
-/** A cheap check for what would corrupt a view. Events from a store are valid, so full validation is left out. */
+/** Checks cheaply for what would corrupt a view. Events from a store are valid, so full validation is left out. */
 function isPlausible({ type, data }: DomainEvent): boolean {
   if (typeof (data as { orderId: unknown }).orderId !== 'string') return false;
   return (

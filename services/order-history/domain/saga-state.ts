@@ -16,7 +16,7 @@ export const sagaSteps: Record<Step, { state: SagaState; text: string }> = {
   'release-credit': { state: 'compensating', text: 'releasing the credit' },
 };
 
-/** State of a saga after another event. A late answer does not move a compensating saga forward. */
+/** Returns the state of a saga after another event. A late answer does not move a compensating saga forward. */
 export function evolveSagaState(before: SagaState | undefined, event: SagaEvent): SagaState {
   switch (event.type) {
     case 'SagaStarted':

@@ -26,8 +26,8 @@ interface StreamEntries {
 }
 
 /**
- * The audit trail of an order, sorted by time. The clocks of the services differ, so an event never comes before an
- * earlier one of its stream, nor before its cause.
+ * Returns the audit trail of an order, sorted by time. The clocks of the services differ, so an event never comes
+ * before an earlier one of its stream, nor before its cause.
  */
 export function timeline(chunks: AuditChunk[], order: { orderId: string; customerId: string }): AuditEvent[] {
   const threads = streamKinds

@@ -9,7 +9,7 @@ interface MediaRange {
 }
 
 /**
- * The offered media type that an Accept header (RFC 9110) prefers; JSON if it has no preference.
+ * Returns the offered media type that an Accept header (RFC 9110) prefers; JSON if it has no preference.
  * @throws Problem `not-acceptable`
  */
 export function negotiateMediaType(header: string | undefined): MediaType {

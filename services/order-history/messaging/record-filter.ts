@@ -33,7 +33,7 @@ export function createSetAsideFilter(lot: Pick<ParkingLot, 'aside'>, group: stri
   };
 }
 
-/** An unreadable record may concern any order. */
+/** Whether a record may concern an order. An unreadable record may concern any. */
 function concernsOrder({ envelope }: LogRecord): boolean {
   if (isUnreadable({ envelope })) return true;
   const name = decodeEventName(envelope);

@@ -205,7 +205,7 @@ describe('one that is interrupted goes on where it stood', () => {
   });
 });
 
-/** A log that fails after a number of reads, and counts the records that it returned. */
+/** Creates a log that fails after a number of reads, and counts the records that it returned. */
 function counting(inner: Log, reads = Infinity): Log & { given: number } {
   let left = reads;
   const outer = {

@@ -49,7 +49,10 @@ function settle(refund: Refund, { type, data }: EventOf<'OrderRefunded' | 'Refun
     : { ...refund, status: 'rejected', detail: data.detail };
 }
 
-/** The units of a confirmed order that no refund has claimed. A pending refund keeps its claim, and a rejected one has none. */
+/**
+ * Returns the units of a confirmed order that no refund has claimed. A pending refund keeps its claim, and a rejected
+ * one has none.
+ */
 export function refundableLines({ placed, status, refunds }: RefundedOrder): Line[] {
   if (status !== 'confirmed') return [];
   const claimed = refunds.flatMap((each) => (each.status === 'rejected' ? [] : each.lines));

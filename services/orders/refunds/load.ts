@@ -5,7 +5,7 @@ import type { EventStore } from '@tradewind/event-store/port.ts';
 import { evolveRefunds } from '../domain/refund.ts';
 
 /**
- * An order with its refunds, as the store holds them now. All refunds of an order are one stream, so an append at
+ * Reads an order with its refunds, as the store holds them now. All refunds of an order are one stream, so an append at
  * `expected` fails if another refund has claimed units meanwhile.
  */
 export async function loadRefunds(store: EventStore, orderId: string) {

@@ -4,7 +4,7 @@ import type { ChargeOutcome, LookupOutcome, PartRefund } from './port.ts';
 
 const DECLINED = { status: 'declined', reason: 'card-declined' } as const;
 
-/** The answer to a charge whose key has this record: the first answer, also after a refund. */
+/** Returns the answer to a charge whose key has this record: the first answer, also after a refund. */
 export function toChargeOutcome({ status, reference }: ChargeRecord): ChargeOutcome {
   switch (status) {
     case 'taken':
@@ -31,7 +31,7 @@ export function toLookupOutcome(entry: ChargeRecord | undefined): LookupOutcome 
   }
 }
 
-/** Why the provider refuses to refund a part of a charge, if it does. */
+/** Returns why the provider refuses to refund a part of a charge, if it does. */
 export function findRefusal(
   { amount }: PartRefund,
   charge: ChargeRecord | undefined,

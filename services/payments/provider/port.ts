@@ -87,12 +87,12 @@ export const callbackSchema = z.strictObject({
 });
 export type ProviderCallback = z.infer<typeof callbackSchema>;
 
-/** Idempotency key of an order's payment: an order is charged once. */
+/** Returns the idempotency key of an order's payment: an order is charged once. */
 export function paymentKey(order: string): string {
   return `payment-${order}`;
 }
 
-/** Idempotency key of a refund of a confirmed order. */
+/** Returns the idempotency key of a refund of a confirmed order. */
 export function refundKey(refund: string): string {
   return `refund-${refund}`;
 }

@@ -40,8 +40,8 @@ interface Parts {
 }
 
 /**
- * A payment provider whose behaviour follows from the payment method (see `behaviour.ts`). Several instances that share
- * the same records act as one provider.
+ * Creates a payment provider whose behaviour follows from the payment method (see `behaviour.ts`). Several instances
+ * that share the same records act as one provider.
  */
 export function createSimulatedProvider(
   parts: Parts,

@@ -1,7 +1,7 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { providerErrors, type ProviderAdapter } from './port.ts';
 
-/** The same provider with a timeout for each call, after which the effect is unknown (`provider-timeout`). */
+/** Wraps a provider with a timeout for each call, after which the effect is unknown (`provider-timeout`). */
 export function withTimeout(provider: ProviderAdapter, clock: Clock, ms: number): Required<ProviderAdapter> {
   const limit = <T>(answer: Promise<T>): Promise<T> =>
     new Promise<T>((resolve, reject) => {

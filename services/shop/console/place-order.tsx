@@ -17,7 +17,7 @@ interface Line {
 
 const METHODS = ['card-ok', 'card-declined', 'card-slow', 'card-late', 'card-twice', 'card-unavailable'];
 
-/** A form that places an order, and then shows its audit trail. */
+/** Renders a form that places an order, and then shows its audit trail. */
 export function PlaceOrderPage() {
   const [customer, setCustomer] = useState('c-0001');
   const [lines, setLines] = useState<Line[]>([{ key: 0, quantity: '1' }]);

@@ -38,7 +38,10 @@ const monitoring = [
   { resourceName: 'kube-prometheus-stack-grafana', port: 80, localPort: 3000 },
 ].map((forward) => ({ resourceType: 'service', namespace: 'monitoring', ...forward }));
 
-/** The shop's `skaffold dev`: the values of the tour, and a saved file goes into the running pods without a build. */
+/**
+ * Creates the shop's `skaffold dev`: the values of the tour, and a saved file goes into the running pods without a
+ * build.
+ */
 export function forDevelopment(config: SkaffoldConfig): object {
   const { build, deploy, portForward, profiles } = config;
   const valuesFiles = ['k8s/values/development.yaml', 'k8s/values/tour.yaml'];

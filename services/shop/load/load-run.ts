@@ -61,7 +61,7 @@ function readPaths({ customers: [customer] }: Workload): string[] {
   return customer ? [...paths, `/customers/${customer.customerId}`] : paths;
 }
 
-/** Number of orders whose outcome is still open for their clients. */
+/** Returns the number of orders whose outcome is still open for their clients. */
 export function countInFlight({ attempts, settled }: Pick<LoadRun, 'attempts' | 'settled'>): number {
   return attempts.filter(({ outcome }) => outcome === 'waiting' || outcome === 'acknowledged').length - settled;
 }

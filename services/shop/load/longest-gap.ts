@@ -1,6 +1,7 @@
 /**
- * Longest time between two successes, or between the last one and the end, that overlaps a span.
- * @param instants times of successes, in any order. @returns ms
+ * Returns the longest time between two successes, or between the last one and the end, that overlaps a span.
+ * @param instants times of successes, in any order.
+ * @returns ms
  */
 export function longestGap(instants: readonly number[], { from, to }: { from: number; to: number }): number {
   const sorted = instants.filter((at) => at < to).sort((a, b) => a - b);

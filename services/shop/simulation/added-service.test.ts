@@ -16,7 +16,7 @@ import { toSimulated } from '@tradewind/simulation/simulated-system.ts';
 import { shop } from '../loaded.ts';
 import driver from './driver.ts';
 
-/** The shop with a service that notes each placed order in a port of its own. */
+/** Creates the shop with a service that notes each placed order in a port of its own. */
 function shopWithLoyalty() {
   const seen = { books: new Set<Set<string>>(), opened: 0, closed: 0 };
   const book = port('points', {

@@ -12,7 +12,7 @@ interface EndpointSlice {
     { addresses: [string]; conditions: { ready?: boolean }; nodeName: string; targetRef: { name: string } }[] | null;
 }
 
-/** The replicas that are in the traffic of a service. */
+/** Returns the replicas that are in the traffic of a service. */
 export async function replicasOf(cluster: Cluster, service: string): Promise<Replica[]> {
   const selector = `kubernetes.io/service-name=${service}`;
   const { items } = await kubectlJson<{ items: EndpointSlice[] }>(cluster, ['get', 'endpointslices', '-l', selector]);

@@ -139,7 +139,7 @@ function bindServer(server: Server, port: number, host: string): Promise<void> {
   });
 }
 
-/** The host to give `server.listen`. Without one, Node binds `::`, and `0.0.0.0` if the kernel has no IPv6. */
+/** Returns the host to give `server.listen`. Without one, Node binds `::`, and `0.0.0.0` if the kernel has no IPv6. */
 export function toBindHost(host: string): string | undefined {
   return host === '::' ? undefined : host;
 }

@@ -33,8 +33,8 @@ export function recordPaths(app: Express): MountedPaths {
 }
 
 /**
- * A pattern that matches at least what Express matches with this path: in any case of letters, with or without a slash
- * at the end, and whatever follows the first parameter, wildcard, group or escape.
+ * Creates a pattern that matches at least what Express matches with this path: in any case of letters, with or without
+ * a slash at the end, and whatever follows the first parameter, wildcard, group or escape.
  */
 function toPattern(path: unknown, isPrefix: boolean): RegExp {
   if (path instanceof RegExp) return path;

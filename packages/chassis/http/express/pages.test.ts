@@ -13,7 +13,9 @@ afterEach(() => {
   server.close();
 });
 
-/** Behind the pages, a handler tells whether Express has seen the request: Express changes its prototype. */
+/**
+ * Serves the pages. Behind them, a handler tells whether Express has seen the request: Express changes its prototype.
+ */
 async function serve(mount: (app: Express) => void): Promise<(path: string, method?: string) => Promise<Response>> {
   server = createServer(
     chain([createPages(mount)], (request, response) =>

@@ -14,7 +14,7 @@ export function isTooLarge({ headers }: IncomingMessage, limit: number): boolean
 }
 
 /**
- * The body of a request, at once if it has none; `'too-large'` if it exceeds `limit`, `'gone'` if the client
+ * Reads the body of a request, at once if it has none; `'too-large'` if it exceeds `limit`, `'gone'` if the client
  * disconnected.
  */
 export function readBody(

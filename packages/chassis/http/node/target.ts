@@ -29,7 +29,9 @@ export function normalizeHead(request: RequestHead): void {
   request.url = toOriginForm(url, authority);
 }
 
-/** Path and query of a target in the absolute form that names this host. Any other target stays as it is. */
+/**
+ * Returns the path and query of a target in the absolute form that names this host. Any other target stays as it is.
+ */
 export function toOriginForm(target: string, host: string | undefined): string {
   const [, authority, rest = ''] = ABSOLUTE.exec(target) ?? [];
   if (authority === undefined || authority.toLowerCase() !== host?.toLowerCase()) return target;

@@ -6,7 +6,7 @@ export class Components {
   readonly schemas: Record<string, JsonSchema> = {};
 
   /**
-   * The JSON Schema of what callers send, with references to named schemas.
+   * Returns the JSON Schema of what callers send, with references to named schemas.
    * @throws Error if two different schemas have the same name
    */
   schema(schema: z.ZodType): JsonSchema {

@@ -39,7 +39,7 @@ const COMMON_PROBLEMS = [
   'internal',
 ];
 
-/** Problem codes that a route can return: its own, and the general ones that apply to it. */
+/** Returns the problem codes that a route can return: its own, and the general ones that apply to it. */
 export function problemCodes(route: Route): string[] {
   const codes = [...route.problems, ...COMMON_PROBLEMS];
   if (route.roles.length) codes.push('token-missing', 'forbidden');

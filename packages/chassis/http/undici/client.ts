@@ -29,7 +29,10 @@ const SILENCE_MS = 60_000;
 /** Error codes of a socket whose server has gone. undici gives other codes to the closes that it expects or causes. */
 const HANG_UPS = new Set(['UND_ERR_SOCKET', 'ECONNRESET', 'EPIPE']);
 
-/** An HTTP client with a connection pool for each origin. It sends each request once. `close` waits for requests in flight. */
+/**
+ * Creates an HTTP client with a connection pool for each origin. It sends each request once. `close` waits for requests
+ * in flight.
+ */
 export function createUndiciHttpClient({
   resolve = (service) => service,
   clock,

@@ -51,7 +51,7 @@ class DurableParkingGroup {
   }
 }
 
-/** A parking lot in memory. Every operation is atomic; claims expire by the given clock. */
+/** Creates a parking lot in memory. Every operation is atomic; claims expire by the given clock. */
 export function memoryParkingLot({
   clock,
   durable = new DurableParkingLot(),

@@ -76,7 +76,7 @@ export function Json({ value }: { value: unknown }) {
   return <pre tabIndex={0}>{JSON.stringify(value, null, 2)}</pre>;
 }
 
-/** The name of a service in its colour, as a link to its page. */
+/** Renders the name of a service in its colour, as a link to its page. */
 export function ServiceLink({ name }: { name: string }) {
   return (
     <a class="service" style={hueOf(usePlatform().system, name)} href={href(['map', name])}>

@@ -4,7 +4,7 @@ import { DurableReadModel, memoryGenerations } from './generations.ts';
 import { compare } from './projection.ts';
 
 /**
- * The read model in memory, with the same guarantees as the one in PostgreSQL.
+ * Creates the read model in memory, with the same guarantees as the one in PostgreSQL.
  * @param durable shared by the incarnations and replicas of one service.
  */
 export function memoryReadModel(durable = new DurableReadModel()): ReadModel {

@@ -11,7 +11,7 @@ const REBUILD_LOCK = 4_207_198_114;
 
 const schemas: Record<GenerationName, Schema | 'retired'> = { live: 'live', candidate: 'next', retired: 'retired' };
 
-/** The generations in PostgreSQL, each in a schema of its own: `live`, `next`, `retired`. */
+/** Creates the generations in PostgreSQL, each in a schema of its own: `live`, `next`, `retired`. */
 export function postgresGenerations(database: Database): Generations {
   const { query } = database;
   return {

@@ -22,7 +22,7 @@ interface ProjectedStreamRow {
 /** Most streams read, or rows written, by one statement, unless a single call has more. */
 const MAX_BATCH_WEIGHT = 20_000;
 
-/** The generation in `schema`. Calls of several partitions at the same time share a round trip. */
+/** Creates the generation in `schema`. Calls of several partitions at the same time share a round trip. */
 export function postgresProjection({ query }: Pick<Database, 'query'>, schema: Schema): Projection {
   const held = { name: `held-${schema}`, text: projectedStreamsSql(schema) };
 

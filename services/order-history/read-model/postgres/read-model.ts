@@ -17,7 +17,7 @@ interface AuditRow {
 }
 
 /**
- * The read model in PostgreSQL.
+ * Opens the read model in PostgreSQL.
  * @param url of a database of its own. `connections` at most, default 3, and two more while it is rebuilt.
  */
 export async function openPostgresReadModel({

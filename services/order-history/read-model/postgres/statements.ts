@@ -2,9 +2,9 @@
 export type Schema = 'live' | 'next';
 
 /**
- * The projected state of orders ($1) and of other streams ($2, $3). Written so that the planner always probes the
- * primary key, whatever its statistics, and plans once: it would plan each time if it saw how short the arrays are. Rows of orders have no
- * `kind`.
+ * Builds the SQL that reads the projected state of orders ($1) and of other streams ($2, $3). Written so that the
+ * planner always probes the primary key, whatever its statistics, and plans once: it would plan each time if it saw how
+ * short the arrays are. Rows of orders have no `kind`.
  */
 export function projectedStreamsSql(schema: Schema): string {
   return `

@@ -143,7 +143,10 @@ class PostgresChargeStore implements ChargeStore {
     return this.#pool.close();
   }
 
-  /** @returns for each charge the record that its key has got, or undefined if the key had one. */
+  /**
+   * Inserts a batch of charges.
+   * @returns for each charge the new record of its key, or undefined if the key already had one.
+   */
   async #enter(charges: NewChargeRecord[]): Promise<(ChargeRecord | undefined)[]> {
     const json = JSON.stringify(charges.map(({ amount, ...charge }) => ({ ...charge, ...amount })));
     const entered = new Map((await this.#write(RECORD, [json])).map((entry) => [entry.key, entry]));

@@ -25,7 +25,7 @@ export interface SampleRun {
   timers: string[];
   book: BookEntry[];
   history: OrderHistoryRow[];
-  /** Next offset that order-history reads. */
+  /** The next offset that order-history reads. */
   folded: number;
   notifications: NotificationRow[];
   waiting: number;

@@ -21,7 +21,7 @@ const ORDERS = `
   select order_id, status, version, amount::float8 as amount, currency, placed_at::float8 as placed_at
   from live.orders where status is not null order by order_id`;
 
-/** The simulated payment provider's own records. */
+/** Opens the simulated payment provider's own records as a source for the ledger. */
 export function postgresBook(url: string): BookSource {
   return {
     entries: () =>
@@ -51,7 +51,7 @@ interface OrderRow {
   placed_at: number;
 }
 
-/** The read model's live tables, which a rebuild replaces in one transaction. */
+/** Opens the read model's live tables as a source for the ledger. A rebuild replaces them in one transaction. */
 export function postgresOrderHistory(url: string): OrderHistorySource {
   return {
     async positions() {

@@ -11,7 +11,7 @@ import type { ShopReaders } from './readers.ts';
 
 const PAGE = 1_000;
 
-/** The memory adapters of the shop's own ports, on the state that the services' processes share. */
+/** Creates the memory adapters of the shop's own ports, on the state that the services' processes share. */
 export function memoryAdapters(memory: SystemMemory) {
   return {
     book: memory.keptBy('payments', provider, createMemoryChargeStore),

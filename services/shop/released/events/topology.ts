@@ -19,7 +19,7 @@ export const exchanges = {
 
 const exchangeTypes = { commands: 'direct', broadcast: 'fanout', notifications: 'topic' } as const;
 
-/** The declaration of an exchange, for the services that use it and the definitions that a server loads. */
+/** Returns the declaration of an exchange, for the services that use it and the definitions that a server loads. */
 export function exchangeDeclaration(name: keyof typeof exchanges) {
   return { name: exchanges[name], kind: exchangeTypes[name] };
 }

@@ -11,7 +11,7 @@ import { decodeCommand } from '../events/codec.ts';
  */
 const OUTAGE = /^(store|log|tasks|provider)-unavailable: /;
 
-/** `commandHandler` for the commands of the shop. */
+/** Creates a `commandHandler` for the commands of the shop. */
 export function taskHandler<Name extends CommandName>(
   handle: (command: CommandOf<Name>, envelope: Envelope) => Promise<void>,
   logger: Logger,

@@ -53,7 +53,7 @@ export async function* readChunks({ handle }: Source): AsyncGenerator<Buffer> {
   }
 }
 
-/** The first bytes of a text. */
+/** Reads the first bytes of a text. */
 export async function readHead(source: Source): Promise<Buffer> {
   for await (const chunk of readChunks(source)) return chunk;
   return Buffer.alloc(0);

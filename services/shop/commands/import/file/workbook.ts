@@ -52,7 +52,7 @@ async function readArchive(chunks: AsyncIterable<Buffer>): Promise<Buffer> {
   return archive;
 }
 
-/** The unpacked size of each file, by its name; none where the archive is damaged. */
+/** Returns the unpacked size of each file, by its name; none where the archive is damaged. */
 function listEntries(archive: Buffer): Map<string, number> {
   const entries = new Map<string, number>();
   try {

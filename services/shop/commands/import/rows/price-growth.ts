@@ -19,8 +19,8 @@ interface Sale {
 export class PriceGrowth {
   readonly #first = new Map<string, Sale>();
   /**
-   * Counts the sales whose quantity differs from their product's first: all, those at the same price, and those whose
-   * price is proportional.
+   * Counts the sales whose quantity differs from that of the product's first sale: all of them (`compared`), those
+   * at the same price (`flat`), and those whose price is proportional to the quantity (`grown`).
    */
   readonly #sales = { compared: 0, flat: 0, grown: 0 };
   #example: [Sale, Sale] | undefined;

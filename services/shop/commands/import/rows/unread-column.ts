@@ -18,7 +18,7 @@ export interface Remark {
   isQuestion: boolean;
 }
 
-/** What is known once the whole file has been read. */
+/** The facts that are known once the whole file has been read. */
 export interface FileFacts {
   /** The currency of amounts that name none. */
   currency: string;

@@ -28,7 +28,7 @@ const SIGN = /R\$|([A-Z]{1,2}) ?\$|[$€£¥₹₩₺₫฿₱₽₴₪]|zł|Kč
 
 const CODES = new Set(Intl.supportedValuesOf('currency'));
 
-/** The currency that a text names: by its code, or by its sign. */
+/** Returns the currency that a text names: by its code, or by its sign. */
 export function readCurrency(text: string): string | undefined {
   const code = text.normalize('NFKC').trim().toUpperCase();
   return CODES.has(code) ? code : splitCurrency(text).currencies[0];
@@ -44,7 +44,7 @@ export function splitCurrency(text: string): { figures: string; currencies: stri
   return { figures: text.replace(sign, '').trim(), currencies };
 }
 
-/** The currencies that a column's name can mean by its last word: `Price (USD)`, `Preis in €`. */
+/** Returns the currencies that a column's name can mean by its last word: `Price (USD)`, `Preis in €`. */
 export function currenciesOfHeading(name: string): string[] {
   return splitCurrency(name.split(/[\s_([]+/).at(-1) ?? '').currencies;
 }
