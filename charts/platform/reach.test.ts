@@ -267,5 +267,5 @@ interface Definitions {
 /** Looks up a Secret's value. Those of Strimzi's Secrets are not known here. */
 function secretValue(manifests: Manifest[], from: { name: string; key: string } | undefined): string | undefined {
   const secret = manifests.find(({ kind, metadata }) => kind === 'Secret' && metadata.name === from?.name);
-  return from && (secret?.stringData?.[from.key] ?? 'made-by-strimzi');
+  return from && (secret ? secret.stringData?.[from.key] : 'made-by-strimzi');
 }
