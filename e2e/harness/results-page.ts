@@ -103,7 +103,7 @@ function sum(counts: Readonly<Record<string, number>>): number {
   return Object.values(counts).reduce((total, each) => total + each, 0);
 }
 
-/** Renders one table for all results that were measured under the same conditions. */
+/** Groups the results by the conditions of their measurement, and renders a table for each group. */
 function tables(results: FaultResults[]): string {
   const groups = Map.groupBy(results, ({ machine, at, load }) => `${at} · ${machine} · ${load} orders/s`);
   return [...groups].map(([conditions, all]) => table(conditions, all)).join('\n');

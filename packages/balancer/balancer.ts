@@ -29,7 +29,7 @@ export type AttemptEnd =
   | Extract<HealthEvent, 'answered' | 'timed-out' | 'unreachable'>
   /** The endpoint refused the request. That is quick whatever the load, so it says nothing about latency. */
   | 'refused'
-  /** The endpoint answered with a server error, which says nothing about latency either. */
+  /** The endpoint answered with a server error. An error can be quick, so it says nothing about latency. */
   | 'server-error'
   /** The caller stopped waiting for the answer. */
   | 'given-up';

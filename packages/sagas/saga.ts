@@ -94,7 +94,7 @@ type DataOption<Input, Answers, Command extends CommandType> = [Input] extends [
  */
 type With<Answers, Event extends EventType> = Answers & { [Each in Event as Each['type']]?: DataOf<Each> };
 
-/** A saga as a part of its service. Each method returns a new one. */
+/** The declaration of a saga. It is immutable: a method that adds a step or a trigger returns a new one. */
 export class Saga<Input = unknown, Answers = unknown, Emits extends string = string>
   implements Part<Sagas, Emits>, Readable, Writable
 {

@@ -55,7 +55,7 @@ const commands: ((program: Command, context: CommandContext, extension: Extensio
   completion,
 ];
 
-/** The general commands that a system's commands.ts can add to. The others do not run that file. */
+/** A system's commands.ts can extend these built-in commands. The others load it only for help and completion. */
 const EXTENSIBLE = ['sagas', 'projections', 'dead-letters', 'parked', 'events'];
 
 const FAILED = 2;

@@ -43,7 +43,7 @@ export interface CommandContext extends Terminal {
     /** The system's names for help and completion. They are empty otherwise, since finding them may take a second. */
     names: SystemNames;
     /**
-     * Returns the system's manifest, which may load its files.
+     * Returns the system's manifest. The call may import the system's source files.
      * @throws Error in one line
      */
     manifest(): Promise<Manifest>;

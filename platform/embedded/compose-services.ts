@@ -26,7 +26,7 @@ export interface ComposedService {
   metrics: Registry;
 }
 
-/** The adapters that all services of the process share. */
+/** The adapters and the configuration that all services of the process share. */
 export interface SharedPorts {
   log: Log;
   tasks: Tasks;

@@ -97,7 +97,7 @@ async function checkLedger(hotel: UsersProject, { acknowledged } = { acknowledge
   return 'the ledger holds';
 }
 
-/** Returns the name of the workload of each pod that runs and is not ending, by the pod's UID. */
+/** Maps the UID of each running pod to its workload's name. Pods that are terminating or belong to Jobs are left out. */
 async function podsByUid(cluster: Cluster): Promise<Map<string, string>> {
   const { items } = await kubectlJson<{ items: Pod[] }>(cluster, [
     'get',

@@ -141,7 +141,7 @@ export class PostgresPool {
     else if (!this.#expects(error)) this.#failover?.doubt();
   }
 
-  /** Replaces all connections: they lead to the same server, which is read-only or no longer the primary. */
+  /** Marks all connections for replacement: their server is read-only, or no longer the primary. */
   #renew(): void {
     this.#failover?.doubt();
     this.#fresh = new WeakSet();

@@ -33,7 +33,7 @@ interface ComposedProcess {
   connection: MemoryTasks;
 }
 
-/** Compiles a declared service, or the gateway, on ports whose calls can be delayed and fail. */
+/** Builds a service or the gateway for the simulation, with adapters in memory whose calls can be delayed or fail. */
 export function composeProcess(simulation: Simulation, process: SimulatedProcess, name: string): ComposedProcess {
   const { clock, random } = process;
   const logger = createTraceLogger(simulation.trace, name);

@@ -45,7 +45,7 @@ export interface FleetOptions {
   port: number;
   replicas?: Replicas;
   logLevel?: string;
-  /** Settings of the services and the gateway, and the variables of OpenTelemetry. */
+  /** The variables that the child processes get: settings of the services and the gateway, and OpenTelemetry's. */
   env?: Environment;
   say(line: string): void;
 }

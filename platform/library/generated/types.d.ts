@@ -4104,7 +4104,7 @@ declare module 'tradewind/platform/cli/terminal.ts' {
       /** The system's names for help and completion. They are empty otherwise, since finding them may take a second. */
       names: SystemNames;
       /**
-       * Returns the system's manifest, which may load its files.
+       * Returns the system's manifest. The call may import the system's source files.
        * @throws Error in one line
        */
       manifest(): Promise<Manifest>;
@@ -5002,7 +5002,7 @@ declare module 'tradewind/sagas/saga.ts' {
   type With<Answers, Event extends EventType> = Answers & {
     [Each in Event as Each['type']]?: DataOf<Each>;
   };
-  /** A saga as a part of its service. Each method returns a new one. */
+  /** The declaration of a saga. It is immutable: a method that adds a step or a trigger returns a new one. */
   export class Saga<Input = unknown, Answers = unknown, Emits extends string = string> implements Part<Sagas, Emits>, Readable, Writable {
     #private;
     readonly kind = "saga";

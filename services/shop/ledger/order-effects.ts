@@ -10,7 +10,7 @@ export function noEffects() {
     creditReserved: 0,
     creditReleased: 0,
     creditUsed: 0,
-    /** Whether credit was reserved while a reservation was open, for whichever customer. */
+    /** Whether the order reserved credit again, for whichever customer, while its earlier reservation was open. */
     reservedTwice: false,
     stockReserved: 0,
     stockReleased: 0,

@@ -4,7 +4,7 @@ import { OpenLoopLoad, type LoadOptions } from './open-loop-load.ts';
 import { ReadLoad, type ReadCounts } from './read-load.ts';
 import { SettlementWatcher } from './settlement-watcher.ts';
 
-/** A load in this process or in another, with what its clients saw. */
+/** A run of the load generator, in this process or in another, with the results of its clients. */
 export interface LoadRun {
   readonly attempts: readonly Attempt[];
   /** Number of orders that settled since the start, and the times at which it grew. */
