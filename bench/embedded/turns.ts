@@ -29,10 +29,10 @@ export async function measureInTurns({ runs, sides, say, ...options }: TurnsOpti
           folder: path.join(folder, `${at}-${run}`),
           seed: run,
         });
-        for (const [phase, measured] of phases.entries()) {
+        phases.forEach((measured, phase) => {
           say(`  ${name}, turn ${run} of ${runs}: ${describeMeasurement(measured)}`);
           found[phase]?.get(name)?.push(measured);
-        }
+        });
       }
   } finally {
     rmSync(folder, { recursive: true, force: true });
