@@ -1,7 +1,22 @@
 import { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { IdempotencyKey, RouteResponse } from '@tradewind/chassis/http/route.ts';
-import type { EventStore, StoredResponse } from './port.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { answersRequest, type RecoveredWrite } from './key-digest.ts';
+import type { EventStore, StoredResponse, Version } from './port.ts';
+
+/** What a request wrote to its first stream, as it was recovered from the log. */
+export interface RecoveredRequest {
+  stream: string;
+  /** The stream's version after these events. */
+  version: Version;
+  events: [Envelope, ...Envelope[]];
+}
+
+/** Makes the first response to a request again, after a restore has lost it. Undefined says that it cannot. */
+export type RemakeResponse = (
+  written: RecoveredRequest,
+) => RouteResponse | undefined | Promise<RouteResponse | undefined>;
 
 /**
  * Gives each idempotency key one response. An equal request at the same time waits for the first and gets its response;
@@ -19,11 +34,13 @@ export class IdempotentResponses {
    * Runs `work` and stores its response, or returns the stored response.
    * @param work must append its events together with `keep(response)`, so that both commit or neither, and have no
    * other effect: it runs again for a request that was answered before. If it throws, the key stays free.
+   * @param remake without it, a retry whose response was lost gets the problem `request-already-done`.
    */
   respondOnce(
     key: IdempotencyKey,
     now: number,
     work: (keep: (response: RouteResponse) => StoredResponse) => Promise<RouteResponse>,
+    remake?: RemakeResponse,
   ): Promise<RouteResponse> {
     const keep = (response: RouteResponse): StoredResponse => ({
       ...key,
@@ -39,20 +56,45 @@ export class IdempotentResponses {
         // Either the key is used, or this request conflicted with an equal one. Most requests are new, so the stored
         // response is looked up only now. If that lookup fails, its error is thrown, since the request may have been
         // answered before.
-        const first = await this.#findResponse(key);
+        const first = await this.#findResponse(key, remake);
         if (first) return first;
         throw error;
       }
     });
   }
 
-  async #findResponse({ scope, key, alias, fingerprint }: IdempotencyKey): Promise<RouteResponse | undefined> {
+  async #findResponse(
+    { scope, key, alias, fingerprint }: IdempotencyKey,
+    remake: RemakeResponse | undefined,
+  ): Promise<RouteResponse | undefined> {
     // An earlier release may have stored one response under the alias and another under the key.
     const ofAlias = alias === undefined ? undefined : await this.#store.findResponse(scope, alias);
     const answer = ofAlias ?? (await this.#store.findResponse(scope, key));
     if (!answer) return undefined;
-    if (answer.fingerprint !== fingerprint)
+    if (!answersRequest(answer, fingerprint))
       throw new Problem('idempotency-key-reused', 'This Idempotency-Key belongs to another request.');
-    return { status: answer.status, headers: { ...answer.headers, 'idempotent-replay': 'true' }, body: answer.body };
+    const { status, headers, body } = answer.salt === undefined ? answer : await this.#remake(answer, remake);
+    return { status, headers: { ...headers, 'idempotent-replay': 'true' }, body };
   }
+
+  /** @throws Problem `request-already-done` */
+  async #remake({ body, at }: StoredResponse, remake: RemakeResponse | undefined): Promise<RouteResponse> {
+    const { stream, version } = body as RecoveredWrite;
+    const [loaded] = remake ? await this.#store.load([{ stream, after: version - 1 }]) : [];
+    const events = ofOneRequest(loaded?.events ?? []);
+    const response = events && (await remake?.({ stream, version: version + events.length - 1, events }));
+    if (response) return response;
+    throw new Problem(
+      'request-already-done',
+      `This request was done at ${new Date(at).toISOString()}, as event ${version} of ${stream}. A restore has lost its answer: read the resource for the result.`,
+      { headers: { 'idempotent-replay': 'true' } },
+    );
+  }
+}
+
+/** Returns the first event with those that its request wrote after it. */
+function ofOneRequest([first, ...later]: Envelope[]): RecoveredRequest['events'] | undefined {
+  if (!first) return undefined;
+  const end = later.findIndex(({ causationid, keydigest }) => causationid !== first.causationid || keydigest);
+  return [first, ...(end < 0 ? later : later.slice(0, end))];
 }

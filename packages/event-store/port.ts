@@ -34,7 +34,7 @@ export interface EventStore {
   /** Levels whose names start with `prefix` and follow `after`, in the order of names. */
   listLevels(prefix: string, after: string, limit: number): Promise<Level[]>;
 
-  /** Returns the response stored under an idempotency key, unless it has been pruned. */
+  /** Returns the response stored under an idempotency key, or else the recovered one, unless it has been pruned. */
   findResponse(scope: string, key: string): Promise<StoredResponse | undefined>;
 
   /** Timers that are due at `now` (epoch ms), earliest first. They stay until an append clears them. */
@@ -75,7 +75,10 @@ export interface AppendEffects {
   inbox?: { consumer: string; messageId: string };
   /** Commands and notifications to send after the commit, in this order. */
   tasks?: OutgoingTask[];
-  /** Response to keep under the request's idempotency key until it is pruned: a second one fails with `key-used`. */
+  /**
+   * Response to keep under the request's idempotency key until it is pruned: a second one fails with `key-used`, also
+   * if the first was recovered. The first event of the append gets the key's digest.
+   */
   response?: StoredResponse;
   /** Timers to set (a timer replaces one of the same id) and to clear. */
   timers?: { set?: Timer[]; clear?: string[] };
@@ -131,6 +134,10 @@ export interface StoredResponse {
   alias?: string;
   /** A hash of the request, to detect a different request under the same key. */
   fingerprint: string;
+  /** Set by a layer that seals `fingerprint`: the digest on the event is made from this one. It is not stored. */
+  clearFingerprint?: string;
+  /** `findResponse` sets it on a recovered response, whose `fingerprint` is a digest with this salt: see key-digest.ts. */
+  salt?: string;
   status: number;
   headers: Record<string, string>;
   /** The response body, as a JSON value. */

@@ -78,7 +78,8 @@ function invalid(detail: string): Error {
 
 /** Returns the rows of a response: one for its key, and one for its alias. */
 export function rowsOf(response: StoredResponse | undefined): StoredResponse[] {
-  if (response?.alias === undefined) return response ? [response] : [];
-  const { alias, ...row } = response;
-  return [row, { ...row, key: alias }];
+  if (!response) return [];
+  const { scope, key, alias, fingerprint, status, headers, body, at } = response;
+  const row = { scope, key, fingerprint, status, headers, body, at };
+  return alias === undefined ? [row] : [row, { ...row, key: alias }];
 }

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { authTypes } from './envelope.ts';
 import { id } from './id.ts';
 
 /** CloudEvents allows lower-case letters and digits in the name of an attribute. */
@@ -34,6 +35,14 @@ const knownAttributes = z.object({
     .meta({ description: "The order's id, or the aggregate's own where no order is involved." }),
   causationid: z.string().min(1).max(200).meta({ description: 'Id of the message or request that led to this one.' }),
   traceparent: z.string().max(64).optional().meta({ description: 'W3C trace context.' }),
+  authtype: z.enum(authTypes).optional().meta({
+    description:
+      'Who caused it: a customer (`app_user`), an operator (`user`), a service, a caller without a token, or the system itself. Absent means unknown.',
+  }),
+  authid: id.optional().meta({ description: 'The id of that customer, operator or service.' }),
+  keydigest: z.string().max(64).optional().meta({
+    description: "On the first event of a request with an idempotency key. It is opaque: only its service's store reads it.",
+  }),
   streamversion: z
     .int()
     .min(1)

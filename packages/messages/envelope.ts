@@ -1,9 +1,23 @@
 /**
+ * The kinds of principal, as the CloudEvents extension Auth Context names them: a customer is an `app_user`, an operator a
+ * `user`, and another service a `service_account`.
+ */
+export const authTypes = ['app_user', 'user', 'service_account', 'unauthenticated', 'system', 'unknown'] as const;
+
+/** Who caused a message: the caller of a request, or the system itself. */
+export interface Principal {
+  authtype: (typeof authTypes)[number];
+  /** The id of the customer, operator or service. */
+  authid?: string;
+}
+
+/**
  * Where a message comes from: what caused it, and which process and trace it belongs to.
  * `correlationid` is the id of the saga that it takes part in, or that of its aggregate where no saga is involved;
- * `causationid` is the id of the message or request that led to this one.
+ * `causationid` is the id of the message or request that led to this one. The runtime adds the principal; messages of
+ * releases up to 0.2.0 have none.
  */
-export interface Lineage {
+export interface Lineage extends Partial<Principal> {
   correlationid: string;
   causationid: string;
   /** W3C trace context, as in the HTTP header of that name. */
@@ -30,6 +44,8 @@ export interface Envelope<Data = unknown> extends Lineage {
   partitionkey: string;
   /** Position of an event in its stream, counted from 1; absent on commands. */
   streamversion?: number;
+  /** On the first event of a request with an idempotency key: a keyed digest of that key and of the request. */
+  keydigest?: string;
   data: Data;
 }
 

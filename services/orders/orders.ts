@@ -120,6 +120,14 @@ export class Orders {
     return loaded.version === 0 && !fresh ? this.#orders.loadOne(stream, true) : loaded;
   }
 
+  /** Loads an order as it was at a version of its stream. */
+  async loadAt(orderId: string, version: number): Promise<LoadedOrder> {
+    const stream = streamName.order(orderId);
+    const [loaded] = await this.#parts.store.load([{ stream }]);
+    const events = (loaded?.events ?? []).slice(0, version).map((each) => decodeEvent<OrderEvent['type']>(each));
+    return this.#orders.evolve({ stream, version: 0, state: order.initial }, events);
+  }
+
   /** Caches an order's state after an append, and counts its events. */
   cacheAppended(before: LoadedOrder, events: OrderEvent[]): void {
     this.#orders.cacheAppended(before, events);

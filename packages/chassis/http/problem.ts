@@ -54,6 +54,11 @@ export const generalProblems: ProblemKinds = {
     title: 'The Idempotency-Key was used with another request',
     help: 'Use a new key for a new request.',
   },
+  'request-already-done': {
+    status: 409,
+    title: 'The request was done before, and its answer is lost',
+    help: 'Do not send it under a new key: it has had its effect. `detail` says when; read the resource for the result.',
+  },
   'token-missing': { status: 401, title: 'No bearer token', help: 'Send `Authorization: Bearer …`.' },
   'token-invalid': {
     status: 401,

@@ -1,9 +1,10 @@
 import { requireIdempotencyKey } from '@tradewind/chassis/http/idempotency.ts';
 import { Problem, type ProblemKinds } from '@tradewind/chassis/http/problem.ts';
 import { defineRoute, type RouteRequest, type RouteResponse } from '@tradewind/chassis/http/route.ts';
-import { IdempotentResponses } from '@tradewind/event-store/idempotent-responses.ts';
+import { IdempotentResponses, type RemakeResponse } from '@tradewind/event-store/idempotent-responses.ts';
 import type { StoredResponse } from '@tradewind/event-store/port.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
+import { Decoder } from '@tradewind/messages/codec.ts';
 import { nameOf, type CommandType } from '@tradewind/messages/contract.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { pascalCase } from '@tradewind/messages/names.ts';
@@ -67,11 +68,15 @@ export function commandRoute(command: CommandType, route: RouteSpec): Part<undef
       const reader = new WriteRequest(command.definition.schema, route, aggregate.rules.id);
       checkOwner(aggregate.rules, route);
       const responses = new IdempotentResponses(context.store);
+      const remake = remakeResponse(context);
       const handle = (request: RouteRequest) => {
         const key = requireIdempotencyKey(request);
         const { id, data } = reader.read(request, context.runtime.random);
-        const answered = responses.respondOnce(key, context.runtime.clock.now(), (keep) =>
-          decideAndAppend(context, { aggregate, route, request, id, command: command(data) }, keep),
+        const answered = responses.respondOnce(
+          key,
+          context.runtime.clock.now(),
+          (keep) => decideAndAppend(context, { aggregate, route, request, id, command: command(data) }, keep),
+          remake,
         );
         return answerRefusals(request, answered);
       };
@@ -125,6 +130,18 @@ async function decideAndAppend(
   const response = await executor.inTurn(command, lineage, () => retryOnConflict(context.runtime, attempt));
   if (response === 'already-handled') throw new Error('a request has no inbox row');
   return response;
+}
+
+function remakeResponse({ contract }: PartContext): RemakeResponse {
+  const decoder = new Decoder(Object.values(contract.events));
+  return ({ events, ...written }) => ({
+    status: 200,
+    body: {
+      id: events[0].partitionkey,
+      after: encodeWrite({ service: contract.service, ...written }),
+      events: events.map((event) => decoder.decode(event)),
+    },
+  });
 }
 
 function checkOwner({ name, id, initial }: AggregateRules, { path, owner }: RouteSpec): void {

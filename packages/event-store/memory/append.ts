@@ -1,4 +1,5 @@
 import type { NewEvent, Envelope } from '@tradewind/messages/envelope.ts';
+import { KeyDigests, RECOVERED_SCOPE } from '../key-digest.ts';
 import {
   storeErrors,
   type AppendEffects,
@@ -13,6 +14,9 @@ import { checkNames, rowsOf, storableJson, storableMessageJson } from '../storab
 import type { DurableState } from './durable.ts';
 import { deepFreeze } from './deep-freeze.ts';
 import { changeLevels } from './levels.ts';
+
+/** The secret is fixed, so that a simulation's run can be replayed. */
+const keyDigests = new KeyDigests('memory');
 
 /** A copy of an append, for the store to keep. */
 interface CopiedAppend {
@@ -33,7 +37,7 @@ export function append(
   durable: DurableState,
   { writes, effects, now }: { writes: StreamWrite[]; effects: AppendEffects; now: number },
 ): Version[] {
-  const copied = copy(writes, effects);
+  const copied = copy(effects.response ? keyDigests.mark(writes, effects.response) : writes, effects);
   check(durable, copied);
   const levels = changeLevels(durable, copied.levels);
   const versions = copied.writes.map((write) => store(durable, write, now));
@@ -51,6 +55,14 @@ export function append(
 
 export function responseKey(scope: string, key: string): string {
   return JSON.stringify([scope, key]);
+}
+
+/** Returns the response under an idempotency key, or else the one that was recovered for it. */
+export function findResponse({ responses }: DurableState, scope: string, key: string): StoredResponse | undefined {
+  const stored = responses.get(responseKey(scope, key));
+  if (stored) return stored;
+  const recovered = responses.get(responseKey(RECOVERED_SCOPE, keyDigests.recoveredKey({ scope, key })));
+  return recovered && keyDigests.identify(recovered, { scope, key });
 }
 
 function copy(writes: StreamWrite[], effects: AppendEffects): CopiedAppend {
@@ -73,8 +85,7 @@ function copy(writes: StreamWrite[], effects: AppendEffects): CopiedAppend {
 
 function check(durable: DurableState, { writes, inbox, answers }: CopiedAppend): void {
   if (inbox && durable.inbox.has(inbox)) throw storeErrors.error('already-handled');
-  if (answers.some(({ scope, key }) => durable.responses.has(responseKey(scope, key))))
-    throw storeErrors.error('key-used');
+  if (answers.some(({ scope, key }) => findResponse(durable, scope, key))) throw storeErrors.error('key-used');
   const conflicts = writes.filter(({ stream, expected }) => expected !== 'any' && expected !== durable.version(stream));
   if (conflicts.length > 0)
     throw storeErrors.error(

@@ -3,7 +3,7 @@ import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import { outboxChannel, type Outbox } from '../outbox.ts';
 import type { EventStore, LoadedStream, StreamRead } from '../port.ts';
 import { storableJson } from '../storable.ts';
-import { responseKey, append } from './append.ts';
+import { append, findResponse } from './append.ts';
 import { compareNames } from './compare-names.ts';
 import { DurableState } from './durable.ts';
 import { deepFreeze } from './deep-freeze.ts';
@@ -40,7 +40,7 @@ export function memoryEventStore(options: MemoryEventStoreOptions): EventStore &
     },
     findLevels: async (names) => names.flatMap((name) => durable.levels.get(name) ?? []),
     listLevels: async (prefix, after, limit) => listLevels(durable, prefix, after, limit),
-    findResponse: async (scope, key) => durable.responses.get(responseKey(scope, key)),
+    findResponse: async (scope, key) => findResponse(durable, scope, key),
     dueTimers: async (now, limit) =>
       [...durable.timers.values()]
         .filter((timer) => timer.dueAt <= now)

@@ -5,7 +5,7 @@ import { WakeupBroadcast } from '@tradewind/chassis/postgres/wakeup-broadcast.ts
 import type { Tracer } from '@tradewind/chassis/tracer.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import { outboxChannel, type Outbox } from '../outbox.ts';
-import type { StoredResponse, EventStore, Timer, TimerCount } from '../port.ts';
+import type { EventStore, Timer, TimerCount } from '../port.ts';
 import { Appender } from './append.ts';
 import { connect, type Database } from './database.ts';
 import { pruneTable } from './prune.ts';
@@ -15,6 +15,7 @@ import { migrate as migrateStore } from './migrate.ts';
 import { postgresOutbox } from './outbox.ts';
 import { traceAppend } from './trace-append.ts';
 import { listLevels, listStreams, readAll, saveSnapshot } from './read.ts';
+import { PostgresResponses } from './responses.ts';
 import { shareReads } from './shared-reads.ts';
 
 export interface PostgresEventStoreOptions {
@@ -39,10 +40,6 @@ export interface PostgresEventStoreOptions {
 
 const CHANNEL = 'tradewind_outbox';
 
-const ANSWER = {
-  name: 'answer',
-  text: 'select scope, key, fingerprint, status, headers, body, at::float8 as at from answers where scope = $1 and key = $2',
-};
 const DUE_TIMERS = {
   name: 'due-timers',
   text: 'select id, due_at::float8 as "dueAt", data from timers where due_at <= $1 order by due_at, id limit $2',
@@ -83,10 +80,12 @@ export async function openPostgresEventStore(options: PostgresEventStoreOptions)
       if (!leads(lane)) notices?.send([channel]);
     },
   });
-  const append: EventStore['append'] = (writes, effects = {}) => appender.append(writes, effects);
+  const responses = new PostgresResponses(database);
+  const append = responses.marking((writes, effects = {}) => appender.append(writes, effects));
   return {
     append: tracer ? traceAppend(append, tracer, databaseOf(url)) : append,
     ...shareReads(database),
+    findResponse: (scope, key) => responses.find(scope, key),
     saveSnapshot: (stream, snapshot) => saveSnapshot(database, stream, snapshot),
     listStreams: (prefix, after, limit) => listStreams(database, prefix, after, limit),
     listLevels: (prefix, after, limit) => listLevels(database, prefix, after, limit),
@@ -104,9 +103,8 @@ export async function openPostgresEventStore(options: PostgresEventStoreOptions)
   };
 }
 
-function upkeep(database: Database): Pick<EventStore, 'findResponse' | 'prune' | 'ping'> {
+function upkeep(database: Database): Pick<EventStore, 'prune' | 'ping'> {
   return {
-    findResponse: async (scope, key) => (await database.query<StoredResponse>(ANSWER, [scope, key]))[0],
     async prune(before) {
       await pruneTable(database, 'inbox', before.inbox);
       await pruneTable(database, 'answers', before.answers);

@@ -1,6 +1,6 @@
 import { requireIdempotencyKey } from '@tradewind/chassis/http/idempotency.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
-import { defineRoute, type Caller, type Route, type RouteResponse } from '@tradewind/chassis/http/route.ts';
+import { defineRoute, type Caller, type IdempotencyKey, type Route, type RouteResponse } from '@tradewind/chassis/http/route.ts';
 import type { Part, PartContext } from '@tradewind/declaration/part.ts';
 import { describeRoute } from '@tradewind/declaration/routes/aggregate-routes.ts';
 import type { RouteSpec } from '@tradewind/declaration/routes/route.ts';
@@ -12,8 +12,7 @@ import {
   writtenSchema,
 } from '@tradewind/declaration/routes/write-request.ts';
 import { encodeWrite } from '@tradewind/declaration/routes/write-token.ts';
-import { IdempotentResponses } from '@tradewind/event-store/idempotent-responses.ts';
-import type { StoredResponse } from '@tradewind/event-store/port.ts';
+import { IdempotentResponses, type RemakeResponse } from '@tradewind/event-store/idempotent-responses.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { z } from 'zod';
 import type { SagaDefinition } from '../definition.ts';
@@ -41,7 +40,7 @@ export function startRoute(saga: SagaPart, route: RouteSpec): Part<undefined, ne
   const { name, input, id: idField } = saga.definition;
   const reader = new WriteRequest(input.definition.schema, route, idField);
   return toPart(saga, (context, sagas) => {
-    const responses = new IdempotentResponses(context.store);
+    const accept = acceptOnce(context);
     const check = ({ status }: SagaState): void => {
       if (status !== 'absent') throw new Problem('saga-exists', `A ${name} has this id already.`);
     };
@@ -56,11 +55,8 @@ export function startRoute(saga: SagaPart, route: RouteSpec): Part<undefined, ne
       handle(request) {
         const key = requireIdempotencyKey(request);
         const { id, data } = reader.read(request, context.runtime.random);
-        return responses.respondOnce(key, context.runtime.clock.now(), (keep) =>
-          accept(context, id, keep, (respond) =>
-            sagas.startParsed(data, { cause: toLineage(id, request), check, respond }),
-          ),
-        );
+        const cause = toLineage(id, request);
+        return accept(key, id, (respond) => sagas.startParsed(data, { cause, check, respond }));
       },
     });
   });
@@ -71,7 +67,7 @@ export function cancelRoute(saga: SagaPart, route: RouteSpec): Part<undefined, n
   const param = idParam(route);
   checkOwner(saga.definition, route);
   return toPart(saga, (context, sagas) => {
-    const responses = new IdempotentResponses(context.store);
+    const accept = acceptOnce(context);
     return defineRoute({
       ...describeRoute(context, route, `Cancel a ${name} before it is confirmed.`),
       method: 'POST',
@@ -88,9 +84,7 @@ export function cancelRoute(saga: SagaPart, route: RouteSpec): Part<undefined, n
           if (outcomeOf(state) === 'confirmed') throw new Problem('saga-confirmed', `This ${name} is confirmed.`);
         };
         const cause = toLineage(id, request);
-        return responses.respondOnce(key, context.runtime.clock.now(), (keep) =>
-          accept(context, id, keep, (respond) => sagas.cancel(id, 'requested', { cause, check, respond })),
-        );
+        return accept(key, id, (respond) => sagas.cancel(id, 'requested', { cause, check, respond }));
       },
     });
   });
@@ -135,18 +129,27 @@ function toPart(saga: SagaPart, create: (context: PartContext, sagas: Sagas) => 
   };
 }
 
-/** Runs a write whose response is stored with it, and returns that response. */
-async function accept(
-  { contract: { service } }: PartContext,
-  id: string,
-  keep: (response: RouteResponse) => StoredResponse,
-  write: (respond: InputOptions['respond']) => Promise<void>,
-): Promise<RouteResponse> {
-  const response: RouteResponse = { status: 202 };
-  await write((written) =>
-    keep(Object.assign(response, { body: { id, after: encodeWrite({ service, ...written }) } })),
-  );
-  return response;
+type Write = (respond: InputOptions['respond']) => Promise<void>;
+
+/** Creates the function that runs a write once for each key, stores its response with it, and returns that response. */
+function acceptOnce({ contract: { service }, store, runtime }: PartContext) {
+  const responses = new IdempotentResponses(store);
+  const accepted = (id: string, { stream, version }: { stream: string; version: number }): RouteResponse => ({
+    status: 202,
+    body: { id, after: encodeWrite({ service, stream, version }) },
+  });
+  const remake: RemakeResponse = (written) => accepted(written.events[0].partitionkey, written);
+  return (key: IdempotencyKey, id: string, write: Write): Promise<RouteResponse> =>
+    responses.respondOnce(
+      key,
+      runtime.clock.now(),
+      async (keep) => {
+        let response: RouteResponse = { status: 202 };
+        await write((written) => keep((response = accepted(id, written))));
+        return response;
+      },
+      remake,
+    );
 }
 
 function checkOwner({ name, input }: SagaDefinition, { path, owner }: RouteSpec): void {

@@ -11,13 +11,14 @@ import {
   type Route,
 } from '@tradewind/chassis/http/route.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
-import { IdempotentResponses } from '@tradewind/event-store/idempotent-responses.ts';
-import type { AppendEffects, EventStore } from '@tradewind/event-store/port.ts';
+import { IdempotentResponses, type RecoveredRequest } from '@tradewind/event-store/idempotent-responses.ts';
+import type { AppendEffects, EventStore, StoredResponse } from '@tradewind/event-store/port.ts';
+import { decodeEvent } from '@tradewind/contracts/codec.ts';
 import { customerId } from '@tradewind/contracts/ids.ts';
 import { assertCorrectionsOn, requestMoney, type Switches } from '@tradewind/contracts/switches.ts';
 import { z } from 'zod';
 import type { Customers, LoadedCustomer } from '../customers.ts';
-import type { CustomerCommand } from '../domain/customer.ts';
+import { customer, type CustomerCommand } from '../domain/customer.ts';
 import { listRoute } from './list-route.ts';
 import { customerSchema, toCustomerBody } from './views.ts';
 
@@ -66,24 +67,33 @@ function register({ customers, store, clock, random, switched }: Parts): Route {
     problems: ['customer-exists', 'corrections-off'],
     async handle(request) {
       const { body } = request;
-      return answers.respondOnce(requireIdempotencyKey(request), clock.now(), async (keep) => {
+      const work = async (keep: (response: RouteResponse) => StoredResponse) => {
         if (body.revolving) assertCorrectionsOn(switched, 'Revolving credit');
         const id = body.customerId ?? random.id();
-        const created = (after: LoadedCustomer): RouteResponse => ({
-          status: 201,
-          headers: { location: `/customers/${id}`, etag: `"${after.version}"` },
-          body: toCustomerBody(id, after),
-        });
         const after = await changeCustomer(
           customers,
           { type: 'RegisterCustomer', data: { ...body, customerId: id } },
           request,
-          (state) => ({ response: keep(created(state)) }),
+          (state) => ({ response: keep(toCreated(id, state)) }),
         );
-        return created(after);
-      });
+        return toCreated(id, after);
+      };
+      return answers.respondOnce(requireIdempotencyKey(request), clock.now(), work, remakeCreated);
     },
   });
+}
+
+function toCreated(id: string, after: LoadedCustomer): RouteResponse {
+  return {
+    status: 201,
+    headers: { location: `/customers/${id}`, etag: `"${after.version}"` },
+    body: toCustomerBody(id, after),
+  };
+}
+
+function remakeCreated({ events: [first], ...place }: RecoveredRequest): RouteResponse {
+  const event = decodeEvent<'CustomerRegistered'>(first);
+  return toCreated(event.data.customerId, { ...place, state: customer.evolve(customer.initial, event) });
 }
 
 function get({ customers }: Parts): Route {

@@ -5,12 +5,14 @@ import type { Clock } from '@tradewind/chassis/clock.ts';
 import { name, textLine } from '@tradewind/chassis/http/fields.ts';
 import { defineRoute, type RouteRequest, type RouteResponse, type Route } from '@tradewind/chassis/http/route.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
-import { IdempotentResponses } from '@tradewind/event-store/idempotent-responses.ts';
-import type { AppendEffects, EventStore } from '@tradewind/event-store/port.ts';
+import { IdempotentResponses, type RecoveredRequest, type RemakeResponse } from '@tradewind/event-store/idempotent-responses.ts';
+import type { AppendEffects, EventStore, StoredResponse } from '@tradewind/event-store/port.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
+import { decodeEvent } from '@tradewind/contracts/codec.ts';
 import { MAX_STOCK_RECEIPT, productId } from '@tradewind/contracts/ids.ts';
 import { assertCorrectionsOn, requestMoney, type Switches } from '@tradewind/contracts/switches.ts';
 import { z } from 'zod';
+import { evolveProduct } from '../domain/movements.ts';
 import type { ProductCommand } from '../domain/product.ts';
 import { catalogueChangedMessage } from '../messaging/catalogue-changed.ts';
 import type { KeptProduct } from '../products.ts';
@@ -75,9 +77,22 @@ function register(parts: Parts, answers: Answers): Route {
         status: 201,
         headers: { location: `/products/${productId}` },
         tasks: (lineage) => [catalogueChangedMessage(productId, messageAttributes(parts, lineage))],
+        remake: remakeRegistered,
       });
     },
   });
+}
+
+/** Only the response to a registration can be made again: the others show units that orders were changing meanwhile. */
+function remakeRegistered({ events: [first] }: RecoveredRequest): RouteResponse {
+  const event = decodeEvent<'ProductRegistered'>(first);
+  const { productId } = event.data;
+  const state = evolveProduct({ status: 'absent' }, event, productId);
+  return {
+    status: 201,
+    headers: { location: `/products/${productId}`, etag: '"1"' },
+    body: toProductBody({ productId, version: 1, state }),
+  };
 }
 
 function receiveStock(parts: Parts, answers: Answers): Route {
@@ -165,6 +180,7 @@ interface ProductChange {
   status: number;
   headers?: Record<string, string>;
   tasks?: (lineage: Lineage) => AppendEffects['tasks'];
+  remake?: RemakeResponse;
 }
 
 /** Commits the events, the messages that follow, and the response under the request's key together. */
@@ -172,7 +188,7 @@ async function changeProduct(
   { stock, store, clock, switched }: Parts,
   answers: Answers,
   request: RouteRequest,
-  { command, correction, status, headers = {}, tasks }: ProductChange,
+  { command, correction, status, headers = {}, tasks, remake }: ProductChange,
 ): Promise<RouteResponse> {
   const { checkVersion } = request;
   const idempotency = requireIdempotencyKey(request);
@@ -182,7 +198,7 @@ async function changeProduct(
     headers: { ...headers, etag: `"${after.version}"` },
     body: toProductBody(after),
   });
-  return answers.respondOnce(idempotency, clock.now(), async (keep) => {
+  const work = async (keep: (response: RouteResponse) => StoredResponse) => {
     if (correction !== undefined) assertCorrectionsOn(switched, correction);
     const more = tasks?.(lineage);
     const effects = (after: KeptProduct) => ({ response: keep(answer(after)), ...(more && { tasks: more }) });
@@ -190,5 +206,6 @@ async function changeProduct(
     return stock
       .change(command, { lineage, checkVersion }, effects)
       .then(answer, (error: unknown) => keepRefusal(error, keeping));
-  });
+  };
+  return answers.respondOnce(idempotency, clock.now(), work, remake);
 }

@@ -10,7 +10,7 @@ import {
   type Route,
 } from '@tradewind/chassis/http/route.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
-import { IdempotentResponses } from '@tradewind/event-store/idempotent-responses.ts';
+import { IdempotentResponses, type RemakeResponse } from '@tradewind/event-store/idempotent-responses.ts';
 import type { StoredResponse, EventStore } from '@tradewind/event-store/port.ts';
 import { customerId, orderId, productId, quantity } from '@tradewind/contracts/ids.ts';
 import { requestMoney, type Switches } from '@tradewind/contracts/switches.ts';
@@ -96,8 +96,11 @@ function place(parts: Parts, answers: IdempotentResponses): Route {
     handle: (request) => {
       const customer = resolveCustomerId(request.caller, request.body);
       assertMayPrice(request.caller, request.body);
-      return answers.respondOnce(requireIdempotencyKey(request), parts.clock.now(), (keep) =>
-        placeOrder(parts, request, customer, keep),
+      return answers.respondOnce(
+        requireIdempotencyKey(request),
+        parts.clock.now(),
+        (keep) => placeOrder(parts, request, customer, keep),
+        remakeResponse(parts),
       );
     },
   });
@@ -129,7 +132,14 @@ async function placeOrder(
   return answer(after);
 }
 
-function cancel({ orders, clock, orderLocation }: Parts, answers: IdempotentResponses): Route {
+/** Makes the response to a placement or a cancellation again, from the order as that request left it. */
+function remakeResponse({ orders, orderLocation }: Parts): RemakeResponse {
+  return async ({ events: [{ partitionkey: orderId }], version }) =>
+    toOrderResponse(202, orderId, await orders.loadAt(orderId, version), orderLocation);
+}
+
+function cancel(parts: Parts, answers: IdempotentResponses): Route {
+  const { orders, clock, orderLocation } = parts;
   return defineRoute({
     method: 'POST',
     path: '/orders/{orderId}/cancel',
@@ -158,7 +168,7 @@ function cancel({ orders, clock, orderLocation }: Parts, answers: IdempotentResp
         checkVersion,
       } = request;
       const owner = caller.role === 'customer' ? caller.customerId : undefined;
-      return answers.respondOnce(requireIdempotencyKey(request), clock.now(), async (keep) => {
+      const work = async (keep: (response: RouteResponse) => StoredResponse) => {
         const answer = (after: LoadedOrder, changed: boolean) =>
           toOrderResponse(changed ? 202 : 200, orderId, after, orderLocation);
         const { after, changed } = await orders.cancel(
@@ -168,7 +178,8 @@ function cancel({ orders, clock, orderLocation }: Parts, answers: IdempotentResp
           (after, changed) => keep(answer(after, changed)),
         );
         return answer(after, changed);
-      });
+      };
+      return answers.respondOnce(requireIdempotencyKey(request), clock.now(), work, remakeResponse(parts));
     },
   });
 }

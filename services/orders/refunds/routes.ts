@@ -2,7 +2,8 @@ import { encodeCaller } from '@tradewind/chassis/http/caller.ts';
 import { textLine } from '@tradewind/chassis/http/fields.ts';
 import { requireIdempotencyKey } from '@tradewind/chassis/http/idempotency.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
-import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
+import { defineRoute, type Route, type RouteResponse } from '@tradewind/chassis/http/route.ts';
+import { decodeEvent } from '@tradewind/contracts/codec.ts';
 import { orderId, productId, quantity } from '@tradewind/contracts/ids.ts';
 import { orders } from '@tradewind/contracts/orders.ts';
 import { assertCorrectionsOn, switches, switchProblems } from '@tradewind/contracts/switches.ts';
@@ -10,6 +11,7 @@ import type { PartContext } from '@tradewind/declaration/part.ts';
 import { part } from '@tradewind/declaration/parts/custom.ts';
 import { keepRefusal } from '@tradewind/declaration/routes/keep-refusal.ts';
 import { IdempotentResponses } from '@tradewind/event-store/idempotent-responses.ts';
+import type { StoredResponse } from '@tradewind/event-store/port.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
 import { money } from '@tradewind/messages/money.ts';
@@ -96,14 +98,14 @@ function refund(context: PartContext): Route {
         restock: request.body?.restock ?? true,
         by: encodeCaller(request.caller) ?? 'anonymous',
       };
-      return answers.respondOnce(requireIdempotencyKey(request), runtime.clock.now(), async (keep) => {
+      const work = async (keep: (response: RouteResponse) => StoredResponse) => {
         assertCorrectionsOn(use(switches), 'A refund');
         const response = await retryOnConflict(runtime, async () => {
           const { order, ...place } = await loadRefunds(store, orderId);
           if (!order) throw unknown(orderId);
           const event = requestRefund(wanted, order);
           await waitUntilSettled(context, orderId);
-          const accepted = { status: 202, body: { ...event.data, status: 'pending' } };
+          const accepted = toAccepted(event);
           const events = new MessageFactory(runtime, orderId, toCause(request)).events([event]);
           await store.append([{ ...place, events }], { response: keep(accepted) });
           return accepted;
@@ -118,9 +120,16 @@ function refund(context: PartContext): Route {
         );
         if (response === 'already-handled') throw new Error('a request has no inbox row');
         return response;
-      });
+      };
+      return answers.respondOnce(requireIdempotencyKey(request), runtime.clock.now(), work, ({ events: [event] }) =>
+        toAccepted(decodeEvent<'RefundRequested'>(event)),
+      );
     },
   });
+}
+
+function toAccepted({ data }: { data: object }): RouteResponse {
+  return { status: 202, body: { ...data, status: 'pending' } };
 }
 
 /**

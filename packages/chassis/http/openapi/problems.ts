@@ -46,7 +46,7 @@ export function problemCodes(route: Route): string[] {
   if (route.path.includes('{')) codes.push('route-unknown');
   if (route.body) codes.push('malformed-json', 'media-type-unsupported', 'body-too-large');
   if (route.method !== 'GET') codes.push('body-too-large');
-  if (route.idempotent) codes.push('idempotency-key-missing', 'idempotency-key-reused');
+  if (route.idempotent) codes.push('idempotency-key-missing', 'idempotency-key-reused', 'request-already-done');
   return [...new Set(codes)];
 }
 

@@ -24,7 +24,7 @@ export const requestBugs: Mutant[] = [
     patches: [
       {
         file: answerOnce,
-        find: 'if (answer.fingerprint !== fingerprint)',
+        find: 'if (!answersRequest(answer, fingerprint))',
         replace: 'if (answer.fingerprint === undefined)',
       },
     ],
