@@ -1,0 +1,30 @@
+import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
+import type { ServicePorts, SettingValues } from '@tradewind/declaration/runtime/create-service.ts';
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
+
+export interface RecoveryOptions {
+  system: { services: readonly DeclaredService[] };
+  runtime: Pick<ServiceRuntime, 'clock' | 'random' | 'logger'>;
+  /**
+   * Returns the ports of a service, and is called once for each. Recovery needs `store`, `log` and `lot`. Without `tasks`
+   * it does not see the commands that wait in the service's queues. A part whose adapter is missing reviews nothing.
+   */
+  portsOf(service: DeclaredService): ServicePorts;
+  settingsOf?: ((service: DeclaredService) => SettingValues) | undefined;
+  /** Reports what a recovery would do, and writes nothing. This is safe beside running services. */
+  dryRun?: boolean | undefined;
+  /** Lets a service go on although the log no longer has some of the events that its database lacks. */
+  acceptLoss?: boolean | undefined;
+  /** Stops the recovery between two batches, with the signal's reason as its error. The next recovery goes on from there. */
+  signal?: AbortSignal | undefined;
+  onProgress?: ((progress: RecoveryProgress) => void) | undefined;
+}
+
+export interface RecoveryProgress {
+  /** `events`: the log is compared with the store. `sagas`: the stores are compared with the sagas. */
+  phase: 'events' | 'sagas';
+  service: string;
+  /** The number of records or events that have been read in this phase for this service. */
+  done: number;
+  total?: number;
+}
