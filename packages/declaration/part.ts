@@ -86,8 +86,22 @@ export interface CreatedPart<Value = unknown> {
   unreadyReasons?(): Promise<string[]>;
   /** Further messages that the relay derives from a stored event, and publishes with it. */
   derivedEvents?: PartsOf;
+  /** For a consumer that stores its positions in the log with its rows: how `tradewind recover` has it start again. */
+  positions?: StoredPositions;
   /** Wraps the appends of all parts of the service, so that this part can commit something with them. */
   aroundAppend?(append: EventStore['append']): EventStore['append'];
+}
+
+/** The positions that a consumer keeps in its own database, in the place of those of its group. */
+export interface StoredPositions {
+  group: string;
+  /** Returns the next offset to read in each partition that has one. */
+  list(): Promise<{ topic: string; partition: number; next: number }[]>;
+  /**
+   * Forgets the positions and all that was folded up to them, so that the next start reads the log from its beginning.
+   * No process of the service runs meanwhile.
+   */
+  forget(): Promise<void>;
 }
 
 /**

@@ -50,6 +50,8 @@ export interface Outbox {
    * @returns the stored number.
    */
   pinPartitions(partitions: number): Promise<number>;
+  /** Returns `parts` as a row would have it now. A store that has no such setting lacks the method. */
+  defaultParts?(): Promise<EventParts | undefined>;
   /** How many rows wait, and the age of the oldest in ms: for metrics and the console. */
   backlog(lane: OutboxLane): Promise<{ rows: number; oldestMs: number }>;
 }

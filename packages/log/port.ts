@@ -45,6 +45,12 @@ export interface Log {
   /** Moves a group's positions, so that it reads on from there. @throws CodedError `group-active` while it has members. */
   seek(group: string, topic: string, to: SeekTarget): Promise<void>;
 
+  /**
+   * Deletes the records of a partition that lie before an offset, as retention would. The others keep their offsets.
+   * @param before at most the partition's next offset.
+   */
+  truncate(topic: string, partition: number, before: number): Promise<void>;
+
   close(): Promise<void>;
 }
 

@@ -23,6 +23,7 @@ import { operatorRowsRoute, readRoute } from './reading/routes.ts';
 import { Catalogues } from './rebuild/catalogues.ts';
 import { RebuildReconciler } from './rebuild/reconciler.ts';
 import { rebuildRoutes } from './rebuild/routes.ts';
+import { storedPositions } from './rebuild/stored-positions.ts';
 import type { RunningView } from './running-view.ts';
 import { viewStore } from './store/declared-port.ts';
 
@@ -105,6 +106,7 @@ function createView(declared: View, context: PartContext): CreatedPart<ViewReade
       ...parkingRoutes({ lot, group, operation, ...runtime }),
     ],
     problems: viewProblems,
+    positions: storedPositions(running),
     start: () => reconciler.start().then(() => [reconciler]),
     unreadyReasons: () => storeUnreadyReasons(store),
   };

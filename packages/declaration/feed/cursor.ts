@@ -5,11 +5,20 @@ import type { PartitionEnds } from '@tradewind/log/port.ts';
 /** The next offset to read in each partition, indexed by partition number. */
 export type Offsets = number[];
 
-/** Creates the codec of a feed's cursors. A cursor names its service, so that it cannot be used on another topic. */
-export function createFeedCursor(service: string): CursorCodec<Offsets> {
+/**
+ * Creates the codec of a feed's cursors. A cursor names its service, so that it cannot be used on another topic, and the
+ * topic's last refill. Decoding a cursor from before that throws Problem `cursor-gone`.
+ */
+export function createFeedCursor(service: string, refilledAt?: number): CursorCodec<Offsets> {
+  const suffix = refilledAt === undefined ? '' : `@${refilledAt}`;
   return createCursorCodec({
-    write: (offsets) => `${service}:${offsets.join(',')}`,
-    read: (text) => /^[^:]+:(\d{1,15}(?:,\d{1,15})*)$/.exec(text)?.[1]?.split(',').map(Number),
+    write: (offsets) => `${service}:${offsets.join(',')}${suffix}`,
+    read(text) {
+      const [, name, offsets, refill = ''] = /^([^:]+):(\d{1,15}(?:,\d{1,15})*)(@\d{1,15})?$/.exec(text) ?? [];
+      if (name === service && refill !== suffix)
+        throw new Problem('cursor-gone', 'The log was lost and filled again since this cursor was made.');
+      return offsets?.split(',').map(Number);
+    },
   });
 }
 

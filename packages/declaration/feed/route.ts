@@ -1,14 +1,16 @@
-import { cursorProblems } from '@tradewind/chassis/http/cursor.ts';
+import { cursorProblems, type CursorCodec } from '@tradewind/chassis/http/cursor.ts';
 import { Problem, type ProblemKinds } from '@tradewind/chassis/http/problem.ts';
 import { defineRoute } from '@tradewind/chassis/http/route.ts';
+import type { EventStore } from '@tradewind/event-store/port.ts';
 import { logErrors, type Log } from '@tradewind/log/port.ts';
 import { pascalCase, topicOf } from '@tradewind/messages/names.ts';
 import { z } from 'zod';
 import type { CreatedPart } from '../part.ts';
 import type { DeclaredService } from '../service.ts';
-import { createFeedCursor } from './cursor.ts';
+import { createFeedCursor, type Offsets } from './cursor.ts';
 import { EMPTY_PAGE_CURSOR, FEED_ROLES, feedPath, MAX_PAGE_EVENTS, MAX_WAIT_SECONDS } from './protocol.ts';
 import { readPage } from './read-page.ts';
+import { readRefillMark } from './refill-mark.ts';
 import { createSelection } from './selection.ts';
 
 export const feedProblems: ProblemKinds = {
@@ -61,11 +63,16 @@ const page = z
   .meta({ id: 'LogPage' });
 
 /** Creates the route that serves a service's events over HTTP. A service without events gets no route. */
-export function createFeed({ name, contract, needs }: DeclaredService, log: Log | undefined): CreatedPart {
+export function createFeed(
+  { name, contract, needs }: DeclaredService,
+  log: Log | undefined,
+  store?: Pick<EventStore, 'findLevels'>,
+): CreatedPart {
   const offered = [...Object.values(contract.events), ...needs.publishes];
   if (!log || offered.length === 0) return {};
   const topic = topicOf(name);
-  const cursors = createFeedCursor(name);
+  // The mark is read once, since no service runs while its topic is refilled.
+  let known: CursorCodec<Offsets> | undefined;
   const route = defineRoute({
     method: 'GET',
     path: feedPath(name),
@@ -79,6 +86,7 @@ export function createFeed({ name, contract, needs }: DeclaredService, log: Log 
     responses: { 200: { description: 'The page.', schema: page } },
     problems: Object.keys(feedProblems),
     async handle({ query: { cursor, from, type = [], upcast, limit } }) {
+      const cursors = (known ??= createFeedCursor(name, store && (await readRefillMark(store))?.at));
       const types = [type].flat().flatMap((each) => each.split(','));
       const { events, next, more } = await readPage(log, {
         topic,

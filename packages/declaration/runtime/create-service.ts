@@ -64,7 +64,7 @@ export function createService(
   const responseRetentionMs = readDuration(keysKept);
   const pruning = responseRetentionMs === undefined ? {} : { responseRetentionMs };
   const parts = createParts(declared, ports, runtime, values);
-  const created = [...parts, createFeed(declared, ports.log)];
+  const created = [...parts, createFeed(declared, ports.log, ports.store)];
   const { store, tasks } = ports;
   const { queues } = taskTopologyOf(declared);
   if (tasks && queues.length > 0) registerQueueMetrics(queues, { tasks, ...runtime });

@@ -42,6 +42,8 @@ const PIN = {
     on conflict (single) do update set partitions = p.partitions returning partitions`,
 };
 
+const DEFAULT_PARTS = { name: 'default-parts', text: 'select parts from relay_mode' };
+
 /**
  * Up to this many published events are listed beside the relay's position instead of moving it, which costs more than
  * all the rest of a step.
@@ -135,6 +137,7 @@ export function postgresOutbox(database: Database, topic: string): Outbox {
       const [row] = await database.query<{ partitions: number }>(PIN, [partitions]);
       return row?.partitions ?? partitions;
     },
+    defaultParts: async () => (await database.query<{ parts: EventParts | null }>(DEFAULT_PARTS))[0]?.parts ?? undefined,
     async backlog(lane) {
       const [row] = await database.query<{ rows: number; oldest: number }>(BACKLOG[lane]);
       return { rows: row?.rows ?? 0, oldestMs: Math.max(0, row?.oldest ?? 0) };

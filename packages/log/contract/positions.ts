@@ -32,6 +32,17 @@ export function positionsContract(use: () => LogTestBed): void {
     expect(asked).toEqual(Array.from({ length: 3 }, () => [name, 0]));
   });
 
+  test('a truncated partition begins at the offset, and goes on with the offsets that it had', async () => {
+    const { log, other, topic, group } = use();
+    const name = await topic(1);
+    await log.publish(name, messages(5));
+    await log.truncate(name, 0, 3);
+    await log.truncate(name, 0, 1);
+    await log.publish(name, messages(1, { first: 5 }));
+    expect(await other.ends(name)).toEqual([{ partition: 0, first: 3, next: 6 }]);
+    expect(await readAs(other, { group: group(), topics: [name] }, 3)).toEqual([3, 4, 5]);
+  });
+
   test('a position that cannot be told is asked for again; nothing is read meanwhile', async () => {
     const { log, topic, group } = use();
     const name = await topic(1);

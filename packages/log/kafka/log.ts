@@ -28,6 +28,7 @@ import {
 import { KafkaPublisher } from './publisher.ts';
 import { readPartition } from './reader.ts';
 import { ensureTopics } from './topics.ts';
+import { truncatePartition } from './truncate.ts';
 
 export interface KafkaLogOptions {
   /** `host:port` of some brokers, which know the others. Kafka 3.0 or later. */
@@ -116,6 +117,7 @@ export async function openKafkaLog(options: KafkaLogOptions): Promise<KafkaLog> 
     },
     read: (topic, partition, from, limit) => readPartition(cluster, { topic, partition }, from, limit),
     ...kafkaPositions(cluster),
+    truncate: (topic, partition, before) => truncatePartition(cluster, { topic, partition }, before),
     async close() {
       await Promise.all([...members].map((member) => member.stop()));
       connections.close();

@@ -67,9 +67,11 @@ export class MemoryPartition {
 
   forget(before: number): void {
     const young = this.records.findIndex((record) => record.at >= before);
-    const old = young === -1 ? this.records.length : young;
-    this.records.splice(0, old);
-    this.first += old;
+    this.truncate(young === -1 ? this.next : this.first + young);
+  }
+
+  truncate(before: number): void {
+    this.first += this.records.splice(0, before - this.first).length;
   }
 }
 

@@ -48,6 +48,12 @@ export interface ParkingLot {
   /** All parked or dropped records, which a replay of the log has to leave out. */
   aside(group: string): Promise<ExcludedRecord[]>;
 
+  /**
+   * Gives a parked or dropped record another place, after the log was filled again. No other record of the group may
+   * have that place. A negative offset says that the log no longer has the record.
+   */
+  relocate(group: string, id: string, to: Omit<RecordLocation, 'topic'>): Promise<void>;
+
   close(): Promise<void>;
 }
 

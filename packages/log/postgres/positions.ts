@@ -21,13 +21,24 @@ const FORGET = {
   text: 'delete from log.members where group_name = $1 and not log.lasts(expires_at, $2)',
 };
 const SEEK = { name: 'log-seek', text: 'select log.seek($1, $2, $3, $4)' };
+/** Deletes up to `$3` records at the beginning of a partition, and returns whether none is left before `$2`. */
+const TRUNCATE = {
+  name: 'log-truncate',
+  text: `
+  with moved as (
+    update log.partitions set first_offset = greatest(first_offset, least($2::bigint, next_offset, first_offset + $3::int))
+    where partition_id = $1 returning first_offset, next_offset),
+  gone as (delete from log.records where partition_id = $1 and record_offset < (select first_offset from moved))
+  select first_offset >= least($2::bigint, next_offset) from moved`,
+};
+const TRUNCATE_BATCH_SIZE = 10_000;
 
 /** Creates the part of the log's port that deals with offsets. */
 export function postgresPositions(
   database: LogDatabase,
   topics: TopicCache,
   leaseMs: number,
-): Pick<Log, 'ends' | 'lag' | 'groups' | 'seek'> {
+): Pick<Log, 'ends' | 'lag' | 'groups' | 'seek' | 'truncate'> {
   return {
     async ends(topic) {
       const rows = await database.rows(ENDS, [(await topics.find(topic)).id]);
@@ -55,6 +66,10 @@ export function postgresPositions(
       await database.rows(FORGET, [group, leaseMs]);
       const [row] = await database.rows(SEEK, [group, ids, ...seekParameters(to)]);
       if (row?.[0] !== true) throw logErrors.error('group-active', `${group} has members`);
+    },
+    async truncate(topic, partition, before) {
+      const values = [await topics.partitionId({ topic, partition }), before, TRUNCATE_BATCH_SIZE];
+      for (let done = false; !done; ) done = (await database.rows(TRUNCATE, values))[0]?.[0] !== false;
     },
   };
 }

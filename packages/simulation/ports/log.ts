@@ -11,7 +11,7 @@ import { describeMessages } from './describe.ts';
 
 const operations = portOperations('log', {
   reading: ['read', 'ends', 'lag', 'groups'],
-  changing: ['ensureTopics', 'publish', 'subscribe', 'seek'],
+  changing: ['ensureTopics', 'publish', 'subscribe', 'seek', 'truncate'],
 });
 const groupOperations = portOperations('log', {
   reading: ['fetch'],

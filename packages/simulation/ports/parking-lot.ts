@@ -10,7 +10,7 @@ import { faultyMethods } from './faulty-methods.ts';
 const operationsOn = (target: Dependency) =>
   portOperations(target, {
     reading: ['standing', 'list', 'find', 'aside'],
-    changing: ['park', 'redrive', 'claim', 'markHandled', 'fail', 'drop'],
+    changing: ['park', 'redrive', 'claim', 'markHandled', 'fail', 'drop', 'relocate'],
   });
 
 /** Creates a process's parking lot adapter, whose calls faults can delay or fail. */

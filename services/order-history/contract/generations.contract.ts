@@ -85,6 +85,16 @@ export function generationsContract(under: () => { model: ReadModel; other(): Pr
       ).rejects.toMatchObject({ code: 'position-moved' });
     });
 
+    test('is gone with the rows and positions of the live one, once the read model is cleared', async () => {
+      const { published } = new OrderEvents().order('o1', 'c1', 'confirmed');
+      await foldAll(model, published);
+      await (await begun()).release();
+      await model.generations.clear();
+      expect([await names(), await model.positions(), await model.order('o1')]).toEqual([['live'], [], undefined]);
+      await foldAll(model, published);
+      expect((await model.counts()).orders.confirmed).toBe(1);
+    });
+
     test('is equal whatever batches it was folded in, and is summed up the same', async () => {
       const { published } = new OrderEvents()
         .order('o1', 'c1', 'confirmed')

@@ -21,6 +21,9 @@ export interface Generations {
   /** Drops the retired generation, if there is one. */
   dropRetired(): Promise<void>;
 
+  /** Empties the live generation, and drops the others with the state of their rebuild, all at once. */
+  clear(): Promise<void>;
+
   /**
    * Claims the right to build the candidate, until it is released or its holder dies.
    * @returns undefined while another process has it

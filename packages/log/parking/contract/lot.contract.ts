@@ -189,6 +189,13 @@ export function parkingLotContract(adapter: string, open: () => Promise<ParkingL
       expect(await under.lot.find(group, id)).toBeDefined();
     });
 
+    test('a relocated record is known at its new place, and its former place is free', async () => {
+      await fails('a', 1);
+      await under.lot.drop(group, await idAt(1), { by: 'me', reason: 'junk', at: 9 });
+      await under.lot.relocate(group, await idAt(1), { partition: 0, offset: 7 });
+      expect([await comes('b', 1, under.other), await comes('a', 7, under.other)]).toEqual(['free', 'dropped']);
+    });
+
     test('while the last record of a key leaves, one that comes either waits and is claimed, or is free', async () => {
       for (let n = 0; n < 20; n += 1) {
         const key = `k${n}`;

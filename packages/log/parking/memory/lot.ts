@@ -118,6 +118,9 @@ export function memoryParkingLot({
     find: async (name, id) => structuredClone(durable.group(name).records.get(id)),
     aside: async (name) =>
       [...durable.group(name).records.values()].map((each) => ({ ...placeOf(each), key: each.key, state: each.state })),
+    async relocate(name, id, { partition, offset }) {
+      Object.assign(durable.group(name).records.get(id) ?? {}, { partition, offset });
+    },
     close: async () => undefined,
   };
 }

@@ -84,3 +84,8 @@ export const ASIDE: ParkingStatement = {
   text: `
   select topic, partition, record_offset::float8 as offset, key, state from parking.records where group_name = $1`,
 };
+
+export const RELOCATE: ParkingStatement = {
+  name: 'parking-relocate',
+  text: 'update parking.records set partition = $3, record_offset = $4 where group_name = $1 and record_id = $2::bigint',
+};

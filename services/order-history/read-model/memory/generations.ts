@@ -50,6 +50,11 @@ export function memoryGenerations(durable: DurableReadModel, holder: object): Ge
       durable.retired = undefined;
       return Promise.resolve();
     },
+    clear() {
+      Object.assign(durable, { live: new MemoryProjection(), candidate: undefined, retired: undefined });
+      saveState(durable, neverRebuilt);
+      return Promise.resolve();
+    },
     claim() {
       if (durable.builder) return Promise.resolve(undefined);
       durable.builder = { holder };

@@ -1,3 +1,4 @@
+import { neverRebuilt } from '@tradewind/views/rebuild/state.ts';
 import type { GenerationName, Generations, GenerationSize, StoredRebuildState } from '../generations.ts';
 import type { Database, Session } from './database.ts';
 import { openCandidateBuild } from './candidate-build.ts';
@@ -29,6 +30,7 @@ export function postgresGenerations(database: Database): Generations {
       return (await Promise.all(names.map((name) => loadSize(database, name)))).flat();
     },
     dropRetired: async () => void (await query('drop schema if exists retired cascade')),
+    clear: async () => void (await query(CLEAR)),
     async claim() {
       const session = await database.session();
       try {
@@ -53,6 +55,13 @@ export function postgresGenerations(database: Database): Generations {
 const SAVE_STATE = `
   with durably as (select set_config('synchronous_commit', 'on', true))
   update rebuild set state = $1, revision = revision + 1 from durably where revision = $2 returning revision`;
+
+/** The statements of `clear`. They are sent together, so they are one transaction. */
+const CLEAR = `
+  set local synchronous_commit = on;
+  drop schema if exists next, retired cascade;
+  truncate live.positions, live.orders, live.audit, live.tally;
+  update rebuild set state = '${JSON.stringify(neverRebuilt)}', revision = revision + 1`;
 
 /** Counts a generation's size, and tolerates that it is dropped meanwhile. */
 async function loadSize({ query }: Pick<Session, 'query'>, name: GenerationName): Promise<GenerationSize[]> {

@@ -1,0 +1,21 @@
+import type { EventStore } from '@tradewind/event-store/port.ts';
+
+/** The mark is kept as a level, which is a named value of the store that no event has to carry. */
+const LEVEL = 'tradewind:refill';
+
+/** Says that a service's topic was filled again from its store, so that earlier offsets mean nothing in it. */
+export interface RefillMark {
+  /** When the last refill began, in epoch milliseconds. */
+  at: number;
+  /** Whether the topic is whole, and its consumers have their places in it. */
+  done: boolean;
+}
+
+export async function readRefillMark(store: Pick<EventStore, 'findLevels'>): Promise<RefillMark | undefined> {
+  return (await store.findLevels([LEVEL]))[0]?.data as RefillMark | undefined;
+}
+
+export async function writeRefillMark(store: Pick<EventStore, 'findLevels' | 'append'>, mark: RefillMark): Promise<void> {
+  const [before] = await store.findLevels([LEVEL]);
+  await store.append([], { levels: [{ name: LEVEL, expected: before?.revision ?? 0, data: mark }] });
+}
