@@ -2,6 +2,8 @@ import type { HttpResponse } from '@tradewind/chassis/http/client.ts';
 import { generalProblems } from '@tradewind/chassis/http/problem.ts';
 
 const REFUSALS = [429, 502, 503, 504];
+/** All replicas give these problems alike, and an open breaker would hide their cause from the client. */
+const OF_ALL_REPLICAS = ['store-behind-log', 'log-behind-store'];
 
 /**
  * Whether a replica refused the request for now, so that another one may take it. A problem of the service's own, such
@@ -10,7 +12,7 @@ const REFUSALS = [429, 502, 503, 504];
 export function isRefusal(response: HttpResponse): boolean {
   if (!REFUSALS.includes(response.status)) return false;
   const code = problemCode(response);
-  return code === undefined || Object.hasOwn(generalProblems, code);
+  return code === undefined || (Object.hasOwn(generalProblems, code) && !OF_ALL_REPLICAS.includes(code));
 }
 
 /** Whether a response is a refusal for a reason other than the client's rate limit. */

@@ -1,3 +1,4 @@
+import { continuityConfig } from '@tradewind/event-store/continuity/finding.ts';
 import { pruningConfig } from '@tradewind/event-store/pruning.ts';
 import { nameOf, type Contract } from '@tradewind/messages/contract.ts';
 import { findRepeated, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
@@ -56,7 +57,7 @@ export function service<C extends Contract, P extends Part>(
   const stray = needs.queues.find((queue) => !queue.name.startsWith(`${name}.`));
   if (stray) refuseDeclaration(`the queue ${stray.name} of ${name} must start with "${name}."`);
   const shapes = parts.filter(isSettings).map(({ shape }) => shape);
-  const settings = Object.assign({}, needs.store && pruningConfig, ...shapes) as z.ZodRawShape;
+  const settings = Object.assign({}, needs.store && { ...pruningConfig, ...continuityConfig }, ...shapes) as z.ZodRawShape;
   return { ...options, kind: 'service', name, contract, parts, needs, ports: parts.filter(isPort), settings };
 }
 

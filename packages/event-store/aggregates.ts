@@ -54,7 +54,7 @@ export interface CommandResult<State, Event> {
  */
 export class Aggregates<State, Event> {
   readonly #options: AggregatesOptions<State, Event>;
-  readonly #cache = new Map<string, VersionedState<State>>();
+  #cached = { epoch: 0, states: new Map<string, VersionedState<State>>() };
   readonly #trust = new CacheTrust();
 
   constructor(options: AggregatesOptions<State, Event>) {
@@ -135,6 +135,13 @@ export class Aggregates<State, Event> {
     this.#remember({ stream, version, state });
     if (Math.floor(version / snapshotEvery) > Math.floor(before.version / snapshotEvery))
       store.saveSnapshot(stream, { version, schema, state }).catch(() => undefined);
+  }
+
+  /** The cached states of the store's current epoch. */
+  get #cache(): Map<string, VersionedState<State>> {
+    const epoch = this.#options.store.epoch?.() ?? 0;
+    if (epoch !== this.#cached.epoch) this.#cached = { epoch, states: new Map() };
+    return this.#cached.states;
   }
 
   #initial(stream: string): VersionedState<State> {

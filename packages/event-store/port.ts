@@ -25,6 +25,12 @@ export interface EventStore {
    */
   load(wanted: StreamRead[]): Promise<LoadedStream[]>;
 
+  /** Returns the id of the event at each of these places, or undefined where there is none. */
+  findEventIds(places: { stream: string; version: Version }[]): Promise<(string | undefined)[]>;
+
+  /** Changes whenever what was read from the store may no longer hold, so that a cache of it must be dropped. */
+  epoch?(): number;
+
   /** Saves a snapshot, so that a load need not read all events. Losing or repeating this write does no harm. */
   saveSnapshot(stream: string, snapshot: Snapshot): Promise<void>;
 
@@ -196,4 +202,7 @@ export const storeErrors = errorCatalogue('event-store', {
   'key-used': { title: 'The idempotency key has an answer already', canRetry: false },
   'event-invalid': { title: 'What was to be stored cannot be', canRetry: false },
   'store-unavailable': { title: 'The event store does not answer', canRetry: true },
+  'store-behind-log': { title: 'The database lacks events that the log has; run tradewind recover', canRetry: true },
+  'log-behind-store': { title: 'The log has lost events that the database has; run tradewind recover', canRetry: true },
+  'store-unchecked': { title: 'The database may have been replaced, and is not compared with the log yet', canRetry: true },
 });

@@ -1,4 +1,4 @@
-import { openKafkaLog, type KafkaLog } from '@tradewind/log/kafka/log.ts';
+import { openKafkaLog, type KafkaLog, type KafkaLogOptions } from '@tradewind/log/kafka/log.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import { openPostgresLog } from '@tradewind/log/postgres/log.ts';
 import { requireSetting, type LogConfig } from './config.ts';
@@ -10,7 +10,11 @@ import type { ServiceResources } from './resources.ts';
  * @throws CodedError `config-invalid` · `server-refused` · `server-unreachable` · `log-credentials-refused` ·
  * `log-forbidden`
  */
-export function openLog(config: LogConfig, resources: ServiceResources): Promise<Log | KafkaLog> {
+export function openLog(
+  config: LogConfig,
+  resources: ServiceResources,
+  mayOpenOffline?: KafkaLogOptions['mayOpenOffline'],
+): Promise<Log | KafkaLog> {
   const {
     wakeup,
     watch,
@@ -33,6 +37,7 @@ export function openLog(config: LogConfig, resources: ServiceResources): Promise
       random,
       logger,
       watch,
+      mayOpenOffline,
       ...kafkaSecurityOf(config),
     }),
   );

@@ -24,7 +24,7 @@ export async function openStorage(
   declared: DeclaredService,
   { url, settings, embedded = false }: StorageOptions,
   resources: ServiceResources,
-): Promise<Pick<ServicePorts, 'store' | 'lot' | 'adapters'>> {
+): Promise<Pick<ServicePorts, 'store' | 'lot' | 'adapters' | 'continuity' | 'restorable'>> {
   const { name, needs } = declared;
   const { wakeup, watch, runtime } = resources;
   const openStore = (own: string) =>
@@ -49,9 +49,10 @@ export async function openStorage(
       : resources.open(port.name, () => open(''));
     return (await opening).adapter;
   };
-  const store = needs.store ? await resources.openDatabase(url('DATABASE_URL'), openStore) : undefined;
+  const opened = needs.store ? await resources.openDatabase(url('DATABASE_URL'), openStore) : undefined;
   const lot = hasParkingLot(declared)
     ? await resources.openDatabase(url('DATABASE_URL'), (own) => openPostgresParkingLot({ url: own, watch }))
     : undefined;
-  return { store, lot, adapters: await openOwnPorts(declared, settings, openPort) };
+  const adapters = await openOwnPorts(declared, settings, openPort);
+  return { store: opened, continuity: opened?.continuity, restorable: true, lot, adapters };
 }

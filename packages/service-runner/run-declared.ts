@@ -2,6 +2,7 @@ import { accessOf } from '@tradewind/declaration/access.ts';
 import { announceRoutes } from '@tradewind/declaration/public-route.ts';
 import { createService, type ServicePorts, type SettingValues } from '@tradewind/declaration/runtime/create-service.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import { isSameDatabase } from '@tradewind/event-store/continuity/examine.ts';
 import {
   peerVariable,
   type LogConfig,
@@ -53,9 +54,11 @@ async function openPorts(
   const access = accessOf(declared);
   const hasPeers = access.calls.some((service) => config[peerVariable(service)] !== undefined);
   const http = hasPeers ? await openPeers(config, resources) : undefined;
+  const opening = openStorage(declared, { url: (variable) => String(config[variable]), settings: config }, resources);
+  const hasSameDatabase = () => opening.then(({ continuity }) => continuity !== undefined && isSameDatabase(continuity));
   const [storage, log, tasks] = await Promise.all([
-    openStorage(declared, { url: (variable) => String(config[variable]), settings: config }, resources),
-    access.log && openLog(config, resources),
+    opening,
+    access.log && openLog(config, resources, hasSameDatabase),
     access.tasks && openTasks(config, resources),
   ]);
   return { ...storage, log, partitions: config.KAFKA_PARTITIONS, tasks, http, wakeup: resources.wakeup };

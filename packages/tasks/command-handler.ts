@@ -11,7 +11,7 @@ import { retryAfterError } from './settlement.ts';
 /**
  * Matches outage errors such as `store-unavailable`. They are not the message's fault, and use up none of its attempts.
  */
-const OUTAGE_CODE = /-unavailable$/;
+const OUTAGE_CODE = /-unavailable$|^(store-behind-log|log-behind-store|store-unchecked)$/;
 
 /**
  * Wraps a command handler as a queue handler: it decodes the command, and turns errors into outcomes. A message that no

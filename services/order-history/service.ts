@@ -63,7 +63,7 @@ const projection = part({
     return {
       value: arrivals,
       routes: parkingRoutes({ lot, group: HISTORY_GROUP, operation: 'History', ...runtime }),
-      start: () => startHistoryConsumer({ log: measured, model, projector, parking, batch, ...runtime }),
+      start: () => startHistoryConsumer({ log: measured, projector, parking, batch, ...runtime }),
       unreadyReasons: () => storeUnreadyReasons(model),
       positions: { group: HISTORY_GROUP, list: () => model.positions(), forget: () => model.generations.clear() },
     };

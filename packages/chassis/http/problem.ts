@@ -110,6 +110,16 @@ export const generalProblems: ProblemKinds = {
     title: 'The database does not answer',
     help: 'Send the same request, under the same key, after Retry-After.',
   },
+  'store-behind-log': {
+    status: 503,
+    title: 'The database is behind its log, and waits for tradewind recover',
+    help: 'Send the same request, under the same key, once an operator has run `tradewind recover`.',
+  },
+  'log-behind-store': {
+    status: 503,
+    title: 'The log has lost events, and waits for tradewind recover',
+    help: 'Send the same request, under the same key, once an operator has run `tradewind recover`.',
+  },
   'service-unavailable': {
     status: 503,
     title: 'A service does not answer',

@@ -7,7 +7,7 @@ import { Failover, type Follower } from './failover.ts';
 import { parameterOf } from './hosts.ts';
 import { readPrimary } from './primary.ts';
 
-export interface PostgresPoolOptions extends PostgresClientOptions {
+export interface PostgresPoolOptions<Note = unknown> extends PostgresClientOptions {
   /** Maximum number of connections. */
   connections: number;
   /** Session settings that are applied to each connection, whatever the URL says. */
@@ -17,6 +17,8 @@ export interface PostgresPoolOptions extends PostgresClientOptions {
   /** SQLSTATEs, or classes of them, after which a connection is kept. Default: conflicts with other writers. */
   expectedErrors?: readonly string[];
   watch?: WatchConnections | undefined;
+  /** Is called on each new connection. What it returns is given to all work on that connection. */
+  onConnect?(connection: Connection): Promise<Note>;
 }
 
 /** The SQLSTATEs of conflicts between writers: serialization failure, deadlock and unique violation. */
@@ -27,12 +29,13 @@ const READ_ONLY = '25006';
  * Connections to one database. A connection is replaced if it breaks, or if the server reports an unexpected error on
  * it: after a failover, it may still lead to the old primary. `Failover` finds a former primary that reports no error.
  */
-export class PostgresPool {
+export class PostgresPool<Note = unknown> {
   readonly #pool: pg.Pool;
   readonly #expected: ReadonlySet<string>;
   readonly #queryTimeoutMs: number;
   readonly #follower: Follower;
   readonly #failover: Failover | undefined;
+  readonly #notes = new WeakMap<pg.ClientBase, Note>();
   /** Connections made since a server was last found to be read-only or replaced. */
   #fresh = new WeakSet<pg.ClientBase>();
   /** The number of connections that broke, or that were dropped after an unexpected error. */
@@ -44,13 +47,14 @@ export class PostgresPool {
     idleTimeoutMs = 0,
     expectedErrors = CONFLICTS,
     watch,
+    onConnect,
     ...options
-  }: PostgresPoolOptions) {
+  }: PostgresPoolOptions<Note>) {
     // As in the driver, a `query_timeout` in the URL takes precedence.
     const queryTimeoutMs = Number(parameterOf(options.url, 'query_timeout')) || options.queryTimeoutMs;
     this.#expected = new Set(expectedErrors);
     this.#queryTimeoutMs = queryTimeoutMs;
-    this.#follower = { url: options.url, onChange: () => this.#renew() };
+    this.#follower = { url: options.url, onChange: () => this.renew() };
     const failover = Failover.join(this.#follower);
     this.#failover = failover;
     this.#pool = new pg.Pool({
@@ -70,6 +74,7 @@ export class PostgresPool {
         const connection = withQueryTimeout(client, queryTimeoutMs);
         await applySessionSettings(connection, settings);
         if (failover && client instanceof PostgresClient) failover.connected(client, await readPrimary(connection));
+        if (onConnect) this.#notes.set(client, await onConnect(connection));
       },
     });
     this.#pool.on('error', () => (this.#lost += 1));
@@ -89,13 +94,13 @@ export class PostgresPool {
   }
 
   /** Runs `work` on one connection. If `work` fails inside a transaction, closing the connection rolls it back. */
-  async withConnection<T>(work: (connection: Connection) => Promise<T>): Promise<T> {
+  async withConnection<T>(work: (connection: Connection, note: Note | undefined) => Promise<T>): Promise<T> {
     const round = this.#failover?.begin();
     let client: pg.PoolClient | undefined;
     let broken = false;
     try {
       client = await this.#connect();
-      return await work(withQueryTimeout(client, this.#queryTimeoutMs));
+      return await work(withQueryTimeout(client, this.#queryTimeoutMs), this.#notes.get(client));
     } catch (error) {
       broken = client?.getTransactionStatus() !== 'I' || !this.#expects(error);
       if (broken) this.#noteFailure(client, error);
@@ -118,8 +123,14 @@ export class PostgresPool {
       text: `select current_setting('transaction_read_only')::bool as "readOnly"`,
     });
     if (!row?.readOnly) return;
-    this.#renew();
+    this.renew();
     throw new Error('the server is read-only');
+  }
+
+  /** Marks all connections for replacement, such as when their server is read-only or no longer the primary. */
+  renew(): void {
+    this.#failover?.doubt();
+    this.#fresh = new WeakSet();
   }
 
   close(): Promise<void> {
@@ -137,14 +148,8 @@ export class PostgresPool {
   /** @param client undefined if no connection was made */
   #noteFailure(client: pg.PoolClient | undefined, error: unknown): void {
     if (client) this.#lost += 1;
-    if (sqlstate(error) === READ_ONLY) this.#renew();
+    if (sqlstate(error) === READ_ONLY) this.renew();
     else if (!this.#expects(error)) this.#failover?.doubt();
-  }
-
-  /** Marks all connections for replacement: their server is read-only, or no longer the primary. */
-  #renew(): void {
-    this.#failover?.doubt();
-    this.#fresh = new WeakSet();
   }
 
   #expects(error: unknown): boolean {

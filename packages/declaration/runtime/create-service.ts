@@ -2,6 +2,7 @@ import { readConfig } from '@tradewind/chassis/config.ts';
 import type { HttpClient } from '@tradewind/chassis/http/client.ts';
 import { storeUnreadyReasons, type Service, type ServiceRuntime, type Stoppable } from '@tradewind/chassis/service.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
+import type { Continuity } from '@tradewind/event-store/continuity/port.ts';
 import type { Outbox } from '@tradewind/event-store/outbox.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import { startPruning, type PruningSettings } from '@tradewind/event-store/pruning.ts';
@@ -22,10 +23,15 @@ import type { CreatedPart, Part, PartContext, Port } from '../part.ts';
 import { isPort } from '../parts/port.ts';
 import { isSettings } from '../parts/settings.ts';
 import type { DeclaredService } from '../service.ts';
+import { guardPorts, type GuardedService } from './guarded-service.ts';
 
 /** The adapters that a topology gives a service. `accessOf` and `needs` say which of them are required. */
 export interface ServicePorts {
   store?: (EventStore & Outbox) | undefined;
+  /** Lets the service notice that its store went back in time. A store in memory needs none. */
+  continuity?: Continuity | undefined;
+  /** Whether the service's database can be restored, so that its consumers must watch the positions that they store. */
+  restorable?: boolean;
   log?: Log | undefined;
   /** Partitions of the topics that the service has to create. Default 4. */
   partitions?: number | undefined;
@@ -55,11 +61,12 @@ export function readSettings(declared: DeclaredService, env: Record<string, stri
  */
 export function createService(
   declared: DeclaredService,
-  ports: ServicePorts,
+  given: ServicePorts,
   runtime: ServiceRuntime,
   settings: SettingValues = readSettings(declared, {}),
 ): Service {
   const values = { ...defaultsOf(declared), ...settings };
+  const { ports, guarded } = guardPorts(declared.name, given, runtime, values['ON_LOG_MISMATCH'] === 'serve');
   const keysKept = String(values['IDEMPOTENCY_KEYS_KEPT']);
   const responseRetentionMs = readDuration(keysKept);
   const pruning = responseRetentionMs === undefined ? {} : { responseRetentionMs };
@@ -74,17 +81,25 @@ export function createService(
     name: declared.name,
     correlatedBy: declared.correlatedBy,
     ...(declared.needs.store && { keysKept }),
-    routes: created.flatMap(({ routes = [] }) => routes),
+    routes: created.flatMap(({ routes = [] }) => routes).map((route) => guarded?.guardRoute(route) ?? route),
     problems: Object.assign({}, ...created.map(({ problems }) => problems)) as Service['problems'],
     async start() {
       await declareBrokers(declared, ports);
-      running.push(...startWorkers(declared, ports, { ...runtime, ...(partsOf && { partsOf }) }, pruning));
-      for (const each of created) running.push(...((await each.start?.()) ?? []));
+      if (guarded) running.push(await guarded.start());
+      running.push(...startWorkers(declared, ports, { ...runtime, ...(partsOf && { partsOf }), guarded }, pruning));
+      const waiting = [...created];
+      const startParts = async () => {
+        for (; waiting[0]; waiting.shift()) running.push(...((await waiting[0].start?.()) ?? []));
+      };
+      if (guarded) running.push(await guarded.startParts(startParts));
+      else await startParts();
     },
     async stop() {
-      for (const each of running.splice(0).reverse()) await each.stop();
+      while (running.length > 0) await running.pop()?.stop();
     },
     async unreadyReasons() {
+      const held = guarded?.unreadyReason();
+      if (held) return [held];
       const ofStore = declared.needs.store && store ? storeUnreadyReasons(store) : [];
       const reasons = await Promise.all([ofStore, ...created.map((each) => each.unreadyReasons?.() ?? [])]);
       return [...new Set(reasons.flat())];
@@ -105,7 +120,7 @@ async function declareBrokers(declared: DeclaredService, { log, tasks, partition
 function startWorkers(
   declared: DeclaredService,
   ports: ServicePorts,
-  options: ServiceRuntime & Pick<RelayOptions, 'partsOf'>,
+  { guarded, ...options }: ServiceRuntime & Pick<RelayOptions, 'partsOf'> & { guarded: GuardedService | undefined },
   pruning: Partial<PruningSettings>,
 ): Stoppable[] {
   const { name, needs } = declared;
@@ -118,7 +133,8 @@ function startWorkers(
   watch.start();
   if (!store || !tasks) return [watch];
   const pinnedLog = { features: log.features, publish: watch.publish };
-  const relay = startRelay({ outbox: store, log: pinnedLog, tasks, wakeup, name, ...options });
+  const relaying = { outbox: store, log: pinnedLog, tasks, wakeup, name, ...options };
+  const relay = guarded ? guarded.startRelay(relaying) : startRelay(relaying);
   return [watch, startPruning({ store, ...options }, pruning), relay];
 }
 

@@ -33,6 +33,7 @@ export function memoryEventStore(options: MemoryEventStoreOptions): EventStore &
       return versions;
     },
     load: async (wanted) => wanted.map((each) => load(durable, each)),
+    findEventIds: async (places) => places.map(({ stream, version }) => durable.streams.get(stream)?.[version - 1]?.id),
     async saveSnapshot(stream, snapshot) {
       const kept = durable.snapshots.get(stream);
       if (!kept || kept.schema !== snapshot.schema || kept.version < snapshot.version)

@@ -1,7 +1,10 @@
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
 import { PostgresPool } from '@tradewind/chassis/postgres/pool.ts';
 import type pg from 'pg';
+import type { Continuity } from '../continuity/port.ts';
+import { storeErrors } from '../port.ts';
 import { toStoreError, EXPECTED_SQLSTATES } from './errors.ts';
+import { identify, pinEventsTable } from './identify.ts';
 
 /** A statement that each connection prepares once. */
 export interface Statement {
@@ -46,7 +49,13 @@ const SETTINGS = {
   'tradewind.knows_position': 'on',
 };
 
-export function connect(url: string, connections: number, watch?: WatchConnections): Database {
+/** The connections to a database, whichever server has it now. */
+export interface Connections extends Database, Pick<Continuity, 'identify'> {
+  /** Returns the same connections, but they refuse statements unless they lead to this run of the database. */
+  bind(run: string): Database;
+}
+
+export function connect(url: string, connections: number, watch?: WatchConnections): Connections {
   const pool = new PostgresPool({
     url,
     connections,
@@ -55,9 +64,32 @@ export function connect(url: string, connections: number, watch?: WatchConnectio
     idleTimeoutMs: 60_000,
     expectedErrors: EXPECTED_SQLSTATES,
     watch,
+    async onConnect(connection) {
+      await pinEventsTable(connection);
+      return (await identify(connection))?.run;
+    },
   });
+  return {
+    ...toDatabase(pool, undefined),
+    bind: (run) => toDatabase(pool, run),
+    identify: () =>
+      pool
+        .withConnection(async (connection, run) => {
+          const found = await identify(connection);
+          if (found?.run !== run) pool.renew();
+          if (!found) throw new Error('the server is a standby');
+          return found;
+        })
+        .catch(rethrowAsStoreError),
+  };
+}
+
+function toDatabase(pool: PostgresPool<string | undefined>, bound: string | undefined): Database {
   const send = <Row extends pg.QueryResultRow>({ name, text }: Statement, values: unknown[]) =>
-    pool.query<Row>({ name, text, values });
+    pool.withConnection((connection, run) => {
+      if (bound !== undefined && run !== bound) throw storeErrors.error('store-unchecked');
+      return connection.query<Row>({ name, text, values });
+    });
   return {
     send,
     async query<Row extends pg.QueryResultRow>(statement: Statement, values: unknown[] = []) {
@@ -67,10 +99,11 @@ export function connect(url: string, connections: number, watch?: WatchConnectio
         throw toStoreError(error);
       }
     },
-    ping: () =>
-      pool.ping().catch((error: unknown) => {
-        throw toStoreError(error);
-      }),
+    ping: () => pool.ping().catch(rethrowAsStoreError),
     close: () => pool.close(),
   };
+}
+
+function rethrowAsStoreError(error: unknown): never {
+  throw toStoreError(error);
 }

@@ -13,6 +13,9 @@ const CHECK_VIOLATION = '23514';
  */
 const TRANSIENT: ReadonlySet<string | undefined> = new Set([...CONFLICTS, CHECK_VIOLATION]);
 
+/** The SQLSTATE that `begin_append` raises on a connection whose table of events was replaced. */
+const TABLE_REPLACED = 'TW001';
+
 /** SQLSTATEs that appends get in normal operation, after which the connection stays open. */
 export const EXPECTED_SQLSTATES = [...INVALID_CLASSES, ...CONFLICTS];
 
@@ -25,6 +28,7 @@ export function isTransientConflict(error: unknown): boolean {
 export function toStoreError(error: unknown): CodedError {
   if (error instanceof CodedError) return error;
   const detail = error instanceof Error ? error.message : String(error);
+  if (sqlstate(error) === TABLE_REPLACED) return storeErrors.error('store-unchecked', detail, { cause: error });
   const invalid = INVALID_CLASSES.includes(sqlstate(error)?.slice(0, 2) ?? '');
   return storeErrors.error(invalid ? 'event-invalid' : 'store-unavailable', detail, { cause: error });
 }

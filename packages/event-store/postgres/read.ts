@@ -20,6 +20,13 @@ const LOAD = {
     order by w.k, e.version`,
 };
 
+const EVENT_IDS = {
+  name: 'event-ids',
+  text: `
+    select (select envelope ->> 'id' from events e where e.stream = w.stream and e.version = w.version) as id
+    from unnest($1::text[], $2::int[]) with ordinality as w(stream, version, k) order by w.k`,
+};
+
 const SAVE_SNAPSHOT = {
   name: 'save-snapshot',
   text: `
@@ -94,6 +101,14 @@ export function withStreamPosition(envelope: Envelope, stream: string, version: 
   envelope.subject = stream;
   envelope.streamversion = version;
   return envelope;
+}
+
+export async function findEventIds(
+  database: Database,
+  places: { stream: string; version: number }[],
+): Promise<(string | undefined)[]> {
+  const values = [places.map(({ stream }) => stream), places.map(({ version }) => version)];
+  return (await database.query<{ id: string | null }>(EVENT_IDS, values)).map(({ id }) => id ?? undefined);
 }
 
 export async function saveSnapshot(database: Database, stream: string, snapshot: Snapshot): Promise<void> {

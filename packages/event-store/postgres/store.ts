@@ -4,6 +4,7 @@ import { databaseOf } from '@tradewind/chassis/postgres/hosts.ts';
 import { WakeupBroadcast } from '@tradewind/chassis/postgres/wakeup-broadcast.ts';
 import type { Tracer } from '@tradewind/chassis/tracer.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
+import type { Continuity } from '../continuity/port.ts';
 import { outboxChannel, type Outbox } from '../outbox.ts';
 import type { EventStore, Timer, TimerCount } from '../port.ts';
 import { Appender } from './append.ts';
@@ -14,7 +15,7 @@ import { trackLeadership } from './leadership.ts';
 import { migrate as migrateStore } from './migrate.ts';
 import { postgresOutbox } from './outbox.ts';
 import { traceAppend } from './trace-append.ts';
-import { listLevels, listStreams, readAll, saveSnapshot } from './read.ts';
+import { findEventIds, listLevels, listStreams, readAll, saveSnapshot } from './read.ts';
 import { PostgresResponses } from './responses.ts';
 import { shareReads } from './shared-reads.ts';
 
@@ -57,9 +58,10 @@ const HASTEN_TIMERS = { name: 'hasten-timers', text: 'update timers set due_at =
  * Opens the store of one service in its own database, and migrates its tables first.
  * @throws CodedError `store-unavailable`
  */
-export async function openPostgresEventStore(options: PostgresEventStoreOptions): Promise<EventStore & Outbox> {
-  const { url, topic, name, clock, wakeup, connections = 2, groupSize = 64 } = options;
-  const { notify = true, tracer, migrate = migrateStore } = options;
+export async function openPostgresEventStore(
+  options: PostgresEventStoreOptions,
+): Promise<EventStore & Outbox & { continuity: Continuity }> {
+  const { url, clock, wakeup, connections = 2, notify = true, migrate = migrateStore } = options;
   await migrate(url).catch((error: unknown) => {
     throw toStoreError(error);
   });
@@ -68,6 +70,16 @@ export async function openPostgresEventStore(options: PostgresEventStoreOptions)
     ? new WakeupBroadcast({ url, channel: CHANNEL, clock, onWakeup: (channel) => wakeup?.wake(channel) })
     : undefined;
   await notices?.start();
+  const bind = (run: string) => createStore(database.bind(run), notices, options);
+  return { ...createStore(database, notices, options), continuity: { identify: database.identify, bind } };
+}
+
+/** Creates a store on open connections. All that it remembers of the database is its own. */
+function createStore(
+  database: Database,
+  notices: WakeupBroadcast | undefined,
+  { url, topic, name, clock, wakeup, tracer, connections = 2, groupSize = 64 }: PostgresEventStoreOptions,
+): EventStore & Outbox {
   const { outbox, leads } = trackLeadership(postgresOutbox(database, topic));
   const appender = new Appender({
     database,
@@ -86,6 +98,7 @@ export async function openPostgresEventStore(options: PostgresEventStoreOptions)
     append: tracer ? traceAppend(append, tracer, databaseOf(url)) : append,
     ...shareReads(database),
     findResponse: (scope, key) => responses.find(scope, key),
+    findEventIds: (places) => findEventIds(database, places),
     saveSnapshot: (stream, snapshot) => saveSnapshot(database, stream, snapshot),
     listStreams: (prefix, after, limit) => listStreams(database, prefix, after, limit),
     listLevels: (prefix, after, limit) => listLevels(database, prefix, after, limit),

@@ -43,29 +43,35 @@ const DEFAULTS: RelaySettings = {
  * queues have a worker each, so that an outage of one broker does not stop the other. Of several relays on one database,
  * one leads each lane at a time.
  */
-export function startRelay({ log, tasks, settings, partsOf, tracer = noTracer, ...options }: RelayOptions): Stoppable {
+export function startRelay(options: RelayOptions): Stoppable {
+  return createRelay(options).start(options.outbox);
+}
+
+/** Creates a relay that can be started more than once, each time with nothing in memory. It keeps its metrics and its name. */
+export function createRelay({ log, tasks, settings, partsOf, tracer = noTracer, ...options }: RelayOptions): {
+  start(outbox: Outbox): Stoppable;
+} {
   const holder = options.random.id();
+  let newest: RelayWorker[] = [];
   const counts = relayMetrics({
     ...options,
-    leads: (lane) => workers.some((worker) => worker.lane === lane && worker.leads),
+    leads: (lane) => newest.some((worker) => worker.lane === lane && worker.leads),
   });
   const common = { ...options, holder, counts, settings: { ...DEFAULTS, ...settings } };
-  const workers: RelayWorker[] = [
-    new RelayWorker({
-      ...common,
-      lane: 'log',
-      send: tracePublishing(publishToLog(log, partsOf), tracer, log.features?.adapter ?? 'log'),
-    }),
-    new RelayWorker({
-      ...common,
-      lane: 'tasks',
-      send: tracePublishing(publishToTasks(tasks), tracer, tasks.features?.adapter ?? 'tasks'),
-    }),
-  ];
-  for (const worker of workers) worker.start();
+  const toLog = tracePublishing(publishToLog(log, partsOf), tracer, log.features?.adapter ?? 'log');
+  const toTasks = tracePublishing(publishToTasks(tasks), tracer, tasks.features?.adapter ?? 'tasks');
   return {
-    async stop() {
-      await Promise.all(workers.map((worker) => worker.stop()));
+    start(outbox) {
+      const workers = (newest = [
+        new RelayWorker({ ...common, outbox, lane: 'log', send: toLog }),
+        new RelayWorker({ ...common, outbox, lane: 'tasks', send: toTasks }),
+      ]);
+      for (const worker of workers) worker.start();
+      return {
+        async stop() {
+          await Promise.all(workers.map((worker) => worker.stop()));
+        },
+      };
     },
   };
 }

@@ -3,7 +3,7 @@ import type { WatchConnections } from '@tradewind/chassis/connections.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
 import { partitionName } from '../group/store.ts';
-import type { Log, SubscribeOptions } from '../port.ts';
+import { logErrors, type Log, type SubscribeOptions } from '../port.ts';
 import { KafkaCluster } from './cluster.ts';
 import { kafkaLogFeatures } from './features.ts';
 import {
@@ -55,6 +55,8 @@ export interface KafkaLogOptions {
   /** The replication factor of topics that this log creates. Default -1: the broker's default. */
   replicationFactor?: number;
   watch?: WatchConnections | undefined;
+  /** Is asked if no broker answers at the start. With true the log opens all the same, and connects on later calls. */
+  mayOpenOffline?: (() => Promise<boolean>) | undefined;
 }
 
 export interface KafkaLog extends Log {
@@ -87,7 +89,7 @@ export async function openKafkaLog(options: KafkaLogOptions): Promise<KafkaLog> 
     tryMs: options.tryMs ?? 5_000,
   });
   try {
-    await cluster.retry(() => cluster.refreshBrokers());
+    await reachBrokers(cluster, options);
   } catch (error) {
     connections.close();
     throw error;
@@ -123,6 +125,14 @@ export async function openKafkaLog(options: KafkaLogOptions): Promise<KafkaLog> 
       connections.close();
     },
   };
+}
+
+async function reachBrokers(cluster: KafkaCluster, { mayOpenOffline }: KafkaLogOptions): Promise<void> {
+  try {
+    await cluster.retry(() => cluster.refreshBrokers());
+  } catch (error) {
+    if (!logErrors.is(error, 'log-unavailable') || !(await mayOpenOffline?.())) throw error;
+  }
 }
 
 /** Loads only the client library that is in use. */

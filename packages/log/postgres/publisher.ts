@@ -9,7 +9,10 @@ import type { StoredTopic } from './topics.ts';
 
 const PUBLISH = {
   name: 'log-publish',
-  text: 'select firsts, now_ms from log.append($1::int[], $2::int[], $3, $4::int[], $5::int[], $6::int[])',
+  // The condition is evaluated first, since it does not depend on the function's result.
+  text: `
+  select firsts, now_ms from log.append($1::int[], $2::int[], $3, $4::int[], $5::int[], $6::int[])
+  where (select coalesce(sum(hashtext(template)), 0) from log.templates where template_id = any($4::int[])) = $7`,
 };
 /** Largest statement, in UTF-16 units, unless a single message is larger. */
 const MAX_STATEMENT_LENGTH = 4_000_000;
@@ -60,9 +63,11 @@ export class PostgresPublisher {
       arrayLiteral(entries.map(({ templateId }) => templateId ?? 'null')),
       arrayLiteral(slots),
       arrayLiteral(places),
+      this.#templates.checksumOf(entries),
     ]);
-    const firsts = (row?.[0] as string[]).map(Number);
-    const at = Number(row?.[1]);
+    if (!row) throw this.#templates.invalidate();
+    const firsts = (row[0] as string[]).map(Number);
+    const at = Number(row[1]);
     let n = 0;
     const published = lots.map(({ topic, partitions, messages }) =>
       messages.map(({ line }, index): PublishedRecord => {

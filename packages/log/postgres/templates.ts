@@ -1,4 +1,4 @@
-import type { Message } from '../port.ts';
+import { logErrors, type Message } from '../port.ts';
 import type { LogDatabase } from './database.ts';
 
 /** JSON has no raw control characters, so these two can mark places in it. The view `log.records` knows them too. */
@@ -17,7 +17,7 @@ const STORE_TEMPLATE = {
   name: 'log-store-template',
   text: `
   insert into log.templates as t (template) values ($1)
-  on conflict (template) do update set template = t.template returning template_id`,
+  on conflict (template) do update set template = t.template returning template_id, hashtext(template)`,
 };
 
 /** A row of `log.entries`. Without a template, the body is the whole message. */
@@ -52,10 +52,15 @@ function escapePercent(text: string): string {
   return text.includes('%') ? text.replaceAll('%', '%%') : text;
 }
 
-/** The templates that this process has stored, cached without expiry: none is ever deleted or changed. */
+/**
+ * The templates that this process has stored. None is ever deleted or changed, but a database that went back lacks some,
+ * and gives their ids to others. So each publish has the server check the ids that it uses.
+ */
 export class TemplateCache {
   readonly #database: LogDatabase;
   readonly #ids = new Map<string, number>();
+  /** The server's hash of each template, by its id. */
+  readonly #hashes = new Map<number, number>();
 
   constructor(database: LogDatabase) {
     this.#database = database;
@@ -75,12 +80,28 @@ export class TemplateCache {
     return entries;
   }
 
+  /** Adds up the hashes of the different templates that these entries use. */
+  checksumOf(entries: Entry[]): number {
+    const ids = new Set(entries.map(({ templateId }) => templateId ?? 0));
+    return [...ids].reduce((sum, id) => sum + (this.#hashes.get(id) ?? 0), 0);
+  }
+
+  /** Forgets all templates. @returns the error for the publish, which can be repeated */
+  invalidate(): Error {
+    this.#ids.clear();
+    this.#hashes.clear();
+    return logErrors.error('log-unavailable', 'the database of the log went back, and has other templates');
+  }
+
   /** @returns undefined for a template that is beyond the limits */
   async #store(template: string): Promise<number | undefined> {
     if (template.length > MAX_TEMPLATE_LENGTH || this.#ids.size >= MAX_TEMPLATES) return undefined;
     const [row] = await this.#database.rows(STORE_TEMPLATE, [template]);
     const id = Number(row?.[0]);
+    // If the id is known, the database has given it twice, and the template that had it must not use it any more.
+    if (this.#hashes.has(id)) throw this.invalidate();
     this.#ids.set(template, id);
+    this.#hashes.set(id, Number(row?.[1]));
     return id;
   }
 }

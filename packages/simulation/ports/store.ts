@@ -12,6 +12,7 @@ const operationsOn = (name: string) =>
   portOperations(`store:${name}`, {
     reading: [
       'load',
+      'findEventIds',
       'findLevels',
       'listLevels',
       'findResponse',

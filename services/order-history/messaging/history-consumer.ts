@@ -9,7 +9,6 @@ import { isOutage } from '@tradewind/log/parking/redelivery.ts';
 import type { Parking } from '@tradewind/log/parking/parking.ts';
 import { startRedriver } from '@tradewind/log/parking/redriver.ts';
 import type { Log, LogRecord } from '@tradewind/log/port.ts';
-import type { ReadModel } from '../read-model/port.ts';
 import { historyTopics } from '../rebuild/catch-up.ts';
 import type { Projector } from './projector.ts';
 
@@ -21,7 +20,6 @@ const GATHER_MS = 50;
 
 interface Parts {
   log: Log;
-  model: Pick<ReadModel, 'position'>;
   projector: Projector;
   parking: Parking;
   batch: number;
@@ -36,7 +34,6 @@ interface Parts {
  */
 export async function startHistoryConsumer({
   log,
-  model,
   projector,
   parking,
   batch,
@@ -55,7 +52,7 @@ export async function startHistoryConsumer({
       topics: historyTopics,
       maxBatchSize: batch,
       gatherMs: GATHER_MS,
-      loadPosition: async (topic, partition) => (await model.position(topic, partition)) ?? 0,
+      loadPosition: (topic, partition) => projector.loadPosition(topic, partition),
     },
     (records) =>
       inBatchSpans(tracer, records, describe, () =>

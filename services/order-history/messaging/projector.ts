@@ -53,6 +53,14 @@ export class Projector {
     });
   }
 
+  /** Reads a partition's stored position. If that is before the one in memory, the database went back. */
+  async loadPosition(topic: string, partition: number): Promise<number> {
+    const stored = (await this.#projection.position(topic, partition)) ?? 0;
+    const key = `${topic}/${partition}`;
+    if (stored < (this.#positions.get(key) ?? 0)) this.#positions.delete(key);
+    return stored;
+  }
+
   async #take(batch: LogRecord[]): Promise<void> {
     const [first] = batch;
     if (!first) return;

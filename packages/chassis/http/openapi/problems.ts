@@ -34,6 +34,8 @@ const COMMON_PROBLEMS = [
   'precondition-failed',
   'rate-limited',
   'store-unavailable',
+  'store-behind-log',
+  'log-behind-store',
   'service-unavailable',
   'deadline-exceeded',
   'internal',

@@ -1,0 +1,79 @@
+import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
+import { partitionName } from '@tradewind/log/group/store.ts';
+import type { Log, SubscribeOptions, Subscription } from '@tradewind/log/port.ts';
+import { Reopenable } from './reopenable.ts';
+
+const LOOK_INTERVAL_MS = 15_000;
+
+type LoadPosition = NonNullable<SubscribeOptions['loadPosition']>;
+
+/**
+ * Makes a consumer that stores its own positions, such as a view, read again from there if its database went back. Under
+ * load its next batch would show that, but a quiet partition has none.
+ */
+export function followStoredPositions(log: Log, runtime: ServiceRuntime): Log['subscribe'] {
+  return async (options, handle) => {
+    const { loadPosition, group } = options;
+    if (!loadPosition) return log.subscribe(options, handle);
+    const progress = new Progress(loadPosition);
+    const subscribe = () =>
+      log.subscribe({ ...options, loadPosition: progress.load }, async (batch) => {
+        await handle(batch);
+        for (const last of batch.slice(-1)) progress.reached.set(partitionName(last), last.offset + 1);
+      });
+    const subscription = new Reopenable(subscribe, runtime);
+    await subscription.open();
+    const assigned = () => subscription.running?.assigned() ?? [];
+    let isStopped = false;
+    const look = async (): Promise<void> => {
+      const wentBack = await progress.wentBack(assigned()).catch(() => false);
+      if (isStopped) return;
+      cancelNext = runtime.clock.after(LOOK_INTERVAL_MS, () => void look());
+      if (!wentBack) return;
+      runtime.logger.warn({ group }, 'the stored positions of a consumer went back: it reads the log again from there');
+      subscription.pause();
+      subscription.resume();
+    };
+    let cancelNext = runtime.clock.after(LOOK_INTERVAL_MS, () => void look());
+    return {
+      assigned,
+      stop() {
+        isStopped = true;
+        cancelNext();
+        return subscription.stop();
+      },
+    };
+  };
+}
+
+/** Compares how far a member has read with the positions that its consumer has stored. */
+class Progress {
+  /** The next offset to read, by partition name. */
+  readonly reached = new Map<string, number>();
+  readonly #loadPosition: LoadPosition;
+  /** The positions from which the member has read again. A consumer that does not store every batch stays behind. */
+  readonly #repeatedFrom = new Map<string, number>();
+
+  constructor(loadPosition: LoadPosition) {
+    this.#loadPosition = loadPosition;
+  }
+
+  readonly load: LoadPosition = async (topic, partition) => {
+    const position = await this.#loadPosition(topic, partition);
+    this.reached.set(partitionName({ topic, partition }), position ?? 0);
+    return position;
+  };
+
+  async wentBack(partitions: ReturnType<Subscription['assigned']>): Promise<boolean> {
+    const behind = new Map<string, number>();
+    for (const { topic, partition } of partitions) {
+      const name = partitionName({ topic, partition });
+      const reached = this.reached.get(name) ?? 0;
+      const stored = reached > 0 ? ((await this.#loadPosition(topic, partition)) ?? reached) : 0;
+      if (stored >= reached) this.#repeatedFrom.delete(name);
+      else if (stored !== this.#repeatedFrom.get(name)) behind.set(name, stored);
+    }
+    for (const [name, stored] of behind) this.#repeatedFrom.set(name, stored);
+    return behind.size > 0;
+  }
+}

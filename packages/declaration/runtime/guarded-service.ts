@@ -1,0 +1,186 @@
+import type { Route } from '@tradewind/chassis/http/route.ts';
+import type { ServiceRuntime, Stoppable } from '@tradewind/chassis/service.ts';
+import { isSameDatabase, type ExaminedPorts } from '@tradewind/event-store/continuity/examine.ts';
+import { isMismatch, toUnreadyReason, type OnLogMismatch } from '@tradewind/event-store/continuity/finding.ts';
+import { ContinuityGuard } from '@tradewind/event-store/continuity/guard.ts';
+import { guardStore, outboxOf } from '@tradewind/event-store/continuity/guarded-store.ts';
+import type { Continuity } from '@tradewind/event-store/continuity/port.ts';
+import type { Outbox } from '@tradewind/event-store/outbox.ts';
+import { storeErrors, type EventStore } from '@tradewind/event-store/port.ts';
+import { createRelay, type RelayOptions } from '@tradewind/event-store/relay/relay.ts';
+import { logErrors, type Log } from '@tradewind/log/port.ts';
+import type { Tasks } from '@tradewind/tasks/port.ts';
+import { followStoredPositions } from './follow-positions.ts';
+import { Reopenable } from './reopenable.ts';
+
+const NOTHING: Stoppable = { stop: async () => undefined };
+
+interface GuardedPorts {
+  store?: (EventStore & Outbox) | undefined;
+  continuity?: Continuity | undefined;
+  restorable?: boolean;
+  log?: Log | undefined;
+  tasks?: Tasks | undefined;
+}
+
+/**
+ * Wraps a service's ports so that it notices a database that went back in time.
+ * @param servesAnyway whether it only reports that, and does not hold still.
+ */
+export function guardPorts<Ports extends GuardedPorts>(
+  service: string,
+  given: Ports,
+  runtime: ServiceRuntime,
+  servesAnyway: boolean,
+): { ports: Ports; guarded?: GuardedService } {
+  const { store, continuity, tasks } = given;
+  const log = given.log && given.restorable ? { ...given.log, subscribe: followStoredPositions(given.log, runtime) } : given.log;
+  if (!store || !continuity || !log) return { ports: { ...given, log } };
+  const guarded = new GuardedService({ service, continuity, log }, runtime, servesAnyway ? 'serve' : 'hold');
+  const ports = { store: guardStore(store, guarded.guard), log: guarded.guardLog(log), tasks: tasks && guarded.guardTasks(tasks) };
+  return { ports: { ...given, ...ports }, guarded };
+}
+
+/**
+ * Makes a service hold still while its guard says so: routes refuse, consumers leave their queues and groups, the relay
+ * stops, and parts that have not started wait. All go on by themselves afterwards.
+ */
+export class GuardedService {
+  readonly guard: ContinuityGuard;
+  readonly #ports: ExaminedPorts;
+  readonly #runtime: ServiceRuntime;
+  #hasStarted = false;
+  /** Makes the topics once the log answers, if the service has started without it. */
+  #makingTopics: Reopenable<Stoppable> | undefined;
+
+  constructor(ports: ExaminedPorts, runtime: ServiceRuntime, setting: OnLogMismatch) {
+    this.guard = new ContinuityGuard(ports, runtime, setting);
+    this.#ports = ports;
+    this.#runtime = runtime;
+  }
+
+  /** Makes the first check. */
+  async start(): Promise<Stoppable> {
+    await this.guard.start();
+    return {
+      stop: async () => {
+        this.guard.stop();
+        await this.#makingTopics?.stop();
+      },
+    };
+  }
+
+  /**
+   * Starts the parts: now, or in the background once the service is admitted to its database.
+   * @param start goes on with the part that failed, if it is called again.
+   */
+  async startParts(start: () => Promise<void>): Promise<Stoppable> {
+    const startRest = async () => {
+      await start();
+      this.#hasStarted = true;
+      return NOTHING;
+    };
+    if (this.guard.session) return startRest();
+    const parts = new Reopenable(startRest, this.#runtime);
+    return this.#follow(parts, () => this.guard.session !== undefined);
+  }
+
+  unreadyReason(): string | undefined {
+    const { hold } = this.guard;
+    if (hold) return toUnreadyReason(hold);
+    return this.#hasStarted ? undefined : 'starting';
+  }
+
+  guardRoute(route: Route): Route {
+    const handleLater: Route['handle'] = async (request) => {
+      await this.guard.admit();
+      if (!this.#hasStarted) throw storeErrors.error('store-unchecked');
+      return route.handle(request);
+    };
+    return {
+      ...route,
+      handle: (request) => (this.guard.session && this.#hasStarted ? route.handle(request) : handleLater(request)),
+    };
+  }
+
+  guardLog(log: Log): Log {
+    return {
+      ...log,
+      ensureTopics: (topics) => this.#ensureTopics(() => log.ensureTopics(topics)),
+      subscribe: async (options, handle) => {
+        const subscription = new Reopenable(() => log.subscribe(options, this.#admitted(handle)), this.#runtime);
+        const isLogAway = this.#makingTopics !== undefined && !this.#makingTopics.running;
+        if (!isLogAway) await subscription.open();
+        return { ...this.#follow(subscription), assigned: () => subscription.running?.assigned() ?? [] };
+      },
+    };
+  }
+
+  /** Consumers of temporary queues go on, since their queues would be deleted with them. */
+  guardTasks(tasks: Tasks): Tasks {
+    const temporary = new Set<string>();
+    return {
+      ...tasks,
+      declare(topology) {
+        for (const queue of topology.queues) if (queue.temporary) temporary.add(queue.name);
+        return tasks.declare(topology);
+      },
+      consume: async (queue, options, handle) => {
+        if (temporary.has(queue)) return tasks.consume(queue, options, handle);
+        const admitted = this.#admitted(handle, (error) => ({ type: 'retry', reason: String(error), uncounted: true }));
+        const consumer = new Reopenable(() => tasks.consume(queue, options, admitted), this.#runtime);
+        await consumer.open();
+        return this.#follow(consumer);
+      },
+    };
+  }
+
+  /** Runs the relay anew in each session, since its cursors and the ids of its rows hold for one database only. */
+  startRelay(options: RelayOptions): Stoppable {
+    const { guard } = this;
+    const relay = createRelay({ ...options, log: { ...options.log, publish: guard.track(options.log.publish) } });
+    let running: Stoppable | undefined;
+    const follow = (): void => {
+      void running?.stop();
+      running = guard.session && relay.start(outboxOf(guard.session, guard));
+    };
+    const unwatch = guard.watch(follow);
+    follow();
+    return {
+      async stop() {
+        unwatch();
+        await running?.stop();
+      },
+    };
+  }
+
+  /** A service whose database is provably the same one starts although the log does not answer. */
+  async #ensureTopics(ensure: () => Promise<void>): Promise<void> {
+    try {
+      await ensure();
+    } catch (error) {
+      if (!logErrors.is(error, 'log-unavailable') || !(await isSameDatabase(this.#ports.continuity))) throw error;
+      this.#makingTopics ??= new Reopenable(() => ensure().then(() => NOTHING), this.#runtime);
+      this.#makingTopics.resume();
+    }
+  }
+
+  /** Wraps a handler so that it has no effect, even outside of the store, before the database is admitted. */
+  #admitted<Input, Result>(handle: (input: Input) => Promise<Result>, onRefusal?: (error: unknown) => NoInfer<Result>) {
+    return (input: Input): Promise<Result> =>
+      this.guard.session ? handle(input) : this.guard.admit().then(() => handle(input), onRefusal);
+  }
+
+  /** Keeps something running while it is wanted. By default a consumer stays through a short check, as through an outage. */
+  #follow(running: Reopenable<Stoppable>, isWanted = () => !isMismatch(this.guard.hold)): Stoppable {
+    const follow = () => (isWanted() ? running.resume() : running.pause());
+    const unwatch = this.guard.watch(follow);
+    follow();
+    return {
+      stop() {
+        unwatch();
+        return running.stop();
+      },
+    };
+  }
+}

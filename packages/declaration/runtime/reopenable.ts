@@ -1,0 +1,64 @@
+import type { ServiceRuntime, Stoppable } from '@tradewind/chassis/service.ts';
+
+const RETRY_MS = 1_000;
+
+/** Holds something that runs, such as a subscription, and stops it or opens it again on request, in the order of the requests. */
+export class Reopenable<Running extends Stoppable> {
+  readonly #open: () => Promise<Running>;
+  readonly #runtime: Pick<ServiceRuntime, 'clock' | 'logger'>;
+  #running: Running | undefined;
+  /** Is aborted while it must not run. */
+  #wanted = new AbortController();
+  #last: Promise<unknown> = Promise.resolve();
+
+  constructor(open: () => Promise<Running>, runtime: Pick<ServiceRuntime, 'clock' | 'logger'>) {
+    this.#open = open;
+    this.#runtime = runtime;
+    this.#wanted.abort();
+  }
+
+  get running(): Running | undefined {
+    return this.#running;
+  }
+
+  /** Opens it once. @throws what `open` throws */
+  open(): Promise<void> {
+    this.#wanted = new AbortController();
+    return this.#inTurn(async () => void (this.#running ??= await this.#open()));
+  }
+
+  /** Opens it in the background, and tries again until that works or `stop` is called. */
+  resume(): void {
+    if (!this.#wanted.signal.aborted) return;
+    const { clock, logger } = this.#runtime;
+    const { signal } = (this.#wanted = new AbortController());
+    void this.#inTurn(async () => {
+      while (!signal.aborted && !this.#running)
+        this.#running = await this.#open().catch(async (err: unknown) => {
+          logger.warn({ err }, 'a part of the service cannot start yet');
+          await clock.sleep(RETRY_MS, signal);
+          return undefined;
+        });
+    });
+  }
+
+  stop(): Promise<void> {
+    this.#wanted.abort();
+    return this.#inTurn(async () => {
+      const running = this.#running;
+      this.#running = undefined;
+      await running?.stop();
+    });
+  }
+
+  /** Stops it in the background. */
+  pause(): void {
+    this.stop().catch((err: unknown) => this.#runtime.logger.warn({ err }, 'a part of the service did not stop cleanly'));
+  }
+
+  #inTurn(work: () => Promise<void>): Promise<void> {
+    const turn = this.#last.then(work);
+    this.#last = turn.catch(() => undefined);
+    return turn;
+  }
+}

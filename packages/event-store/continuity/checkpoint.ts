@@ -1,0 +1,42 @@
+import type { EventStore } from '../port.ts';
+
+/** The last record of a partition that has been compared with the store. */
+export interface Mark {
+  partition: number;
+  offset: number;
+  id: string;
+}
+
+/** How far a store is known to agree with its log. It is kept in the store, and so goes back in time with it. */
+export interface Checkpoint {
+  /** A partition without a mark was empty. Absent if the store has never been compared. */
+  marks?: Mark[] | undefined;
+  /** The database that was compared, as `DatabaseIdentity` names it. */
+  identity?: string | undefined;
+  run?: string | undefined;
+  /** Set while `tradewind recover` has begun and not ended. */
+  recovering?: true;
+}
+
+export interface StoredCheckpoint {
+  checkpoint: Checkpoint;
+  /** The number of times that it was written. */
+  revision: number;
+}
+
+const LEVEL = 'log:checkpoint';
+
+export const NO_CHECKPOINT: StoredCheckpoint = { checkpoint: {}, revision: 0 };
+
+export async function readCheckpoint(store: Pick<EventStore, 'findLevels'>): Promise<StoredCheckpoint> {
+  const [level] = await store.findLevels([LEVEL]);
+  return level ? { checkpoint: level.data as Checkpoint, revision: level.revision } : NO_CHECKPOINT;
+}
+
+/** @throws CodedError `stream-conflict` if another process has written it since `revision`. */
+export async function writeCheckpoint(
+  store: Pick<EventStore, 'append'>,
+  { checkpoint, revision }: StoredCheckpoint,
+): Promise<void> {
+  await store.append([], { levels: [{ name: LEVEL, expected: revision, data: checkpoint }] });
+}

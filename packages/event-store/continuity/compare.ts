@@ -1,0 +1,159 @@
+import { logErrors, type Log, type LogRecord, type PartitionEnds } from '@tradewind/log/port.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { sourceOf, topicOf } from '@tradewind/messages/names.ts';
+import type { EventStore } from '../port.ts';
+import type { Checkpoint, Mark } from './checkpoint.ts';
+
+/** A service's store, and the log that has its topic. */
+export interface StoreAndLog {
+  service: string;
+  store: Pick<EventStore, 'findEventIds'>;
+  log: Pick<Log, 'ends' | 'read'>;
+}
+
+/** Which of the two lacks something. `detail` names an example, by ids only. */
+export interface Mismatch {
+  type: 'store-behind-log' | 'log-behind-store';
+  detail: string;
+}
+
+export type Comparison = Mismatch | { type: 'agreement'; marks: Mark[] };
+
+/** The number of last records that each comparison looks up in a partition. */
+const TAIL = 32;
+const PAGE = 1_000;
+/** The most records that are read after a mark. A gap begins within seconds of it, however old the checkpoint is. */
+const MAX_SCANNED = 20_000;
+/** Versions are 32-bit integers. */
+const MAX_VERSION = 2 ** 31 - 1;
+
+/** Whether a record claims a place in a stream of this service. Derived events and those of other writers do not. */
+export function isEventOf(service: string, { source, subject, streamversion = 0 }: Envelope): boolean {
+  const isVersion = Number.isInteger(streamversion) && streamversion > 0 && streamversion <= MAX_VERSION;
+  return source === sourceOf(service) && isVersion && typeof subject === 'string' && !subject.includes('\0');
+}
+
+/**
+ * Compares a store with its topic, by the ids of events: the log must still have the records that the checkpoint marks,
+ * and the store the last events of each partition.
+ * @param thorough also looks up all that follows the marks. That finds a gap which later events have covered.
+ * @throws CodedError of the store or the log
+ */
+export async function compare(both: StoreAndLog, checkpoint: Checkpoint, thorough: boolean): Promise<Comparison> {
+  const topic = topicOf(both.service);
+  if (checkpoint.recovering) return { type: 'store-behind-log', detail: 'a recovery has begun, and has not ended' };
+  const partitions = await listPartitions(both);
+  const gone = checkpoint.marks?.find((mark) => !partitions.some(({ partition }) => partition === mark.partition));
+  if (gone) return { type: 'log-behind-store', detail: `the log has no partition ${topic}/${gone.partition}` };
+  const results = await Promise.all(partitions.map((ends) => comparePartition(both, ends, checkpoint, thorough)));
+  const marks = results.flatMap((each) => (each.type === 'agreement' ? each.marks : []));
+  return results.find(({ type }) => type !== 'agreement') ?? { type: 'agreement', marks };
+}
+
+/** Marks the last record of each partition, without comparing anything. */
+export async function markEnds(both: Omit<StoreAndLog, 'store'>): Promise<Mark[]> {
+  const lasts = (await listPartitions(both)).map(({ partition, first, next }) =>
+    readRange(both, partition, Math.max(first, next - TAIL), next),
+  );
+  return (await Promise.all(lasts)).flatMap((records) => records.slice(-1).map(toMark));
+}
+
+/** Looks up those of the envelopes that are the service's events. */
+export async function findMissing(
+  { service, store }: Omit<StoreAndLog, 'log'>,
+  envelopes: Envelope[],
+): Promise<Mismatch | undefined> {
+  const events = envelopes.filter((envelope) => isEventOf(service, envelope));
+  if (events.length === 0) return undefined;
+  const ids = await store.findEventIds(events.map((each) => ({ stream: each.subject, version: each.streamversion ?? 0 })));
+  const missing = events.find(({ id }, at) => ids[at] !== id);
+  if (!missing) return undefined;
+  const detail = `the database lacks the event ${missing.id}, version ${missing.streamversion} of ${missing.subject}`;
+  return { type: 'store-behind-log', detail };
+}
+
+async function listPartitions({ service, log }: Omit<StoreAndLog, 'store'>): Promise<PartitionEnds[]> {
+  try {
+    return await log.ends(topicOf(service));
+  } catch (error) {
+    if (logErrors.is(error, 'topic-unknown')) return [];
+    throw error;
+  }
+}
+
+async function comparePartition(
+  both: StoreAndLog,
+  ends: PartitionEnds,
+  { marks }: Checkpoint,
+  thorough: boolean,
+): Promise<Comparison> {
+  const { partition, first, next } = ends;
+  const mark = marks?.find((each) => each.partition === partition);
+  const lost = mark && (await findLost(both, ends, mark, thorough));
+  if (lost) return lost;
+  const floor = Math.max(first, mark ? mark.offset + 1 : 0);
+  // Without a checkpoint, nothing says where a gap could begin, so a longer tail stands in for the scan.
+  const tail = await readTail(both, { partition, first: floor, next }, marks ? TAIL : PAGE);
+  const between = { partition, first: floor, next: tail[0]?.offset ?? floor };
+  const missing =
+    (await findMissing(both, envelopesOf(tail))) ?? (thorough && marks ? await scan(both, between) : undefined);
+  return missing ?? { type: 'agreement', marks: [...(mark ? [mark] : []), ...tail.map(toMark)].slice(-1) };
+}
+
+/** Checks that the log still has a marked record. One that retention has removed proves nothing. */
+async function findLost(
+  { service, log }: StoreAndLog,
+  { partition, first, next }: PartitionEnds,
+  { offset, id }: Mark,
+  thorough: boolean,
+): Promise<Mismatch | undefined> {
+  if (offset < first || (offset === next - 1 && !thorough)) return undefined;
+  const topic = topicOf(service);
+  if (offset < next) {
+    const [record] = await log.read(topic, partition, offset, 1);
+    if (record?.offset !== offset || record.envelope.id === id) return undefined;
+  }
+  return { type: 'log-behind-store', detail: `the log no longer has ${id} at ${topic}/${partition}@${offset}` };
+}
+
+/** Reads the last records of a range, and goes further back while none of them is an event of the service. */
+async function readTail(both: StoreAndLog, range: PartitionEnds, length: number): Promise<LogRecord[]> {
+  const from = Math.max(range.first, range.next - length);
+  const records = await readRange(both, range.partition, from, range.next);
+  const isEnough = from === range.first || length >= MAX_SCANNED;
+  if (isEnough || records.some(({ envelope }) => isEventOf(both.service, envelope))) return records;
+  return readTail(both, range, Math.min(8 * length, MAX_SCANNED));
+}
+
+async function scan(both: StoreAndLog, { partition, first, next }: PartitionEnds): Promise<Mismatch | undefined> {
+  for (let from = first; from < Math.min(next, first + MAX_SCANNED); from += PAGE) {
+    const records = await readRange(both, partition, from, Math.min(next, from + PAGE));
+    const missing = await findMissing(both, envelopesOf(records));
+    if (missing) return missing;
+  }
+  return undefined;
+}
+
+/** Reads the records from one offset to before another. The log ends a read early if its records are large. */
+async function readRange(
+  { service, log }: Omit<StoreAndLog, 'store'>,
+  partition: number,
+  from: number,
+  before: number,
+): Promise<LogRecord[]> {
+  const records: LogRecord[] = [];
+  for (let at = from; at < before; ) {
+    const page = await log.read(topicOf(service), partition, at, Math.min(PAGE, before - at));
+    records.push(...page.filter(({ offset }) => offset < before));
+    at = (page.at(-1)?.offset ?? before) + 1;
+  }
+  return records;
+}
+
+function envelopesOf(records: LogRecord[]): Envelope[] {
+  return records.map(({ envelope }) => envelope);
+}
+
+function toMark({ partition, offset, envelope: { id } }: LogRecord): Mark {
+  return { partition, offset, id };
+}

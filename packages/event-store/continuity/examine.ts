@@ -1,0 +1,98 @@
+import { errorMessage } from '@tradewind/chassis/error-message.ts';
+import { logErrors } from '@tradewind/log/port.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { storeErrors, type EventStore } from '../port.ts';
+import { NO_CHECKPOINT, readCheckpoint, writeCheckpoint, type Checkpoint, type StoredCheckpoint } from './checkpoint.ts';
+import { compare, findMissing, type Comparison, type StoreAndLog } from './compare.ts';
+import type { Finding } from './finding.ts';
+import type { Continuity, DatabaseIdentity } from './port.ts';
+
+export type ExaminedPorts = Omit<StoreAndLog, 'store'> & { continuity: Continuity };
+
+/** What a process remembers of the last time that its store and its log agreed. */
+export interface Agreed {
+  run: string | undefined;
+  /** The revision of the checkpoint. A lower one shows that the database went back. */
+  revision: number;
+}
+
+export interface Examination extends Agreed {
+  run: string;
+  finding: Finding;
+  /** How the database differs from the one that was last compared, by this process or by the checkpoint. */
+  change: 'none' | 'restarted' | 'replaced' | 'went-back';
+}
+
+interface Knowledge {
+  agreed: Agreed;
+  /** Whether to compare thoroughly even if the database is the one that agreed. */
+  isWary: boolean;
+  /** Events that this process is publishing. They may reach the log after it was read. */
+  publishing: Envelope[];
+}
+
+const BLANK_STORE: StoreAndLog['store'] = { findEventIds: async (places) => places.map(() => undefined) };
+
+/**
+ * Compares the database that answers now with the log, and moves the checkpoint if they agree.
+ * @throws CodedError of the store
+ */
+export async function examine(ports: ExaminedPorts, { agreed, isWary, publishing }: Knowledge): Promise<Examination> {
+  const database = await ports.continuity.identify();
+  const { run, identity, isBlank } = database;
+  const store = ports.continuity.bind(run);
+  const stored = isBlank ? NO_CHECKPOINT : await readCheckpoint(store);
+  const change = describeChange(database, stored, agreed);
+  const both = { ...ports, store: isBlank ? BLANK_STORE : store };
+  const thorough = isWary || run !== agreed.run || change !== 'none';
+  let comparison: Comparison;
+  try {
+    const unsent = thorough ? await findMissing(both, publishing) : undefined;
+    comparison = unsent ?? (await compare(both, stored.checkpoint, thorough));
+  } catch (error) {
+    if (storeErrors.is(error, 'store-unavailable') || storeErrors.is(error, 'store-unchecked')) throw error;
+    const isSame = change !== 'went-back' && (run === agreed.run || isProvenBy(stored.checkpoint, database));
+    return { run, revision: stored.revision, change, finding: withoutLog(error, isSame) };
+  }
+  if (comparison.type !== 'agreement') return { run, revision: stored.revision, change, finding: comparison };
+  const revision = await save(store, stored, { marks: comparison.marks, identity, run });
+  return { run, revision, change, finding: { type: 'agreement' } };
+}
+
+/**
+ * Whether the database is provably the one that was last compared with the log.
+ * @throws CodedError of the store
+ */
+export async function isSameDatabase(continuity: Continuity): Promise<boolean> {
+  const database = await continuity.identify();
+  return !database.isBlank && isProvenBy((await readCheckpoint(continuity.bind(database.run))).checkpoint, database);
+}
+
+function isProvenBy(checkpoint: Checkpoint, { identity }: DatabaseIdentity): boolean {
+  return identity !== undefined && checkpoint.identity === identity;
+}
+
+function describeChange(
+  { run, identity }: DatabaseIdentity,
+  { checkpoint, revision }: StoredCheckpoint,
+  agreed: Agreed,
+): Examination['change'] {
+  if (revision < agreed.revision) return 'went-back';
+  if (checkpoint.run !== undefined && checkpoint.identity !== identity) return 'replaced';
+  return [checkpoint.run, agreed.run].some((known) => known !== undefined && known !== run) ? 'restarted' : 'none';
+}
+
+function withoutLog(error: unknown, isSame: boolean): Finding {
+  const detail = errorMessage(error);
+  if (logErrors.is(error, 'log-forbidden')) return { type: 'log-forbidden', detail };
+  return { type: isSame ? 'same-database' : 'store-unchecked', detail };
+}
+
+/** @returns the checkpoint's revision. If the write fails, another replica was faster, or the next round repeats it. */
+async function save(store: EventStore, { checkpoint: before, revision }: StoredCheckpoint, checkpoint: Checkpoint) {
+  if (JSON.stringify(checkpoint) === JSON.stringify(before)) return revision;
+  return writeCheckpoint(store, { checkpoint, revision }).then(
+    () => revision + 1,
+    () => revision,
+  );
+}

@@ -1,0 +1,158 @@
+import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
+import type { Log, Message } from '@tradewind/log/port.ts';
+import type { Outbox } from '../outbox.ts';
+import { storeErrors, type EventStore } from '../port.ts';
+import { examine, type Agreed, type Examination, type ExaminedPorts } from './examine.ts';
+import { decideHold, isMismatch, prevailing, type Finding, type Hold, type OnLogMismatch } from './finding.ts';
+import { logExamination, registerFindingMetrics } from './report.ts';
+
+/** A time in which a process uses one run of its database. What it has learned from the store ends with it. */
+export interface Session {
+  run: string;
+  store: EventStore & Outbox;
+}
+
+type State = { type: 'serving'; session: Session } | { type: 'checking' } | { type: 'held'; hold: Hold };
+
+const USUAL_INTERVAL_MS = 10_000;
+const WARY_INTERVAL_MS = 1_000;
+/** The interval while a server that is needed for the check does not answer. */
+const RETRY_INTERVAL_MS = 200;
+/** After a change of the database, another process's publish from the former one may still arrive for this long. */
+const WARY_MS = 30_000;
+
+/**
+ * Admits a service to its database only while that agrees with its log. It checks at the start, before the first call
+ * that reaches another run of the database, and at an interval.
+ */
+export class ContinuityGuard {
+  readonly #ports: ExaminedPorts;
+  readonly #runtime: ServiceRuntime;
+  readonly #setting: OnLogMismatch;
+  readonly #listeners = new Set<() => void>();
+  readonly #publishing = new Set<Message[]>();
+  #state: State = { type: 'held', hold: 'store-unchecked' };
+  #finding: Finding | undefined;
+  #agreed: Agreed = { run: undefined, revision: 0 };
+  #waryUntil: number | undefined;
+  #epoch = 0;
+  /** The newest check. The result of an older one no longer counts. */
+  #checking: Promise<void> | undefined;
+  #cancelNext: (() => void) | undefined;
+  #isRunning = false;
+
+  constructor(ports: ExaminedPorts, runtime: ServiceRuntime, setting: OnLogMismatch) {
+    this.#ports = ports;
+    this.#runtime = runtime;
+    this.#setting = setting;
+    registerFindingMetrics(runtime.metrics, () => this.#finding);
+  }
+
+  /** The current session; undefined while the service holds still or a new database is being checked. */
+  get session(): Session | undefined {
+    return this.#state.type === 'serving' ? this.#state.session : undefined;
+  }
+
+  get hold(): Hold | undefined {
+    return this.#state.type === 'held' ? this.#state.hold : undefined;
+  }
+
+  /** The number of sessions that have ended. */
+  get epoch(): number {
+    return this.#epoch;
+  }
+
+  /** Makes the first check. It never rejects: see `hold`. */
+  start(): Promise<void> {
+    this.#isRunning = true;
+    this.#enter({ type: 'checking' });
+    return this.#check();
+  }
+
+  /** Ends the periodic checks, without waiting for a server. */
+  stop(): void {
+    this.#isRunning = false;
+    this.#cancelNext?.();
+  }
+
+  /** Calls `listener` when a session begins or ends, or the hold changes. @returns a function that ends the calls */
+  watch(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
+  }
+
+  /**
+   * Returns the session, after the check of a new database if one is under way.
+   * @throws CodedError with the code of the hold
+   */
+  async admit(): Promise<Session> {
+    while (this.#state.type === 'checking') await this.#checking;
+    if (this.#state.type === 'serving') return this.#state.session;
+    throw storeErrors.error(this.#state.hold);
+  }
+
+  /** Ends a session because one of its calls has met another run of the database, and checks that run. */
+  end(session: Session): void {
+    if (session !== this.session) return;
+    this.#enter({ type: 'checking' });
+    void this.#check();
+  }
+
+  /** Wraps the relay's `publish`, so that a check counts the events that are on their way to the log. */
+  track(publish: Log['publish']): Log['publish'] {
+    return (topic, messages, options) => {
+      this.#publishing.add(messages);
+      return publish(topic, messages, options).finally(() => this.#publishing.delete(messages));
+    };
+  }
+
+  #check(): Promise<void> {
+    const { clock, logger } = this.#runtime;
+    this.#cancelNext?.();
+    const beganAt = clock.elapsed();
+    const publishing = [...this.#publishing].flat().map(({ envelope }) => envelope);
+    const checking = examine(this.#ports, { agreed: this.#agreed, isWary: this.#waryUntil !== undefined, publishing })
+      .catch((err: unknown) => void logger.debug({ err }, 'the database cannot be compared with the log yet'))
+      .then((examination) => {
+        if (this.#checking !== checking) return;
+        if (examination) this.#conclude(examination, beganAt);
+        else if (this.#state.type === 'checking') this.#enter({ type: 'held', hold: 'store-unavailable' });
+        if (this.#isRunning) this.#cancelNext = clock.after(this.#interval(), () => void this.#check());
+      });
+    return (this.#checking = checking);
+  }
+
+  #conclude(examination: Examination, beganAt: number): void {
+    const { run, change } = examination;
+    const finding = prevailing(this.#finding, examination.finding);
+    logExamination(this.#runtime.logger, this.#finding, { ...examination, finding });
+    this.#finding = finding;
+    this.#remember(examination, beganAt);
+    const hold = decideHold(finding, this.#setting);
+    if (hold) {
+      if (hold !== this.hold) this.#enter({ type: 'held', hold });
+    } else if (run !== this.session?.run || change === 'went-back')
+      this.#enter({ type: 'serving', session: { run, store: this.#ports.continuity.bind(run) } });
+  }
+
+  #remember({ finding, run, revision, change }: Examination, beganAt: number): void {
+    if (isMismatch(finding.type)) this.#agreed = { ...this.#agreed, run: undefined };
+    if (finding.type !== 'agreement') return;
+    this.#agreed = { run, revision };
+    if (change !== 'none') this.#waryUntil = this.#runtime.clock.elapsed() + WARY_MS;
+    else if (beganAt >= (this.#waryUntil ?? Infinity)) this.#waryUntil = undefined;
+  }
+
+  #interval(): number {
+    const { hold } = this;
+    if (hold) return isMismatch(hold) ? WARY_INTERVAL_MS : RETRY_INTERVAL_MS;
+    const isWary = this.#waryUntil !== undefined && this.#finding?.type === 'agreement';
+    return isWary || this.#finding?.type === 'same-database' ? WARY_INTERVAL_MS : USUAL_INTERVAL_MS;
+  }
+
+  #enter(state: State): void {
+    if (this.session) this.#epoch += 1;
+    this.#state = state;
+    for (const listener of this.#listeners) listener();
+  }
+}

@@ -1,0 +1,61 @@
+import type { Outbox } from '../outbox.ts';
+import { storeErrors, type EventStore } from '../port.ts';
+import { isMismatch } from './finding.ts';
+import type { ContinuityGuard, Session } from './guard.ts';
+
+type Store = EventStore & Outbox;
+type Call = (store: Store) => Promise<unknown>;
+type Method = (...args: unknown[]) => Promise<unknown>;
+
+/** Returns a store whose calls reach only a database that the guard has admitted, and throw its hold otherwise. */
+export function guardStore(store: Store, guard: ContinuityGuard): Store {
+  const guarded = redirect(store, async (call, method) => {
+    for (;;) {
+      const session = guard.session ?? (await guard.admit());
+      try {
+        return await callIn(session, guard, call);
+      } catch (error) {
+        if (!storeErrors.is(error, 'store-unchecked')) throw error;
+        await guard.admit();
+        // The append had no effect, but it was decided on what the former run had.
+        if (method === 'append') throw storeErrors.error('stream-conflict', 'the database was restarted or replaced');
+      }
+    }
+  });
+  const isHeld = () => isMismatch(guard.hold);
+  return {
+    ...guarded,
+    epoch: () => guard.epoch,
+    // Background work finds nothing to do during a hold, instead of reporting a failure in each round.
+    dueTimers: async (...args) => (isHeld() ? [] : guarded.dueTimers(...args)),
+    rescheduleTimersAfter: async (...args) => (isHeld() ? undefined : guarded.rescheduleTimersAfter(...args)),
+    prune: async (...args) => (isHeld() ? undefined : guarded.prune(...args)),
+  };
+}
+
+/** Returns the outbox for a relay that runs during one session. Its rows have other ids in the next. */
+export function outboxOf(session: Session, guard: ContinuityGuard): Outbox {
+  return redirect(session.store, (call) => callIn(session, guard, call));
+}
+
+/** @throws CodedError `store-unchecked` if the call had no effect · `store-unavailable` if its session ended meanwhile */
+async function callIn(session: Session, guard: ContinuityGuard, call: Call): Promise<unknown> {
+  if (guard.session !== session) throw storeErrors.error('store-unchecked');
+  let result: unknown;
+  try {
+    result = await call(session.store);
+  } catch (error) {
+    if (storeErrors.is(error, 'store-unchecked')) guard.end(session);
+    throw error;
+  }
+  if (guard.session === session) return result;
+  throw storeErrors.error('store-unavailable', 'the answer came from a database that is no longer in use');
+}
+
+/** Hands each call to `through`, except those that neither change nor decide anything. */
+function redirect(store: Store, through: (call: Call, method: keyof Store) => Promise<unknown>): Store {
+  const methods = (Object.keys(store) as (keyof Store)[])
+    .filter((method) => typeof store[method] === 'function' && method !== 'close' && method !== 'backlog')
+    .map((method) => [method, (...args: unknown[]) => through((to) => (to[method] as Method)(...args), method)]);
+  return { ...store, ...(Object.fromEntries(methods) as Partial<Store>) };
+}

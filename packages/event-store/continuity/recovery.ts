@@ -1,0 +1,34 @@
+import { storeErrors, type EventStore } from '../port.ts';
+import { readCheckpoint, writeCheckpoint, type Checkpoint } from './checkpoint.ts';
+import { compare, markEnds, type Mismatch, type StoreAndLog } from './compare.ts';
+
+type Store = Pick<EventStore, 'findLevels' | 'findEventIds' | 'append'>;
+type Both = StoreAndLog & { store: Store };
+
+/** Returns what would make the service hold still. It only reads. */
+export async function findMismatch(both: Both): Promise<Mismatch | undefined> {
+  const { checkpoint } = await readCheckpoint(both.store);
+  const comparison = await compare(both, checkpoint, true);
+  return comparison.type === 'agreement' ? undefined : comparison;
+}
+
+/** Makes the service hold still until `endRecovery`, so that it does not serve from a database that is half recovered. */
+export function beginRecovery(store: Store): Promise<void> {
+  return change(store, (checkpoint) => ({ ...checkpoint, recovering: true }));
+}
+
+/** Lets the service serve again. It accepts the log as it is now, even with events that the store could not take back. */
+export async function endRecovery(both: Both): Promise<void> {
+  const marks = await markEnds(both);
+  await change(both.store, () => ({ marks }));
+}
+
+async function change(store: Store, next: (checkpoint: Checkpoint) => Checkpoint): Promise<void> {
+  const { checkpoint, revision } = await readCheckpoint(store);
+  try {
+    await writeCheckpoint(store, { checkpoint: next(checkpoint), revision });
+  } catch (error) {
+    if (!storeErrors.is(error, 'stream-conflict')) throw error;
+    await change(store, next);
+  }
+}

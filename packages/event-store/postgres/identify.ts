@@ -1,0 +1,42 @@
+import type { Connection } from '@tradewind/chassis/postgres/connection.ts';
+import { sqlstate } from '@tradewind/chassis/postgres/errors.ts';
+import { readPrimary } from '@tradewind/chassis/postgres/primary.ts';
+import type { DatabaseIdentity } from '../continuity/port.ts';
+
+/** A restore into the same database makes the tables anew, so the OID of `events` is part of the identity. */
+const OIDS = `
+  select oid::text as database, to_regclass('events')::oid::text as events from pg_database where datname = current_database()`;
+
+/**
+ * Asks a connection which database it leads to: by the server's system identifier and timeline, and by OIDs.
+ * @returns undefined for a standby
+ */
+export async function identify(connection: Connection): Promise<DatabaseIdentity | undefined> {
+  const primary = await readPrimary(connection);
+  if (!primary) return undefined;
+  const [oids] = (await connection.query<{ database: string; events: string | null }>(OIDS)).rows;
+  const system = await readSystemIdentifier(connection);
+  const identity = [system, primary.timeline, oids?.database, oids?.events].join('/');
+  return {
+    identity: system !== undefined && primary.timeline > 0 ? identity : undefined,
+    run: `${identity}@${primary.startedAt}`,
+    isBlank: !oids?.events,
+  };
+}
+
+/** Makes the connection's appends fail once the table `events` is another one. `begin_append` checks that. */
+export async function pinEventsTable(connection: Connection): Promise<void> {
+  await connection.query(
+    `select set_config('tradewind.events_table', coalesce(to_regclass('events')::oid, 0)::text, false)`,
+  );
+}
+
+async function readSystemIdentifier(connection: Connection): Promise<string | undefined> {
+  try {
+    const { rows } = await connection.query<{ id: string }>('select system_identifier::text as id from pg_control_system()');
+    return rows[0]?.id;
+  } catch (error) {
+    if (sqlstate(error) === undefined) throw error;
+    return undefined; // Some managed servers refuse this function.
+  }
+}
