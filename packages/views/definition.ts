@@ -2,8 +2,14 @@ import type { DataNamed, EventFacts, FieldsOf } from '@tradewind/declaration/han
 import type { Contract } from '@tradewind/messages/contract.ts';
 import type { z } from 'zod';
 
+/** The metadata of an event that the functions of a view get besides its data. */
+export interface ViewedEvent extends EventFacts {
+  /** Who caused the event: `customer:ID`, `operator:ID`, `service:NAME`, `anonymous`, `system` or `unknown`. */
+  by: string;
+}
+
 /** Gives the row after an event. `undefined` means that there is no such row, as an argument and as the result. */
-export type RowHandler<Row, Data> = (row: Row | undefined, data: Data, event: EventFacts) => Row | undefined;
+export type RowHandler<Row, Data> = (row: Row | undefined, data: Data, event: ViewedEvent) => Row | undefined;
 
 /** A value by which rows can be looked up. */
 export type FieldValue = string | number | boolean;
@@ -15,7 +21,7 @@ export type LookupField<Row> = FieldsOf<Row, FieldValue | null | undefined>;
  * Selects an event's row key: a field that all handled events have, or a function. If that returns `undefined`, the
  * event is skipped.
  */
-type KeyOf<Data> = FieldsOf<Data, string | number> | ((data: Data, event: EventFacts) => string | number | undefined);
+type KeyOf<Data> = FieldsOf<Data, string | number> | ((data: Data, event: ViewedEvent) => string | number | undefined);
 
 /**
  * The type of a view's handler. The conditional type is resolved before the handler's body is checked, which keeps a
@@ -45,8 +51,8 @@ export interface ViewDefinition<C extends Contract, Schema extends z.ZodObject, 
 export interface AnyDefinition {
   from: readonly Contract[];
   row: z.ZodObject;
-  key: string | ((data: never, event: EventFacts) => unknown);
+  key: string | ((data: never, event: ViewedEvent) => unknown);
   by?: readonly string[];
   version?: number;
-  on: Record<string, (row: never, data: never, event: EventFacts) => unknown>;
+  on: Record<string, (row: never, data: never, event: ViewedEvent) => unknown>;
 }

@@ -1,6 +1,7 @@
 import type { TokenSubject } from '@tradewind/chassis/jose/issuer.ts';
 import { RetryingClient, type ClientReply, type ClientRequest } from '@tradewind/client/client.ts';
 import { cacheToken } from '@tradewind/client/cache-token.ts';
+import { operatorName } from '@tradewind/host/operator-name.ts';
 import type { Command } from 'commander';
 import { openGateway, openIssuer } from './gateway.ts';
 import { ChangeOutcome } from './change-outcome.ts';
@@ -50,7 +51,7 @@ interface ApiOptions {
    * Set if the command continues where it stopped when run again, so that no advice about uncertain changes is needed.
    */
   resumable?: true;
-  /** The caller whose token is sent. Default: an operator. */
+  /** The caller whose token is sent. Default: the operator `cli`, with the person as its actor. */
   caller?: TokenSubject;
 }
 
@@ -62,12 +63,13 @@ export async function withApi<T>(
   command: Command,
   terminal: CommandContext,
   work: (api: OperatorApi) => Promise<T>,
-  { retryWindowMs = RETRY_WINDOW_MS, key, resumable, caller = { operator: 'cli' } }: ApiOptions = {},
+  { retryWindowMs = RETRY_WINDOW_MS, key, resumable, caller }: ApiOptions = {},
 ): Promise<T> {
   const place = resolveTarget(command, terminal);
   const issuer = await openIssuer(place, terminal.env);
   const gateway = await openGateway(place, terminal.env);
-  const token = cacheToken(() => issuer.issue(caller));
+  // Everybody shares the name `cli`, and so its idempotency keys: a colleague can repeat a command without a second effect.
+  const token = cacheToken(() => issuer.issue(caller ?? { operator: 'cli', actor: operatorName(terminal.env) }));
   const client = new RetryingClient({ origin: () => gateway.origin, token, retryWindowMs });
   const outcome = new ChangeOutcome(key);
   const send = async (what: ClientRequest) => {

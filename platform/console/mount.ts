@@ -6,6 +6,7 @@ import { answerWith, HEADERS } from './answer.ts';
 import type { Bundle } from './bundle.ts';
 import { readDeadLetters } from './dead-letters.ts';
 import {
+  MAX_OPERATOR_LENGTH,
   replicaActions,
   type LedgerReport,
   type PlatformStatus,
@@ -24,8 +25,10 @@ export interface ConsoleSources {
   brokers(): Promise<{ log: Pick<Log, 'ends' | 'read'>; tasks: Pick<Tasks, 'deadLetters' | 'redrive'> }>;
   status(): Promise<PlatformStatus>;
   ledger(): Promise<LedgerReport>;
-  /** Issues the token with which the page calls the public API. */
-  token(): Promise<string>;
+  /** Issues the token with which the page calls the public API, for the person whom events are to name. */
+  token(actor?: string): Promise<string>;
+  /** The person who presumably opens the page, until they give another name there. */
+  operator?: string | undefined;
   /**
    * Returns the state of each service's replicas as their callers see it, if the services run as separate processes.
    */
@@ -78,8 +81,8 @@ export function mountConsole(app: Express, files: Bundle, sources: ConsoleSource
   get('system', () => sources.system);
   get('status', sources.status);
   get('ledger', sources.ledger);
-  get('session', async () => ({ token: await sources.token() }));
   get('traffic', measureTraffic(sources));
+  mountSession(app, sources);
   mountReplicas(app, sources);
   mountTraces(app, sources);
   mountDeadLetters(app, sources);
@@ -93,6 +96,16 @@ function measureTraffic({ system, brokers }: ConsoleSources): () => Promise<Traf
     (measuring ??= brokers()
       .then(({ log }) => meter.measure(log, Date.now()))
       .finally(() => (measuring = undefined)));
+}
+
+function mountSession(app: Express, sources: ConsoleSources): void {
+  app.get('/console/api/session', ({ query }, response) =>
+    answerWith(response, async () => {
+      const given = typeof query['operator'] === 'string' ? query['operator'].trim() : '';
+      const operator = given.slice(0, MAX_OPERATOR_LENGTH).toWellFormed() || sources.operator;
+      return { token: await sources.token(operator), operator };
+    }),
+  );
 }
 
 function mountReplicas(app: Express, sources: ConsoleSources): void {

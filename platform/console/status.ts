@@ -108,4 +108,9 @@ export interface SeenEvent {
   /** The event's name in its contract; absent for an event of the runtime. */
   name?: string;
   correlationId: string;
+  /** Who caused the event, such as `operator:olga`. */
+  by: string;
 }
+
+/** The longest name that a person can give themselves in the console. */
+export const MAX_OPERATOR_LENGTH = 200;

@@ -1,5 +1,6 @@
 import type { ServiceOutline } from '@tradewind/declaration/outline-types.ts';
 import { logErrors, type Log, type LogRecord, type PartitionEnds } from '@tradewind/log/port.ts';
+import { formatPrincipal } from '@tradewind/messages/principal.ts';
 import type { SeenEvent, Traffic } from './status.ts';
 
 /** Rates are averaged over this window, or over less if a partition has more records in it than are read. */
@@ -80,7 +81,7 @@ function readOrSkip(log: ReadableLog, topic: string, { partition, next }: Partit
 function toSeenEvent({ name: service, events }: ServiceOutline, { at, envelope }: LogRecord): SeenEvent {
   const type = envelope.type.replace(/\.v\d+$/, '');
   const name = events.find((each) => each.type === type)?.name;
-  return { id: envelope.id, at, service, type, ...(name && { name }), correlationId: envelope.correlationid };
+  return { id: envelope.id, at, service, type, ...(name && { name }), correlationId: envelope.correlationid, by: formatPrincipal(envelope) };
 }
 
 /** Keeps the events that count for the rates, and enough others to show the latest of a quiet system. */

@@ -6,6 +6,7 @@ import type { Environment } from '@tradewind/access/local-config.ts';
 import type { RunningServices } from '@tradewind/access/platform.ts';
 import { readStatus } from '@tradewind/access/read-status.ts';
 import { writeScrapeTargets } from '@tradewind/access/scrape-targets.ts';
+import { operatorName } from '@tradewind/host/operator-name.ts';
 import { tokenIdentity } from '@tradewind/access/token-identity.ts';
 import { noteImport } from '@tradewind/access/user-modules.ts';
 import { readConfig } from '@tradewind/chassis/config.ts';
@@ -127,7 +128,7 @@ async function start(
   const door = gateway(manifest, { http: composer.openHttp(runtime), tokens }, runtime, toGatewaySettings(admission));
   const front = { service: door, handler: door.handler, metrics: runtime.metrics };
   const origin = () => composer.origins.get('gateway') ?? '';
-  const token = () => issuer.issue({ operator: 'console' });
+  const token = (actor?: string) => issuer.issue({ operator: 'console', actor });
   const status = () =>
     readStatus(system, {
       ...brokers,
@@ -154,6 +155,7 @@ async function start(
           status,
           ledger,
           token,
+          operator: operatorName(process.env),
           traces,
         });
       },

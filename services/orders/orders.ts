@@ -11,6 +11,7 @@ import type { Lineage } from '@tradewind/messages/envelope.ts';
 import type { OrderEvent } from '@tradewind/contracts/catalogue.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
 import { largestAmount, switches } from '@tradewind/contracts/switches.ts';
+import { BY_THE_SHOP } from './domain/cancel-reason.ts';
 import { order, type Order, type OrderCommand } from './domain/order.ts';
 import { MessageFactory } from './messaging/message-factory.ts';
 import { createOrderMetrics } from './messaging/order-metrics.ts';
@@ -77,9 +78,9 @@ export class Orders {
   }
 
   /**
-   * Cancels an order for its customer, and notifies them. Nothing happens if it is cancelled already. The saga learns
+   * Cancels an order on request, and notifies its customer. Nothing happens if it is cancelled already. The saga learns
    * of it from the log.
-   * @param demands `owner`: the customer whose order it must be, if given. `checkVersion` throws if this version must
+   * @param demands `owner`: the customer who asks, if it is one. `checkVersion` throws if this version must
    *   not be changed.
    * @throws Refusal `order-unknown` · `order-already-confirmed`
    */
@@ -96,7 +97,8 @@ export class Orders {
           if (state.status !== 'absent' && owner !== undefined && state.customerId !== owner)
             throw new Refusal('order-unknown', 'There is no such order.');
           checkVersion?.(version);
-          return order.decide({ type: 'CancelOrder', reason: 'requested-by-customer' }, state);
+          const detail = owner === undefined && { detail: BY_THE_SHOP };
+          return order.decide({ type: 'CancelOrder', reason: 'requested-by-customer', ...detail }, state);
         },
         encode: (events) => messages().events(events),
         effects: (after, events) => ({

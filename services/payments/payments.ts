@@ -5,7 +5,7 @@ import { Aggregates, type VersionedState } from '@tradewind/event-store/aggregat
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import { decodeEvent, encodeEvent } from '@tradewind/contracts/codec.ts';
 import type { CommandOf, PaymentEvent } from '@tradewind/contracts/catalogue.ts';
-import type { NewEvent, Lineage } from '@tradewind/messages/envelope.ts';
+import type { NewEvent, Lineage, Principal } from '@tradewind/messages/envelope.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
 import { ofOrder } from '@tradewind/contracts/lineage.ts';
 import type { CommandContext } from '@tradewind/declaration/parts/handler.ts';
@@ -14,6 +14,9 @@ import { chargeOnce, refundOnce } from './provider/charge-once.ts';
 import { paymentKey, refundKey, type ProviderCallback, type ProviderAdapter } from './provider/port.ts';
 
 export type LoadedPayment = VersionedState<Payment>;
+
+/** The principal of the provider's own callbacks, which come without a token. */
+export const PROVIDER: Principal = { authtype: 'service_account', authid: 'payment-provider' };
 
 /**
  * Charges and refunds the payments of orders. It calls the provider first, and then records the answer on the payment's
@@ -102,10 +105,13 @@ export class Payments {
     });
   }
 
-  /** Records what the provider reports in a callback, also if the call has timed out since. */
-  recordCallback({ id, orderId, amount, outcome }: ProviderCallback): Promise<void> {
+  /**
+   * Records what the provider reports in a callback, also if the call has timed out since.
+   * @param by who reports it. Default: the caller of the request.
+   */
+  recordCallback({ id, orderId, amount, outcome }: ProviderCallback, by?: Principal): Promise<void> {
     const cause = {
-      lineage: { correlationid: orderId, causationid: id },
+      lineage: { correlationid: orderId, causationid: id, ...by },
       inbox: { consumer: 'payments.callbacks', messageId: id },
     };
     return this.#queue.run([orderId], () =>

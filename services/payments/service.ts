@@ -9,7 +9,7 @@ import { settings } from '@tradewind/declaration/parts/settings.ts';
 import { service, type DeclaredService } from '@tradewind/declaration/service.ts';
 import { paymentRoutes, providerCallbackRoute } from './http/payment-routes.ts';
 import { problems } from './http/problems.ts';
-import { Payments } from './payments.ts';
+import { Payments, PROVIDER } from './payments.ts';
 import { createMemoryChargeStore } from './provider/memory/charge-store.ts';
 import type { PaymentProvider, ProviderAdapter } from './provider/port.ts';
 import { openPostgresChargeStore } from './provider/postgres/charge-store.ts';
@@ -68,7 +68,7 @@ function paymentsService(
         routes: [...paymentRoutes(all), ...(moreRoutes?.(all, limited) ?? [])],
         problems,
         start() {
-          const unsubscribe = use(its).onCallback?.((callback) => all.recordCallback(callback));
+          const unsubscribe = use(its).onCallback?.((callback) => all.recordCallback(callback, PROVIDER));
           return [{ stop: async () => unsubscribe?.() }];
         },
       };

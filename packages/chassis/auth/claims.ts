@@ -25,13 +25,23 @@ export const defaultClaims: ClaimMapping = { id: 'sub', role: 'role', customer: 
 export function callerFromClaims(payload: object, mapping: ClaimMapping): Caller | undefined {
   const { id, role, customer, operator, listener = LISTENER_ROLE } = mapping;
   const subject = findClaim(payload, id);
-  if (typeof subject !== 'string' || subject === '' || !subject.isWellFormed()) return undefined;
+  if (!isSubject(subject)) return undefined;
   const roles = [findClaim(payload, role)].flat();
-  if (roles.includes(operator)) return { role: 'operator', name: subjectToId(subject) };
+  if (roles.includes(operator)) return { role: 'operator', name: subjectToId(subject), ...actorOf(payload) };
   if (roles.includes(listener)) return { role: 'listener', name: subjectToId(subject) };
   return customer === '*' || roles.includes(customer)
     ? { role: 'customer', customerId: subjectToId(subject) }
     : undefined;
+}
+
+/** Reads the claim `act` of RFC 8693, which names who acts on behalf of the token's subject. */
+function actorOf(payload: object): { actor?: string } {
+  const actor = findClaim(payload, '/act/sub');
+  return isSubject(actor) ? { actor: subjectToId(actor) } : {};
+}
+
+function isSubject(claim: unknown): claim is string {
+  return typeof claim === 'string' && claim !== '' && claim.isWellFormed();
 }
 
 function findClaim(payload: object, name: string): unknown {

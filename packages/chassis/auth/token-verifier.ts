@@ -24,6 +24,8 @@ export type KeysState = 'current' | 'outdated' | 'missing';
 export interface TokenClaims {
   sub: string;
   role: 'customer' | 'operator' | typeof LISTENER_ROLE;
+  /** The person who acts under `sub` (RFC 8693). */
+  act?: { sub: string };
 }
 
 export type TokenRejectionReason =

@@ -1,4 +1,6 @@
+import type { Principal } from '@tradewind/messages/envelope.ts';
 import { id } from '@tradewind/messages/id.ts';
+import { formatPrincipal } from '@tradewind/messages/principal.ts';
 import { bearerChallenge } from './bearer-challenge.ts';
 import { Problem } from './problem.ts';
 import type { Caller, Route } from './route.ts';
@@ -20,16 +22,38 @@ export function encodeCaller(caller: Caller): string | undefined {
   }
 }
 
+/** Returns the principal that the events of this caller's requests name. */
+export function toPrincipal(caller: Caller): Principal {
+  switch (caller.role) {
+    case 'anonymous':
+      return { authtype: 'unauthenticated' };
+    case 'customer':
+      return { authtype: 'app_user', authid: caller.customerId };
+    case 'operator':
+      return { authtype: 'user', authid: caller.actor ?? caller.name };
+    case 'listener':
+    case 'service':
+      return { authtype: 'service_account', authid: caller.name };
+  }
+}
+
+/** Formats a caller as the audit trail names them, such as `operator:olga`. */
+export function formatCaller(caller: Caller): string {
+  return formatPrincipal(toPrincipal(caller));
+}
+
 /**
  * Parses the caller from the `x-caller` header, which the gateway or another service sent.
+ * @param actor the header `x-caller-actor`. It counts only beside an operator's `x-caller`.
  * @throws Problem `token-invalid` if the header is malformed
  */
-export function decodeCaller(header: string | undefined): Caller {
+export function decodeCaller(header: string | undefined, actor?: string): Caller {
   if (header === undefined) return { role: 'anonymous' };
   const [role, name = ''] = splitAtColon(header);
   if (id.safeParse(name).success) {
     if (role === 'customer') return { role, customerId: name };
-    if (role === 'operator' || role === 'listener' || role === 'service') return { role, name };
+    if (role === 'operator') return toOperator(name, actor);
+    if (role === 'listener' || role === 'service') return { role, name };
   }
   throw new Problem('token-invalid', 'The header x-caller is malformed.');
 }
@@ -44,6 +68,10 @@ export function authorize(caller: Caller, route: Pick<Route, 'roles'>): void {
   const description = `The role ${caller.role} may not do this.`;
   const challenge = bearerChallenge({ error: 'insufficient_scope', description, scope: route.roles });
   throw new Problem('forbidden', description, { headers: { 'www-authenticate': challenge } });
+}
+
+function toOperator(name: string, actor: string | undefined): Caller {
+  return actor !== undefined && id.safeParse(actor).success ? { role: 'operator', name, actor } : { role: 'operator', name };
 }
 
 function splitAtColon(header: string): [string, string | undefined] {

@@ -31,7 +31,7 @@ export async function invoke(
   raw: RawRequest,
   { route, params, query, trace, now, defaultTimeoutMs }: Invocation,
 ): Promise<RouteResponse> {
-  const caller = decodeCaller(raw.headers['x-caller']);
+  const caller = decodeCaller(raw.headers['x-caller'], raw.headers['x-caller-actor']);
   authorize(caller, route);
   const deadline = readDeadline(raw.headers['x-deadline']) ?? now + defaultTimeoutMs;
   if (deadline <= now)

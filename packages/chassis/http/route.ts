@@ -9,7 +9,8 @@ import type { RawRequest } from './raw.ts';
 export type Caller =
   | { role: 'anonymous' }
   | { role: 'customer'; customerId: string }
-  | { role: 'operator'; name: string }
+  /** `actor` is the person who acts under a name that several share, such as that of the command line. */
+  | { role: 'operator'; name: string; actor?: string }
   | { role: 'listener'; name: string }
   | { role: 'service'; name: string };
 

@@ -26,7 +26,8 @@ export interface LocalIssuerOptions extends IssuerIdentity {
   folder: string;
 }
 
-export type TokenSubject = { customer: string } | { operator: string } | { listener: string };
+/** Whom a token is for. `actor` is the person who acts under an operator's name that several share. */
+export type TokenSubject = { customer: string } | { operator: string; actor?: string | undefined } | { listener: string };
 
 /** Issues tokens for local use; in production an identity provider does. */
 export interface LocalIssuer {
@@ -104,7 +105,7 @@ async function toPublicKey({ kty, crv, x }: JWK): Promise<JWK> {
 function claimsOf(subject: TokenSubject): TokenClaims {
   if ('customer' in subject) return { sub: subject.customer, role: 'customer' };
   if ('listener' in subject) return { sub: subject.listener, role: LISTENER_ROLE };
-  return { sub: subject.operator, role: 'operator' };
+  return { sub: subject.operator, role: 'operator', ...(subject.actor && { act: { sub: subject.actor } }) };
 }
 
 function requireEd25519(key: JWK): JWK {

@@ -23,6 +23,7 @@ import type { CreatedPart, Part, PartContext, Port } from '../part.ts';
 import { isPort } from '../parts/port.ts';
 import { isSettings } from '../parts/settings.ts';
 import type { DeclaredService } from '../service.ts';
+import { attributePorts, attributeRoute } from './attribution.ts';
 import { guardPorts, type GuardedService } from './guarded-service.ts';
 
 /** The adapters that a topology gives a service. `accessOf` and `needs` say which of them are required. */
@@ -70,18 +71,19 @@ export function createService(
   const keysKept = String(values['IDEMPOTENCY_KEYS_KEPT']);
   const responseRetentionMs = readDuration(keysKept);
   const pruning = responseRetentionMs === undefined ? {} : { responseRetentionMs };
-  const parts = createParts(declared, ports, runtime, values);
+  const parts = createParts(declared, attributePorts(ports), runtime, values);
   const created = [...parts, createFeed(declared, ports.log, ports.store)];
   const { store, tasks } = ports;
   const { queues } = taskTopologyOf(declared);
   if (tasks && queues.length > 0) registerQueueMetrics(queues, { tasks, ...runtime });
   const partsOf = created.find((each) => each.derivedEvents)?.derivedEvents;
+  const routes = created.flatMap((each) => each.routes ?? []).map(attributeRoute);
   const running: Stoppable[] = [];
   return {
     name: declared.name,
     correlatedBy: declared.correlatedBy,
     ...(declared.needs.store && { keysKept }),
-    routes: created.flatMap(({ routes = [] }) => routes).map((route) => guarded?.guardRoute(route) ?? route),
+    routes: routes.map((route) => guarded?.guardRoute(route) ?? route),
     problems: Object.assign({}, ...created.map(({ problems }) => problems)) as Service['problems'],
     async start() {
       await declareBrokers(declared, ports);

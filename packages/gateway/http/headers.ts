@@ -38,5 +38,6 @@ export function toServiceHeaders(
   if (tracestate !== undefined) headers['tracestate'] = tracestate;
   const identity = encodeCaller(caller);
   if (identity !== undefined) headers['x-caller'] = identity;
+  if (caller.role === 'operator' && caller.actor !== undefined) headers['x-caller-actor'] = caller.actor;
   return headers;
 }

@@ -1,4 +1,4 @@
-import type { Envelope } from '@tradewind/messages/envelope.ts';
+import type { Envelope, Principal } from '@tradewind/messages/envelope.ts';
 import { errorCatalogue } from '@tradewind/messages/errors.ts';
 import type { LogRecord } from '../port.ts';
 
@@ -18,8 +18,12 @@ export interface ParkingLot {
    */
   park(group: string, arrival: ParkRequest): Promise<ParkResult>;
 
-  /** Requests that the records of a key, or of all keys, are handled again. @returns how many records. */
-  redrive(group: string, key?: string): Promise<number>;
+  /**
+   * Requests that the records of a key, or of all keys, are handled again.
+   * @param by who asks. The events that follow name them.
+   * @returns how many records.
+   */
+  redrive(group: string, key?: string, by?: Principal): Promise<number>;
 
   /**
    * Claims the first record of each key to redrive that no other holder has claimed, for `ttlMs`. Claims only avoid double
@@ -118,6 +122,8 @@ export interface ParkedRecord extends RecordLocation, HandlingFailure {
   takenAt: number;
   state: 'parked' | 'dropped';
   dropped?: DropDetails;
+  /** On a claimed record: who asked for the redrive, if that is known. */
+  redrivenBy?: Principal;
 }
 
 /** Code of a record that was not tried, because it waits behind another of its key. */

@@ -1,9 +1,11 @@
+import { actAs } from '@tradewind/chassis/acting.ts';
 import { settleAll } from '@tradewind/chassis/settle-all.ts';
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { messageFields } from '@tradewind/chassis/log-fields.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
 import type { Stoppable } from '@tradewind/chassis/service.ts';
+import { UNKNOWN } from '@tradewind/messages/principal.ts';
 import type { LogRecord } from '../port.ts';
 import { recordName } from './parking-cache.ts';
 import type { Parking } from './parking.ts';
@@ -25,7 +27,7 @@ const CLAIM_MS = 30_000;
 
 /**
  * Handles parked records again on request: those of a key in order, one at a time, while new records of the key queue behind
- * them. Several replicas may run it.
+ * them. The events that follow name who asked. Several replicas may run it.
  */
 export function startRedriver({ parking, clock, random, logger, everyMs = 1_000, handle }: RedriverOptions): Stoppable {
   const stopping = new AbortController();
@@ -48,7 +50,7 @@ export function startRedriver({ parking, clock, random, logger, everyMs = 1_000,
     while (wanted && !stopping.signal.aborted) {
       const claimed = await lot.claim(group, holder, { ttlMs: CLAIM_MS, limit: MAX_KEYS_IN_FLIGHT });
       if (claimed.length === 0) return;
-      await settleAll(claimed.map(again));
+      await settleAll(claimed.map((parked) => actAs(parked.redrivenBy ?? UNKNOWN, () => again(parked))));
     }
   }
 

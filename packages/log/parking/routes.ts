@@ -1,5 +1,5 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
-import { encodeCaller } from '@tradewind/chassis/http/caller.ts';
+import { formatCaller, toPrincipal } from '@tradewind/chassis/http/caller.ts';
 import { visible } from '@tradewind/chassis/http/fields.ts';
 import type { ProblemKinds } from '@tradewind/chassis/http/problem.ts';
 import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
@@ -134,9 +134,9 @@ function redriveRoute({ lot, group, operation, logger }: ParkingRoutesOptions): 
     responses: { 202: { description: 'They will be.', schema: redriven } },
     problems: ['parking-unavailable'],
     async handle({ body: { key }, caller, traceparent }) {
-      const records = await lot.redrive(group, key);
+      const records = await lot.redrive(group, key, toPrincipal(caller));
       logger.warn(
-        { group, key, records, by: encodeCaller(caller), ...traceFields(traceparent) },
+        { group, key, records, by: formatCaller(caller), ...traceFields(traceparent) },
         'parked records are to be redriven',
       );
       return { status: 202, body: { group, records } };
@@ -156,7 +156,7 @@ function dropRoute({ lot, group, operation, clock, logger }: ParkingRoutesOption
     responses: { 200: { description: 'Dropped.', schema: parkedRecord } },
     problems: ['parked-unknown', 'parking-unavailable'],
     async handle({ params: { id }, body: { reason }, caller, traceparent }) {
-      const by = encodeCaller(caller) ?? 'anonymous';
+      const by = formatCaller(caller);
       const record = await lot.drop(group, id, { by, reason, at: clock.now() });
       logger.warn(
         { group, key: record.key, id, by, reason, ...messageFields({ ...record.envelope, traceparent }) },

@@ -4,8 +4,8 @@ import type { LogDatabase } from './database.ts';
 /** JSON has no raw control characters, so these two can mark places in it. The view `log.records` knows them too. */
 const SEPARATOR = '\u0001';
 const KEY_MARK = '\u0002';
-/** Attributes that have the same value in all messages of a type. */
-const CONSTANT_ATTRIBUTES: ReadonlySet<string> = new Set(['specversion', 'type', 'source', 'datacontenttype']);
+/** Attributes that have one value, or very few, in all messages of a type. */
+const CONSTANT_ATTRIBUTES: ReadonlySet<string> = new Set(['specversion', 'type', 'source', 'datacontenttype', 'authtype']);
 /** A message longer than this is not split: PostgreSQL compresses it. */
 const MAX_SPLIT_LENGTH = 8_000;
 /** A longer template might not fit into its index. */

@@ -1,5 +1,6 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { EventStore, Timer } from '@tradewind/event-store/port.ts';
+import { formatPrincipal } from '@tradewind/messages/principal.ts';
 import type { SagaState } from '../domain/state.ts';
 import { Journal } from '../journal.ts';
 import type { Sagas } from '../runtime/sagas.ts';
@@ -83,7 +84,7 @@ export class SagaInspector {
       progress: progressOf(history),
       events: history.map(({ envelope, name }, index) => {
         const { id: eventId, time, type, data } = envelope;
-        return { version: index + 1, id: eventId, time, type, name, data, ...traceOf(envelope) };
+        return { version: index + 1, id: eventId, time, type, name, by: formatPrincipal(envelope), data, ...traceOf(envelope) };
       }),
     };
   }

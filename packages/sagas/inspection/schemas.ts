@@ -58,6 +58,9 @@ export const storySchema = summarySchema
         time: instant,
         type: z.string(),
         name: z.string(),
+        by: z.string().meta({
+          description: 'Who caused it: `customer:ID`, `operator:ID`, `service:NAME`, `anonymous`, `system` or `unknown`.',
+        }),
         data: z.unknown(),
         traceId,
       }),

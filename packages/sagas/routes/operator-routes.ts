@@ -1,4 +1,4 @@
-import { encodeCaller } from '@tradewind/chassis/http/caller.ts';
+import { formatCaller } from '@tradewind/chassis/http/caller.ts';
 import { createCursorCodec } from '@tradewind/chassis/http/cursor.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
@@ -84,7 +84,7 @@ export function operatorRoutes(context: PartContext, sagas: Sagas): Route[] {
       problems: ['saga-unknown', 'saga-not-failed'],
       async handle(request) {
         const { id } = request.params;
-        await sagas.resume(id, encodeCaller(request.caller) ?? 'anonymous', { cause: toLineage(id, request), check });
+        await sagas.resume(id, formatCaller(request.caller), { cause: toLineage(id, request), check });
         return { status: 202, body: { id } };
       },
     }),

@@ -4,6 +4,7 @@ import type { PartContext } from '@tradewind/declaration/part.ts';
 import type { Aggregates, VersionedState } from '@tradewind/event-store/aggregates.ts';
 import type { AppendEffects, OutgoingTask, StreamWrite } from '@tradewind/event-store/port.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
+import { SYSTEM } from '@tradewind/messages/principal.ts';
 import type { SagaDefinition, SagaSubject } from '../definition.ts';
 import type { SagaEvent } from '../domain/events.ts';
 import type { SagaState } from '../domain/state.ts';
@@ -60,7 +61,7 @@ export class SagaChanges {
   }
 
   async prepare(input: SagaInput, before: VersionedState<SagaState>, occasion: Occasion): Promise<Change> {
-    const { context, states, commands, timers, count } = this.#parts;
+    const { context, states, timers, count } = this.#parts;
     const { id, cause } = occasion;
     const { result, subject } = await this.#decide(input, before.state, occasion);
     const lineage = { ...cause, correlationid: id };
@@ -68,7 +69,7 @@ export class SagaChanges {
     const entries = this.#entriesOf(id, before.state, result);
     const events = entries.map(({ message, event }) => writer.message(message, event.data));
     const concluded = result.conclusion && subject?.conclude(result.conclusion, lineage);
-    const asked = 'pending' in result.after ? commands.tasksFor(id, result.after, result.asked, writer) : [];
+    const asked = this.#commandsOf(result, lineage);
     const after = states.evolve(before, entries);
     return {
       write: { stream: before.stream, expected: before.version, events },
@@ -94,6 +95,14 @@ export class SagaChanges {
     const { cancelledFor } = subject ?? {};
     if (cancelledFor === undefined) return { result, subject };
     return { subject, result: transition(input, before, { ruleOf, cancelledFor }) };
+  }
+
+  /** Builds the commands of a transition. They are the system's, also in the commit of a request: the saga chose them. */
+  #commandsOf({ after, asked }: Transition, { correlationid, causationid, traceparent }: Lineage): OutgoingTask[] {
+    if (!('pending' in after) || asked.length === 0) return [];
+    const lineage = { causationid, ...(traceparent !== undefined && { traceparent }), correlationid, ...SYSTEM };
+    const writer = new EventWriter(this.#parts.context, correlationid, lineage);
+    return this.#parts.commands.tasksFor(correlationid, after, asked, writer);
   }
 
   #entriesOf(id: string, before: SagaState, result: Transition): JournalEntry[] {

@@ -6,6 +6,7 @@ import type { AppendEffects, EventStore, StoredResponse, Timer } from '@tradewin
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import { parseData, wireType } from '@tradewind/messages/codec.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { SYSTEM } from '@tradewind/messages/principal.ts';
 import type { SagaDefinition } from '../definition.ts';
 import { needsInbox } from '../domain/duplicates.ts';
 import type { Plan } from '../domain/events.ts';
@@ -184,7 +185,7 @@ export class Sagas {
   handleTimer({ id: timerId, data }: Timer): Promise<void> {
     const timer = data as TimerData;
     const { id = timerId, traceparent } = timer;
-    const cause = { causationid: `${id}:timeout`, ...(traceparent !== undefined && { traceparent }) };
+    const cause = { causationid: `${id}:timeout`, ...(traceparent !== undefined && { traceparent }), ...SYSTEM };
     return this.#handle(id, { cause, timer, toInput: (saga) => this.#timers.toInput(id, saga, timer) });
   }
 
@@ -205,7 +206,8 @@ export class Sagas {
     const { id, toInput } = this.#toStart(this.#parse(addressed.start));
     const before = this.#states.cachedOrInitial(this.#streamOf(id));
     if (before.version > 0) return undefined;
-    return this.#changes.prepare(toInput(), before, { id, cause: causeOf(event), fresh: false });
+    // The start is the system's, as it would be from the log, although it commits with a request.
+    return this.#changes.prepare(toInput(), before, { id, cause: { ...causeOf(event), ...SYSTEM }, fresh: false });
   }
 
   async #handle(id: string, handling: Handling): Promise<void> {

@@ -1,10 +1,11 @@
 import { errorStack } from '@tradewind/chassis/error-message.ts';
-import { handledEvents, type EventFacts } from '@tradewind/declaration/handled-events.ts';
+import { handledEvents } from '@tradewind/declaration/handled-events.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { messageErrors } from '@tradewind/messages/errors.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
+import { formatPrincipal } from '@tradewind/messages/principal.ts';
 import { z } from 'zod';
 import type { AnyDefinition } from '../definition.ts';
 import { viewErrors } from '../errors.ts';
@@ -57,7 +58,7 @@ export function createFold(view: string, { from, row: schema, key, on }: AnyDefi
       if (!found) return undefined;
       const { service, type } = found.event;
       const subject = `${view}, on ${service}.${type}`;
-      const facts: EventFacts = { service, type, stream: envelope.subject, time: envelope.time };
+      const facts = { service, type, stream: envelope.subject, time: envelope.time, by: formatPrincipal(envelope) };
       const data = upcast(subject, () => decoder.decode(envelope).data) as never;
       const chosen = guarded(subject, () => (typeof key === 'string' ? data[key] : key(data, facts)));
       if (chosen === undefined && typeof key !== 'string') return undefined;

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { escapeControls } from '@tradewind/access/escape-controls.ts';
 import type { Log, LogRecord } from '@tradewind/log/port.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
+import { formatPrincipal } from '@tradewind/messages/principal.ts';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { withBrokers } from '../brokers.ts';
 import { addCommandGroup, addCommand } from '../command-help.ts';
@@ -21,6 +22,7 @@ interface Options {
   correlation?: string;
   where?: Condition[];
   type?: string;
+  by?: string;
   lines: number;
   follow?: true;
   json?: true;
@@ -59,6 +61,7 @@ function tail(parent: Command, context: CommandContext, filters: readonly EventF
       'events tail -n 50',
       `events tail --follow --topic ${publishers[0] ?? 'SERVICE'}`,
       'events tail --where FIELD=VALUE -n 100',
+      'events tail --by operator:olga',
       'events tail --json | jq -r .type | sort | uniq -c',
     ],
     exits: { 0: 'printed', [INTERRUPTED]: 'interrupted while following' },
@@ -71,6 +74,7 @@ function tail(parent: Command, context: CommandContext, filters: readonly EventF
       parseCondition,
     )
     .option('--type <text>', 'show only events whose type contains this text')
+    .option('--by <who>', 'show only events that this caller caused, such as operator:olga, or any of a kind: operator, customer, system')
     .addOption(
       new Option('-n, --lines <n>', 'number of past events to print')
         .argParser(wholeNumberParser(0, 10_000))
@@ -167,7 +171,7 @@ function parseCondition(text: string, before: Condition[] = []): Condition[] {
 }
 
 function createFilter(options: Options, own: readonly EventFilter[]): (record: LogRecord) => boolean {
-  const { correlation, where = [], type } = options;
+  const { correlation, where = [], type, by } = options;
   const given = own.flatMap((filter) => {
     const value = options[new Option(filter.flags).attributeName()];
     return typeof value === 'string' ? [{ filter, value }] : [];
@@ -175,6 +179,7 @@ function createFilter(options: Options, own: readonly EventFilter[]): (record: L
   return ({ envelope }) =>
     (correlation === undefined || envelope.correlationid === correlation) &&
     (type === undefined || envelope.type.includes(type)) &&
+    (by === undefined || `${formatPrincipal(envelope)}:`.startsWith(`${by}:`)) &&
     where.every((condition) => holdsIn(envelope.data, condition)) &&
     given.every(({ filter, value }) => filter.matches(envelope, value));
 }
@@ -196,9 +201,10 @@ function toJson({ topic, partition, offset, envelope }: LogRecord): object {
   return { topic, partition, offset, ...envelope };
 }
 
-function formatLine({ envelope: { time, type, subject, streamversion } }: LogRecord): string {
+function formatLine({ envelope }: LogRecord): string {
+  const { time, type, subject, streamversion } = envelope;
   const version = streamversion === undefined ? '' : `@${streamversion}`;
-  return `${time}  ${type.replace(/^tradewind\./, '').padEnd(28)}  ${escapeControls(subject)}${version}`;
+  return `${time}  ${type.replace(/^tradewind\./, '').padEnd(28)}  ${escapeControls(`${subject}${version}  by ${formatPrincipal(envelope)}`)}`;
 }
 
 function byTime(a: LogRecord, b: LogRecord): number {

@@ -1,4 +1,5 @@
 import type { TokenSubject } from '@tradewind/chassis/jose/issuer.ts';
+import { operatorName } from '@tradewind/host/operator-name.ts';
 import { Option, type Command } from 'commander';
 import { parseDuration } from '../duration.ts';
 import { addCommand } from '../command-help.ts';
@@ -21,7 +22,7 @@ export function token(program: Command, context: CommandContext): void {
     description: "Prints a token signed by the platform's own issuer, alone on its line.",
     examples: [
       'token --customer c-17',
-      'token --role operator --ttl 8h',
+      'token --role operator --name olga --ttl 8h',
       'token --role listener --name billing --ttl 24h',
       'token --role operator --json | jq -r .token',
     ],
@@ -37,7 +38,7 @@ export function token(program: Command, context: CommandContext): void {
         .conflicts('customer'),
     )
     .addOption(
-      new Option('--name <name>', 'name of the operator or listener; each name has its own rate limits')
+      new Option('--name <name>', 'id of the operator or listener, as events name them; each has its own rate limits and idempotency keys. Without it, events name you')
         .default('cli')
         .conflicts('customer'),
     )
@@ -46,15 +47,16 @@ export function token(program: Command, context: CommandContext): void {
     )
     .action(async ({ ttl, json, ...bearer }: Options, command: Command) => {
       const issuer = await openIssuer(resolveTarget(command, context), context.env);
-      const issued = await issuer.issue(subjectOf(bearer), ttl);
+      const actor = command.getOptionValueSource('name') === 'default' ? operatorName(context.env) : undefined;
+      const issued = await issuer.issue(subjectOf(bearer, actor), ttl);
       writeResult(context, json, { token: issued }, () => issued);
     });
 }
 
-function subjectOf({ customer, role, name }: Pick<Options, 'customer' | 'role' | 'name'>): TokenSubject {
+function subjectOf({ customer, role, name }: Pick<Options, 'customer' | 'role' | 'name'>, actor?: string): TokenSubject {
   if (customer !== undefined) return { customer };
   if (name === '') throw new UserError('--name must not be empty');
-  if (role === 'operator') return { operator: name };
+  if (role === 'operator') return { operator: name, actor };
   if (role === 'listener') return { listener: name };
   throw new UserError('say for whom: --customer ID or --role operator, or --role listener');
 }

@@ -16,6 +16,7 @@ import { manifestOf } from '@tradewind/declaration/manifest.ts';
 import { outlineOf } from '@tradewind/declaration/outline.ts';
 import type { LoadedSystem } from '@tradewind/declaration/system/load.ts';
 import type { ConnectionInfo } from '@tradewind/access/connection-info.ts';
+import { operatorName } from '@tradewind/host/operator-name.ts';
 import { tokenIdentity } from '@tradewind/access/token-identity.ts';
 import { noteImport } from '@tradewind/access/user-modules.ts';
 import { openLedger } from '@tradewind/access/ledger.ts';
@@ -77,7 +78,7 @@ export async function startFleet(options: FleetOptions): Promise<Fleet> {
     closing.push(() => own.stop());
     const brokers = await openBrokers(reach);
     closing.push(() => brokers.close());
-    const operator = () => issuer.issue({ operator: 'console' });
+    const operator = (actor?: string) => issuer.issue({ operator: 'console', actor });
     let origin = '';
     const observer = openStatusReader(system, {
       databases: reach.databases,
@@ -107,6 +108,7 @@ export async function startFleet(options: FleetOptions): Promise<Fleet> {
           },
           ledger: async () => toLedgerReport(await checkLedger()),
           token: operator,
+          operator: operatorName(process.env),
           traces,
         }),
     });

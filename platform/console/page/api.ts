@@ -65,12 +65,38 @@ export interface SendOptions extends CallOptions {
   traceId?: string;
 }
 
-let session: Promise<string> | undefined;
+/** The page's token, and the person whom the events of its requests name. */
+interface Session {
+  token: string;
+  operator?: string;
+}
 
-function operatorToken(): Promise<string> {
-  session ??= ask<{ token: string }>('session').then(({ token }) => token);
+const OPERATOR_KEY = 'tradewind.operator';
+let session: Promise<Session> | undefined;
+let operator = readOperator();
+
+export function openSession(): Promise<Session> {
+  session ??= ask<Session>(operator ? `session?${new URLSearchParams({ operator })}` : 'session');
   session.catch(() => (session = undefined));
   return session;
+}
+
+/** Makes further requests name this person, also after a reload. */
+export function changeOperator(name: string): void {
+  [operator, session] = [name, undefined];
+  try {
+    localStorage.setItem(OPERATOR_KEY, name);
+  } catch {
+    // The browser forbids storage, so the name lasts until a reload.
+  }
+}
+
+function readOperator(): string {
+  try {
+    return localStorage.getItem(OPERATOR_KEY) ?? '';
+  } catch {
+    return '';
+  }
 }
 
 export async function send(method: string, path: string, options: SendOptions): Promise<Reply> {
@@ -87,7 +113,7 @@ export async function send(method: string, path: string, options: SendOptions): 
       {
         method,
         body: JSON.stringify(body),
-        headers: { ...headers, authorization: `Bearer ${token ?? (await operatorToken())}` },
+        headers: { ...headers, authorization: `Bearer ${token ?? (await openSession()).token}` },
       },
       deadlineMs,
     );

@@ -5,6 +5,7 @@ import type { PlatformStatus } from '../status.ts';
 import { href, parseAddress, type Address } from './address.ts';
 import { ask, messageOf } from './api.ts';
 import { formatCount } from './format.ts';
+import { Operator } from './operator.tsx';
 import { operationPages, systemPages, type ListedPage } from './pages.ts';
 import { Badge, Failure, Unknown } from './parts/layout.tsx';
 import { PlatformContext } from './platform.ts';
@@ -43,6 +44,7 @@ export function App({ ownPages, fault }: { ownPages: ConsolePage[]; fault?: stri
             (pages, at) => pages.length > 0 && <Links key={at} pages={pages} current={path} status={status} />,
           )}
         </nav>
+        <Operator />
         <Pulse status={status} error={error} isStale={stale > 0 || systemError !== undefined} />
       </header>
       <main>

@@ -43,7 +43,7 @@ export function consoleService({
   traces,
   metrics,
 }: ConsoleParts): RunnableService & { sources: ConsoleSources } {
-  const token = () => issuer.issue({ operator: 'console' });
+  const token = (actor?: string) => issuer.issue({ operator: 'console', actor });
   const ledger = openLazily(() => openLedger(system, reach));
   const checkLedger = recordVerdicts(async () => (await ledger.get()).check(), metrics);
   const observer = openLazily(() =>

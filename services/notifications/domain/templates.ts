@@ -1,5 +1,6 @@
 import { splitRefundId } from '@tradewind/contracts/ids.ts';
 import { formatMoney } from '@tradewind/messages/format-money.ts';
+import type { Principal } from '@tradewind/messages/envelope.ts';
 import type { Notification, NotifyCustomer, NotifyRefund } from './notification.ts';
 
 export interface NotificationText {
@@ -28,9 +29,13 @@ const templates: Record<NotifyCustomer['kind'], (about: NotifyCustomer) => Notif
   }),
 };
 
-/** Renders the subject and text that the customer reads. */
-export function renderNotification(about: NotifyCustomer): NotificationText {
-  return templates[about.kind](about);
+/**
+ * Renders the subject and text that the customer reads.
+ * @param by who caused it. Earlier releases give `requested-by-customer` whoever asked, so that reason alone is not believed.
+ */
+export function renderNotification(about: NotifyCustomer, by: Partial<Principal>): NotificationText {
+  const isDoubtful = about.reason === 'requested-by-customer' && by.authtype !== 'app_user';
+  return templates[about.kind](isDoubtful ? { ...about, reason: '' } : about);
 }
 
 export function renderRefund({

@@ -1,9 +1,28 @@
-import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { DomainEvent } from '@tradewind/contracts/catalogue.ts';
-import { toStorableText } from './summary.ts';
+import { STAFF } from '@tradewind/contracts/staff.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { formatPrincipal } from '@tradewind/messages/principal.ts';
+import type { AuditEntry } from './changes.ts';
+import { CUSTOMER_ASKED, toStorableText } from './summary.ts';
 
-/** Returns who caused an event: `customer:ID`, `operator:NAME`, or else the service that decided, `service:NAME`. */
-export function findActor(event: DomainEvent, envelope: Pick<Envelope, 'source'>): string {
+type Attribution = Pick<AuditEntry, 'actor' | 'stated'>;
+
+interface Told {
+  /** The event's name. */
+  event: string;
+  actor: string;
+  summary: string;
+}
+
+/** Returns who caused an event, as its audit entry stores it: the caller of its request, or the service that decided. */
+export function findActor(event: DomainEvent, envelope: Envelope): Attribution {
+  const by = formatPrincipal(envelope);
+  if (by === 'system') return { actor: serviceActor(envelope) };
+  return by === 'unknown' ? { actor: presumeActor(event, envelope) } : { actor: toStorableText(by), stated: true };
+}
+
+/** Returns the actor that releases up to 0.2.0 store, so that a rebuild from their events equals what they folded. */
+function presumeActor(event: DomainEvent, envelope: Envelope): string {
   switch (event.type) {
     case 'OrderPlaced':
       return `customer:${event.data.customerId}`;
@@ -17,6 +36,30 @@ export function findActor(event: DomainEvent, envelope: Pick<Envelope, 'source'>
     default:
       return serviceActor(envelope);
   }
+}
+
+/** Returns the actor of a stored entry. A customer whom the event did not name was a guess: an operator may have asked. */
+export function readActor({ actor, stated }: Attribution): string {
+  return !stated && actor.startsWith('customer:') ? 'unknown' : actor;
+}
+
+/** Makes the summaries of a cancellation name the customer only if the customer is known to have asked for it. */
+export function correctRequester<Event extends Told>(trail: Event[]): Event[] {
+  if (trail.find(({ event }) => event === 'OrderCancelled')?.actor.startsWith('customer:')) return trail;
+  return trail.map((each) =>
+    each.event === 'OrderCancelled' || each.event === 'SagaCompensating'
+      ? { ...each, summary: each.summary.replace(CUSTOMER_ASKED, 'it was requested') }
+      : each,
+  );
+}
+
+/** Returns an audit trail as customers see it: it says that an operator acted, but not which. */
+export function hideOperators<Event extends Told>(trail: Event[]): Event[] {
+  return trail.map((each) => {
+    if (!each.actor.startsWith('operator:')) return each;
+    const summary = each.event === 'SagaResumed' ? each.summary.replace(/ by .* with /, ` by ${STAFF} with `) : each.summary;
+    return { ...each, actor: STAFF, summary };
+  });
 }
 
 function toActor(by: string): string {

@@ -75,5 +75,7 @@ export interface AuditEntry {
   id: string;
   causation: string;
   actor: string;
+  /** Set if the event itself names the actor. */
+  stated?: true;
   summary: string;
 }

@@ -135,7 +135,7 @@ function addAuditEntry(
     type: envelope.type,
     id: envelope.id,
     causation: envelope.causationid,
-    actor: findActor(fact, envelope),
+    ...findActor(fact, envelope),
     summary: summarizeEvent(fact),
   };
   const chunk = batch.audit.get(key);

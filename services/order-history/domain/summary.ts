@@ -5,8 +5,11 @@ import { sagaSteps } from './saga-state.ts';
 
 type Summaries = { [Name in EventName]?: (data: EventOf<Name>['data']) => string };
 
+/** The stored text for any cancellation on request. `correctRequester` replaces it where it is not known to be true. */
+export const CUSTOMER_ASKED = 'the customer asked for it';
+
 const REASON_TEXTS = {
-  'requested-by-customer': 'the customer asked for it',
+  'requested-by-customer': CUSTOMER_ASKED,
   'credit-rejected': 'credit was rejected',
   'stock-rejected': 'stock was rejected',
   'payment-declined': 'the payment was declined',

@@ -1,4 +1,5 @@
 import { decodeEventName } from '@tradewind/contracts/codec.ts';
+import { correctRequester, readActor } from './actor.ts';
 import type { AuditChunk, AuditEntry } from './changes.ts';
 import { streamKinds, eventStreamName, type StreamKind } from './order-stream.ts';
 
@@ -16,7 +17,7 @@ export interface AuditEvent {
   id: string;
   /** The id of the message or request that caused the event. */
   causation: string;
-  /** Who caused the event: `customer:ID`, `operator:NAME` or `service:NAME`. */
+  /** Who caused the event: `customer:ID`, `operator:ID`, `service:NAME` or `unknown`. */
   actor: string;
 }
 
@@ -43,7 +44,7 @@ export function timeline(chunks: AuditChunk[], order: { orderId: string; custome
   const events: AuditEvent[] = [];
   for (let next = takeNext(threads, pending); next; next = takeNext(threads, pending))
     events.push(toAuditEvent(next, order));
-  return events;
+  return correctRequester(events);
 }
 
 /** Takes the earliest next event whose cause is not pending; the earliest of all if causes form a circle. */
@@ -66,7 +67,7 @@ function toAuditEvent(
   { kind, entry }: { kind: StreamKind; entry: AuditEntry },
   order: { orderId: string; customerId: string },
 ): AuditEvent {
-  const { at, type, summary, version, id, causation, actor } = entry;
+  const { at, type, summary, version, id, causation } = entry;
   return {
     time: new Date(at).toISOString(),
     event: decodeEventName({ type }) ?? type,
@@ -76,6 +77,6 @@ function toAuditEvent(
     version,
     id,
     causation,
-    actor,
+    actor: readActor(entry),
   };
 }

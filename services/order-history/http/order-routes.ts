@@ -3,6 +3,7 @@ import { Problem } from '@tradewind/chassis/http/problem.ts';
 import { defineRoute, type Caller, type Route } from '@tradewind/chassis/http/route.ts';
 import { customerId, orderId } from '@tradewind/contracts/ids.ts';
 import { z } from 'zod';
+import { hideOperators } from '../domain/actor.ts';
 import { trailAhead } from '../domain/read-ahead.ts';
 import { renderTimeline } from '../domain/timeline-text.ts';
 import { timeline } from '../domain/timeline.ts';
@@ -118,7 +119,8 @@ function events(parts: OrderRoutesParts): Route {
     async handle({ params: { orderId }, query: { minVersion }, ...request }) {
       const type = negotiateMediaType(request.headers['accept']);
       const { order, ahead } = await readOrder(parts, { ...request, orderId, minVersion });
-      const trail = timeline(trailAhead(await parts.model.audit(orderId), ahead), order);
+      const whole = timeline(trailAhead(await parts.model.audit(orderId), ahead), order);
+      const trail = request.caller.role === 'customer' ? hideOperators(whole) : whole;
       const body = type === 'text/plain' ? renderTimeline(order, trail) : { orderId, items: trail };
       return { status: 200, headers: { vary: 'accept' }, body };
     },

@@ -3,6 +3,12 @@ import { toDetail } from '@tradewind/declaration/commands/engine-events.ts';
 import type { CancelReason } from './order.ts';
 
 /**
+ * The detail of a cancellation that somebody other than the customer asked for. Its reason is `requested-by-customer` all
+ * the same, since released messages have no other for a request.
+ */
+export const BY_THE_SHOP = 'by the shop';
+
+/**
  * Maps a cancellation's reason to the closed list in released messages. Any other reason is reported as a declined
  * payment, and named in the detail.
  */

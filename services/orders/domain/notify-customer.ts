@@ -1,4 +1,5 @@
 import type { CommandOf, OrderEvent, RefundEvent } from '@tradewind/contracts/catalogue.ts';
+import { BY_THE_SHOP } from './cancel-reason.ts';
 
 export interface NotifyCustomerMessage {
   id: string;
@@ -30,12 +31,14 @@ export function notifyCustomerMessages(events: (OrderEvent | RefundEvent)[]): No
         ];
       }
       case 'OrderCancelled': {
-        const { orderId, customerId, reason } = event.data;
+        const { orderId, customerId, reason, detail } = event.data;
+        // With the reason, readers of earlier releases would tell customers that they had asked.
+        const why = detail === BY_THE_SHOP ? {} : { reason };
         return [
           {
             id: `${orderId}:notify-cancelled`,
             routingKey: `order.cancelled.${toRoutingWord(customerId)}`,
-            command: { type: 'NotifyCustomer', data: { orderId, customerId, kind: 'order-cancelled', reason } },
+            command: { type: 'NotifyCustomer', data: { orderId, customerId, kind: 'order-cancelled', ...why } },
           },
         ];
       }

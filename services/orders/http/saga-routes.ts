@@ -1,4 +1,4 @@
-import { encodeCaller } from '@tradewind/chassis/http/caller.ts';
+import { formatCaller } from '@tradewind/chassis/http/caller.ts';
 import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
 import { orderId } from '@tradewind/contracts/ids.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
@@ -60,8 +60,7 @@ export function sagaRoutes(sagas: Sagas): Route[] {
           params: { orderId },
           caller,
         } = request;
-        const by = encodeCaller(caller) ?? 'anonymous';
-        await sagas.resume(orderId, by, { cause: toCause(request), check: checkResumable });
+        await sagas.resume(orderId, formatCaller(caller), { cause: toCause(request), check: checkResumable });
         return { status: 202, body: { orderId } };
       },
     }),

@@ -1,4 +1,4 @@
-import { encodeCaller } from '@tradewind/chassis/http/caller.ts';
+import { formatCaller } from '@tradewind/chassis/http/caller.ts';
 import { textLine } from '@tradewind/chassis/http/fields.ts';
 import { requireIdempotencyKey } from '@tradewind/chassis/http/idempotency.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
@@ -6,6 +6,7 @@ import { defineRoute, type Route, type RouteResponse } from '@tradewind/chassis/
 import { decodeEvent } from '@tradewind/contracts/codec.ts';
 import { orderId, productId, quantity } from '@tradewind/contracts/ids.ts';
 import { orders } from '@tradewind/contracts/orders.ts';
+import { STAFF } from '@tradewind/contracts/staff.ts';
 import { assertCorrectionsOn, switches, switchProblems } from '@tradewind/contracts/switches.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
 import { part } from '@tradewind/declaration/parts/custom.ts';
@@ -96,7 +97,7 @@ function refund(context: PartContext): Route {
       const wanted = {
         ...request.body,
         restock: request.body?.restock ?? true,
-        by: encodeCaller(request.caller) ?? 'anonymous',
+        by: formatCaller(request.caller),
       };
       const work = async (keep: (response: RouteResponse) => StoredResponse) => {
         assertCorrectionsOn(use(switches), 'A refund');
@@ -165,7 +166,8 @@ function list({ store }: PartContext): Route {
         0,
       );
       const refunded = { ...order.placed.total, amount };
-      return { status: 200, body: { orderId, items: order.refunds, refunded, refundable: refundableLines(order) } };
+      const items = caller.role === 'customer' ? order.refunds.map((each) => ({ ...each, by: STAFF })) : order.refunds;
+      return { status: 200, body: { orderId, items, refunded, refundable: refundableLines(order) } };
     },
   });
 }

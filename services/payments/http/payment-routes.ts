@@ -3,7 +3,7 @@ import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
 import { orderId } from '@tradewind/contracts/ids.ts';
 import { money } from '@tradewind/messages/money.ts';
 import { z } from 'zod';
-import type { LoadedPayment, Payments } from '../payments.ts';
+import { PROVIDER, type LoadedPayment, type Payments } from '../payments.ts';
 import { callbackSchema, type ProviderAdapter } from '../provider/port.ts';
 
 const paymentSchema = z
@@ -76,7 +76,7 @@ export function providerCallbackRoute(payments: Payments, { readCallback }: Requ
     problems: [],
     async handle({ raw, headers }) {
       const callback = await readCallback({ body: raw?.body ?? Buffer.alloc(0), headers });
-      if (callback) await payments.recordCallback(callbackSchema.parse(callback));
+      if (callback) await payments.recordCallback(callbackSchema.parse(callback), PROVIDER);
       return { status: 204 };
     },
   });

@@ -8,6 +8,7 @@ interface AuditEntry {
   time: string;
   event: string;
   summary: string;
+  actor: string;
   stream: string;
   version: number;
 }
@@ -38,7 +39,7 @@ export function Audit({ orderId, version }: { orderId: string; version: string |
             <li key={`${entry.stream}@${entry.version}`} class="entry">
               <time dateTime={entry.time}>{formatExactTime(entry.time)}</time>
               <span>
-                <strong>{entry.event}</strong> {entry.summary}
+                <strong>{entry.event}</strong> {entry.summary} <span class="quiet">by {entry.actor}</span>
               </span>
             </li>
           ))}

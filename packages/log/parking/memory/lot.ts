@@ -23,6 +23,7 @@ export class DurableParkingLot {
 
 interface ParkedKey {
   wanted: boolean;
+  redrivenBy?: ParkedRecord['redrivenBy'];
   holder?: string;
   heldUntil: number;
 }
@@ -71,9 +72,10 @@ export function memoryParkingLot({
       group.records.set(id, parked(id, arrival));
       return 'parked';
     },
-    async redrive(name, key) {
+    async redrive(name, key, redrivenBy) {
       const group = durable.group(name);
-      for (const [each, entry] of group.keys) if (key === undefined || key === each) entry.wanted = true;
+      for (const [each, entry] of group.keys) if (key === undefined || key === each)
+        Object.assign(entry, { wanted: true, redrivenBy });
       return group.parked(key).length;
     },
     async claim(name, holder, { ttlMs, limit }) {
@@ -83,7 +85,10 @@ export function memoryParkingLot({
         .filter(([, key]) => key.wanted && (key.holder === undefined || key.holder === holder || key.heldUntil <= now))
         .slice(0, limit);
       for (const [, key] of free) Object.assign(key, { holder, heldUntil: now + ttlMs });
-      return structuredClone(free.flatMap(([key]) => group.parked(key).slice(0, 1)));
+      return free.flatMap(([key, { redrivenBy }]) => {
+        const [first] = group.parked(key);
+        return first ? [structuredClone({ ...first, ...(redrivenBy && { redrivenBy }) })] : [];
+      });
     },
     async markHandled(name, id) {
       const group = durable.group(name);

@@ -76,8 +76,8 @@ export async function openPostgresParkingLot({
       ]);
       return fate?.fate ?? 'free';
     },
-    async redrive(group, key) {
-      return (await query<{ records: number }>(sql.REDRIVE, [group, key ?? null]))[0]?.records ?? 0;
+    async redrive(group, key, by) {
+      return (await query<{ records: number }>(sql.REDRIVE, [group, key ?? null, by ?? null]))[0]?.records ?? 0;
     },
     claim: (group, holder, { ttlMs, limit }) => records(sql.CLAIM, [group, holder, ttlMs, limit]),
     markHandled: async (group, id) => void (await query(sql.LEAVE, [group, id])),

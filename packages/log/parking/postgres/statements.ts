@@ -30,7 +30,9 @@ export const PARK: ParkingStatement = {
 export const REDRIVE: ParkingStatement = {
   name: 'parking-redrive',
   text: `
-  with wanted as (update parking.keys set wanted = true where group_name = $1 and ($2::text is null or key = $2) returning key)
+  with wanted as (
+    update parking.keys set wanted = true, redriven_by = $3 where group_name = $1 and ($2::text is null or key = $2) returning key
+  )
   select count(*)::int as records from parking.records r join wanted using (key) where r.group_name = $1 and r.state = 'parked'`,
 };
 
@@ -43,9 +45,9 @@ export const CLAIM: ParkingStatement = {
     order by key limit $4 for update skip locked
   ), claimed as (
     update parking.keys k set holder = $2, held_until = clock_timestamp() + $3::int * interval '1 millisecond'
-    from free where k.group_name = $1 and k.key = free.key returning k.key
+    from free where k.group_name = $1 and k.key = free.key returning k.key, k.redriven_by
   )
-  select ${RECORD} from claimed cross join lateral (
+  select ${RECORD}, claimed.redriven_by as "redrivenBy" from claimed cross join lateral (
     select * from parking.records p where p.group_name = $1 and p.key = claimed.key and p.state = 'parked' order by p.record_id limit 1
   ) as r`,
 };
@@ -59,7 +61,7 @@ export const FAIL: ParkingStatement = {
     update parking.records set code = $3, reason = $4, first_at = case attempts when 0 then $6 else first_at end, attempts = $5, last_at = $7
     where group_name = $1 and record_id = $2 and state = 'parked' returning key
   )
-  update parking.keys k set wanted = false, holder = null, held_until = null from failed where k.group_name = $1 and k.key = failed.key`,
+  update parking.keys k set wanted = false, redriven_by = null, holder = null, held_until = null from failed where k.group_name = $1 and k.key = failed.key`,
 };
 
 export const DROP: ParkingStatement = {

@@ -54,11 +54,11 @@ export function formatStory(story: SagaStory): string {
     formatNumber(step.attempts),
     step.at ?? '',
   ]);
-  const happened = events.map(({ time, name: event, data }) => [time, event, summariseData(event, data)]);
+  const happened = events.map(({ time, name: event, by, data }) => [time, event, by, summariseData(event, data)]);
   return [
     head,
     formatTable(['STEP', 'STATE', 'ATTEMPTS', 'SINCE'], steps),
-    formatTable(['TIME', 'EVENT', 'DATA'], happened),
+    formatTable(['TIME', 'EVENT', 'BY', 'DATA'], happened),
   ].join('\n\n');
 }
 

@@ -110,10 +110,10 @@ function LatestEvents({ events }: { events: SeenEvent[] | undefined }) {
     <Panel title="Latest events">
       <Table
         label="Latest events"
-        columns={['time', 'service', 'event', 'id']}
-        rows={events?.map(({ id, at, service, name, correlationId }, place) => ({
+        columns={['time', 'service', 'event', 'id', 'by']}
+        rows={events?.map(({ id, at, service, name, correlationId, by }, place) => ({
           key: `${id} ${place}`,
-          cells: [<time>{formatTime(at)}</time>, <ServiceLink name={service} />, name, <IdLink id={correlationId} />],
+          cells: [<time>{formatTime(at)}</time>, <ServiceLink name={service} />, name, <IdLink id={correlationId} />, by],
         }))}
         empty={
           <>

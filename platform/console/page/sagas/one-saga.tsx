@@ -116,7 +116,8 @@ function Events({ events }: { events: SagaStory['events'] }) {
               <summary>
                 <time dateTime={event.time}>{formatExactTime(event.time)}</time>
                 <span>
-                  <strong>{event.name}</strong> <span class="quiet">{describeEvent(event, system)}</span>
+                  <strong>{event.name}</strong> <span class="quiet">{describeEvent(event, system)}</span>{' '}
+                  <span class="quiet">by {event.by}</span>
                 </span>
               </summary>
               <Json value={event.data} />

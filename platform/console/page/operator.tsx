@@ -1,0 +1,30 @@
+import { useEffect, useState } from 'preact/hooks';
+import { MAX_OPERATOR_LENGTH } from '../status.ts';
+import { changeOperator, openSession } from './api.ts';
+
+/** The field in which a person says who they are, so that the events of their changes name them. */
+export function Operator() {
+  const [name, setName] = useState('');
+  const show = () =>
+    void openSession().then(
+      ({ operator = '' }) => setName(operator),
+      () => undefined, // The page says elsewhere that the platform does not answer.
+    );
+  useEffect(show, []);
+  return (
+    <label class="operator quiet">
+      Acting as
+      <input
+        value={name}
+        placeholder="your login"
+        autocomplete="username"
+        maxLength={MAX_OPERATOR_LENGTH}
+        onInput={({ currentTarget }) => setName(currentTarget.value)}
+        onChange={({ currentTarget }) => {
+          changeOperator(currentTarget.value);
+          show();
+        }}
+      />
+    </label>
+  );
+}
