@@ -20,7 +20,7 @@ export async function runTradewind(
   let shown = '';
   const { signal } = new AbortController();
   const code = await runProgram(shopEdition, args, {
-    env: { DATA: folder },
+    env: { DATA: folder, TRADEWIND_OPERATOR: 'olga' },
     out: (text) => void out.push(text),
     err: (text) => void err.push(text),
     screen: {

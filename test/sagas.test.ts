@@ -1,4 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { router } from '@tradewind/declaration/express/router.ts';
+import { EventWriter } from '@tradewind/declaration/commands/own-events.ts';
+import type { PartContext } from '@tradewind/declaration/part.ts';
 import { aggregate } from '@tradewind/declaration/parts/aggregate.ts';
 import { part } from '@tradewind/declaration/parts/custom.ts';
 import { worker } from '@tradewind/declaration/parts/worker.ts';
@@ -13,10 +16,13 @@ import { memorySources } from '@tradewind/ledger/memory/sources.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import { contract } from '@tradewind/messages/contract.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
+import { formatPrincipal } from '@tradewind/messages/principal.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import { versions } from '@tradewind/messages/versions.ts';
 import { listSchema, storySchema } from '@tradewind/sagas/inspection/schemas.ts';
 import { saga, type Saga } from '@tradewind/sagas/saga.ts';
+import { view } from '@tradewind/views/view.ts';
+import express from 'express';
 import { z } from 'zod';
 import { SystemTestBed, type Replica } from './system-test-bed.ts';
 
@@ -129,6 +135,9 @@ async function stepsOf(tripId: string): Promise<string> {
   const story = storySchema.parse((await bed.request(api, `GET /sagas/trip/${tripId}`)).body);
   return story.progress.map(({ name, state }) => `${name} ${state}`).join(', ');
 }
+/** Lists a service's stored events, each with who caused it. */
+const attributed = (name: string) =>
+  bed.stored(name).map((event) => `${event.type.split('.').at(-2)} by ${formatPrincipal(event)}`);
 const charged = () => [...charges.values()];
 const count = (name: string, what: string) => bed.happened(name).filter((each) => each === what).length;
 
@@ -263,6 +272,10 @@ test('a refused compensation waits for an operator, who resumes it', async () =>
   await until('ended');
   expect(await stepsOf('t1')).toBe('hold done, charge stopped, refund done, release done');
   expect([charged(), bed.happened('seats')]).toEqual([[0], ['held', 'released']]);
+  expect([...attributed('trips'), ...attributed('bank')].filter((each) => !each.endsWith('system'))).toEqual([
+    'saga-started by operator:olga',
+    'saga-resumed by operator:olga',
+  ]);
   await expectLedgerToHold();
 });
 
@@ -627,6 +640,7 @@ describe('a saga that an event of its own service starts', () => {
     await wish('t2');
     await bed.clock.until(() => ends() === 3);
     expect(commits).toEqual(['wish-t1:1 trip-t1:1', 'trip-t1:2', 'wish-t2:1', 'trip-t2:1', 'trip-t2:2']);
+    expect(attributed('trips').filter((each) => !each.endsWith('system'))).toEqual(Array(3).fill('wished by operator:olga'));
     await expectLedgerToHold(wishing);
   });
 
@@ -698,4 +712,126 @@ test('a dormant saga reads the log only once it is in use, and then goes on with
   await awake.stop();
   await bed.start(seatService);
   await bed.clock.until(() => bed.stored('trips').some(({ type }) => type.includes('saga-ended')), 9_000);
+});
+
+describe('who caused an event', () => {
+  const sign = (seat: string) => ({ tripId: 't', guest: 'ada', seat });
+  const writerIn = (context: PartContext, id: string) =>
+    new EventWriter(context, id, { correlationid: id, causationid: 'by-hand' });
+
+  test("a customer's start and an operator's cancellation name them, and the steps between name the system", async () => {
+    await startAll();
+    outside = { afterCharge: () => bed.clock.sleep(500) };
+    await bed.request(api, 'POST /trips', { caller: 'customer:ada', body: { tripId: 't1', seat: 's1' } });
+    await until('charge');
+    await bed.request(api, 'POST /trips/t1/cancel', { caller: 'operator:bo' });
+    await until('ended');
+    expect(attributed('trips').filter((each) => !each.endsWith('system'))).toEqual([
+      'saga-started by customer:ada',
+      'saga-compensating by operator:bo',
+      'dropped by operator:bo',
+    ]);
+    expect(attributed('seats')).toEqual(['held by system', 'released by system']);
+    const story = storySchema.parse((await bed.request(api, 'GET /sagas/trip/t1')).body);
+    expect(story.events.slice(0, 2).map(({ by }) => by)).toEqual(['customer:ada', 'system']);
+  });
+
+  test('requests at the same time each name their own caller, through code that passes nothing on', async () => {
+    const write = (context: PartContext, tripId: string) => {
+      const events = writerIn(context, tripId).events([trips.Booked({ tripId })]);
+      return context.store.append([{ stream: `note-${tripId}`, expected: 0, events }]);
+    };
+    const notes = router(
+      '/notes',
+      (context) =>
+        express.Router().post('/', express.json(), async ({ body: { id } }, response) => {
+          await bed.clock.sleep(id === 'slow' ? 50 : 1);
+          await write(context, id);
+          if (id === 'slow') void bed.clock.sleep(500).then(() => write(context, 'afterwards'));
+          response.json({});
+        }),
+      { store: true, roles: [] },
+    );
+    const bookers = view('bookers', {
+      from: [trips],
+      row: z.object({ by: z.string() }),
+      key: 'tripId',
+      on: { Booked: (_row, _data, { by }) => ({ by }) },
+    });
+    api = await bed.start(service(trips, [notes, bookers, get('/bookers/{id}', bookers)]));
+    const callers = { slow: 'customer:ada', quick: 'operator:bo', open: '' };
+    await Promise.all(
+      Object.entries(callers).map(([id, caller]) => bed.request(api, 'POST /notes', { caller, body: { id } })),
+    );
+    await bed.clock.sleep(2_000);
+    expect(Object.fromEntries(bed.stored('trips').map((each) => [each.partitionkey, formatPrincipal(each)]))).toEqual({
+      ...callers,
+      open: 'anonymous',
+      afterwards: 'unknown',
+    });
+    expect((await bed.request(api, 'GET /bookers/slow')).body).toMatchObject({ by: 'customer:ada' });
+  });
+
+  test('a command passes its sender on, and one of an earlier release passes on that nobody knows', async () => {
+    const taskFor = (context: PartContext, seat: string) => ({
+      exchange: seats.Sign.exchange.name,
+      routingKey: seats.Sign.queue,
+      envelope: { ...writerIn(context, seat).message(seats.Sign, sign(seat)), subject: seat },
+    });
+    let context: PartContext;
+    const sending = part({
+      sends: [seats.Sign],
+      create(given) {
+        context = given;
+        const handle = () => given.tasks.publish([taskFor(given, 's1')]).then(() => ({ status: 200, body: {} }));
+        const described = { operationId: 'ask', summary: '', tag: '', responses: {}, problems: [] };
+        return { routes: [{ ...described, method: 'POST', path: '/ask', audience: 'public', roles: [], handle }] };
+      },
+    });
+    await bed.start(seatService);
+    api = await bed.start(service(contract('desk'), [sending]));
+    await bed.request(api, 'POST /ask', { caller: 'customer:ada' });
+    await bed.clock.sleep(100);
+    await api.ports.tasks?.publish([taskFor(context!, 's2')]);
+    await bed.clock.sleep(100);
+    expect(attributed('seats')).toEqual(['signed by customer:ada', 'signed by unknown']);
+  });
+
+  test('what a redriven record causes names the operator who redrove it', async () => {
+    let isBroken = true;
+    const following = saga(trips, 'trip', { input: ride, id: 'tripId' })
+      .startOn(seats.Signed, (given) => (isBroken ? ride.parse({}) : given))
+      .step(seats.Hold, { done: seats.Held });
+    const seatReplica = await bed.start(seatService);
+    api = await bed.start(service(contract('trips'), [following]));
+    await bed.request(seatReplica, 'POST /seats/s1/signature', { body: { tripId: 't1', guest: 'ada' } });
+    await bed.clock.sleep(60_000);
+    isBroken = false;
+    const { body } = await bed.request(api, 'POST /parked/trips.trip/redrive', { caller: 'operator:bo', body: {} });
+    expect(body).toMatchObject({ records: 1 });
+    await bed.clock.sleep(3_000);
+    expect(attributed('trips').filter((each) => !each.endsWith('system'))).toEqual(['saga-started by operator:bo']);
+    expect(attributed('seats')).toEqual(['signed by operator:olga', 'held by system']);
+  });
+});
+
+test('declared routes answer a retry as before, though their responses were lost, and refuse another request', async () => {
+  const { seatReplica } = await startAll();
+  outside = { afterCharge: () => bed.clock.sleep(500) };
+  const send = async (guest: string) => [
+    await bed.request(api, 'POST /trips', { key: 'k', body: { seat: 's1', guest } }),
+    await bed.request(seatReplica, 'POST /seats/s1/signature', { key: 'k', body: { tripId: 't1', guest } }),
+  ];
+  const first = await send('ada');
+  const tripId = String(first[0]?.body['id']);
+  const cancel = () => bed.request(api, `POST /trips/${tripId}/cancel`, { key: 'k' });
+  const cancelled = await cancel();
+  await until('ended', tripId);
+  const before = [bed.stored('trips'), bed.stored('seats')];
+  for (const name of ['trips', 'seats']) bed.loseResponses(name);
+
+  expect([...(await send('ada')), await cancel()]).toEqual([...first, cancelled]);
+  expect((await send('bo')).map(({ body }) => body['code'])).toEqual(Array(2).fill('idempotency-key-reused'));
+  expect([bed.stored('trips'), bed.stored('seats')]).toEqual(before);
+  await expectLedgerToHold();
 });

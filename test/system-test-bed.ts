@@ -5,6 +5,8 @@ import type { Service } from '@tradewind/chassis/service.ts';
 import { createService, type ServicePorts, type SettingValues } from '@tradewind/declaration/runtime/create-service.ts';
 import { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import { recoveredResponse } from '@tradewind/event-store/key-digest.ts';
+import { responseKey } from '@tradewind/event-store/memory/append.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
@@ -81,6 +83,14 @@ export class SystemTestBed {
   /** Returns the events in the store of a service, oldest first. */
   stored(service: string): Envelope[] {
     return this.memory.of(service).store.events.map(({ event }) => event);
+  }
+
+  /** Leaves a service with only those responses that its events can give back, as after a restore and a recovery. */
+  loseResponses(service: string): void {
+    const { responses } = this.memory.of(service).store;
+    responses.clear();
+    for (const each of this.stored(service).flatMap((event) => recoveredResponse(event) ?? []))
+      responses.set(responseKey(each.scope, each.key), each);
   }
 
   /**

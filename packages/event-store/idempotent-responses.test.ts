@@ -3,7 +3,8 @@ import { Problem } from '@tradewind/chassis/http/problem.ts';
 import type { IdempotencyKey, RouteResponse } from '@tradewind/chassis/http/route.ts';
 import { VirtualClock } from '../../test/virtual-clock.ts';
 import { IdempotentResponses } from './idempotent-responses.ts';
-import { newEvent, expectStream } from './contract/harness.ts';
+import { newEvent, expectStream, storedResponse } from './contract/harness.ts';
+import { KeyDigests } from './key-digest.ts';
 import { memoryEventStore } from './memory/store.ts';
 import { storeErrors, type EventStore } from './port.ts';
 
@@ -136,4 +137,14 @@ test('an answer without headers or body is repeated without', async () => {
     });
   expect(await empty()).toEqual({ status: 204 });
   expect(await empty()).toMatchObject({ status: 204, headers: replay });
+});
+
+test('without the secret of its store, the digest on an event confirms no guess at the key or at the request', () => {
+  const digestUnder = (secret: string) => {
+    const [write] = new KeyDigests(secret).mark([{ stream: 's', expected: 0, events: [newEvent()] }], storedResponse('k'));
+    return write?.events[0]?.keydigest ?? '';
+  };
+  const [one, other] = [digestUnder('one'), digestUnder('other')];
+  expect(one.slice(0, 12)).not.toBe(other.slice(0, 12));
+  expect(one.slice(12)).not.toBe(other.slice(12));
 });

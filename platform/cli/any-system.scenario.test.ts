@@ -119,12 +119,13 @@ test('a stuck saga and a parked record are found in the names of the system, and
   expect(await printed('sagas show ü@13')).toMatch(
     /^trace +[0-9a-f]{32}$[^]*^hold +done[^]*^charge +stopped[^]*^release \(undoes hold\) +failed[^]*hold: desk\.held\.v1/m,
   );
+  expect(await printed('sagas show ü@13')).toMatch(/SagaStarted +operator:olga[^]*SagaStepDone +system/);
   await until(
     'parked list',
     /^desk\.view\.stays\.v1 +1 .* desk\/ü@13 +tradewind\.desk\.requested\.v1 .*door is stuck/m,
   );
   expect(await printed('events tail --topic desk --where roomId=13 --type desk.held')).toMatch(
-    /^\S+ +desk\.held\.v1 .*$/,
+    /^\S+ +desk\.held\.v1 .* by system$/,
   );
   expect(await printed('events tail --correlation ü@13 --type requested')).toMatch(/^\S+ +desk\.requested\.v1 .*$/);
 

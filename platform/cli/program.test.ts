@@ -33,7 +33,9 @@ test('a token for a customer or an operator is one that the platform accepts', a
   const tokens = createJoseTokenVerifier({ keys: { jwks }, ...tokenIdentity, clock: systemClock });
   expect(customer.code).toBe(0);
   expect(await tokens.verify(customer.out)).toEqual({ role: 'customer', customerId: 'c-17' });
-  expect(await tokens.verify(operator.out)).toEqual({ role: 'operator', name: 'cli' });
+  expect(await tokens.verify(operator.out)).toEqual({ role: 'operator', name: 'cli', actor: 'olga' });
+  const named = await tradewind('token', '--role', 'operator', '--name', 'bo');
+  expect(await tokens.verify(named.out)).toEqual({ role: 'operator', name: 'bo' });
   const lifetime = (text: string) => {
     const { iat, exp } = JSON.parse(Buffer.from(text.split('.')[1]!, 'base64url').toString()) as {
       iat: number;

@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { recoveredResponse } from '../key-digest.ts';
 import { storedResponse, newEvent, useStore, expectStream, outcome, task, waiting, type OpenStore } from './harness.ts';
 
 export function appendEffects(open: OpenStore): void {
@@ -57,6 +58,32 @@ export function appendEffects(open: OpenStore): void {
       for (const key of ['a', '"a"'])
         expect(await store.findResponse('POST /things', key)).toEqual(storedResponse(key, { body: 'first' }));
       for (const key of ['b', 'c', 'd', '"d"']) expect(await store.findResponse('POST /things', key)).toBeUndefined();
+    });
+
+    test('a response that is recovered from its event takes its key until it is pruned, and no other key', async () => {
+      const [store, other] = [fixture.store, await fixture.another()];
+      const append = (stream: string, key: string, more = {}) => {
+        const writes = [{ stream, expected: 0, events: [newEvent(1), newEvent(2)] }];
+        return outcome(other.append(writes, { response: storedResponse(key, more) }));
+      };
+      const keys = ['k', 'a key with "\\', ...Array.from({ length: 12 }, (_, n) => `order-${n}`)];
+      for (const key of keys) await append(`first ${key}`, key);
+      const events = (await store.readAll(0, 100)).map(({ event }) => event);
+      expect(events.map(({ keydigest }) => keydigest?.length)).toEqual(keys.flatMap(() => [18, undefined]));
+      await store.prune({ inbox: 0, answers: Number.MAX_SAFE_INTEGER });
+      for (const response of events.flatMap((event) => recoveredResponse(event) ?? []))
+        await store.append([], { response });
+
+      expect(await append('alone', 'k')).toBe('key-used');
+      expect(await append('quoted', 'k', { alias: '"k"' })).toBe('key-used');
+      const together = [...keys.map((key) => append(`again ${key}`, key)), append('new', 'k', { scope: 'other' })];
+      expect(await Promise.all(together)).toEqual([...keys.map(() => 'key-used'), 'ok']);
+      expect(await store.findResponse('POST /things', 'k')).toMatchObject({ body: { stream: 'first k', version: 1 } });
+      expect(await store.findResponse('POST /things', '"k"')).toBeUndefined();
+      await expectStream(store, 'alone', []);
+
+      await store.prune({ inbox: 0, answers: Date.parse(newEvent().time) + 1 });
+      expect(await append('later', 'k')).toBe('ok');
     });
 
     test('an answer may be empty', async () => {

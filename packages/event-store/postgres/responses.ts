@@ -14,6 +14,8 @@ const ANSWER = {
 export class PostgresResponses {
   readonly #database: Database;
   #digests: KeyDigests | undefined;
+  /** Set while the secret is being read. All appends wait for it then, so that they keep their order. */
+  #loading: Promise<KeyDigests> | undefined;
 
   constructor(database: Database) {
     this.#database = database;
@@ -23,9 +25,9 @@ export class PostgresResponses {
   marking(append: EventStore['append']): EventStore['append'] {
     return (writes, effects) => {
       const response = effects?.response;
-      if (!response) return append(writes, effects);
-      const marked = (digests: KeyDigests) => append(digests.mark(writes, response), effects);
-      return this.#digests ? marked(this.#digests) : this.#loadDigests().then(marked);
+      if (!response && !this.#loading) return append(writes, effects);
+      const marked = (digests: KeyDigests) => append(response ? digests.mark(writes, response) : writes, effects);
+      return this.#digests && !this.#loading ? marked(this.#digests) : this.#loadDigests().then(marked);
     };
   }
 
@@ -36,7 +38,16 @@ export class PostgresResponses {
     return found && found.scope !== scope ? digests.identify(found, { scope, key }) : found;
   }
 
-  async #loadDigests(): Promise<KeyDigests> {
+  #loadDigests(): Promise<KeyDigests> {
+    if (!this.#loading) {
+      const end = () => void (this.#loading = undefined);
+      this.#loading = this.#readDigests();
+      this.#loading.then(end, end);
+    }
+    return this.#loading;
+  }
+
+  async #readDigests(): Promise<KeyDigests> {
     const [row] = await this.#database.query<{ secret: string }>(SECRET, []);
     if (!row) throw storeErrors.error('store-unavailable', 'the table key_digest_secret is empty');
     return (this.#digests = new KeyDigests(row.secret));

@@ -6,6 +6,7 @@ const trace = { requestId: 'r-1', traceparent: '00-0123456789abcdef0123456789abc
 test("a service learns the caller's identity from the gateway only", () => {
   const given = {
     'x-caller': 'operator:mallory',
+    'x-caller-actor': 'mallory',
     'x-deadline': '9999999999999',
     'x-forwarded-for': '1.2.3.4',
     forwarded: 'for=1.2.3.4',
@@ -29,6 +30,11 @@ test("a service learns the caller's identity from the gateway only", () => {
     via: '1.1 tradewind',
   });
   expect(toServiceHeaders(given, { role: 'anonymous' }, trace)).not.toHaveProperty('x-caller');
+  expect(toServiceHeaders(given, { role: 'operator', name: 'cli' }, trace)).not.toHaveProperty('x-caller-actor');
+  expect(toServiceHeaders(given, { role: 'operator', name: 'cli', actor: 'olga' }, trace)).toMatchObject({
+    'x-caller': 'operator:cli',
+    'x-caller-actor': 'olga',
+  });
 });
 
 test('headers that Connection names are not forwarded', () => {

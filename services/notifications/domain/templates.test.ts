@@ -26,7 +26,7 @@ test('a confirmed order whose amount is not known is told without it', () => {
 
 test.each(cancelReason.options)('a customer whose order was cancelled by %s reads why', (reason) => {
   const plain = renderNotification({ ...about, kind: 'order-cancelled' });
-  const told = renderNotification({ ...about, kind: 'order-cancelled', reason });
+  const told = renderNotification({ ...about, kind: 'order-cancelled', reason }, { authtype: 'app_user' });
   expect(plain).toEqual({
     subject: 'Your order o1 was cancelled',
     text: 'Your order o1 was cancelled. Whatever was reserved or paid for it is given back.',
@@ -34,6 +34,11 @@ test.each(cancelReason.options)('a customer whose order was cancelled by %s read
   expect(told.subject).toBe(plain.subject);
   expect(told.text.length).toBeGreaterThan(plain.text.length);
   expect(told.text).not.toContain(reason);
+});
+
+test('a customer is not told that they asked where an earlier release does not say who did', () => {
+  const { text } = renderNotification({ ...about, kind: 'order-cancelled', reason: 'requested-by-customer' }, {});
+  expect(text).toMatch(/^Your order o1 was cancelled\./);
 });
 
 test('nothing of a free text that another service sent goes out', () => {

@@ -33,7 +33,7 @@ const templates: Record<NotifyCustomer['kind'], (about: NotifyCustomer) => Notif
  * Renders the subject and text that the customer reads.
  * @param by who caused it. Earlier releases give `requested-by-customer` whoever asked, so that reason alone is not believed.
  */
-export function renderNotification(about: NotifyCustomer, by: Partial<Principal>): NotificationText {
+export function renderNotification(about: NotifyCustomer, by: Partial<Principal> = {}): NotificationText {
   const isDoubtful = about.reason === 'requested-by-customer' && by.authtype !== 'app_user';
   return templates[about.kind](isDoubtful ? { ...about, reason: '' } : about);
 }

@@ -72,6 +72,7 @@ export class OrderEvents {
       correlationid: orderId ?? subject,
       causationid: this.published.at(-1)?.envelope.id ?? 'request-1',
       now: START_TIME + this.published.length,
+      ...(event.type === 'OrderPlaced' && { authtype: 'app_user', authid: event.data.customerId }),
     });
     const envelope = { ...draft, subject, streamversion };
     this.published.push({ topic, envelope });

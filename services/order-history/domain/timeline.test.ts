@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import { foldAll } from '../contract/fold-all.ts';
 import { OrderEvents, type OrderOutcome } from '../contract/order-events.ts';
 import { memoryReadModel } from '../read-model/memory/read-model.ts';
+import { hideOperators } from './actor.ts';
 import type { OrderView } from './order-view.ts';
 import { renderTimeline } from './timeline-text.ts';
 import { timeline } from './timeline.ts';
@@ -68,6 +69,35 @@ test('who resumed a parked saga is named', async () => {
     });
   });
   expect(trail.slice(-2).map(({ actor }) => actor)).toEqual(['operator:olga', 'operator:olga']);
+});
+
+test('a request that an earlier release recorded is by nobody known, and is stored as that release stores it', async () => {
+  const story = new OrderEvents().order('o1', 'c1', 'placed');
+  for (const { envelope } of story.published) delete envelope.authtype;
+  const data = { orderId: 'o1', customerId: 'c1', reason: 'requested-by-customer' } as const;
+  story.publish('tradewind.orders', 'order-o1', { type: 'OrderCancelled', data });
+  const model = memoryReadModel();
+  await foldAll(model, story.published);
+  const chunks = (await model.audit('o1')).filter(({ kind }) => kind === 'order');
+  expect(chunks.flatMap(({ entries }) => entries).at(-1)).toMatchObject({
+    actor: 'customer:c1',
+    summary: 'Order cancelled: the customer asked for it',
+  });
+  expect(timeline(chunks, data)).toMatchObject([
+    { event: 'OrderPlaced', actor: 'unknown' },
+    { summary: 'Order cancelled: it was requested', actor: 'unknown' },
+  ]);
+});
+
+test('a customer reads that an operator resumed a saga, but not who', async () => {
+  const { trail } = await trailOf('parked', (story) => {
+    const data = { orderId: 'o1', step: 'release-stock', by: 'operator:olga' } as const;
+    story.publish('tradewind.orders', 'saga-o1', { type: 'SagaResumed', data });
+  });
+  expect(hideOperators(trail).at(-1)).toMatchObject({
+    actor: 'operator:staff',
+    summary: 'Saga resumed by operator:staff with releasing the stock',
+  });
 });
 
 test('for people the trail is a table with aligned columns', async () => {

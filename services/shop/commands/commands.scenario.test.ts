@@ -389,7 +389,9 @@ test('a dead letter is listed, shown and put back', async () => {
 
 test('the end of the log is printed, and followed until Ctrl-C', async () => {
   const { out } = await tradewind('events', 'tail', '--order', 'o-watched', '--topic', 'orders', '-n', '100');
-  expect(out.split('\n')[0]).toMatch(/^\S+Z {2}order\.placed\.v\d+ +order-o-watched@1$/);
+  expect(out.split('\n')[0]).toMatch(/^\S+Z {2}order\.placed\.v\d+ +order-o-watched@1 {2}by operator:olga$/);
+  const { out: ofPeople } = await tradewind('events', 'tail', '--order', 'o-watched', '--by', 'operator');
+  expect(ofPeople).toBe(out.split('\n')[0]);
   expect(out.split('\n').at(-1)).toContain('saga.ended');
   expect((await tradewind('events', 'tail', '-n', '3')).out.split('\n')).toHaveLength(3);
   const { out: products } = await tradewind('products', 'list', '--limit', '2');

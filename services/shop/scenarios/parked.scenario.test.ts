@@ -129,7 +129,7 @@ test('orders with events that nobody can handle wait, the others flow, and once 
     expect(await running.waitForOrder(orderId)).toMatchObject({ status: 'confirmed' });
   expect(await tradewind('parked', 'list')).toMatchObject({ code: 0, out: 'There is no parked record.' });
   expect((await tradewind('parked', 'list', '--dropped', '--group', 'orders.saga')).out).toMatch(
-    /o-future .*dropped by operator:cli: written by hand/,
+    /o-future .*dropped by operator:olga: written by hand/,
   );
   const settled = await running.checkLedger();
   expect(settled).toMatchObject({ holds: true, inFlight: 0, parkedRecords: [] });

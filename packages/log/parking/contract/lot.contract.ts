@@ -136,6 +136,15 @@ export function parkingLotContract(adapter: string, open: () => Promise<ParkingL
       expect(await comes('a', 5)).toBe('free');
     });
 
+    test('a claimed record says who asked for its redrive', async () => {
+      const olga = { authtype: 'user', authid: 'olga' } as const;
+      await fails('a', 1);
+      await under.other.redrive(group, 'a', olga);
+      expect((await claim()).map(({ redrivenBy }) => redrivenBy)).toEqual([olga]);
+      await under.other.redrive(group, 'a');
+      expect((await claim()).map(({ redrivenBy }) => redrivenBy)).toEqual([undefined]);
+    });
+
     test('all keys are redriven where none is named, and a claim that ran out is anybody’s', async () => {
       for (const [key, offset] of [
         ['a', 1],
