@@ -1,49 +1,23 @@
-import { settleAll } from '@tradewind/chassis/settle-all.ts';
-import type { Clock } from '@tradewind/chassis/clock.ts';
-import { messageFields } from '@tradewind/chassis/log-fields.ts';
-import type { Logger } from '@tradewind/chassis/logger.ts';
-import { withoutTexts } from '@tradewind/chassis/private-texts.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import { pauseAfter, type Backoff } from '@tradewind/resilience/backoff.ts';
-import { outboxChannel, type OutboxLane, type Outbox, type OutboxRow } from '../outbox.ts';
+import { outboxChannel, type OutboxLane } from '../outbox.ts';
 import { LaneLease } from './lease.ts';
 import { Pace, type PaceSettings } from './pace.ts';
-import { ScanCursor } from './scan-cursor.ts';
-import type { RelayCounts } from './metrics.ts';
-import { isRefused, type PublishRows } from './publish.ts';
+import { OutboxPasses, type PassOptions, type PassSettings } from './passes.ts';
 
-export interface RelaySettings extends PaceSettings {
+export interface RelaySettings extends PaceSettings, PassSettings {
   /** How long a lease lasts unless it is renewed. */
   ttlMs: number;
   /** How often the outbox is polled if no wakeup comes. */
   pollMs: number;
-  /** The most rows in one scan and one publish. */
-  batch: number;
-  /** How far the scan trails what was seen: see `ScanCursor`. */
-  trailMs: number;
-  /** How often the whole outbox is scanned. */
-  fullScanMs: number;
 }
 
-interface RelayWorkerOptions {
-  name: string;
-  lane: OutboxLane;
+interface RelayWorkerOptions extends Omit<PassOptions, 'stopping'> {
   holder: string;
-  outbox: Outbox;
-  send: PublishRows;
-  counts: RelayCounts;
   wakeup: Wakeup;
-  clock: Clock;
   random: Random;
-  logger: Logger;
   settings: RelaySettings;
-}
-
-interface OutboxPage {
-  rows: OutboxRow[];
-  /** The high-water mark at the time of the scan. Up to this id, the scan saw every row that there will ever be. */
-  highWaterMark: number;
 }
 
 /** Five pauses always outlast the second after which a relay gives up its lease. A sixth would make the takeover late. */
@@ -51,36 +25,30 @@ const BACKOFF: Backoff = { firstMs: 65, maxMs: 2_000, jitter: 0.5 };
 /** Published rows wait this long for a scan that deletes them without a statement of their own. */
 const DELETE_DELAY_MS = 100;
 
-/** Relays one lane in a loop: acquire the lease, scan, publish, delete. It reads the outbox each time, so a restart loses nothing. */
+/** Decides when a lane gets its next pass: while this relay has the lease, on a hint or a poll, and later after a failure. */
 export class RelayWorker {
   readonly #options: RelayWorkerOptions;
-  readonly #cursor: ScanCursor;
+  readonly #passes: OutboxPasses;
   readonly #pace: Pace;
-  /** The high-water mark as last read, and when to read it again. */
-  #highWaterMark = { id: 0, readAt: -Infinity };
-  /** The high-water mark when the last pass began. That pass missed no row up to this id. */
-  #scanned = 0;
   readonly #lease: LaneLease;
   readonly #stopping = new AbortController();
   #nudge = new AbortController();
   #hinted = false;
-  /** Rows that were published in an epoch of the lease and are not deleted yet. */
-  #published: { epoch: number; ids: number[] } | undefined;
   #unlisten: () => void = () => undefined;
   #loop: Promise<void> = Promise.resolve();
 
   constructor(options: RelayWorkerOptions) {
     this.#options = options;
-    this.#cursor = new ScanCursor(options.settings);
     this.#pace = new Pace(options.settings);
     this.#lease = new LaneLease({
       ...options,
       ttlMs: options.settings.ttlMs,
       onTakeover: () => {
-        this.#cursor.reset();
+        this.#passes.rewind();
         options.counts.tookOver(options.lane);
       },
     });
+    this.#passes = new OutboxPasses({ ...options, stopping: this.#stopping.signal }, this.#lease);
   }
 
   get lane(): OutboxLane {
@@ -107,7 +75,7 @@ export class RelayWorker {
     this.#unlisten();
     await this.#loop;
     // If the delete fails, the next leader publishes these rows again.
-    await this.#deletePublished().catch(() => undefined);
+    await this.#passes.deletePublished().catch(() => undefined);
     await this.#lease.release();
   }
 
@@ -117,8 +85,8 @@ export class RelayWorker {
       try {
         this.#hinted = false;
         const beganAt = clock.elapsed();
-        const more = (await this.#lease.hold()) && (await this.#pass());
-        this.#pace.recordPass({ beganAt, endedAt: clock.elapsed(), rows: this.#published?.ids.length ?? 0 });
+        const more = (await this.#lease.hold()) && (await this.#passes.run());
+        this.#pace.recordPass({ beganAt, endedAt: clock.elapsed(), rows: this.#passes.undeleted });
         failures = 0;
         if (!more) await this.#waitForNextPass();
       } catch (error) {
@@ -140,9 +108,9 @@ export class RelayWorker {
     const { clock, settings } = this.#options;
     const delayMs = this.#pace.delayAt(clock.elapsed());
     if (delayMs > 0) await clock.sleep(delayMs, this.#stopping.signal);
-    if (this.#published) await this.#waitForHint(Math.min(DELETE_DELAY_MS, settings.pollMs));
+    if (this.#passes.undeleted > 0) await this.#waitForHint(Math.min(DELETE_DELAY_MS, settings.pollMs));
     if (this.#hinted) return;
-    await this.#deletePublished();
+    await this.#passes.deletePublished();
     await this.#waitForHint(settings.pollMs);
   }
 
@@ -151,157 +119,4 @@ export class RelayWorker {
     this.#nudge = new AbortController();
     await this.#options.clock.sleep(ms, this.#nudge.signal);
   }
-
-  /**
-   * Publishes what waits, page by page. Up to the high-water mark no row can appear any more, so the next page is read while
-   * one is published. Beyond it, the pass ends after a page, and the next one begins at the cursor again: a row that was
-   * committed meanwhile may belong before what follows. Pages behind rows that cannot be published are read in any case.
-   * @returns whether more rows may wait already.
-   */
-  async #pass(): Promise<boolean> {
-    const {
-      clock,
-      settings: { batch },
-    } = this.#options;
-    const blocked = new Map<string, unknown>();
-    let from = await this.#startOfPass();
-    let full: boolean;
-    const highWaterMark = this.#highWaterMark.id;
-    for (let next = this.#scan(from); ;) {
-      const page = await next;
-      full = page.rows.length === batch;
-      from = lastIdOf(page.rows, from);
-      const ahead = full && from <= page.highWaterMark;
-      if (ahead) next = this.#scan(from);
-      else if (full) await this.#readHighWaterMark(); // With a newer high-water mark, the next pass may get further.
-      await settleAll([this.#send(page.rows, blocked), next]);
-      const further = ahead || (full && blocked.size > 0);
-      if (!further || !(await this.#mayContinue())) break;
-      if (!ahead) next = this.#scan(from);
-    }
-    await this.#throwBlocked(blocked);
-    this.#cursor.endPass(clock.elapsed());
-    this.#scanned = highWaterMark;
-    return full;
-  }
-
-  /**
-   * Ends a pass in which some keys were blocked.
-   * @throws the first error of a row that could not be published.
-   */
-  async #throwBlocked(blocked: Map<string, unknown>): Promise<void> {
-    if (blocked.size > 0) await this.#deletePublished();
-    for (const error of blocked.values()) throw error;
-  }
-
-  async #mayContinue(): Promise<boolean> {
-    return !this.#stopping.signal.aborted && (await this.#lease.hold());
-  }
-
-  async #send(rows: OutboxRow[], blocked: Map<string, unknown>): Promise<void> {
-    const ids = await this.#publishPage(rows, blocked);
-    if (blocked.size === 0) this.#cursor.markSeen(lastIdOf(rows, 0));
-    const { epoch } = this.#lease;
-    if (epoch === undefined || ids.length === 0) return;
-    this.#published = { epoch, ids: this.#published?.epoch === epoch ? [...this.#published.ids, ...ids] : ids };
-  }
-
-  /** Reads the next page of rows, without those that are being deleted. It is empty if another relay leads by now. */
-  async #scan(from: number): Promise<OutboxPage> {
-    const {
-      outbox,
-      lane,
-      settings: { batch },
-    } = this.#options;
-    // The mark is taken before the scan, since a later one may include rows that the scan missed.
-    const highWaterMark = this.#highWaterMark.id;
-    const [, rows] = await Promise.all([this.#deletePublished(), outbox.scan(lane, from, batch)]);
-    return { rows: this.#lease.epoch === undefined ? [] : rows, highWaterMark };
-  }
-
-  /**
-   * Returns the id at which a pass begins. It is never beyond the last high-water mark, since rows may have appeared
-   * there that come first in their stream.
-   */
-  async #startOfPass(): Promise<number> {
-    const now = this.#options.clock.elapsed();
-    const position = this.#cursor.positionAt(now);
-    if (position > this.#highWaterMark.id && now >= this.#highWaterMark.readAt) await this.#readHighWaterMark();
-    return Math.min(position, this.#scanned);
-  }
-
-  async #readHighWaterMark(): Promise<void> {
-    const {
-      outbox,
-      lane,
-      clock,
-      settings: { trailMs },
-    } = this.#options;
-    this.#highWaterMark = { id: await outbox.highWaterMark(lane), readAt: clock.elapsed() + trailMs / 4 };
-  }
-
-  /**
-   * Publishes a page.
-   * @returns the ids of the published rows. The keys of the others go into `blocked`, and later rows of those keys
-   * wait.
-   */
-  async #publishPage(rows: OutboxRow[], blocked: Map<string, unknown>): Promise<number[]> {
-    const free = rows.filter((row) => !blocked.has(row.envelope.partitionkey));
-    try {
-      if (free.length > 0) await this.#publish(free);
-      return free.map((row) => row.id);
-    } catch (error) {
-      if (!isRefused(error)) throw error;
-      return this.#publishOneByOne(free, blocked);
-    }
-  }
-
-  /** Publishes row by row after one row was refused, so that only that row's key is held up. */
-  async #publishOneByOne(rows: OutboxRow[], blocked: Map<string, unknown>): Promise<number[]> {
-    const { logger, name, lane } = this.#options;
-    const sent: number[] = [];
-    for (const row of rows) {
-      const key = row.envelope.partitionkey;
-      if (blocked.has(key)) continue;
-      try {
-        await this.#publish([row]);
-        sent.push(row.id);
-      } catch (error) {
-        if (!isRefused(error)) throw error;
-        blocked.set(key, error);
-        logger.error(
-          {
-            err: withoutTexts(error, row.envelope.data),
-            name,
-            lane,
-            message: row.envelope.id,
-            type: row.envelope.type,
-            key,
-            ...messageFields(row.envelope),
-          },
-          'a message cannot be published; its key waits',
-        );
-      }
-    }
-    return sent;
-  }
-
-  #publish(rows: OutboxRow[]): Promise<void> {
-    return this.#lease.holdDuring(() => this.#options.send(rows));
-  }
-
-  /** Deletes what was published. If that fails, the next scan finds it, and it is published again. */
-  async #deletePublished(): Promise<void> {
-    if (!this.#published) return;
-    const { epoch, ids } = this.#published;
-    this.#published = undefined;
-    const { outbox, lane, counts } = this.#options;
-    if (await outbox.removePublished(lane, epoch, ids)) counts.published(lane, ids.length);
-    // Another relay leads by now, and publishes these rows again. That gives duplicates, but no losses.
-    else this.#lease.lose(epoch);
-  }
-}
-
-function lastIdOf(rows: OutboxRow[], otherwise: number): number {
-  return rows.at(-1)?.id ?? otherwise;
 }

@@ -1,6 +1,7 @@
 import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
 
 const relay = 'packages/event-store/relay/worker.ts';
+const passes = 'packages/event-store/relay/passes.ts';
 
 /** Planted bugs in the outbox, which must publish each message at least once and in order. */
 export const outboxBugs: Mutant[] = [
@@ -20,14 +21,14 @@ export const outboxBugs: Mutant[] = [
     description: 'the relay deletes its rows, then publishes them',
     patches: [
       {
-        file: relay,
+        file: passes,
         find: `const ids = await this.#publishPage(rows, blocked);
     if (blocked.size === 0) this.#cursor.markSeen(lastIdOf(rows, 0));
     const { epoch } = this.#lease;
     if (epoch === undefined || ids.length === 0) return;`,
         replace: `const { epoch } = this.#lease;
     if (epoch !== undefined) this.#published = { epoch, ids: rows.map((row) => row.id) };
-    await this.#deletePublished();
+    await this.deletePublished();
     const ids = await this.#publishPage(rows, blocked);
     if (epoch === undefined || ids.length > 0) return;`,
       },
@@ -38,7 +39,7 @@ export const outboxBugs: Mutant[] = [
     description: 'the relay deletes rows whose publish failed',
     patches: [
       {
-        file: relay,
+        file: passes,
         find: `if (!isRefused(error)) throw error;
       return this.#publishOneByOne(free, blocked);`,
         replace: `if (!isRefused(error)) return free.map((row) => row.id);

@@ -1,0 +1,220 @@
+import type { Clock } from '@tradewind/chassis/clock.ts';
+import { messageFields } from '@tradewind/chassis/log-fields.ts';
+import type { Logger } from '@tradewind/chassis/logger.ts';
+import { withoutTexts } from '@tradewind/chassis/private-texts.ts';
+import { settleAll } from '@tradewind/chassis/settle-all.ts';
+import type { Outbox, OutboxLane, OutboxRow } from '../outbox.ts';
+import type { LaneLease } from './lease.ts';
+import type { RelayCounts } from './metrics.ts';
+import { isRefused, type PublishRows } from './publish.ts';
+import { ScanCursor } from './scan-cursor.ts';
+
+export interface PassSettings {
+  /** The most rows in one scan and one publish. */
+  batch: number;
+  /** How far the scan trails what was seen: see `ScanCursor`. */
+  trailMs: number;
+  /** How often the whole outbox is scanned. */
+  fullScanMs: number;
+}
+
+export interface PassOptions {
+  name: string;
+  lane: OutboxLane;
+  outbox: Outbox;
+  send: PublishRows;
+  counts: RelayCounts;
+  clock: Clock;
+  logger: Logger;
+  settings: PassSettings;
+  /** Once it aborts, a pass ends after its page. */
+  stopping: AbortSignal;
+}
+
+interface OutboxPage {
+  rows: OutboxRow[];
+  /** The high-water mark at the time of the scan. Up to this id, the scan saw every row that there will ever be. */
+  highWaterMark: number;
+}
+
+/** Makes passes over one lane of an outbox: scan, publish, delete. It reads the outbox each time, so a restart loses nothing. */
+export class OutboxPasses {
+  readonly #options: PassOptions;
+  readonly #lease: LaneLease;
+  readonly #cursor: ScanCursor;
+  /** The high-water mark as last read, and when to read it again. */
+  #highWaterMark = { id: 0, readAt: -Infinity };
+  /** The high-water mark when the last pass began. That pass missed no row up to this id. */
+  #scanned = 0;
+  /** Rows that were published in an epoch of the lease and are not deleted yet. */
+  #published: { epoch: number; ids: number[] } | undefined;
+
+  constructor(options: PassOptions, lease: LaneLease) {
+    this.#options = options;
+    this.#lease = lease;
+    this.#cursor = new ScanCursor(options.settings);
+  }
+
+  /** The number of rows that were published and are not deleted yet. */
+  get undeleted(): number {
+    return this.#published?.ids.length ?? 0;
+  }
+
+  /** Makes the next pass begin at the start of the outbox. */
+  rewind(): void {
+    this.#cursor.reset();
+  }
+
+  /**
+   * Publishes what waits, page by page. Up to the high-water mark no row can appear any more, so the next page is read while
+   * one is published. Beyond it, the pass ends after a page, and the next one begins at the cursor again: a row that was
+   * committed meanwhile may belong before what follows. Pages behind rows that cannot be published are read in any case.
+   * @returns whether more rows may wait already.
+   */
+  async run(): Promise<boolean> {
+    const {
+      clock,
+      settings: { batch },
+    } = this.#options;
+    const blocked = new Map<string, unknown>();
+    let from = await this.#startOfPass();
+    let full: boolean;
+    const highWaterMark = this.#highWaterMark.id;
+    for (let next = this.#scan(from); ;) {
+      const page = await next;
+      full = page.rows.length === batch;
+      from = lastIdOf(page.rows, from);
+      const ahead = full && from <= page.highWaterMark;
+      if (ahead) next = this.#scan(from);
+      else if (full) await this.#readHighWaterMark(); // With a newer high-water mark, the next pass may get further.
+      await settleAll([this.#send(page.rows, blocked), next]);
+      const further = ahead || (full && blocked.size > 0);
+      if (!further || !(await this.#mayContinue())) break;
+      if (!ahead) next = this.#scan(from);
+    }
+    await this.#throwBlocked(blocked);
+    this.#cursor.endPass(clock.elapsed());
+    this.#scanned = highWaterMark;
+    return full;
+  }
+
+  /** Deletes what was published. If that fails, the next scan finds it, and it is published again. */
+  async deletePublished(): Promise<void> {
+    if (!this.#published) return;
+    const { epoch, ids } = this.#published;
+    this.#published = undefined;
+    const { outbox, lane, counts } = this.#options;
+    if (await outbox.removePublished(lane, epoch, ids)) counts.published(lane, ids.length);
+    // Another relay leads by now, and publishes these rows again. That gives duplicates, but no losses.
+    else this.#lease.lose(epoch);
+  }
+
+  /**
+   * Ends a pass in which some keys were blocked.
+   * @throws the first error of a row that could not be published.
+   */
+  async #throwBlocked(blocked: Map<string, unknown>): Promise<void> {
+    if (blocked.size > 0) await this.deletePublished();
+    for (const error of blocked.values()) throw error;
+  }
+
+  async #mayContinue(): Promise<boolean> {
+    return !this.#options.stopping.aborted && (await this.#lease.hold());
+  }
+
+  async #send(rows: OutboxRow[], blocked: Map<string, unknown>): Promise<void> {
+    const ids = await this.#publishPage(rows, blocked);
+    if (blocked.size === 0) this.#cursor.markSeen(lastIdOf(rows, 0));
+    const { epoch } = this.#lease;
+    if (epoch === undefined || ids.length === 0) return;
+    this.#published = { epoch, ids: this.#published?.epoch === epoch ? [...this.#published.ids, ...ids] : ids };
+  }
+
+  /** Reads the next page of rows, without those that are being deleted. It is empty if another relay leads by now. */
+  async #scan(from: number): Promise<OutboxPage> {
+    const {
+      outbox,
+      lane,
+      settings: { batch },
+    } = this.#options;
+    // The mark is taken before the scan, since a later one may include rows that the scan missed.
+    const highWaterMark = this.#highWaterMark.id;
+    const [, rows] = await Promise.all([this.deletePublished(), outbox.scan(lane, from, batch)]);
+    return { rows: this.#lease.epoch === undefined ? [] : rows, highWaterMark };
+  }
+
+  /**
+   * Returns the id at which a pass begins. It is never beyond the last high-water mark, since rows may have appeared
+   * there that come first in their stream.
+   */
+  async #startOfPass(): Promise<number> {
+    const now = this.#options.clock.elapsed();
+    const position = this.#cursor.positionAt(now);
+    if (position > this.#highWaterMark.id && now >= this.#highWaterMark.readAt) await this.#readHighWaterMark();
+    return Math.min(position, this.#scanned);
+  }
+
+  async #readHighWaterMark(): Promise<void> {
+    const {
+      outbox,
+      lane,
+      clock,
+      settings: { trailMs },
+    } = this.#options;
+    this.#highWaterMark = { id: await outbox.highWaterMark(lane), readAt: clock.elapsed() + trailMs / 4 };
+  }
+
+  /**
+   * Publishes a page.
+   * @returns the ids of the published rows. The keys of the others go into `blocked`, and later rows of those keys
+   * wait.
+   */
+  async #publishPage(rows: OutboxRow[], blocked: Map<string, unknown>): Promise<number[]> {
+    const free = rows.filter((row) => !blocked.has(row.envelope.partitionkey));
+    try {
+      if (free.length > 0) await this.#publish(free);
+      return free.map((row) => row.id);
+    } catch (error) {
+      if (!isRefused(error)) throw error;
+      return this.#publishOneByOne(free, blocked);
+    }
+  }
+
+  /** Publishes row by row after one row was refused, so that only that row's key is held up. */
+  async #publishOneByOne(rows: OutboxRow[], blocked: Map<string, unknown>): Promise<number[]> {
+    const { logger, name, lane } = this.#options;
+    const sent: number[] = [];
+    for (const row of rows) {
+      const key = row.envelope.partitionkey;
+      if (blocked.has(key)) continue;
+      try {
+        await this.#publish([row]);
+        sent.push(row.id);
+      } catch (error) {
+        if (!isRefused(error)) throw error;
+        blocked.set(key, error);
+        logger.error(
+          {
+            err: withoutTexts(error, row.envelope.data),
+            name,
+            lane,
+            message: row.envelope.id,
+            type: row.envelope.type,
+            key,
+            ...messageFields(row.envelope),
+          },
+          'a message cannot be published; its key waits',
+        );
+      }
+    }
+    return sent;
+  }
+
+  #publish(rows: OutboxRow[]): Promise<void> {
+    return this.#lease.holdDuring(() => this.#options.send(rows));
+  }
+}
+
+function lastIdOf(rows: OutboxRow[], otherwise: number): number {
+  return rows.at(-1)?.id ?? otherwise;
+}
