@@ -640,7 +640,9 @@ describe('a saga that an event of its own service starts', () => {
     await wish('t2');
     await bed.clock.until(() => ends() === 3);
     expect(commits).toEqual(['wish-t1:1 trip-t1:1', 'trip-t1:2', 'wish-t2:1', 'trip-t2:1', 'trip-t2:2']);
-    expect(attributed('trips').filter((each) => !each.endsWith('system'))).toEqual(Array(3).fill('wished by operator:olga'));
+    expect(attributed('trips').filter((each) => !each.endsWith('system'))).toEqual(
+      Array(3).fill('wished by operator:olga'),
+    );
     await expectLedgerToHold(wishing);
   });
 

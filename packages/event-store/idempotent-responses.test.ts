@@ -141,7 +141,10 @@ test('an answer without headers or body is repeated without', async () => {
 
 test('without the secret of its store, the digest on an event confirms no guess at the key or at the request', () => {
   const digestUnder = (secret: string) => {
-    const [write] = new KeyDigests(secret).mark([{ stream: 's', expected: 0, events: [newEvent()] }], storedResponse('k'));
+    const [write] = new KeyDigests(secret).mark(
+      [{ stream: 's', expected: 0, events: [newEvent()] }],
+      storedResponse('k'),
+    );
     return write?.events[0]?.keydigest ?? '';
   };
   const [one, other] = [digestUnder('one'), digestUnder('other')];

@@ -42,7 +42,8 @@ export class KeyDigests {
     const first = write?.events[0];
     if (!write || !first) return writes;
     const salt = this.#hash(response);
-    const keydigest = salt.slice(0, KEY_LENGTH) + digestRequest(salt, response.clearFingerprint ?? response.fingerprint);
+    const keydigest =
+      salt.slice(0, KEY_LENGTH) + digestRequest(salt, response.clearFingerprint ?? response.fingerprint);
     return writes.with(at, { ...write, events: write.events.with(0, { ...first, keydigest }) });
   }
 
@@ -63,7 +64,9 @@ function digestRequest(salt: string, fingerprint: string): string {
 
 /** Whether a stored response, recovered or not, is that of the request with this fingerprint. */
 export function answersRequest(response: StoredResponse, fingerprint: string): boolean {
-  return response.fingerprint === (response.salt === undefined ? fingerprint : digestRequest(response.salt, fingerprint));
+  return (
+    response.fingerprint === (response.salt === undefined ? fingerprint : digestRequest(response.salt, fingerprint))
+  );
 }
 
 /**

@@ -204,5 +204,8 @@ export const storeErrors = errorCatalogue('event-store', {
   'store-unavailable': { title: 'The event store does not answer', canRetry: true },
   'store-behind-log': { title: 'The database lacks events that the log has; run tradewind recover', canRetry: true },
   'log-behind-store': { title: 'The log has lost events that the database has; run tradewind recover', canRetry: true },
-  'store-unchecked': { title: 'The database may have been replaced, and is not compared with the log yet', canRetry: true },
+  'store-unchecked': {
+    title: 'The database may have been replaced, and is not compared with the log yet',
+    canRetry: true,
+  },
 });

@@ -41,7 +41,8 @@ const knownAttributes = z.object({
   }),
   authid: id.optional().meta({ description: 'The id of that customer, operator or service.' }),
   keydigest: z.string().max(64).optional().meta({
-    description: "On the first event of a request with an idempotency key. It is opaque: only its service's store reads it.",
+    description:
+      "On the first event of a request with an idempotency key. It is opaque: only its service's store reads it.",
   }),
   streamversion: z
     .int()

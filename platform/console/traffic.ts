@@ -81,7 +81,15 @@ function readOrSkip(log: ReadableLog, topic: string, { partition, next }: Partit
 function toSeenEvent({ name: service, events }: ServiceOutline, { at, envelope }: LogRecord): SeenEvent {
   const type = envelope.type.replace(/\.v\d+$/, '');
   const name = events.find((each) => each.type === type)?.name;
-  return { id: envelope.id, at, service, type, ...(name && { name }), correlationId: envelope.correlationid, by: formatPrincipal(envelope) };
+  return {
+    id: envelope.id,
+    at,
+    service,
+    type,
+    ...(name && { name }),
+    correlationId: envelope.correlationid,
+    by: formatPrincipal(envelope),
+  };
 }
 
 /** Keeps the events that count for the rates, and enough others to show the latest of a quiet system. */

@@ -32,7 +32,9 @@ test("an operator's order at price 0 and their cancellation name them, and the c
     'operator:bo Order cancelled: it was requested (by the shop)',
     expect.stringContaining('service:orders Saga compensates, since it was requested'),
   ]);
-  expect((await requestsIn('o1', ADA.as)).join()).toMatch(/^operator:staff Order placed.*,operator:staff Order cancelled/);
+  expect((await requestsIn('o1', ADA.as)).join()).toMatch(
+    /^operator:staff Order placed.*,operator:staff Order cancelled/,
+  );
   expect(await notified()).toMatch(/^Your order o1 was cancelled\./);
 });
 

@@ -71,7 +71,9 @@ export function authorize(caller: Caller, route: Pick<Route, 'roles'>): void {
 }
 
 function toOperator(name: string, actor: string | undefined): Caller {
-  return actor !== undefined && id.safeParse(actor).success ? { role: 'operator', name, actor } : { role: 'operator', name };
+  return actor !== undefined && id.safeParse(actor).success
+    ? { role: 'operator', name, actor }
+    : { role: 'operator', name };
 }
 
 function splitAtColon(header: string): [string, string | undefined] {

@@ -27,7 +27,8 @@ export interface LocalIssuerOptions extends IssuerIdentity {
 }
 
 /** Whom a token is for. `actor` is the person who acts under an operator's name that several share. */
-export type TokenSubject = { customer: string } | { operator: string; actor?: string | undefined } | { listener: string };
+export type TokenSubject =
+  { customer: string } | { operator: string; actor?: string | undefined } | { listener: string };
 
 /** Issues tokens for local use; in production an identity provider does. */
 export interface LocalIssuer {

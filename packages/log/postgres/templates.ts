@@ -5,7 +5,13 @@ import type { LogDatabase } from './database.ts';
 const SEPARATOR = '\u0001';
 const KEY_MARK = '\u0002';
 /** Attributes that have one value, or very few, in all messages of a type. */
-const CONSTANT_ATTRIBUTES: ReadonlySet<string> = new Set(['specversion', 'type', 'source', 'datacontenttype', 'authtype']);
+const CONSTANT_ATTRIBUTES: ReadonlySet<string> = new Set([
+  'specversion',
+  'type',
+  'source',
+  'datacontenttype',
+  'authtype',
+]);
 /** A message longer than this is not split: PostgreSQL compresses it. */
 const MAX_SPLIT_LENGTH = 8_000;
 /** A longer template might not fit into its index. */

@@ -84,7 +84,16 @@ export class SagaInspector {
       progress: progressOf(history),
       events: history.map(({ envelope, name }, index) => {
         const { id: eventId, time, type, data } = envelope;
-        return { version: index + 1, id: eventId, time, type, name, by: formatPrincipal(envelope), data, ...traceOf(envelope) };
+        return {
+          version: index + 1,
+          id: eventId,
+          time,
+          type,
+          name,
+          by: formatPrincipal(envelope),
+          data,
+          ...traceOf(envelope),
+        };
       }),
     };
   }

@@ -59,7 +59,8 @@ export const storySchema = summarySchema
         type: z.string(),
         name: z.string(),
         by: z.string().meta({
-          description: 'Who caused it: `customer:ID`, `operator:ID`, `service:NAME`, `anonymous`, `system` or `unknown`.',
+          description:
+            'Who caused it: `customer:ID`, `operator:ID`, `service:NAME`, `anonymous`, `system` or `unknown`.',
         }),
         data: z.unknown(),
         traceId,

@@ -1,6 +1,12 @@
 import { requireIdempotencyKey } from '@tradewind/chassis/http/idempotency.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
-import { defineRoute, type Caller, type IdempotencyKey, type Route, type RouteResponse } from '@tradewind/chassis/http/route.ts';
+import {
+  defineRoute,
+  type Caller,
+  type IdempotencyKey,
+  type Route,
+  type RouteResponse,
+} from '@tradewind/chassis/http/route.ts';
 import type { Part, PartContext } from '@tradewind/declaration/part.ts';
 import { describeRoute } from '@tradewind/declaration/routes/aggregate-routes.ts';
 import type { RouteSpec } from '@tradewind/declaration/routes/route.ts';

@@ -74,7 +74,10 @@ function tail(parent: Command, context: CommandContext, filters: readonly EventF
       parseCondition,
     )
     .option('--type <text>', 'show only events whose type contains this text')
-    .option('--by <who>', 'show only events that this caller caused, such as operator:olga, or any of a kind: operator, customer, system')
+    .option(
+      '--by <who>',
+      'show only events that this caller caused, such as operator:olga, or any of a kind: operator, customer, system',
+    )
     .addOption(
       new Option('-n, --lines <n>', 'number of past events to print')
         .argParser(wholeNumberParser(0, 10_000))

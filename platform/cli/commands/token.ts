@@ -38,7 +38,10 @@ export function token(program: Command, context: CommandContext): void {
         .conflicts('customer'),
     )
     .addOption(
-      new Option('--name <name>', 'id of the operator or listener, as events name them; each has its own rate limits and idempotency keys. Without it, events name you')
+      new Option(
+        '--name <name>',
+        'id of the operator or listener, as events name them; each has its own rate limits and idempotency keys. Without it, events name you',
+      )
         .default('cli')
         .conflicts('customer'),
     )
@@ -53,7 +56,10 @@ export function token(program: Command, context: CommandContext): void {
     });
 }
 
-function subjectOf({ customer, role, name }: Pick<Options, 'customer' | 'role' | 'name'>, actor?: string): TokenSubject {
+function subjectOf(
+  { customer, role, name }: Pick<Options, 'customer' | 'role' | 'name'>,
+  actor?: string,
+): TokenSubject {
   if (customer !== undefined) return { customer };
   if (name === '') throw new UserError('--name must not be empty');
   if (role === 'operator') return { operator: name, actor };

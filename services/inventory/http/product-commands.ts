@@ -5,7 +5,11 @@ import type { Clock } from '@tradewind/chassis/clock.ts';
 import { name, textLine } from '@tradewind/chassis/http/fields.ts';
 import { defineRoute, type RouteRequest, type RouteResponse, type Route } from '@tradewind/chassis/http/route.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
-import { IdempotentResponses, type RecoveredRequest, type RemakeResponse } from '@tradewind/event-store/idempotent-responses.ts';
+import {
+  IdempotentResponses,
+  type RecoveredRequest,
+  type RemakeResponse,
+} from '@tradewind/event-store/idempotent-responses.ts';
 import type { AppendEffects, EventStore, StoredResponse } from '@tradewind/event-store/port.ts';
 import type { Lineage } from '@tradewind/messages/envelope.ts';
 import { decodeEvent } from '@tradewind/contracts/codec.ts';

@@ -38,7 +38,8 @@ export function consumeNotifications(
     decodeCommand<'NotifyCustomer' | 'NotifyRefund'>,
     async ({ type, data }, envelope) => {
       const { orderId, customerId } = data;
-      const content = type === 'NotifyRefund' ? renderRefund(data) : { kind: data.kind, ...renderNotification(data, envelope) };
+      const content =
+        type === 'NotifyRefund' ? renderRefund(data) : { kind: data.kind, ...renderNotification(data, envelope) };
       const kind = type === 'NotifyRefund' ? 'order-refunded' : data.kind;
       const first = await model.keep({ orderId, customerId, ...content, at: clock.now() });
       told.inc({ kind, news: first ? 'yes' : 'no' });

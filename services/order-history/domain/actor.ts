@@ -57,7 +57,8 @@ export function correctRequester<Event extends Told>(trail: Event[]): Event[] {
 export function hideOperators<Event extends Told>(trail: Event[]): Event[] {
   return trail.map((each) => {
     if (!each.actor.startsWith('operator:')) return each;
-    const summary = each.event === 'SagaResumed' ? each.summary.replace(/ by .* with /, ` by ${STAFF} with `) : each.summary;
+    const summary =
+      each.event === 'SagaResumed' ? each.summary.replace(/ by .* with /, ` by ${STAFF} with `) : each.summary;
     return { ...each, actor: STAFF, summary };
   });
 }

@@ -74,8 +74,8 @@ export function memoryParkingLot({
     },
     async redrive(name, key, redrivenBy) {
       const group = durable.group(name);
-      for (const [each, entry] of group.keys) if (key === undefined || key === each)
-        Object.assign(entry, { wanted: true, redrivenBy });
+      for (const [each, entry] of group.keys)
+        if (key === undefined || key === each) Object.assign(entry, { wanted: true, redrivenBy });
       return group.parked(key).length;
     },
     async claim(name, holder, { ttlMs, limit }) {

@@ -98,7 +98,8 @@ export async function openPostgresParkingLot({
     list: (group, { key, state, limit }) => records(sql.LIST, [group, key ?? null, state ?? null, limit]),
     find,
     aside: (group) => query<ExcludedRecord & pg.QueryResultRow>(sql.ASIDE, [group]),
-    relocate: async (group, id, { partition, offset }) => void (await query(sql.RELOCATE, [group, id, partition, offset])),
+    relocate: async (group, id, { partition, offset }) =>
+      void (await query(sql.RELOCATE, [group, id, partition, offset])),
     close: () => pool.close(),
   };
 }

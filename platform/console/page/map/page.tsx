@@ -113,7 +113,13 @@ function LatestEvents({ events }: { events: SeenEvent[] | undefined }) {
         columns={['time', 'service', 'event', 'id', 'by']}
         rows={events?.map(({ id, at, service, name, correlationId, by }, place) => ({
           key: `${id} ${place}`,
-          cells: [<time>{formatTime(at)}</time>, <ServiceLink name={service} />, name, <IdLink id={correlationId} />, by],
+          cells: [
+            <time>{formatTime(at)}</time>,
+            <ServiceLink name={service} />,
+            name,
+            <IdLink id={correlationId} />,
+            by,
+          ],
         }))}
         empty={
           <>
