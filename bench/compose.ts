@@ -16,15 +16,6 @@ export const compose: Benchmark = async ({ short, say }) => {
   const [busy] = await measureInTurns({ ...options, sides: { [OURS]: side(PROGRAM), ...theirs }, say });
   return {
     title: 'The order saga in the compose topology',
-    ratiosOnly: [EMBEDDED, ...Object.keys(PEERS)],
-    headlines: [
-      {
-        what: 'orders settled',
-        label: 'Orders settled, as seven processes on Kafka and RabbitMQ',
-        peers: [],
-        readme: true,
-      },
-    ],
     method,
     runs: options.runs,
     limits: `${describeLimits(busy)} ${profile}`,

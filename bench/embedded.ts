@@ -28,15 +28,6 @@ export const embedded: Benchmark = async ({ short, long, say }) => {
   const peers = Object.keys(PEERS);
   return {
     title: 'The order saga in the embedded topology',
-    headlines: [
-      { what: 'orders settled', label: 'Orders settled, in one process', peers: ['DBOS', 'Restate'], readme: true },
-      {
-        what: 'placed → settled, p50',
-        label: 'From placed to settled, median, in one process',
-        peers: ['DBOS', 'Restate'],
-      },
-      { what: 'CPU per order', label: 'CPU per order, in one process', peers: ['DBOS', 'Restate'], readme: true },
-    ],
     method,
     runs: options.runs,
     limits: `At 80 in flight: ${describeLimits(busy)} ${profile}`,
@@ -88,4 +79,4 @@ const method =
   'the tables that are emptied or pruned. Every side flushes to the disk before it goes on. After each run the books of all are checked.';
 
 const profile =
-  'An order of ours passes through seven databases, with a durable log or queue between them; a peer has no such hops. `node bench/profile.ts` shows the cost by table, statement and function.';
+  'All our services share Node’s one thread, which is nearly always busy. An order of ours passes through seven databases, with a durable log or queue between them, and its events are stored three times: in their service, in the log and in the audit trail. A peer has no such hops. `node bench/profile.ts` shows the cost by table, statement and function.';
