@@ -18,6 +18,7 @@ import { compose } from './compose.ts';
 import { embedded } from './embedded.ts';
 import { eventStore } from './event-store.ts';
 import { growth } from './growth.ts';
+import { ledger } from './ledger/ledger.ts';
 import { observability } from './observability.ts';
 import { released } from './released.ts';
 import { replicas } from './replicas.ts';
@@ -47,6 +48,7 @@ export const benchmarks: Record<string, Benchmark> = {
   embedded,
   'event-store': eventStore,
   growth,
+  ledger,
   observability,
   released,
   replicas,

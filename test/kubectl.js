@@ -48,6 +48,7 @@ function get(kind, name) {
   if (kind === 'pods')
     return print({ items: readdirSync(folder).some((each) => each.startsWith('job-')) ? [pod()] : [] });
   if (kind === 'pod') return print(pod());
+  if (!existsSync(file(kind, name)) && words.includes('--ignore-not-found')) return print('');
   if (!existsSync(file(kind, name))) refuse(`${kind} "${name}" not found`);
   return print(read(`${kind}-${name}.json`));
 }
@@ -78,6 +79,7 @@ function portForward() {
 
 switch (verb) {
   case 'create':
+  case 'replace':
     create();
     break;
   case 'get':

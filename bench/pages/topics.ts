@@ -18,7 +18,7 @@ const inBalancing = (...names: string[]) => names.map((name) => `balancing/${nam
 
 const TOPICS: Topic[] = [
   ORDERS,
-  { file: 'storage', title: 'The event store and the brokers', benchmarks: ['event-store', 'brokers'] },
+  { file: 'storage', title: 'The event store and the brokers', benchmarks: ['event-store', 'brokers', 'ledger'] },
   {
     file: 'gateway',
     title: 'The gateway and load balancing',

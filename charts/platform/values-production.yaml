@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (f93a13f1). Once you edit it, it is left alone.
+# Written by `tradewind generate` (6d7d032e). Once you edit it, it is left alone.
 # To start from for production: three brokers, three RabbitMQ nodes, replicas, and a gateway that hands out no operators' tokens.
 # What you must set yourself: docs/kubernetes.md.
 gateway:
@@ -14,8 +14,11 @@ order-history: { replicas: 3, resources: *a1 }
 console: { replicas: 2, callers: [gateway, operator] }
 
 ledger:
-  # Each night, by the cluster's time. A check reads all stores and the whole log.
+  # Each night, by the cluster's time. A check goes on from the last one, and once a week reads everything (docs/invariants.md).
   schedule: "17 3 * * *"
+  scheduledArgs: [--allow-in-flight, --state, /var/lib/tradewind/ledger.state, --full-every, 7d]
+  storage: { size: 20Gi }
+  deadlineSeconds: 43200
   resources: { requests: { cpu: 500m, memory: 512Mi }, limits: { memory: 1Gi } }
 
 postgres:

@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (2cfd8b6a). Put your changes into a file of values.
+# Written by `tradewind generate` (f45348df). Put your changes into a file of values.
 
 # -- The only entry for clients. It also serves the console, which hands an operator's token to everybody: set `settings.CONSOLE_URL` to "" in production. This and the following services take the values of charts/service.
 # @default -- what it reaches
@@ -97,6 +97,7 @@ console:
   files: { identity.pem: { secret: identity, key: private.pem } }
   callers: [gateway]
   showsTraces: true
+  checksLedger: true
   settings:
     IDENTITY_KEY_FILE: /etc/tradewind/identity.pem
     TOKENS_ISSUER: tradewind-local
@@ -110,6 +111,7 @@ ledger:
   workload: CronJob
   args: [platform/cli/main.ts, ledger, check]
   scheduledArgs: [--allow-in-flight]
+  checksLedger: true
   databases:
     CUSTOMERS_DATABASE_URL: customers
     INVENTORY_DATABASE_URL: inventory

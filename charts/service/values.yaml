@@ -8,6 +8,13 @@ workload: Deployment
 schedule: ""
 # -- Added to `args` where there is a `schedule`.
 scheduledArgs: []
+# -- Seconds after which a Job of a `CronJob` is stopped.
+deadlineSeconds: 3600
+storage:
+  # -- For a `CronJob` with a `schedule`: size of a volume at /var/lib/tradewind that its Jobs pass on to each other; empty: none. It is made once, and outlives the release.
+  size: ""
+  # -- Storage class of that volume; empty: the cluster's default.
+  className: ""
 
 image:
   # -- Repository of the image; default: `tradewind/NAME`.
@@ -78,6 +85,8 @@ showsTraces: false
 
 # -- For the gateway: whether it also serves the routes of listeners, and of services in other releases (docs/deploy.md).
 findsRoutes: false
+# -- Whether the pods read the acknowledged breaches of the ledger, from the ConfigMap `ledger-acknowledgements` (docs/invariants.md).
+checksLedger: false
 
 # -- Clients that may reach the HTTP port: values of `app.kubernetes.io/name` in the same namespace.
 callers: []

@@ -6,11 +6,13 @@ import type { Breaches } from './breaches.ts';
 import type { CheckResult, InvariantResult } from './check-result.ts';
 import type { SagaProgress } from './saga-progress.ts';
 import type { LedgerSources, StoreRow } from './sources.ts';
-import type { StateTable } from './states.ts';
+import type { KeptTable, StateTable } from './tables.ts';
 
 /** One or more hand-written invariants, for checks that a keyed fold cannot express. */
 export interface Audit extends SystemInvariant, AuditDefinition<readonly Contract[], Named> {
   readonly kind: 'audit';
+  /** The source text by which a state file knows the audit again. Default: that of `begin`. */
+  readonly text?: string;
 }
 
 interface AuditDefinition<From extends readonly Contract[], Event> {
@@ -20,14 +22,28 @@ interface AuditDefinition<From extends readonly Contract[], Event> {
   readonly first?: From[number];
   /** The name prefixes of the levels that the audit reads. */
   readonly levels?: readonly string[];
+  /**
+   * Says that the audit can go on from an earlier check: it is then shown each event and record only once, and has in
+   * `context.keep` all that it needs of them later. A system with an audit that is not resumable is always read in full.
+   */
+  readonly resumable?: boolean;
   /** Creates the audit's state, once for each check. */
   begin(context: AuditContext): AuditRun<Event>;
 }
 
-export interface AuditContext extends Omit<LedgerSources, 'store'> {
+export interface AuditContext extends Omit<LedgerSources, 'store' | 'stamps'> {
   readonly system: System;
   /** Creates a table for states. Only states in tables can be spilled to disk. */
   table<State>(): StateTable<State>;
+  /** Opens a table that a continued check takes over. Its name must be unique in the audit. */
+  keep<State>(name: string): KeptTable<State>;
+  /** Creates a list of breaches that can be spilled to disk. */
+  breaches(): Breaches;
+  /**
+   * In a continued check, a time in epoch milliseconds: what has an earlier timestamp was there for the last check to
+   * read. In a full check it is undefined.
+   */
+  readonly continuedSince: number | undefined;
   /** Whether something with this timestamp (epoch ms) was certainly committed before the check began to read. */
   predatesCheck(at: number): boolean;
   /**
@@ -35,6 +51,8 @@ export interface AuditContext extends Omit<LedgerSources, 'store'> {
    * before any store was read, so that every store shows all their effects. Call it only in `findings`.
    */
   sagaProgress(id: string): SagaProgress | undefined;
+  /** Lists the ids whose sagas have not ended. Call it only in `findings`. */
+  unsettledSagas(): Iterable<[id: string, progress: SagaProgress]>;
 }
 
 export interface AuditRun<Event = Named> {

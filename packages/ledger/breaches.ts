@@ -1,16 +1,40 @@
-const KEPT = 10;
+import type { StateTable } from './tables.ts';
 
-/** Counts breaches, and keeps the details of the first few. */
+/** The most breaches that can be acknowledged at one time. */
+export const MAX_ACKNOWLEDGED = 50_000;
+/** The number of breaches of an invariant that a result names. */
+export const NAMED = 10;
+
+export interface Breach {
+  subject: string;
+  detail: string;
+  /** What tells this breach from another one of its subject, if that is not the detail. */
+  identity?: string;
+}
+
+/** Counts breaches, and lists as many as may be needed to find the first few that are not acknowledged. */
 export class Breaches {
-  readonly first: { subject: string; detail: string }[] = [];
   count = 0;
+  readonly #listed: StateTable<Breach>;
+
+  /** @param table where the breaches are listed. Default: in memory. */
+  constructor(table: StateTable<Breach> = new Map()) {
+    this.#listed = table;
+  }
 
   /**
    * Records a breach.
    * @param subject the stream, key or id that is wrong.
+   * @param identity what an acknowledgement goes by, in the place of the detail. Give it if the detail has figures that
+   * change in ordinary use, or if it stays the same when the breach gets worse.
    */
-  add(subject: string, detail: string): void {
+  add(subject: string, detail: string, identity?: string): void {
+    if (this.count < MAX_ACKNOWLEDGED + NAMED)
+      this.#listed.set(String(this.count), { subject, detail, ...(identity !== undefined && { identity }) });
     this.count += 1;
-    if (this.first.length < KEPT) this.first.push({ subject, detail });
+  }
+
+  *listed(): Iterable<Breach> {
+    for (const [, breach] of this.#listed.entries()) yield breach;
   }
 }

@@ -15,7 +15,16 @@ export interface CheckResult {
   duplicatesDelivered: number;
   /** The lines of the report between the invariants and the conclusion. */
   summary: string[];
+  /** The number of breaches that a person has acknowledged, if there are any. They break no invariant. */
+  acknowledgedBreaches?: number;
+  /** How much a check with a state file has read. */
+  reading?: Reading;
 }
+
+export type Reading =
+  | { kind: 'full'; why: string }
+  /** `since` is when the check before began, and `lastFull` when the last full one did, in RFC 3339 format. */
+  | { kind: 'continued'; since: string; lastFull: string };
 
 export interface InvariantResult {
   name: string;
@@ -36,8 +45,11 @@ export interface InvariantResult {
    * flight.
    */
   waiting?: number;
-  /** The number of breaches, and the first ten with their stream, key or id. */
-  breaches: { count: number; first: { subject: string; detail: string }[] };
+  /**
+   * The number of breaches, and the first ten with their stream, key or id. Those that are acknowledged are counted
+   * apart.
+   */
+  breaches: { count: number; first: { subject: string; detail: string }[]; acknowledged?: number };
 }
 
 /** Returns the exit code: 0 if all invariants hold, 1 for a breach, 3 if something is still in flight. */

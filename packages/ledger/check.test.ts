@@ -1,10 +1,17 @@
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { copyFileSync, mkdtempSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { afterAll, afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { viewStore } from '@tradewind/views/store/declared-port.ts';
 import { DurableViews } from '@tradewind/views/store/memory/store.ts';
+import { acknowledge, withdraw, type OpenBreach } from './acknowledgements/list.ts';
 import { audit } from './audit.ts';
 import { Breaches } from './breaches.ts';
 import { exitCode } from './check-result.ts';
+import type { CheckOptions } from './check.ts';
 import { broken, InnTestBed, lineOf } from './contract/inn-test-bed.ts';
 import {
   billing,
@@ -16,6 +23,7 @@ import {
   onlyConfirmedHold,
   rooms,
 } from './contract/inn.ts';
+import { checkWithState, verdictOf } from './contract/same-verdict.ts';
 import { formatCheckResult } from './format.ts';
 import { invariant } from './invariant.ts';
 import type { LedgerSources } from './sources.ts';
@@ -277,8 +285,9 @@ function beforeEachRead(sources: LedgerSources, act: () => Promise<void>): Ledge
     ...sources,
     log: { ...sources.log, ends: (topic) => act().then(() => sources.log.ends(topic)) },
     store: (name) => ({
-      read: () => later(() => sources.store(name).read()),
-      streams: (prefix) => later(() => sources.store(name).streams(prefix)),
+      ...sources.store(name),
+      read: (...given) => later(() => sources.store(name).read(...given)),
+      streams: (...given) => later(() => sources.store(name).streams(...given)),
     }),
   };
 }
@@ -339,5 +348,205 @@ describe('an audit', () => {
     await expect(bed.check()).rejects.toThrow('two invariants are called own');
     bed.system = inn(audit({ from: [rooms], first: rooms, begin }), audit({ from: [billing], first: billing, begin }));
     await expect(bed.check()).rejects.toThrow('both rooms and billing to be read first');
+  });
+});
+
+const neverHeldTwice = invariant('a room is not held twice', {
+  from: [rooms],
+  key: 'roomId',
+  initial: 0,
+  on: { Held: (holds) => holds + 1, Released: (holds) => holds - 1, Refused: (holds) => holds + 1, Cleaned: () => 0 },
+  always: true,
+  holds: (holds) => holds < 2 || 'it was wanted twice',
+});
+
+describe('a continued check', () => {
+  const folder = mkdtempSync(path.join(tmpdir(), 'tradewind-state-'));
+  let file: string;
+  let files = 0;
+  beforeEach(() => void (file = path.join(folder, `state-${(files += 1)}`)));
+  afterAll(() => rmSync(folder, { recursive: true }));
+  const goOn = (options: Partial<CheckOptions> = {}, sources = bed.sources) =>
+    checkWithState(file, (all) => bed.check(all, sources), options);
+
+  test.each([1, 2, 3, 4, 5, 6])(
+    'finds what a full one finds, whatever happens between and during the checks (seed %d)',
+    async (seed) => {
+      const random = seededRandom(seed);
+      const pick = <Item>(items: Item[]) => items[Math.floor(random.next() * items.length)]!;
+      const paidRooms = invariant('a held room is paid for', {
+        from: [rooms, billing],
+        key: 'roomId',
+        initial: 0,
+        on: {
+          Held: (due) => due + 1,
+          Released: (due) => due - 1,
+          Charged: (due) => due - 1,
+          Declined: (due) => due + (seed % 2),
+        },
+        holds: (due) => due === 0,
+      });
+      bed.system = inn(onlyConfirmedHold, neverHeldTwice, paidRooms);
+      const stopped = new Set<DeclaredService>();
+      const toggle = (service: DeclaredService) =>
+        stopped.delete(service) ? bed.open([service]) : stopped.add(service) && bed.replica(service.name).stop();
+      let guests = 0;
+      const book = () =>
+        bed.book(
+          `${pick(['poor', 'guest'])}-${(guests += 1)}`,
+          pick(['r1', 'r2', `r${guests}`, `r${guests}`, ...(seed > 4 ? ['haunted'] : [])]),
+        );
+      const acts = [book, book, book, () => bed.clean('r1'), () => toggle(billingService), () => toggle(deskService)];
+      const act = async () => {
+        await pick<() => Promise<unknown>>(acts)();
+        await bed.clock.sleep(pick([0, 0, 5, 50, 700]));
+      };
+      for (let round = 0; round < 8; round += 1) {
+        await goOn(
+          {},
+          beforeEachRead(bed.sources, async () => void (random.next() < 0.2 && (await act()))),
+        );
+        await act();
+        await bed.clock.sleep(0);
+        const continued = await verdictOf((options) => goOn(options));
+        expect(continued.reading?.kind).toBe('continued');
+        expect(continued.found).toEqual((await verdictOf((options) => bed.check(options))).found);
+      }
+    },
+  );
+
+  test('judges nothing that is old and was right, says so, and leaves that to the full check that is due', async () => {
+    await bookThree();
+    await goOn();
+    await bed.stop();
+    rewrite('rooms', (event) => (isAt(event, 'room-r1', 1) ? [] : [event]));
+    viewRows().delete('ada');
+    const result = await goOn({ now: bed.clock.now() + 999, fullEveryMs: 1_000 });
+    expect(formatCheckResult(result)).toMatch(/changed in place shows only in a full check.*\nThe ledger holds\.$/);
+    const full = await goOn({ now: bed.clock.now() + 1_000, fullEveryMs: 1_000 });
+    expect(full.reading).toEqual({ kind: 'full', why: 'a full check is due' });
+    const next = await goOn({ now: bed.clock.now() + 1_001, fullEveryMs: 1_000 });
+    expect(next.reading?.kind).toBe('continued');
+    expect(Object.keys(broken(next))).toEqual(expect.arrayContaining(['streams-gap-free', 'views-equal-their-fold']));
+    expect(broken(next)).toEqual(broken(full));
+  });
+
+  test('finds a wrong row of a view among the new ones', async () => {
+    await bookThree();
+    await goOn();
+    await bed.book('dee');
+    await bed.settle();
+    viewRows().set('dee', { ...viewRows().get('dee')!, row: '{"last":"held","events":7}' });
+    expect(broken(await goOn())).toEqual({ 'views-equal-their-fold': expect.stringMatching(/^desk.latest dee/) });
+  });
+
+  const withLog = (log: Partial<LedgerSources['log']>) => ({ ...bed.sources, log: { ...bed.sources.log, ...log } });
+  const changes: [what: string, how: () => LedgerSources | void, why: RegExp][] = [
+    ['a store went back', () => void bed.memory.of('rooms').store.events.pop(), /store of rooms has gone back/],
+    ['a store has other events', () => rewrite('rooms', (event) => [{ ...event, id: 'other' }]), /store of rooms/],
+    [
+      'a database is another',
+      () => ({ ...bed.sources, stamps: () => Promise.resolve({ desk: '2' }) }),
+      /database desk/,
+    ],
+    ['the log is lost', () => withLog({ ends: () => Promise.resolve([]) }), /log has gone back/],
+    [
+      'the log was filled anew',
+      () =>
+        withLog({
+          read: async (...given) =>
+            (await bed.sources.log.read(...given)).map((each) => ({ ...each, at: each.at + 1 })),
+        }),
+      /log has gone back/,
+    ],
+    ['an invariant is new', () => void (bed.system = inn(neverHeldTwice)), /invariants has changed/],
+    [
+      'an audit cannot go on',
+      () => void (bed.system = inn(audit({ from: [], begin: () => ({ findings: () => [] }) }))),
+      /place 1 .* not resumable/,
+    ],
+    [
+      'the file is damaged',
+      () => truncateSync(file, Math.floor(statSync(file).size / 8_192) * 4_096),
+      /no check to go on from/,
+    ],
+  ];
+  test.each(changes)('starts anew by itself if %s', async (_, how, why) => {
+    await bookThree();
+    await goOn();
+    await bed.stop();
+    const sources = how() ?? bed.sources;
+    const { reading, found } = await verdictOf((options) => goOn(options, sources));
+    expect(reading).toEqual({ kind: 'full', why: expect.stringMatching(why) });
+    expect(found).toEqual((await verdictOf((options) => bed.check(options, sources))).found);
+  });
+
+  test('goes on from the check before one that was killed, and keeps a second check out meanwhile', async () => {
+    await bookThree();
+    const since = new Date(bed.clock.now()).toISOString();
+    await goOn();
+    await bed.book('dee');
+    await bed.settle();
+    const remains = `${file}-killed`;
+    await goOn({
+      onProgress(doing) {
+        if (doing === 'judging') for (const ending of ['', '-journal']) copyFileSync(file + ending, remains + ending);
+      },
+    });
+    file = remains;
+    const { reading, found } = await verdictOf((options) => goOn(options));
+    expect(reading).toMatchObject({ kind: 'continued', since });
+    expect(found).toEqual((await verdictOf((options) => bed.check(options))).found);
+    await expect(checkWithState(file, () => goOn())).rejects.toMatchObject({ code: 'ledger-state-in-use' });
+  });
+
+  test('leaves a file alone that is not its own', async () => {
+    writeFileSync(file, 'a letter');
+    await expect(goOn()).rejects.toThrow('is not the state of a ledger check');
+    expect(readFileSync(file, 'utf8')).toBe('a letter');
+  });
+});
+
+describe('an acknowledged breach', () => {
+  const signed = { by: 'olga', at: '2026-01-01T00:00:00.000Z', reason: 'settled' };
+  async function acknowledgeAll(options: Partial<CheckOptions> = {}) {
+    const breaches: OpenBreach[] = [];
+    await bed.check({ ...options, onBreach: (breach) => breaches.push(breach) });
+    return acknowledge([], breaches, signed);
+  }
+
+  test('is counted and fails no check, however many there are, until a new one comes or it is withdrawn', async () => {
+    const lost = Array.from({ length: 25 }, (_, index) => `lost-${index}`);
+    const acknowledgements = await acknowledgeAll({ acknowledged: () => lost });
+    const settled = await bed.check({ acknowledged: () => lost, acknowledgements });
+    expect([exitCode(settled), settled.acknowledgedBreaches]).toEqual([0, 25]);
+    expect(formatCheckResult(settled)).toMatch(/^✓ acknowledged-writes-exist .* acknowledged 25$/m);
+    const later = await bed.check({ acknowledged: () => [...lost, 'new'], acknowledgements });
+    expect(lineOf(later, 'acknowledged-writes-exist')).toMatchObject({
+      holds: false,
+      breaches: { count: 1, first: [{ subject: 'new' }], acknowledged: 25 },
+    });
+    const again = await bed.check({
+      acknowledged: () => lost,
+      acknowledgements: withdraw(acknowledgements, 1, signed),
+    });
+    expect(lineOf(again, 'acknowledged-writes-exist')?.breaches.count).toBe(25);
+  });
+
+  test('does not hide that the same key is broken again, and outlasts its ordinary events', async () => {
+    bed.system = inn(neverHeldTwice);
+    await bookThree();
+    rewrite('rooms', (event) => [isAt(event, 'room-r1', 2) ? { ...event, id: 'other' } : event]);
+    const acknowledgements = await acknowledgeAll();
+    await bed.clean('r1');
+    await bed.settle();
+    expect(await bed.check({ acknowledgements })).toMatchObject({ holds: true, acknowledgedBreaches: 2 });
+    for (const guest of ['dee', 'eve']) await bed.book(guest, 'r1');
+    await bed.settle();
+    rewrite('rooms', (event) => [isAt(event, 'room-r1', 3) ? { ...event, id: 'another' } : event]);
+    expect(broken(await bed.check({ acknowledgements }))).toEqual({
+      'log-holds-every-event': 'room-r1: the log has other events than the store',
+      'a-room-is-not-held-twice': 'r1: it was wanted twice (and once more since)',
+    });
   });
 });

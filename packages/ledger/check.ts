@@ -1,12 +1,15 @@
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { findRepeated, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import type { Acknowledgement, OpenBreach } from './acknowledgements/list.ts';
+import { BreachSieve } from './acknowledgements/sieve.ts';
 import type { Audit, AuditContext, AuditRun, Finding } from './audit.ts';
+import { Breaches } from './breaches.ts';
 import type { CheckResult, InvariantResult } from './check-result.ts';
+import { begin, type Continuing } from './continuing/begin.ts';
 import { defaultSummary } from './format.ts';
 import { gatherStore, gatherTopic, type Listener } from './gather.ts';
 import { acknowledged } from './general/acknowledged.ts';
-import { gapFree } from './general/gap-free.ts';
 import { LogHoldsEvents } from './general/log-holds-events.ts';
 import { Sagas } from './general/sagas/sagas.ts';
 import { Streams } from './general/streams.ts';
@@ -17,13 +20,19 @@ import { States } from './states.ts';
 /** How much later than its timestamp an event may be committed, including the skew between two machines' clocks. */
 const MARGIN_MS = 30_000;
 
-export interface CheckOptions {
+export interface CheckOptions extends Continuing {
   /** Epoch milliseconds at which the reading begins; Infinity when nothing runs any more. */
   now: number;
   /** Ids that clients were told are accepted. Called before anything is read. */
   acknowledged?: (() => Iterable<string>) | undefined;
-  /** The storage for this check's states. Default: all in memory. */
+  /** The storage for this check's states. Default: all in memory. If it has a file, the check goes on from the last one. */
   states?: States;
+  /** The breaches that people have settled. */
+  acknowledgements?: readonly Acknowledgement[] | undefined;
+  /** Called with each breach that is not acknowledged, up to as many as could be. */
+  onBreach?: ((breach: OpenBreach) => void) | undefined;
+  /** Called with a few words whenever the check turns to something else. */
+  onProgress?: ((doing: string) => void) | undefined;
 }
 
 /**
@@ -33,28 +42,55 @@ export interface CheckOptions {
  * @throws CodedError `declaration-invalid`, and what a source throws when it does not answer.
  */
 export async function check(system: System, sources: LedgerSources, options: CheckOptions): Promise<CheckResult> {
-  const { now, states = new States() } = options;
-  const context: AuditContext = {
+  const { now, states = new States(), onProgress = () => undefined } = options;
+  const audits = auditsOf(system);
+  const services = inReadingOrder(system, audits);
+  const { last, next, reading } = states.file
+    ? await begin({ system, audits, file: states.file }, sources, options)
+    : {};
+  // One margin is for what was not committed yet, and one for what the last check found too recent to judge.
+  const continuedSince = last && Math.floor(last.at - 2 * MARGIN_MS);
+  const contextOf = (owner: string): AuditContext => ({
     ...sources,
     system,
+    continuedSince,
     table: () => states.table(),
+    keep: (name) => states.keep(`${name} of ${owner}`),
+    breaches: () => new Breaches(states.table()),
     predatesCheck: (at) => at < now - MARGIN_MS,
     sagaProgress: (id) => sagas.progressOf(id),
-  };
-  const sagas = new Sagas(context);
+    unsettledSagas: () => sagas.unsettled(),
+  });
+  const context = contextOf('the ledger');
+  const sagas: Sagas = new Sagas(context);
   const streams = new Streams(context);
   const log = new LogHoldsEvents(streams, context);
-  const audits = auditsOf(system);
-  const declared = audits.map((each) => ({ ...each, run: each.begin(context) }));
+  const declared = audits.map((each, index) => ({ ...each, run: each.begin(contextOf(`invariant ${index + 1}`)) }));
   const judgesIds = !declared.some(({ run }) => run.on?.acknowledged);
-  const general: AuditRun[] = [
-    gapFree(streams),
-    log,
-    acknowledged(streams, context, judgesIds),
-    sagas,
-    viewsEqualFold(context),
-  ];
-  const listeners: Listener[] = [
+  const general: AuditRun[] = [log, acknowledged(streams, context, judgesIds), sagas, viewsEqualFold(context)];
+  const listeners = listenersOf([streams, ...general], declared);
+  const gathering = { sources, listeners, last, next, responsesSince: continuedSince };
+
+  showAcknowledged(options, listeners);
+  await sagas.beforeStores(sources, last);
+  for (const each of services) {
+    onProgress(`reading the store of ${each.name}`);
+    await gatherStore(each, gathering);
+  }
+  await sagas.afterStores(sources, last);
+  await log.afterStores();
+  for (const each of services) {
+    onProgress(`reading the log of ${each.name}`);
+    await gatherTopic(each, gathering);
+  }
+  onProgress('judging');
+  const result = await conclude([...general, ...declared.map(({ run }) => run)], context, log, options);
+  if (next) states.commit(JSON.stringify(next));
+  return { ...result, ...(reading && { reading }) };
+}
+
+function listenersOf(general: Pick<AuditRun, 'on'>[], declared: (Audit & { run: AuditRun })[]): Listener[] {
+  return [
     ...general.map(({ on = {} }) => ({ on })),
     ...declared.map(({ run: { on = {} }, from, levels = [] }) => ({
       on,
@@ -62,14 +98,10 @@ export async function check(system: System, sources: LedgerSources, options: Che
       services: from.map(({ service }) => service),
     })),
   ];
+}
 
+function showAcknowledged(options: CheckOptions, listeners: Listener[]): void {
   for (const id of options.acknowledged?.() ?? []) for (const { on } of listeners) on.acknowledged?.(id);
-  const services = inReadingOrder(system, audits);
-  await sagas.beforeStores(sources);
-  for (const each of services) await gatherStore(each, sources, listeners);
-  await sagas.afterStores(sources);
-  for (const each of services) await gatherTopic(each, sources, listeners);
-  return conclude([...general, ...declared.map(({ run }) => run)], context, log.duplicates);
 }
 
 function auditsOf({ name, invariants = [] }: System): Audit[] {
@@ -85,37 +117,53 @@ function inReadingOrder({ name, services }: System, audits: Audit[]): DeclaredSe
   return [...stores.filter((each) => each.name === first), ...stores.filter((each) => each.name !== first)];
 }
 
-async function conclude(runs: AuditRun[], context: AuditContext, duplicatesDelivered: number): Promise<CheckResult> {
+async function conclude(
+  runs: AuditRun[],
+  context: AuditContext,
+  log: LogHoldsEvents,
+  { acknowledgements, onBreach }: CheckOptions,
+): Promise<CheckResult> {
   const findings: Finding[] = [];
   for (const run of runs) findings.push(...(await run.findings()));
   const repeated = findRepeated(findings.map(({ name }) => name));
   if (repeated) refuseDeclaration(`two invariants are called ${repeated}: rename one`);
+  const sieve = new BreachSieve(acknowledgements, onBreach);
   const invariants = ['always', 'settled']
     .flatMap((kind) => findings.filter((each) => each.kind === kind))
-    .map(toResult);
+    .map((each) => toResult(each, sieve));
+  const acknowledgedBreaches = invariants.reduce((sum, { breaches }) => sum + (breaches.acknowledged ?? 0), 0);
   const verdict = {
     holds: invariants.every((each) => each.holds),
     inFlight: Math.max(...invariants.map((each) => each.inFlight)),
     invariants,
+    ...(acknowledgedBreaches > 0 && { acknowledgedBreaches }),
   };
-  const result = { ...verdict, parkedRecords: await countParked(context), duplicatesDelivered, summary: [] };
+  const result = {
+    ...verdict,
+    parkedRecords: await countParked(context),
+    duplicatesDelivered: log.duplicates,
+    summary: [],
+  };
   const own = runs.flatMap((run) => run.summarize?.(result) ?? []);
   const summary = own.length > 0 ? own.flatMap(({ lines }) => lines) : defaultSummary(result);
   return Object.assign({}, result, ...own.map(({ fields }) => fields), verdict, { summary }) as CheckResult;
 }
 
-function toResult({ name, says, kind, judged, of, inFlight, waiting, breaches }: Finding): InvariantResult {
-  const { count, first } = breaches;
+function toResult(
+  { name, says, kind, judged, of, inFlight, waiting, breaches: all }: Finding,
+  sieve: BreachSieve,
+): InvariantResult {
+  const breaches = sieve.sift(name, all);
   return {
     name,
     says,
     kind,
-    holds: count === 0,
+    holds: breaches.count === 0,
     judged,
     of,
     inFlight,
     ...(waiting && { waiting }),
-    breaches: { count, first },
+    breaches,
   };
 }
 

@@ -6,16 +6,39 @@ const SHOWN = 3;
 export function formatCheckResult(result: CheckResult): string {
   const width = Math.max(...result.invariants.map((each) => each.name.length));
   const judged = Math.max(...result.invariants.map((each) => counted(each).length));
-  return [...result.invariants.map((each) => line(each, width, judged)), '', ...result.summary, conclusion(result)]
+  return [
+    ...result.invariants.map((each) => line(each, width, judged)),
+    '',
+    ...result.summary,
+    ...notes(result),
+    conclusion(result),
+  ]
     .map(printable)
     .join('\n');
 }
 
 function line(invariant: InvariantResult, width: number, judged: number): string {
-  const { holds, name, inFlight, waiting = 0, says } = invariant;
+  const { holds, name, inFlight, waiting, says, breaches } = invariant;
   const start = `${holds ? '✓' : '✗'} ${name.padEnd(width)}  ${counted(invariant).padStart(judged)}`;
-  const flying = inFlight > 0 ? `  in flight ${number(inFlight)}` : '';
-  return `${start}  ${holds ? says : broken(invariant)}${flying}${waiting > 0 ? `  waiting ${number(waiting)}` : ''}`;
+  const counts = Object.entries({ 'in flight': inFlight, waiting, acknowledged: breaches.acknowledged }).flatMap(
+    ([what, count]) => (count ? [`${what} ${number(count)}`] : []),
+  );
+  return [start, holds ? says : broken(invariant), ...counts].join('  ');
+}
+
+function notes({ acknowledgedBreaches: count, reading }: CheckResult): string[] {
+  const lines = count ? [`Acknowledged: ${formatBreaches(count)} (tradewind ledger acknowledgements).`] : [];
+  if (reading?.kind === 'full') lines.push(`Everything was read, since ${reading.why}.`);
+  if (reading?.kind === 'continued')
+    lines.push(
+      `Continued from the check of ${reading.since}. Older data that was changed in place shows only in a full check; the last was at ${reading.lastFull}.`,
+    );
+  return lines;
+}
+
+/** Formats a count such as `1 breach` or `1,200 breaches`. */
+export function formatBreaches(count: number): string {
+  return `${number(count)} ${count === 1 ? 'breach' : 'breaches'}`;
 }
 
 function counted({ judged, of }: InvariantResult): string {
@@ -33,7 +56,7 @@ function broken({ breaches: { count, first } }: InvariantResult): string {
     .map(({ subject, detail }) => `${subject}: ${detail}`)
     .join('; ');
   const more = count > SHOWN ? `; and ${number(count - SHOWN)} more` : '';
-  return `${number(count)} ${count === 1 ? 'breach' : 'breaches'}: ${shown}${more}`;
+  return `${formatBreaches(count)}: ${shown}${more}`;
 }
 
 /** Returns the report's summary lines for a system whose audits provide none. */

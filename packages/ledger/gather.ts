@@ -1,12 +1,15 @@
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import type { LogRecord } from '@tradewind/log/port.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
+import { partitionName } from '@tradewind/views/store/port.ts';
 import type { Handlers, Observation } from './audit.ts';
+import type { Checkpoint, LastRecord } from './continuing/checkpoint.ts';
 import { readPartition } from './read-partition.ts';
-import type { LedgerSources } from './sources.ts';
+import type { LedgerSources, StoreProgress } from './sources.ts';
 
 /** A set of handlers, and the services whose data they get. Without `services`, that is every service. */
 export interface Listener {
@@ -15,13 +18,31 @@ export interface Listener {
   levels?: readonly string[];
 }
 
+/** What one check reads, and for whom. */
+export interface Gathering {
+  sources: LedgerSources;
+  listeners: Listener[];
+  /** The checkpoint that the check goes on from. */
+  last?: Checkpoint | undefined;
+  /** The checkpoint to move on, if the check has a state file. */
+  next?: Checkpoint | undefined;
+  responsesSince: number | undefined;
+}
+
 /** Reads a service's store, and passes each row to the service's listeners in their order. */
-export async function gatherStore(declared: DeclaredService, sources: LedgerSources, all: Listener[]): Promise<void> {
+export async function gatherStore(declared: DeclaredService, gathering: Gathering): Promise<void> {
   const { name: service } = declared;
+  const { sources, listeners: all, last, next, responsesSince } = gathering;
+  const progress: StoreProgress | undefined = next && {
+    from: last?.stores[service],
+    responsesSince,
+    reached: (cursor) => void (next.stores[service] = cursor),
+  };
   const listeners = listenersOf(service, all);
   const show = createDispatcher(listeners);
   const decode = createDecode(declared);
-  for await (const row of sources.store(service).read(listeners.flatMap(({ levels = [] }) => levels)))
+  const prefixes = listeners.flatMap(({ levels = [] }) => levels);
+  for await (const row of sources.store(service).read(prefixes, progress))
     if (row.type === 'event') show({ type: 'event', service, envelope: row.envelope, event: decode(row.envelope) });
     else if (row.type === 'level') showLevel({ ...row, service }, listeners);
     else show({ ...row, service });
@@ -36,14 +57,24 @@ function showLevel(seen: Extract<Observation, { type: 'level' }>, listeners: Lis
  * Passes a service's topic to its listeners, up to the end that it had at the start, since a running system keeps
  * writing.
  */
-export async function gatherTopic(declared: DeclaredService, { log }: LedgerSources, all: Listener[]): Promise<void> {
+export async function gatherTopic(declared: DeclaredService, gathering: Gathering): Promise<void> {
+  const { sources, listeners: all, last, next } = gathering;
   const { name: service } = declared;
   const show = createDispatcher(listenersOf(service, all));
   const decode = createDecode(declared);
   const topic = topicOf(service);
-  for (const ends of await log.ends(topic))
-    for await (const page of readPartition(log, topic, ends))
+  for (const ends of await sources.log.ends(topic)) {
+    const name = partitionName({ topic, ...ends });
+    const first = Math.max(ends.first, (last?.log[name]?.offset ?? -1) + 1);
+    for await (const page of readPartition(sources.log, topic, { ...ends, first })) {
       for (const record of page) show({ type: 'record', service, record, event: decode(record.envelope) });
+      if (next && page.length > 0) next.log[name] = toLastRecord(page.at(-1)!);
+    }
+  }
+}
+
+function toLastRecord({ topic, partition, offset, at, envelope }: LogRecord): LastRecord {
+  return { topic, partition, offset, at, id: envelope.id };
 }
 
 function listenersOf(service: string, all: Listener[]): Listener[] {

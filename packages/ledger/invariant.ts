@@ -72,6 +72,10 @@ export function invariant<C extends Contract, State, Name extends EventName<C>>(
   return {
     kind: 'audit',
     from: from.filter(({ service }) => services.has(service)),
+    resumable: true,
+    text: JSON.stringify({ ...definition, from: undefined }, (_, value: unknown) =>
+      typeof value === 'function' ? String(value) : value,
+    ),
     begin: (context) => new KeyedRun(fold, context),
   };
 }

@@ -3,10 +3,11 @@ import type { EventFacts } from '@tradewind/declaration/handled-events.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import type { AuditContext, AuditRun, Finding, Handlers } from './audit.ts';
-import { Breaches } from './breaches.ts';
+import type { Breach } from './breaches.ts';
+import { Correlations } from './correlations.ts';
 import { findNonJson } from './json.ts';
 import { slower, type SagaProgress } from './saga-progress.ts';
-import type { StateTable } from './states.ts';
+import type { KeptTable, StateTable } from './tables.ts';
 
 type Handle = (state: unknown, data: unknown, event: EventFacts & { key: string }) => unknown;
 
@@ -22,8 +23,16 @@ export interface KeyedFold extends Pick<Finding, 'name' | 'says' | 'of'> {
   always: boolean;
 }
 
-/** A key's folded state, or the first problem that stopped its fold. */
-type Entry = { state: unknown } | { problem: string };
+interface Entry {
+  /** The key's folded state. It is absent once a handler has failed. */
+  state?: unknown;
+  /** The first problem: the failure of a handler, or a breach of an invariant that must always hold. */
+  problem?: string;
+  /** The problem after the key's latest event. */
+  current?: string | undefined;
+  /** How often the key has had another problem since, or an event that could not be folded. */
+  later?: number;
+}
 
 /** This many initial states are checked for being JSON, so that the mistake shows long before a state is spilled. */
 const STATES_CHECKED = 200;
@@ -34,13 +43,10 @@ export class KeyedRun implements AuditRun {
   readonly #fold: KeyedFold;
   readonly #context: AuditContext;
   readonly #initial: string;
-  readonly #entries: StateTable<Entry>;
-  /**
-   * All pairs of a key and a correlation id of its events. A key may have any number of correlation ids, so they are
-   * kept outside the key's entry.
-   */
-  readonly #correlations: StateTable<[key: string, id: string]>;
-  readonly #breaches = new Breaches();
+  readonly #entries: KeptTable<Entry>;
+  readonly #correlations: Correlations;
+  /** The events whose key could not be worked out, by their id. */
+  readonly #keyless: StateTable<Breach>;
   #checked = 0;
 
   readonly on: Handlers = {
@@ -51,9 +57,9 @@ export class KeyedRun implements AuditRun {
       if (!found || !event) return;
       const { subject: stream, time, correlationid: id } = envelope;
       const facts = { service, type: event.type, stream, time };
-      for (const key of this.#keysOf(event.data, facts)) {
+      for (const key of this.#keysOf(event.data, facts, envelope.id)) {
         this.#apply(found.handle, event.data, { ...facts, key });
-        if (!this.#fold.always && id !== key) this.#correlations.set(`${id.length} ${id}${key}`, [key, id]);
+        if (!this.#fold.always && id !== key) this.#correlations.add(id, key);
       }
     },
   };
@@ -62,70 +68,78 @@ export class KeyedRun implements AuditRun {
     this.#fold = fold;
     this.#context = context;
     this.#initial = JSON.stringify(fold.initial);
-    this.#entries = context.table();
-    this.#correlations = context.table();
+    this.#entries = context.keep('states');
+    this.#correlations = new Correlations(context.keep('correlations'));
+    this.#keyless = context.keep('keyless events');
   }
 
-  findings(): Finding[] {
+  async findings(): Promise<Finding[]> {
     const { name, says, of, always } = this.#fold;
-    const unsettled = this.#findUnsettled();
-    const counts = { ended: 0, waiting: 0, 'in-flight': 0 };
-    for (const [key, entry] of this.#entries.entries()) {
-      const progress = always ? 'ended' : slower(unsettled.get(key), this.#context.sagaProgress(key));
-      counts[progress === 'ended' ? this.#judge(key, entry) : progress] += 1;
-    }
-    const { ended: judged, waiting, 'in-flight': inFlight } = counts;
-    return [
-      { name, says, kind: always ? 'always' : 'settled', judged, of, inFlight, waiting, breaches: this.#breaches },
-    ];
+    const breaches = this.#context.breaches();
+    for (const [, { subject, detail }] of this.#keyless.entries()) breaches.add(subject, detail);
+    const unsettled = always ? undefined : this.#findUnsettled();
+    const sums = await this.#entries.review((entry, key) => {
+      const { progress, problem } = this.#judge(entry, unsettled?.get(key));
+      if (problem !== undefined) breaches.add(key, problem, `${entry.later ?? 0} after ${entry.problem ?? problem}`);
+      return { counts: { [progress]: 1 }, open: progress !== 'ended' || problem !== undefined };
+    });
+    const { ended: judged = 0, waiting = 0, 'in-flight': inFlight = 0 } = sums;
+    return [{ name, says, kind: always ? 'always' : 'settled', judged, of, inFlight, waiting, breaches }];
   }
 
-  #keysOf(data: unknown, facts: EventFacts): Iterable<string> {
+  #keysOf(data: unknown, facts: EventFacts, eventId: string): Iterable<string> {
     const { key } = this.#fold;
     try {
       const chosen = typeof key === 'string' ? [(data as Record<string, unknown>)[key]] : (key(data, facts) ?? []);
       return new Set([chosen].flat().map(toKey));
     } catch (error) {
-      this.#breaches.add(facts.stream, `the key of ${facts.type} failed: ${errorMessage(error)}`);
+      const detail = `the key of ${facts.type} failed: ${errorMessage(error)}`;
+      this.#keyless.set(eventId, { subject: facts.stream, detail });
       return [];
     }
   }
 
   #apply(handle: Handle, data: unknown, facts: EventFacts & { key: string }): void {
     const before = this.#entries.get(facts.key) ?? { state: JSON.parse(this.#initial) as unknown };
-    if ('problem' in before) return;
+    if (before.state === undefined) return this.#entries.set(facts.key, { ...before, later: (before.later ?? 0) + 1 });
     let state: unknown;
     try {
       state = handle(before.state, data, facts);
     } catch (error) {
-      return this.#entries.set(facts.key, { problem: `the handler of ${facts.type} failed: ${errorMessage(error)}` });
+      const failure = `the handler of ${facts.type} failed: ${errorMessage(error)}`;
+      return this.#entries.set(facts.key, nextEntry(before, undefined, failure));
     }
     const found = (this.#checked += 1) <= STATES_CHECKED || state === undefined ? findNonJson(state) : undefined;
     if (found)
       refuseDeclaration(`${this.#fold.subject} must return a state that is JSON on ${facts.type}, without ${found}`);
-    const problem = this.#fold.always ? this.#findProblem(state) : undefined;
-    this.#entries.set(facts.key, problem === undefined ? { state } : { problem });
+    this.#entries.set(facts.key, nextEntry(before, state, this.#fold.always ? this.#findProblem(state) : undefined));
   }
 
-  /** Returns the keys that have an event of a saga which has not ended. */
+  /** Returns the keys that are the id of a saga which has not ended, or have an event of one. They become due. */
   #findUnsettled(): StateTable<SagaProgress> {
     const unsettled = this.#context.table<SagaProgress>();
-    for (const [, [key, id]] of this.#correlations.entries()) {
-      const progress = this.#context.sagaProgress(id) ?? 'ended';
-      if (progress !== 'ended') unsettled.set(key, slower(unsettled.get(key), progress));
+    const note = (key: string, progress: SagaProgress): void => {
+      const entry = this.#entries.get(key);
+      if (!entry) return;
+      this.#entries.set(key, entry);
+      unsettled.set(key, slower(unsettled.get(key), progress));
+    };
+    for (const [id, progress] of this.#context.unsettledSagas()) {
+      note(id, progress);
+      for (const key of this.#correlations.keysOf(id)) note(key, progress);
     }
     return unsettled;
   }
 
-  #judge(key: string, entry: Entry): SagaProgress {
+  #judge(entry: Entry, unsettled: SagaProgress | undefined): { progress: SagaProgress; problem?: string | undefined } {
+    if (unsettled) return { progress: unsettled };
+    if (entry.problem !== undefined) return { progress: 'ended', problem: describe(entry) };
     try {
-      if ('state' in entry && this.#fold.settled && !this.#fold.settled(entry.state)) return 'in-flight';
-      const problem = 'state' in entry ? this.#findProblem(entry.state) : entry.problem;
-      if (problem !== undefined) this.#breaches.add(key, problem);
+      if (this.#fold.settled && !this.#fold.settled(entry.state)) return { progress: 'in-flight' };
+      return { progress: 'ended', problem: this.#findProblem(entry.state) };
     } catch (error) {
-      this.#breaches.add(key, `"settled" failed: ${errorMessage(error)}`);
+      return { progress: 'ended', problem: `"settled" failed: ${errorMessage(error)}` };
     }
-    return 'ended';
   }
 
   #findProblem(state: unknown): string | undefined {
@@ -139,6 +153,18 @@ export class KeyedRun implements AuditRun {
       return `"holds" failed: ${errorMessage(error)}`;
     }
   }
+}
+
+/** The fold goes on after a breach, so that a later one does not hide behind the first once that is acknowledged. */
+function nextEntry(before: Entry, state: unknown, current: string | undefined): Entry {
+  if (before.problem === undefined) return current === undefined ? { state } : { state, problem: current, current };
+  const isNew = current !== undefined && current !== before.current;
+  return { state, problem: before.problem, current, later: (before.later ?? 0) + Number(isNew) };
+}
+
+function describe({ state, problem, later }: Entry): string | undefined {
+  if (!later || state === undefined) return problem;
+  return `${problem} (and ${later === 1 ? 'once' : `${later} times`} more since)`;
 }
 
 function toKey(value: unknown): string {

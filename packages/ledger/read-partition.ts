@@ -1,7 +1,7 @@
 import type { LogRecord, PartitionEnds } from '@tradewind/log/port.ts';
 import type { LedgerSources } from './sources.ts';
 
-const PAGE = 2_000;
+const PAGE = 500;
 
 /** Yields the records of a partition from `first` to before `next`, in pages. */
 export async function* readPartition(

@@ -13,6 +13,8 @@ export interface LedgerSources {
   /** Lists the records that the consumer groups of all services have parked or dropped. */
   setAside(): AsyncIterable<ExcludedRecord & { group: string }>;
   open<Reader>(source: OwnSource<Reader>): Reader;
+  /** Returns a text for each database, which changes whenever the database may have gone back. */
+  stamps?(): Promise<Record<string, string>>;
 }
 
 /** The event store of one service. */
@@ -20,10 +22,35 @@ export interface StoreSource {
   /**
    * Reads the whole store as of one instant. Events come in the order of their commits.
    * @param levels the name prefixes of the levels to read.
+   * @param progress for a check with a state file: which events and responses to leave out.
    */
-  read(levels?: readonly string[]): AsyncIterable<StoreRow>;
-  /** The streams whose names start with `prefix`, as of one instant. */
-  streams(prefix: string): AsyncIterable<{ stream: string; version: number }>;
+  read(levels?: readonly string[], progress?: StoreProgress): AsyncIterable<StoreRow>;
+  /**
+   * The streams whose names start with `prefix`, as of one instant.
+   * @param after leaves out the streams that have no event above this cursor's mark.
+   */
+  streams(prefix: string, after?: StoreCursor): AsyncIterable<{ stream: string; version: number }>;
+  /** Whether the store still has this event at this position. */
+  has?(event: NonNullable<StoreCursor['last']>): Promise<boolean>;
+}
+
+/** Which events of a store were read. */
+export interface StoreCursor {
+  /** The high-water mark: all events up to this position were read, and none will be committed below it. */
+  mark: number;
+  /** The positions of the events above the mark that were read too. */
+  ahead: number[];
+  /** The event with the highest position, by which the next check knows the store again. */
+  last?: { position: number; id: string } | undefined;
+}
+
+export interface StoreProgress {
+  /** The cursor of the last check; absent in a full one. */
+  from?: StoreCursor | undefined;
+  /** Responses from before this time, in epoch milliseconds, are left out. */
+  responsesSince?: number | undefined;
+  /** Called with the cursor after this reading, unless the store cannot give one. */
+  reached(cursor: StoreCursor): void;
 }
 
 export type StoreRow =

@@ -41,3 +41,16 @@ test('a table is listed whole, over several pages, while another one makes it sp
   expect([...second.entries()]).toHaveLength(1_200);
   spill.close();
 });
+
+test('fewer large states than small ones stay in memory', () => {
+  const peaks = [10, 1_000].map((size) => {
+    const spill = createSpillFile();
+    const states = new States({ maxBytes: 100_000, spill });
+    const table = states.table<string>();
+    for (let index = 0; index < 3_000; index += 1) table.set(`k${index}`, 'x'.repeat(size));
+    spill.close();
+    return states.peak;
+  });
+  expect(peaks[0]).toBeGreaterThan(1_000);
+  expect(peaks[1]).toBeLessThan(120);
+});

@@ -1,5 +1,10 @@
 /** How to connect to a platform's storage: each database by its name, the log and the work queue. */
-export type ConnectionInfo =
+export type ConnectionInfo = ServerAddresses & {
+  /** The file with the breaches of the ledger that people have acknowledged. */
+  acknowledgementsFile?: string;
+};
+
+type ServerAddresses =
   /** On the embedded topology, the database `brokers` serves as both log and work queue. */
   | { topology: 'embedded'; databases: Record<string, string> }
   /** Real servers, with one broker user for operators and a read-only one. The database users are read-only too. */

@@ -187,3 +187,6 @@ function processStartTime(pid: number): string {
     return '';
   }
 }
+
+/** The name of the file with the ledger's acknowledged breaches, in a data folder and in the ConfigMap of a cluster. */
+export const ACKNOWLEDGEMENTS_FILE = 'acknowledged-breaches.json';

@@ -1,43 +1,86 @@
+import { setImmediate } from 'node:timers/promises';
 import type { LedgerReport } from '@tradewind/console/status.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import type { System } from '@tradewind/declaration/system.ts';
-import { check } from '@tradewind/ledger/check.ts';
+import type { OpenBreach } from '@tradewind/ledger/acknowledgements/list.ts';
+import { MAX_ACKNOWLEDGED } from '@tradewind/ledger/breaches.ts';
+import { check, type CheckOptions } from '@tradewind/ledger/check.ts';
+import type { Continuing } from '@tradewind/ledger/continuing/begin.ts';
 import { postgresSources } from '@tradewind/ledger/postgres/sources.ts';
 import { States } from '@tradewind/ledger/states.ts';
 import { createSpillFile } from '@tradewind/ledger/system/spill-file.ts';
+import { withStateFile } from '@tradewind/ledger/system/state-file.ts';
+import type { StateFile } from '@tradewind/ledger/tables.ts';
 import type { CheckResult } from '@tradewind/ledger/check-result.ts';
+import { readAcknowledgements } from './acknowledgements-file.ts';
 import type { BrokerConnections } from './brokers.ts';
 
 /**
  * A breach counts only if it is still there after this time, since queue depths lag and can miss a message in flight.
  */
 const DEPTHS_LAG_MS = 6_000;
-/**
- * The most states that the ledger keeps in memory, about 50 MB, which fits the charts' pods. The rest go to a temporary
- * file.
- */
-const MAX_STATES = 200_000;
+/** The most that the ledger's states take in memory, counted as JSON. The rest go to a file. */
+const MAX_STATE_BYTES = 2_000_000;
+
+export interface LedgerCheckOptions extends Pick<CheckOptions, 'onProgress'> {
+  /** The state file from which the check goes on, and which it leaves for the next one. */
+  state?: (Continuing & { file: string }) | undefined;
+}
+
+export interface LedgerChecks {
+  check: (acknowledged?: () => Iterable<string>, options?: LedgerCheckOptions) => Promise<CheckResult>;
+  /** Checks in full, and returns the chosen breaches that are not acknowledged: at most one more than could be. */
+  listBreaches: (choose: (breach: OpenBreach) => boolean) => Promise<{ result: CheckResult; breaches: OpenBreach[] }>;
+}
 
 /**
- * Creates a ledger check that reads through its own connections.
+ * Creates ledger checks that read through their own connections. They run one after the other, so that the memory of
+ * several does not add up.
  * @param url gives a database's URL, by the name that `accessOf` gives it.
+ * @param acknowledgementsFile has the acknowledged breaches. Each check reads it anew.
  */
-export function createLedgerCheck(
+export function createLedgerChecks(
   system: System,
   url: (database: string) => string,
   { log, tasks }: Pick<BrokerConnections, 'log' | 'tasks'>,
-): (acknowledged?: () => Iterable<string>) => Promise<CheckResult> {
+  acknowledgementsFile: string | undefined,
+): LedgerChecks {
   const sources = postgresSources(system, url, { log, tasks });
-  return async (acknowledged) => {
-    const judge = () => {
-      const spill = createSpillFile();
-      const states = new States({ maxStates: MAX_STATES, spill });
-      return check(system, sources, { now: clock.now(), acknowledged, states }).finally(spill.close);
-    };
-    const verdict = await judge();
-    if (verdict.holds || tasks.features.exactDepths) return verdict;
-    await clock.sleep(DEPTHS_LAG_MS);
-    return judge();
+  let previous: Promise<unknown> = Promise.resolve();
+
+  async function checkOnce(options: Partial<CheckOptions>, file?: StateFile): Promise<CheckResult> {
+    const acknowledgements = readAcknowledgements(acknowledgementsFile);
+    const spill = createSpillFile();
+    const states = new States({ maxBytes: MAX_STATE_BYTES, spill, file, pause: () => setImmediate() });
+    return check(system, sources, { ...options, now: clock.now(), states, acknowledgements }).finally(spill.close);
+  }
+
+  function inTurn(judge: () => Promise<CheckResult>): Promise<CheckResult> {
+    const verdict = previous.then(async () => {
+      const first = await judge();
+      if (first.holds || tasks.features.exactDepths) return first;
+      await clock.sleep(DEPTHS_LAG_MS);
+      return { ...(await judge()), ...(first.reading && { reading: first.reading }) };
+    });
+    previous = verdict.catch(() => undefined);
+    return verdict;
+  }
+
+  return {
+    check(acknowledged, { state, onProgress } = {}) {
+      const options = { acknowledged, onProgress, fullEveryMs: state?.fullEveryMs, code: state?.code };
+      return inTurn(() => (state ? withStateFile(state.file, (file) => checkOnce(options, file)) : checkOnce(options)));
+    },
+    async listBreaches(choose) {
+      let breaches: OpenBreach[] = [];
+      const onBreach = (breach: OpenBreach) =>
+        breaches.length <= MAX_ACKNOWLEDGED && choose(breach) && breaches.push(breach);
+      const result = await inTurn(() => {
+        breaches = [];
+        return checkOnce({ onBreach });
+      });
+      return { result, breaches };
+    },
   };
 }
 
@@ -51,6 +94,7 @@ export function toLedgerReport({ holds, inFlight, invariants }: CheckResult): Le
       holds: each,
       inFlight: waiting,
       breaches: breaches.first.map(({ subject, detail }) => `${subject}: ${detail}`),
+      ...(breaches.acknowledged && { acknowledged: breaches.acknowledged }),
     })),
   };
 }

@@ -1,12 +1,10 @@
 import type { System } from '@tradewind/declaration/system.ts';
-import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { requireDatabaseUrl, openBrokers } from './brokers.ts';
 import type { ConnectionInfo } from './connection-info.ts';
-import { createLedgerCheck } from './ledger-check.ts';
+import { createLedgerChecks, type LedgerChecks } from './ledger-check.ts';
 
 /** The ledger of a platform that runs in another process. */
-export interface LedgerConnection {
-  check(acknowledged?: () => Iterable<string>): Promise<CheckResult>;
+export interface LedgerConnection extends LedgerChecks {
   close(): Promise<void>;
 }
 
@@ -14,7 +12,12 @@ export interface LedgerConnection {
 export async function openLedger(system: System, reach: ConnectionInfo): Promise<LedgerConnection> {
   const brokers = await openBrokers(reach, 'ledger');
   return {
-    check: createLedgerCheck(system, (name) => requireDatabaseUrl(reach.databases, name), brokers),
+    ...createLedgerChecks(
+      system,
+      (name) => requireDatabaseUrl(reach.databases, name),
+      brokers,
+      reach.acknowledgementsFile,
+    ),
     close: () => brokers.close(),
   };
 }

@@ -10,7 +10,7 @@ import { deadLetters } from './commands/dead-letters.ts';
 import { deploy } from './commands/deploy.ts';
 import { events } from './commands/events.ts';
 import { generate } from './commands/generate.ts';
-import { ledger } from './commands/ledger.ts';
+import { ledger } from './commands/ledger/ledger.ts';
 import { logLevel } from './commands/log-level.ts';
 import { newProject } from './commands/new.ts';
 import { parked } from './commands/parked.ts';

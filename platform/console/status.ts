@@ -82,6 +82,8 @@ export interface LedgerLine {
   holds: boolean;
   inFlight: number;
   breaches: string[];
+  /** The number of breaches that people have acknowledged, if there are any. */
+  acknowledged?: number;
 }
 export interface LedgerReport {
   holds: boolean;

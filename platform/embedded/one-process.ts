@@ -1,6 +1,7 @@
 import path from 'node:path';
 import { requireDatabaseUrl } from '@tradewind/access/brokers.ts';
-import { createLedgerCheck, toLedgerReport } from '@tradewind/access/ledger-check.ts';
+import { ACKNOWLEDGEMENTS_FILE } from '@tradewind/access/data-folder.ts';
+import { createLedgerChecks, toLedgerReport } from '@tradewind/access/ledger-check.ts';
 import { recordVerdicts } from '@tradewind/access/ledger-metrics.ts';
 import type { Environment } from '@tradewind/access/local-config.ts';
 import type { RunningServices } from '@tradewind/access/platform.ts';
@@ -135,7 +136,8 @@ async function start(
       ...storageSources(services),
       gateway: async () => ({ origin: origin(), token: await token() }),
     });
-  const checkLedger = recordVerdicts(createLedgerCheck(system, url, brokers), brokers.metrics);
+  const { check } = createLedgerChecks(system, url, brokers, path.join(folder, ACKNOWLEDGEMENTS_FILE));
+  const checkLedger = recordVerdicts(check, brokers.metrics);
   const ledger = async () => toLedgerReport(await checkLedger());
   const admin = await openAdminPort([...services, front], levels);
   closing.push(() => admin.stop());

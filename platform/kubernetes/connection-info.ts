@@ -1,4 +1,5 @@
 import { readConfig } from '@tradewind/chassis/config.ts';
+import { ACKNOWLEDGEMENTS_FILE } from '@tradewind/access/data-folder.ts';
 import type { BrokerCredentials, ConnectionInfo } from '@tradewind/access/connection-info.ts';
 import { logConfig, requireSetting, tasksConfig } from '@tradewind/service-runner/config.ts';
 import { databaseConfig } from '@tradewind/service-runner/config.ts';
@@ -17,10 +18,17 @@ const brokers = z.object({
   RABBITMQ_CA_FILE: tasksConfig.RABBITMQ_CA_FILE,
   RABBITMQ_MANAGEMENT_URL: z.url({ protocol: /^https?$/, error: 'must be an http:// or https:// URL' }),
 });
+const acknowledgements = z.object({
+  ACKNOWLEDGED_BREACHES_FILE: z
+    .string()
+    .min(1)
+    .default(`/etc/tradewind-ledger/${ACKNOWLEDGEMENTS_FILE}`)
+    .describe("The file with the ledger's acknowledged breaches. The charts mount a ConfigMap there."),
+});
 
 /** Builds the schema of the environment variables with a pod's connection details. */
 export function connectionConfigOf(databases: { name: string }[]) {
-  return databasesConfigOf(databases).extend(brokers.shape);
+  return databasesConfigOf(databases).extend(brokers.shape).extend(acknowledgements.shape);
 }
 
 function databasesConfigOf(databases: { name: string }[]) {
@@ -40,8 +48,14 @@ export function readConnectionInfo(databases: { name: string }[], env: NodeJS.Pr
     topology: 'environment',
     operator: access,
     ledger: access,
+    acknowledgementsFile: readAcknowledgementsFile(env),
     databases: Object.fromEntries(databases.map(({ name }) => [name, urls[databaseVariable(name)] ?? ''])),
   };
+}
+
+/** Returns the path of the file with the ledger's acknowledged breaches. @throws CodedError `config-invalid` */
+export function readAcknowledgementsFile(env: NodeJS.ProcessEnv): string {
+  return readConfig(acknowledgements, env).ACKNOWLEDGED_BREACHES_FILE;
 }
 
 function toBrokerCredentials(settings: z.infer<typeof brokers>): BrokerCredentials {

@@ -45,7 +45,12 @@ securityContext:
 {{ toJson $found }}
 {{- end }}
 
-{{/* Volumes that `scratch` and `findsRoutes` ask for, each with its mount, as JSON. A volume of yours at /tmp goes before the chart's. */}}
+{{/* Whether the Jobs of a schedule pass a volume on to each other. */}}
+{{- define "service.hasStorage" -}}
+{{- if and (eq .Values.workload "CronJob") .Values.schedule .Values.storage.size }}yes{{ end -}}
+{{- end }}
+
+{{/* Volumes that `scratch`, `findsRoutes`, `checksLedger` and `storage` ask for, each with its mount, as JSON. A volume of yours at /tmp goes before the chart's. */}}
 {{- define "service.ownVolumes" -}}
 {{- $own := list -}}
 {{- $paths := list -}}
@@ -56,6 +61,14 @@ securityContext:
 {{- if .Values.findsRoutes -}}
 {{- $volume := dict "name" "tradewind-routes" "configMap" (dict "name" "gateway-routes" "optional" true) -}}
 {{- $own = append $own (dict "volume" $volume "mount" (dict "name" "tradewind-routes" "mountPath" "/etc/tradewind-routes" "readOnly" true)) -}}
+{{- end -}}
+{{- if .Values.checksLedger -}}
+{{- $volume := dict "name" "tradewind-acknowledgements" "configMap" (dict "name" "ledger-acknowledgements" "optional" true) -}}
+{{- $own = append $own (dict "volume" $volume "mount" (dict "name" "tradewind-acknowledgements" "mountPath" "/etc/tradewind-ledger" "readOnly" true)) -}}
+{{- end -}}
+{{- if include "service.hasStorage" . -}}
+{{- $volume := dict "name" "tradewind-storage" "persistentVolumeClaim" (dict "claimName" (printf "%s-state" (include "service.name" .))) -}}
+{{- $own = append $own (dict "volume" $volume "mount" (dict "name" "tradewind-storage" "mountPath" "/var/lib/tradewind")) -}}
 {{- end -}}
 {{ toJson $own }}
 {{- end }}

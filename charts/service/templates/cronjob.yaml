@@ -8,13 +8,13 @@ metadata:
 spec:
   schedule: {{ .Values.schedule | default "0 0 1 1 *" | quote }}
   suspend: {{ empty .Values.schedule }}
-  concurrencyPolicy: Allow
+  concurrencyPolicy: {{ include "service.hasStorage" . | empty | ternary "Allow" "Forbid" }}
   jobTemplate:
     metadata:
       labels: {{- include "service.labels" . | nindent 8 }}
     spec:
       backoffLimit: 0
-      activeDeadlineSeconds: 3600
+      activeDeadlineSeconds: {{ int .Values.deadlineSeconds }}
       ttlSecondsAfterFinished: 600
       # Code 1 is what the command found out. By the reason `PodFailurePolicy`, an alert tells it from a command that could not do its work.
       podFailurePolicy:

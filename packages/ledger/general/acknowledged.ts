@@ -1,7 +1,6 @@
 import { decodeWrite, type Write } from '@tradewind/declaration/routes/write-token.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import type { AuditContext, AuditRun, Handlers } from '../audit.ts';
-import { Breaches } from '../breaches.ts';
 import type { Streams } from './streams.ts';
 
 /**
@@ -10,7 +9,7 @@ import type { Streams } from './streams.ts';
  * @param judgesIds false where an audit of the system judges those ids.
  */
 export function acknowledged(streams: Streams, context: AuditContext, judgesIds: boolean): AuditRun {
-  const writes = context.table<Write>();
+  const writes = context.keep<Write>('acknowledged writes');
   const ids = context.table<true>();
   const on: Handlers = {
     response({ service, body, at }) {
@@ -23,26 +22,27 @@ export function acknowledged(streams: Streams, context: AuditContext, judgesIds:
   };
   return {
     on,
-    findings() {
-      const breaches = new Breaches();
+    async findings() {
+      const breaches = context.breaches();
       const owners = streamOwners(context.system);
-      let judged = 0;
-      const judge = (subject: string, what: string, times: number): void => {
-        judged += 1;
-        if (times !== 1)
-          breaches.add(
-            subject,
-            `${what}was acknowledged, but ${times === 0 ? 'does not exist' : `exists ${times} times`}`,
-          );
-      };
-      for (const [, { service, stream, version }] of writes.entries())
-        judge(stream, `version ${version} `, streams.timesStored(service, stream, version));
-      for (const [id] of ids.entries())
-        judge(
-          id,
-          '',
-          Math.max(0, ...owners.map(({ service, name }) => streams.timesStored(service, `${name}-${id}`, 1))),
+      const add = (subject: string, what: string, times: number): void =>
+        breaches.add(
+          subject,
+          `${what}was acknowledged, but ${times === 0 ? 'does not exist' : `exists ${times} times`}`,
         );
+      let { judged = 0 } = await writes.review(({ service, stream, version }) => {
+        const times = streams.timesStored(service, stream, version);
+        if (times !== 1) add(stream, `version ${version} `, times);
+        return { counts: { judged: 1 }, open: times !== 1 };
+      });
+      for (const [id] of ids.entries()) {
+        const times = Math.max(
+          0,
+          ...owners.map(({ service, name }) => streams.timesStored(service, `${name}-${id}`, 1)),
+        );
+        if (times !== 1) add(id, '', times);
+        judged += 1;
+      }
       const says = 'what was acknowledged exists once';
       return [{ name: 'acknowledged-writes-exist', says, kind: 'always', judged, of: 'writes', inFlight: 0, breaches }];
     },

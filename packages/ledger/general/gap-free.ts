@@ -1,26 +1,14 @@
-import type { AuditRun } from '../audit.ts';
-import { Breaches } from '../breaches.ts';
-import type { Streams, UnknownEvent } from './streams.ts';
+import type { Breaches } from '../breaches.ts';
+import type { StreamState, UnknownEvent } from './streams.ts';
 
 /**
- * Checks that each stream's versions are 1, 2, 3, … An event lost from the end of a stream is found by the log check,
+ * Checks that a stream's versions are 1, 2, 3, … An event lost from the end of a stream is found by the log check,
  * since the log still has it.
  */
-export function gapFree(streams: Streams): AuditRun {
-  return {
-    on: streams.on,
-    findings() {
-      const breaches = new Breaches();
-      let judged = 0;
-      for (const [name, { jumps: [jump] = [], unknown }] of streams.all()) {
-        judged += 1;
-        if (jump) breaches.add(name, `version ${jump.to} does not follow the one before it`);
-        if (unknown) breaches.add(name, describeUnknown(unknown));
-      }
-      const says = 'the versions of each stream have no gap';
-      return [{ name: 'streams-gap-free', says, kind: 'always', judged, of: 'streams', inFlight: 0, breaches }];
-    },
-  };
+export function findGaps(name: string, { jumps = [], unknown }: StreamState, breaches: Breaches): void {
+  const [jump] = jumps;
+  if (jump) breaches.add(name, `version ${jump.to} does not follow the one before it`, JSON.stringify(jumps));
+  if (unknown) breaches.add(name, describeUnknown(unknown), `${unknown.count} unknown from ${unknown.version}`);
 }
 
 function describeUnknown({ version, type, newestKnown }: UnknownEvent): string {

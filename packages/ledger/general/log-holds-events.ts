@@ -1,75 +1,146 @@
 import type { LogRecord } from '@tradewind/log/port.ts';
 import type { AuditContext, AuditRun, Finding, Handlers } from '../audit.ts';
-import { Breaches } from '../breaches.ts';
-import { hashNext, type StreamState, type Streams } from './streams.ts';
+import type { Breach, Breaches } from '../breaches.ts';
+import type { Counts, KeptTable, StateTable } from '../tables.ts';
+import { findGaps } from './gap-free.ts';
+import { hashOfEvent, type StreamState, type Streams } from './streams.ts';
+
+/** What the ledger needs of a record to compare it with its event. */
+interface Logged {
+  service: string;
+  stream: string;
+  version: number;
+  hash: number;
+  at: number;
+}
 
 /**
  * Checks that every committed event is in the log or still in the outbox, that each stream's first records have its
- * order and content, and that the log has no event that no store has.
+ * order and content, and that the log has no event that no store has. The same pass finds the gaps of the streams.
  */
 export class LogHoldsEvents implements AuditRun {
-  /** The number of log records that repeat an event. */
+  /** The number of log records that repeat an event. It is known after `findings`. */
   duplicates = 0;
-  readonly #breaches = new Breaches();
   readonly #streams: Streams;
   readonly #context: AuditContext;
+  /** The records whose event the store did not have when it was read, by their place. A later check may find it. */
+  readonly #unmatched: KeptTable<Logged | 'matched'>;
+  /** The records that skipped a version of their stream, by their place. */
+  readonly #early: StateTable<Breach>;
+  /** The events that wait in an outbox. */
+  readonly #unpublished: StateTable<true>;
 
-  readonly on: Handlers = { record: ({ service, record }) => this.#record(service, record) };
+  readonly on: Handlers = {
+    unpublished: ({ service, stream, version }) => this.#unpublished.set(`${service} ${version} ${stream}`, true),
+    record: ({ service, record }) => {
+      const { subject: stream, streamversion: version } = record.envelope;
+      if (version === undefined) return; // The relay derived this message from a stored event.
+      const logged = { service, stream, version, hash: hashOfEvent(record.envelope), at: record.at };
+      if (!this.#match(logged, record)) this.#unmatched.set(placeOf(record), logged);
+    },
+  };
 
   constructor(streams: Streams, context: AuditContext) {
     this.#streams = streams;
     this.#context = context;
+    this.#unmatched = context.keep('unmatched records');
+    this.#early = context.keep('early records');
+    this.#unpublished = context.table();
   }
 
-  findings(): Finding[] {
-    const breaches = this.#breaches;
-    let judged = 0;
-    let inFlight = 0;
-    for (const [name, stream] of this.#streams.all()) {
-      judged += stream.version;
-      const missing = missingVersions(stream);
-      const unpublished = new Set(stream.unpublished);
-      const lost = missing.filter((version) => !unpublished.has(version));
-      inFlight += missing.length - lost.length;
-      if (lost.length > 0)
-        breaches.add(
-          name,
-          `version ${lost.slice(0, 5).join(', ')} is in the store, but neither in the log nor in the outbox`,
-        );
-      else if (missing.length === 0 && !stream.ahead && stream.loggedHash !== stream.hash)
-        breaches.add(name, 'the log has other events than the store');
-    }
-    const says = 'every committed event is in the log, each stream in its order';
-    return [{ name: 'log-holds-every-event', says, kind: 'always', judged, of: 'events', inFlight, breaches }];
+  /** Compares the records that were ahead of their store in the last check, which come before all new ones. */
+  async afterStores(): Promise<void> {
+    for await (const [place, logged] of this.#unmatched.due())
+      if (logged !== 'matched' && this.#match(logged, place)) this.#unmatched.set(place, 'matched');
   }
 
-  #record(service: string, record: LogRecord): void {
-    const { subject, streamversion: version } = record.envelope;
-    if (version === undefined) return; // The relay derived this message from a stored event.
-    const stream = this.#streams.get(service, subject);
-    if (!stream || version > stream.version) {
-      if (this.#context.predatesCheck(record.at))
-        this.#breaches.add(subject, `version ${version} is in the log at ${placeOf(record)}, but in no store`);
-    } else if (version <= stream.logged || stream.ahead?.[version]) this.duplicates += 1;
+  async findings(): Promise<Finding[]> {
+    const [gaps, breaches] = [this.#context.breaches(), this.#context.breaches()];
+    for (const [, { subject, detail }] of this.#early.entries()) breaches.add(subject, detail);
+    await this.#unmatched.review((logged, place) => {
+      if (logged !== 'matched' && this.#context.predatesCheck(logged.at))
+        breaches.add(logged.stream, `version ${logged.version} is in the log at ${place}, but in no store`);
+      return { counts: {}, open: logged !== 'matched' };
+    });
+    const sums = await this.#streams.review((stream, name, service) => {
+      const before = gaps.count + breaches.count;
+      findGaps(name, stream, gaps);
+      const inFlight = this.#compare(service, name, stream, breaches);
+      const counts = { streams: 1, events: stream.version, ...(stream.repeated && { repeated: stream.repeated }) };
+      return {
+        counts: inFlight > 0 ? { ...counts, inFlight } : counts,
+        open: inFlight > 0 || gaps.count + breaches.count > before,
+      };
+    });
+    this.duplicates = sums.repeated ?? 0;
+    return toFindings(sums, gaps, breaches);
+  }
+
+  /** Compares a stream with what the log has of it. @returns how many of its events wait in the outbox. */
+  #compare(service: string, name: string, stream: StreamState, breaches: Breaches): number {
+    const missing = missingVersions(stream);
+    const lost = missing.filter((version) => !this.#unpublished.get(`${service} ${version} ${name}`));
+    const shown = lost.slice(0, 5).join(', ');
+    // The difference of the hashes stays the same while further events reach the log unchanged.
+    const difference = (stream.hash - stream.loggedHash) | 0;
+    if (lost.length > 0)
+      breaches.add(name, `version ${shown} is in the store, but neither in the log nor in the outbox`, lost.join());
+    else if (missing.length === 0 && difference !== 0)
+      breaches.add(name, 'the log has other events than the store', `differs by ${difference}`);
+    return missing.length - lost.length;
+  }
+
+  /** Notes a record in the state of its stream. @returns false if the store does not have its event. */
+  #match({ service, stream: name, version, hash }: Logged, place: LogRecord | string): boolean {
+    const stream = this.#streams.get(service, name);
+    if (!stream || version > stream.version) return false;
+    if (version <= stream.logged || stream.ahead?.[version]) stream.repeated = (stream.repeated ?? 0) + 1;
     else {
-      this.#first(stream, record, version);
-      this.#streams.set(service, subject, stream);
+      stream.loggedHash = (stream.loggedHash + hash) | 0;
+      const skipped = advance(stream, version);
+      if (skipped) {
+        const at = typeof place === 'string' ? place : placeOf(place);
+        const detail = `version ${version} came into the log at ${at} before version ${skipped}`;
+        this.#early.set(at, { subject: name, detail });
+      }
     }
+    this.#streams.set(service, name, stream);
+    return true;
   }
+}
 
-  #first(stream: StreamState, record: LogRecord, version: number): void {
-    if (version === stream.logged + 1) {
-      stream.loggedHash = hashNext(stream.loggedHash, record.envelope);
-      stream.logged = version;
-      while (stream.ahead?.[stream.logged + 1]) stream.logged += 1;
-    } else {
-      this.#breaches.add(
-        record.envelope.subject,
-        `version ${version} came into the log at ${placeOf(record)} before version ${stream.logged + 1}`,
-      );
-      (stream.ahead ??= {})[version] = true;
-    }
+/** Notes that the log has a version for the first time. @returns the version just before it, if the log lacks that. */
+function advance(stream: StreamState, version: number): number | undefined {
+  if (version === stream.logged + 1) {
+    stream.logged = version;
+    while (stream.ahead?.[stream.logged + 1]) stream.logged += 1;
+    return undefined;
   }
+  (stream.ahead ??= {})[version] = true;
+  return stream.ahead[version - 1] ? undefined : version - 1;
+}
+
+function toFindings({ streams = 0, events = 0, inFlight = 0 }: Counts, gaps: Breaches, breaches: Breaches): Finding[] {
+  return [
+    {
+      name: 'streams-gap-free',
+      says: 'the versions of each stream have no gap',
+      kind: 'always',
+      judged: streams,
+      of: 'streams',
+      inFlight: 0,
+      breaches: gaps,
+    },
+    {
+      name: 'log-holds-every-event',
+      says: 'every committed event is in the log, each stream in its order',
+      kind: 'always',
+      judged: events,
+      of: 'events',
+      inFlight,
+      breaches,
+    },
+  ];
 }
 
 function placeOf({ topic, partition, offset }: LogRecord): string {

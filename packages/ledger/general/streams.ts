@@ -5,7 +5,7 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { engine } from '@tradewind/sagas/domain/events.ts';
 import type { AuditContext, Handlers } from '../audit.ts';
 import { hashOf } from '../hash.ts';
-import type { StateTable } from '../states.ts';
+import type { Counts, KeptTable, Verdict } from '../tables.ts';
 
 export interface UnknownEvent {
   /** The event's position in its stream. */
@@ -14,6 +14,8 @@ export interface UnknownEvent {
   type: string;
   /** The newest version that the contract has of this type, if it has only older ones. */
   newestKnown?: number;
+  /** How many events of the stream cannot be decoded, with this one. */
+  count: number;
 }
 
 /** One stream, folded from its store, and how much of it was found in the log so far. */
@@ -26,20 +28,21 @@ export interface StreamState {
   jumps?: { from: number; to: number }[];
   /** The first event that cannot be decoded. */
   unknown?: UnknownEvent;
-  /** A hash of all events of the stream. */
+  /** The sum of the hashes of the stream's events. */
   hash: number;
-  /** Versions that wait in the outbox. */
-  unpublished?: number[];
-  /** The version up to which the log has all events of the stream, and the hash of those. */
+  /** The version up to which the log has all events of the stream. */
   logged: number;
+  /** The sum of the hashes of each version's first record. */
   loggedHash: number;
+  /** The number of records that repeat a version. */
+  repeated?: number;
   /** Versions after `logged` that were found in the log. */
   ahead?: Record<number, true>;
 }
 
 /** Folds the streams of all stores. Two services may have streams of the same name. */
 export class Streams {
-  readonly #byService = new Map<string, StateTable<StreamState>>();
+  readonly #byService = new Map<string, KeptTable<StreamState>>();
   readonly #context: AuditContext;
 
   readonly on: Handlers = {
@@ -47,20 +50,17 @@ export class Streams {
       const stream = this.get(service, envelope.subject) ?? emptyStream();
       const version = envelope.streamversion ?? 0;
       if (version !== stream.version + 1) (stream.jumps ??= []).push({ from: stream.version, to: version });
-      if (!event && !isOfEngine(envelope)) stream.unknown ??= this.#describeUnknown(service, envelope);
+      if (!event && !isOfEngine(envelope)) (stream.unknown ??= this.#describeUnknown(service, envelope)).count += 1;
       stream.version = Math.max(stream.version, version);
-      stream.hash = hashNext(stream.hash, envelope);
+      stream.hash = (stream.hash + hashOfEvent(envelope)) | 0;
       this.set(service, envelope.subject, stream);
-    },
-    unpublished: ({ service, stream: name, version }) => {
-      const stream = this.get(service, name) ?? emptyStream();
-      (stream.unpublished ??= []).push(version);
-      this.set(service, name, stream);
     },
   };
 
   constructor(context: AuditContext) {
     this.#context = context;
+    for (const { name, needs } of context.system.services)
+      if (needs.store) this.#byService.set(name, context.keep(`streams of ${name}`));
   }
 
   #describeUnknown(service: string, { type, streamversion: version = 0 }: Envelope): UnknownEvent {
@@ -69,11 +69,16 @@ export class Streams {
     const older = Object.values(contract?.events ?? {}).find(
       ({ definition }) => definition.type === given.type && definition.version < given.version,
     );
-    return { version, type, ...(older && { newestKnown: older.definition.version }) };
+    return { version, type, count: 0, ...(older && { newestKnown: older.definition.version }) };
   }
 
-  *all(): Iterable<[name: string, stream: StreamState]> {
-    for (const table of this.#byService.values()) yield* table.entries();
+  /** Judges the streams that are due. @returns the sums of all services. */
+  async review(judge: (stream: StreamState, name: string, service: string) => Verdict): Promise<Counts> {
+    const sums: Counts = {};
+    for (const [service, table] of this.#byService)
+      for (const [what, count = 0] of Object.entries(await table.review((state, name) => judge(state, name, service))))
+        sums[what] = (sums[what] ?? 0) + count;
+    return sums;
   }
 
   get(service: string, name: string): StreamState | undefined {
@@ -81,9 +86,7 @@ export class Streams {
   }
 
   set(service: string, name: string, stream: StreamState): void {
-    let table = this.#byService.get(service);
-    if (!table) this.#byService.set(service, (table = this.#context.table()));
-    table.set(name, stream);
+    this.#byService.get(service)?.set(name, stream);
   }
 
   /** Returns how many events of a stream have this version. */
@@ -106,7 +109,7 @@ function emptyStream(): StreamState {
   return { version: 0, hash: 0, logged: 0, loggedHash: 0 };
 }
 
-/** Extends a stream's hash with one more event. */
-export function hashNext(hash: number, { id, type, data }: Envelope): number {
-  return hashOf(data, Math.imul(hashOf(id, hash) ^ hashOf(type), 0x01000193));
+/** Hashes an event with its place in its stream. */
+export function hashOfEvent({ id, type, data, streamversion = 0 }: Envelope): number {
+  return hashOf(data, Math.imul(hashOf(id, hashOf(streamversion)) ^ hashOf(type), 0x01000193));
 }

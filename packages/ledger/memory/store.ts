@@ -1,23 +1,32 @@
 import type { DurableState } from '@tradewind/event-store/memory/durable.ts';
-import type { StoreRow, StoreSource } from '../sources.ts';
+import type { StoreProgress, StoreRow, StoreSource } from '../sources.ts';
 
 /** Reads an in-memory store. Each read lists its rows synchronously, and so is a consistent snapshot. */
 export function memoryStore(kept: DurableState): StoreSource {
   return {
-    async *read(levels = []) {
-      yield* [...rowsOf(kept, levels)];
+    async *read(levels = [], progress) {
+      const newest = kept.events.at(-1);
+      const last = newest && { position: newest.position, id: newest.event.id };
+      progress?.reached({ mark: last?.position ?? 0, ahead: [], last });
+      yield* [...unreadRows(kept, progress), ...currentRows(kept, levels)];
     },
-    async *streams(prefix) {
-      const names = [...kept.streams.keys()].filter((stream) => stream.startsWith(prefix));
+    async *streams(prefix, after) {
+      const all = after ? new Set(kept.eventsAfter(after.mark).map(({ event }) => event.subject)) : kept.streams.keys();
+      const names = [...all].filter((stream) => stream.startsWith(prefix));
       yield* names.map((stream) => ({ stream, version: kept.version(stream) }));
     },
+    has: async ({ position, id }) => kept.events.some((each) => each.position === position && each.event.id === id),
   };
 }
 
-function* rowsOf(kept: DurableState, levels: readonly string[]): Iterable<StoreRow> {
+function* unreadRows(kept: DurableState, progress: Partial<StoreProgress> = {}): Iterable<StoreRow> {
+  const { from, responsesSince = -Infinity } = progress;
   for (const { status, body, at } of kept.responses.values())
-    if (status >= 200 && status < 300) yield { type: 'response', status, body, at };
-  for (const { event } of kept.events) yield { type: 'event', envelope: event };
+    if (status >= 200 && status < 300 && at >= responsesSince) yield { type: 'response', status, body, at };
+  for (const { event } of from ? kept.eventsAfter(from.mark) : kept.events) yield { type: 'event', envelope: event };
+}
+
+function* currentRows(kept: DurableState, levels: readonly string[]): Iterable<StoreRow> {
   for (const id of kept.timers.keys()) yield { type: 'timer', id };
   for (const level of kept.levels.values())
     if (levels.some((prefix) => level.name.startsWith(prefix))) yield { type: 'level', level };

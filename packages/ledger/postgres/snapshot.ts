@@ -3,7 +3,7 @@ import { databaseOf } from '@tradewind/chassis/postgres/hosts.ts';
 import type pg from 'pg';
 import { ledgerErrors } from '../errors.ts';
 
-const FETCH = 2_000;
+const FETCH = 500;
 
 /** One database as of one instant. */
 export interface Snapshot {
@@ -37,6 +37,17 @@ export async function* snapshot<T>(url: string, read: (from: Snapshot) => AsyncI
   } finally {
     await client.end().catch(() => undefined);
   }
+}
+
+/** Returns the first row of a query that has few. */
+export async function firstRow<Row extends pg.QueryResultRow>(
+  from: Snapshot,
+  query: string,
+  values?: unknown[],
+): Promise<Row | undefined> {
+  let first: Row | undefined;
+  for await (const row of from.rows<Row>(query, values)) first ??= row;
+  return first;
 }
 
 async function* rowsOf<Row extends pg.QueryResultRow>(

@@ -1,3 +1,6 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { createServiceHandler } from '@tradewind/chassis/http/handler.ts';
 import { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
@@ -14,9 +17,10 @@ import { openPostgresViewStore } from '@tradewind/views/store/postgres/store.ts'
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import { testDatabase } from '../../../test/database.ts';
-import { check } from '../check.ts';
+import { check, type CheckOptions } from '../check.ts';
 import { broken, lineOf } from '../contract/inn-test-bed.ts';
 import { inn, onlyConfirmedHold } from '../contract/inn.ts';
+import { checkWithState, verdictOf } from '../contract/same-verdict.ts';
 import { memorySources } from '../memory/sources.ts';
 import { postgresSources } from './sources.ts';
 
@@ -54,9 +58,12 @@ async function execute(database: string, statement: string): Promise<void> {
 }
 
 /** Runs the check as a database user with the rights that compose and the charts give the ledger. */
-function checkAsReader() {
+function checkAsReader(options: Partial<CheckOptions> = {}) {
   const url = (name: string) => Object.assign(new URL(urls.get(name)!), { username: reader, password: reader }).href;
-  return check(system, postgresSources(system, url, memorySources(system, memory, clock)), { now: clock.now() });
+  return check(system, postgresSources(system, url, memorySources(system, memory, clock)), {
+    now: clock.now(),
+    ...options,
+  });
 }
 
 beforeAll(async () => {
@@ -89,7 +96,7 @@ test('a user who only reads can check a running system, and finds what is change
   const isAtRest = ({ invariants, parkedRecords }: Awaited<ReturnType<typeof check>>) =>
     parkedRecords.length > 0 && invariants.reduce((sum, { inFlight }) => sum + inFlight, 0) === 1;
   let result = await checkAsReader();
-  while (result.holds && !isAtRest(result)) result = await clock.sleep(100).then(checkAsReader);
+  while (result.holds && !isAtRest(result)) result = await clock.sleep(100).then(() => checkAsReader());
   expect(broken(result)).toEqual({});
   expect(result.parkedRecords).toEqual([{ group: 'desk.view.latest.v1', keys: 1, records: 1 }]);
   expect(lineOf(result, 'views-equal-their-fold')).toMatchObject({ judged: 2, inFlight: 1 });
@@ -107,4 +114,30 @@ test('a user who only reads can check a running system, and finds what is change
     'views-equal-their-fold': expect.stringMatching(/^desk.latest ada/),
     'only-confirmed-bookings-hold-rooms': expect.stringMatching(/^ada/),
   });
+}, 60_000);
+
+test('a continued check finds an event that is committed below one that was read, and notices a restored table', async () => {
+  const folder = mkdtempSync(path.join(tmpdir(), 'tradewind-state-'));
+  closing.push(async () => rmSync(folder, { recursive: true }));
+  const goOn = (options?: Partial<CheckOptions>) => checkWithState(path.join(folder, 'state'), checkAsReader, options);
+  const copyEvent = (stream: string) => `
+    insert into events (stream, version, envelope) select '${stream}', 2, envelope from events order by position limit 1`;
+  await goOn();
+  const slow = new PostgresClient({ url: urls.get('billing')!, queryTimeoutMs: 0 });
+  await slow.connect();
+  await slow.query(`begin; ${copyEvent('slow')}`);
+  await execute('billing', copyEvent('quick'));
+  const gaps = async () => {
+    const result = await goOn();
+    return [result.reading?.kind, ...lineOf(result, 'streams-gap-free')!.breaches.first.map(({ subject }) => subject)];
+  };
+  expect(await gaps()).toEqual(['continued', 'quick']);
+  await slow.query('commit').finally(() => slow.end());
+  expect(await gaps()).toEqual(['continued', 'quick', 'slow']);
+  const ofStreams = async (run: typeof goOn) =>
+    (await verdictOf(run)).found.breaches.filter((each) => each.includes('gap-free'));
+  expect(await ofStreams(goOn)).toEqual(await ofStreams(checkAsReader));
+
+  await execute('desk', 'truncate views.terms');
+  expect((await goOn()).reading).toEqual({ kind: 'full', why: expect.stringContaining('the database desk') });
 }, 60_000);

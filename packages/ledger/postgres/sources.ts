@@ -1,4 +1,4 @@
-import { databaseName, hasParkingLot } from '@tradewind/declaration/access.ts';
+import { accessOf, databaseName, hasParkingLot } from '@tradewind/declaration/access.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import type { ExcludedRecord } from '@tradewind/log/parking/port.ts';
 import type { LedgerSources } from '../sources.ts';
@@ -8,6 +8,15 @@ import { postgresStore } from './store.ts';
 const SET_ASIDE = `
   select group_name as "group", topic, partition, record_offset::float8 as offset, key, state
   from parking.records order by group_name, record_id`;
+/**
+ * A database can go back in three ways, and each changes this text: another server process has it, it is created anew, or
+ * its tables are.
+ */
+const STAMP = `
+  select concat_ws(' ', extract(epoch from pg_postmaster_start_time()),
+    (select oid from pg_database where datname = current_database()),
+    (select string_agg(relfilenode::text, ',' order by oid) from pg_class
+      where relkind = 'r' and relpersistence = 'p' and oid >= 16384)) as stamp`;
 
 /**
  * Reads the tables of a system on read-only connections; log and tasks through their ports.
@@ -25,6 +34,13 @@ export function postgresSources(
     async *setAside() {
       for (const { name } of services.filter(hasParkingLot))
         yield* snapshot(url(databaseName(name)), (from) => from.rows<ExcludedRecord & { group: string }>(SET_ASIDE));
+    },
+    async stamps() {
+      const stamps: Record<string, string> = {};
+      for (const name of services.flatMap((each) => Object.values(accessOf(each).databases)))
+        for await (const { stamp } of snapshot(url(name), (from) => from.rows<{ stamp: string }>(STAMP)))
+          stamps[name] = stamp;
+      return stamps;
     },
     open: (source) => source.postgres(url),
   };

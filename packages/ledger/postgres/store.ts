@@ -1,58 +1,87 @@
 import type { Level } from '@tradewind/event-store/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
-import type { StoreRow, StoreSource } from '../sources.ts';
-import { snapshot, type Snapshot } from './snapshot.ts';
+import type { StoreCursor, StoreProgress, StoreRow, StoreSource } from '../sources.ts';
+import { findHighWaterMark } from './high-water-mark.ts';
+import { firstRow, snapshot, type Snapshot } from './snapshot.ts';
 
-const RESPONSES = 'select status, body, at::float8 as at from answers where status between 200 and 299';
-/** In a store that no process of this version has opened yet, every event that waits has a row. */
-const HAS_POSITION = `select to_regclass('relay_position') is not null as "hasPosition"`;
-const eventsQuery = (hasPosition: boolean) => `
-  select e.stream, e.version, e.envelope, o.id is not null as waiting
-  from events e left join ${hasPosition ? 'waiting_events(0, null) o(id)' : 'outbox_log o'} on o.id = e.position
-  order by e.position`;
+const RESPONSES = `
+  select status, body, at::float8 as at from answers
+  where status between 200 and 299 and ($1::bigint is null or at >= $1)`;
+/** In a store that no process of this version has opened yet, these tables are missing, and every event that waits has a row. */
+const TABLES = `
+  select to_regclass('relay_position') is not null as "hasPosition", to_regclass('levels') is not null as "hasLevels"`;
+const EVENTS = `
+  select e.position::float8 as position, stream, version, envelope from events e where e.position > $1 order by e.position`;
+const EVENT_ID = `select envelope ->> 'id' as id from events where position = $1`;
+const unpublishedQuery = (hasPosition: boolean) => `
+  select e.stream, e.version from ${hasPosition ? 'waiting_events(0, null) o(id)' : 'outbox_log o'},
+    lateral (select stream, version from events where position = o.id limit 1) e
+  order by o.id`;
 const TIMERS = 'select id from timers';
-/**
- * The query for whether the table `levels` exists. It is missing until a process of this version has opened the store.
- */
-const HAS_LEVELS = `select to_regclass('levels') is not null as "hasLevels"`;
 const LEVELS = `
   select name, revision, free::float8 as free, held::float8 as held, spent::float8 as spent, data
   from levels where name ^@ any($1) order by name`;
 const UNSENT = 'select envelope from outbox_tasks order by id';
 const STREAMS = 'select stream, max(version) as version from events where stream ^@ $1 group by stream';
+const STREAMS_AFTER = `
+  with later as materialized (select stream, version from events where position > $2)
+  select stream, max(version) as version from later where stream ^@ $1 group by stream`;
+
+/** The most events above the high-water mark that a cursor lists. */
+const MAX_AHEAD = 100_000;
 
 interface EventRow {
+  position: number;
   stream: string;
   version: number;
   envelope: Envelope;
-  waiting: boolean;
 }
 
 /** Creates the store of one service, read in one transaction that takes no lock. */
 export function postgresStore(url: string): StoreSource {
   return {
-    read: (levels = []) => snapshot(url, (from) => read(from, levels)),
-    streams: (prefix) => snapshot(url, (from) => from.rows(STREAMS, [prefix])),
+    async *read(levels = [], progress) {
+      const mark = Math.max(progress?.from?.mark ?? 0, (progress && (await findHighWaterMark(url))) ?? 0);
+      yield* snapshot(url, async function* (from): AsyncIterable<StoreRow> {
+        const since = progress?.responsesSince ?? null;
+        for await (const response of from.rows<{ status: number; body: unknown; at: number }>(RESPONSES, [since]))
+          yield { type: 'response', ...response };
+        yield* readEvents(from, mark, progress);
+        yield* readRest(from, levels);
+      });
+    },
+    streams: (prefix, after) =>
+      snapshot(url, (from) => (after ? from.rows(STREAMS_AFTER, [prefix, after.mark]) : from.rows(STREAMS, [prefix]))),
+    async has({ position, id }) {
+      for await (const row of snapshot(url, (from) => from.rows<{ id: string }>(EVENT_ID, [position])))
+        return row.id === id;
+      return false;
+    },
   };
 }
 
-async function* read(from: Snapshot, levels: readonly string[]): AsyncIterable<StoreRow> {
-  for await (const response of from.rows<{ status: number; body: unknown; at: number }>(RESPONSES))
-    yield { type: 'response', ...response };
-  let hasPosition = false;
-  for await (const row of from.rows<{ hasPosition: boolean }>(HAS_POSITION)) ({ hasPosition } = row);
-  for await (const { stream, version, envelope, waiting } of from.rows<EventRow>(eventsQuery(hasPosition))) {
-    yield { type: 'event', envelope: { ...envelope, subject: stream, streamversion: version } };
-    if (waiting) yield { type: 'unpublished', stream, version };
+/** @param mark the high-water mark, from before the snapshot. */
+async function* readEvents(from: Snapshot, mark: number, progress?: StoreProgress): AsyncIterable<StoreRow> {
+  const before: StoreCursor = progress?.from ?? { mark: 0, ahead: [] };
+  const readBefore = new Set(before.ahead);
+  const ahead: number[] = [];
+  let { last } = before;
+  for await (const { position, stream, version, envelope } of from.rows<EventRow>(EVENTS, [before.mark])) {
+    if (position > mark && ahead.length <= MAX_AHEAD) ahead.push(position);
+    last = { position, id: envelope.id };
+    if (!readBefore.has(position))
+      yield { type: 'event', envelope: Object.assign(envelope, { subject: stream, streamversion: version }) };
   }
-  for await (const { id } of from.rows<{ id: string }>(TIMERS)) yield { type: 'timer', id };
-  if (levels.length > 0) yield* readLevels(from, levels);
-  for await (const { envelope } of from.rows<{ envelope: Envelope }>(UNSENT))
-    yield { type: 'unsent', message: envelope };
+  if (ahead.length <= MAX_AHEAD) progress?.reached({ mark, ahead, last });
 }
 
-async function* readLevels(from: Snapshot, prefixes: readonly string[]): AsyncIterable<StoreRow> {
-  let hasLevels = false;
-  for await (const row of from.rows<{ hasLevels: boolean }>(HAS_LEVELS)) ({ hasLevels } = row);
-  if (hasLevels) for await (const level of from.rows<Level>(LEVELS, [prefixes])) yield { type: 'level', level };
+async function* readRest(from: Snapshot, levels: readonly string[]): AsyncIterable<StoreRow> {
+  const { hasPosition = false, hasLevels } = (await firstRow<Record<string, boolean>>(from, TABLES)) ?? {};
+  for await (const event of from.rows<{ stream: string; version: number }>(unpublishedQuery(hasPosition)))
+    yield { type: 'unpublished', ...event };
+  for await (const { id } of from.rows<{ id: string }>(TIMERS)) yield { type: 'timer', id };
+  if (hasLevels && levels.length > 0)
+    for await (const level of from.rows<Level>(LEVELS, [levels])) yield { type: 'level', level };
+  for await (const { envelope } of from.rows<{ envelope: Envelope }>(UNSENT))
+    yield { type: 'unsent', message: envelope };
 }

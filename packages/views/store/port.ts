@@ -106,8 +106,8 @@ export interface Snapshot {
   readonly generation: string;
   /** The rows are the fold of the log up to here, without the records that are parked or dropped. */
   readonly positions: Position[];
-  /** All rows in the order of `compareKeys`, fetched a page at a time. */
-  rows(): AsyncIterable<StoredRow>;
+  /** All rows, or those with the given keys, in the order of `compareKeys`. They are fetched a page at a time. */
+  rows(keys?: string[]): AsyncIterable<StoredRow>;
   close(): Promise<void>;
 }
 

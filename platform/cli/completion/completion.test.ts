@@ -44,7 +44,12 @@ test.each(shells)('%s completes commands, options, choices and values', (shell) 
   expect(complete(['orders', 'list', '--status', ''])).toEqual(['placed', 'confirmed', 'cancelled']);
   expect(complete(['orders', 'list', '--status', 'c'])).toEqual(['confirmed', 'cancelled']);
   expect(complete(['orders', 'list', '--status', 'placed', '--j'])).toEqual(['--json']);
-  expect(complete(['--data', 'somewhere', 'ledger', ''])).toEqual(['check']);
+  expect(complete(['--data', 'somewhere', 'ledger', ''])).toEqual([
+    'check',
+    'acknowledge',
+    'acknowledgements',
+    'withdraw',
+  ]);
   expect(complete(['projections', 'rebuild', ''])).toEqual(['order-history']);
   expect(complete(['orders', 'import', 'x.csv', '--topo'])).toEqual(['--topology']);
   expect(complete(['completion', 'z'])).toEqual(['zsh']);

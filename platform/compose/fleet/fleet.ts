@@ -19,6 +19,7 @@ import type { ConnectionInfo } from '@tradewind/access/connection-info.ts';
 import { operatorName } from '@tradewind/host/operator-name.ts';
 import { tokenIdentity } from '@tradewind/access/token-identity.ts';
 import { noteImport } from '@tradewind/access/user-modules.ts';
+import { ACKNOWLEDGEMENTS_FILE } from '@tradewind/access/data-folder.ts';
 import { openLedger } from '@tradewind/access/ledger.ts';
 import { writeScrapeTargets } from '@tradewind/access/scrape-targets.ts';
 import { toLedgerReport } from '@tradewind/access/ledger-check.ts';
@@ -70,7 +71,10 @@ export async function startFleet(options: FleetOptions): Promise<Fleet> {
   };
   try {
     const issuer = await openLocalIssuer({ folder, ...tokenIdentity, clock });
-    const ledger = await openLedger(system, reach);
+    const ledger = await openLedger(system, {
+      ...reach,
+      acknowledgementsFile: path.join(folder, ACKNOWLEDGEMENTS_FILE),
+    });
     closing.push(() => ledger.close());
     const metrics = new Registry();
     const checkLedger = recordVerdicts((acknowledged) => ledger.check(acknowledged), metrics);

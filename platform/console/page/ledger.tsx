@@ -43,7 +43,7 @@ export function LedgerPage() {
           )}
         </div>
         <ul class="entries">
-          {report?.lines.map(({ name, holds, breaches }) => (
+          {report?.lines.map(({ name, holds, breaches, acknowledged }) => (
             <li key={name} class="verdict">
               <span class={holds ? 'good' : 'bad'} role="img" aria-label={holds ? 'holds' : 'breach'}>
                 {holds ? '✓' : '✗'}
@@ -55,6 +55,11 @@ export function LedgerPage() {
                     {breach}
                   </div>
                 ))}
+                {acknowledged !== undefined && (
+                  <div class="quiet">
+                    {formatCount(acknowledged)} acknowledged: <code>tradewind ledger acknowledgements</code> says why
+                  </div>
+                )}
               </div>
             </li>
           ))}

@@ -1,6 +1,9 @@
 ledger:
-  # Each night, by the cluster's time. A check reads all stores and the whole log.
+  # Each night, by the cluster's time. A check goes on from the last one, and once a week reads everything (docs/invariants.md).
   schedule: "17 3 * * *"
+  scheduledArgs: [--allow-in-flight, --state, /var/lib/tradewind/ledger.state, --full-every, 7d]
+  storage: { size: 20Gi }
+  deadlineSeconds: 43200
   resources: { requests: { cpu: 500m, memory: 512Mi }, limits: { memory: 1Gi } }
 
 postgres:

@@ -1,3 +1,4 @@
+import { ACKNOWLEDGEMENTS_FILE } from '@tradewind/access/data-folder.ts';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { errorReason } from '@tradewind/host/error-text.ts';
@@ -8,7 +9,7 @@ export const CONTENTS_FILE = 'backup.json';
 /** The folder of a backup that has the files. */
 export const FILES_FOLDER = 'files';
 /** The files of a data folder that no start writes anew, besides PostgreSQL's. */
-export const KEY_FILES = ['issuer-key.json', 'issuer-key.previous.json'];
+export const KEY_FILES = ['issuer-key.json', 'issuer-key.previous.json', ACKNOWLEDGEMENTS_FILE];
 
 const name = z.string().regex(/^\w[\w.-]*(\/\w[\w.-]*)*$/);
 const contentsSchema = z.object({

@@ -68,6 +68,15 @@ test('files are found beside what the template mounts', () => {
 });
 
 const MOST_OF_A_CONFIG_MAP = 1_048_576;
+test('a Job of the command line does not get the volume of the scheduled ones', () => {
+  const containers = [
+    { name: 'ledger', volumeMounts: [{ name: 'tradewind-storage', mountPath: '/var/lib/tradewind' }] },
+  ];
+  const spec = { template: { spec: { containers, volumes: [{ name: 'tradewind-storage' }] } } };
+  const job = createJob({ ...cronJob, spec: { jobTemplate: { spec } } }, { name: 'ledger-1', args: [], env: {} });
+  expect(JSON.stringify(job)).not.toContain('tradewind-storage');
+});
+
 const idsIn = ({ files }: ReturnType<typeof ledgerJob>) =>
   Object.values(files?.texts ?? {})
     .flatMap((text) => text.split('\n'))

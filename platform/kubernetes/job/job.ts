@@ -38,6 +38,9 @@ export interface JobSettings {
   node?: string;
 }
 
+/** The volume in which scheduled Jobs keep their state. It may be attached to another node, so no other Job gets it. */
+const STORAGE = 'tradewind-storage';
+
 /**
  * Builds a one-off Job from the template of a suspended CronJob, which supplies its image, credentials and network
  * access.
@@ -58,7 +61,7 @@ export function createJob({ spec: { jobTemplate } }: CronJob, { name, args, env,
       ...(first.env ?? []).filter((each) => !(each.name in env)),
       ...Object.entries(env).map(([variable, value]) => ({ name: variable, value })),
     ],
-    volumeMounts: [...(first.volumeMounts ?? []), ...mount],
+    volumeMounts: [...withoutStorage(first.volumeMounts), ...mount],
   };
   return {
     apiVersion: 'batch/v1',
@@ -72,9 +75,13 @@ export function createJob({ spec: { jobTemplate } }: CronJob, { name, args, env,
           ...template.spec,
           ...(node !== undefined && { nodeName: node }),
           containers: [container, ...others],
-          volumes: [...(template.spec.volumes ?? []), ...volume],
+          volumes: [...withoutStorage(template.spec.volumes), ...volume],
         },
       },
     },
   };
+}
+
+function withoutStorage<Named extends { name: string }>(all: Named[] = []): Named[] {
+  return all.filter(({ name }) => name !== STORAGE);
 }

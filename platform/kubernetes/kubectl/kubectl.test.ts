@@ -186,3 +186,20 @@ test('a port-forward is opened again on the same port when its pod goes, and clo
   await gateway.close();
   expect(await answer()).toBe('');
 });
+
+test('breaches that a Job lists are acknowledged in a ConfigMap, and nothing is if the Job fails', async () => {
+  const ledger = (...args: string[]) => runTradewind(folder, ['ledger', ...args], { env: { TOPOLOGY: 'kind' } });
+  const acknowledge = () => ledger('acknowledge', 'sagas-end', 'o-1', '--reason', 'refunded', '--by', 'olga');
+  put('play.json', { lines: ['stderr| tradewind: "o-1" has no open breach of sagas-end'], code: 2 });
+  expect(await acknowledge()).toMatchObject({ code: 2, out: '', err: expect.stringContaining('no open breach') });
+  const breach = { invariant: 'sagas-end', subject: 'o-1', detail: 'was placed 2 times', digest: 'abc' };
+  put('play.json', { lines: ['[', JSON.stringify(breach), ']'], code: 0 });
+  expect(await acknowledge()).toMatchObject({
+    code: 0,
+    out: expect.stringContaining('Acknowledgement 1 has 1 breach'),
+  });
+  const stored = () => readFileSync(path.join(folder, 'configmap-ledger-acknowledgements.json'), 'utf8');
+  expect(stored()).toContain('abc');
+  expect(await ledger('withdraw', '1', '--reason', 'it was not', '--by', 'olga')).toMatchObject({ code: 0 });
+  expect(stored()).not.toContain('abc');
+});

@@ -80,17 +80,23 @@ declare module 'tradewind/chassis/connections.ts' {
 }
 
 declare module 'tradewind/chassis/http/caller.ts' {
+  import type { Principal } from 'tradewind/messages/envelope.ts';
   import type { Caller, Route } from 'tradewind/chassis/http/route.ts';
   /**
    * Returns the value of `x-caller`: `customer:ID`, `operator:NAME`, `listener:NAME` or `service:NAME`; undefined for an
    * anonymous caller.
    */
   export function encodeCaller(caller: Caller): string | undefined;
+  /** Returns the principal that the events of this caller's requests name. */
+  export function toPrincipal(caller: Caller): Principal;
+  /** Formats a caller as the audit trail names them, such as `operator:olga`. */
+  export function formatCaller(caller: Caller): string;
   /**
    * Parses the caller from the `x-caller` header, which the gateway or another service sent.
+   * @param actor the header `x-caller-actor`. It counts only beside an operator's `x-caller`.
    * @throws Problem `token-invalid` if the header is malformed
    */
-  export function decodeCaller(header: string | undefined): Caller;
+  export function decodeCaller(header: string | undefined, actor?: string): Caller;
   /**
    * Checks that the caller has one of the route's roles.
    * @throws Problem `token-missing` · `forbidden`
@@ -328,9 +334,12 @@ declare module 'tradewind/chassis/http/route.ts' {
   } | {
     role: 'customer';
     customerId: string;
-  } | {
+  }
+  /** `actor` is the person who acts under a name that several share, such as that of the command line. */
+   | {
     role: 'operator';
     name: string;
+    actor?: string;
   } | {
     role: 'listener';
     name: string;
@@ -503,10 +512,12 @@ declare module 'tradewind/chassis/jose/issuer.ts' {
     /** The folder that holds the key pair. Only its owner can read it. */
     folder: string;
   }
+  /** Whom a token is for. `actor` is the person who acts under an operator's name that several share. */
   export type TokenSubject = {
     customer: string;
   } | {
     operator: string;
+    actor?: string | undefined;
   } | {
     listener: string;
   };
@@ -683,7 +694,7 @@ declare module 'tradewind/chassis/postgres/pool.ts' {
   import type { WatchConnections } from 'tradewind/chassis/connections.ts';
   import { type PostgresClientOptions, type SessionSettings } from 'tradewind/chassis/postgres/client.ts';
   import { type Connection } from 'tradewind/chassis/postgres/connection.ts';
-  export interface PostgresPoolOptions extends PostgresClientOptions {
+  export interface PostgresPoolOptions<Note = unknown> extends PostgresClientOptions {
     /** Maximum number of connections. */
     connections: number;
     /** Session settings that are applied to each connection, whatever the URL says. */
@@ -693,6 +704,8 @@ declare module 'tradewind/chassis/postgres/pool.ts' {
     /** SQLSTATEs, or classes of them, after which a connection is kept. Default: conflicts with other writers. */
     expectedErrors?: readonly string[];
     watch?: WatchConnections | undefined;
+    /** Is called on each new connection. What it returns is given to all work on that connection. */
+    onConnect?(connection: Connection): Promise<Note>;
   }
   /** The SQLSTATEs of conflicts between writers: serialization failure, deadlock and unique violation. */
   export const CONFLICTS: readonly ["40001", "40P01", "23505"];
@@ -700,21 +713,23 @@ declare module 'tradewind/chassis/postgres/pool.ts' {
    * Connections to one database. A connection is replaced if it breaks, or if the server reports an unexpected error on
    * it: after a failover, it may still lead to the old primary. `Failover` finds a former primary that reports no error.
    */
-  export class PostgresPool {
+  export class PostgresPool<Note = unknown> {
     #private;
-    constructor({ connections, settings, idleTimeoutMs, expectedErrors, watch, ...options }: PostgresPoolOptions);
+    constructor({ connections, settings, idleTimeoutMs, expectedErrors, watch, onConnect, ...options }: PostgresPoolOptions<Note>);
     /**
      * Runs one statement on a pooled connection.
      * @throws the driver's error
      */
     query<Row extends pg.QueryResultRow>(statement: pg.QueryConfig): Promise<pg.QueryResult<Row>>;
     /** Runs `work` on one connection. If `work` fails inside a transaction, closing the connection rolls it back. */
-    withConnection<T>(work: (connection: Connection) => Promise<T>): Promise<T>;
+    withConnection<T>(work: (connection: Connection, note: Note | undefined) => Promise<T>): Promise<T>;
     /**
      * Checks that the database takes writes.
      * @throws the driver's error, or an Error if the server is read-only: a standby, or a primary that was replaced
      */
     ping(): Promise<void>;
+    /** Marks all connections for replacement, such as when their server is read-only or no longer the primary. */
+    renew(): void;
     close(): Promise<void>;
   }
 }
@@ -1502,8 +1517,25 @@ declare module 'tradewind/declaration/part.ts' {
     unreadyReasons?(): Promise<string[]>;
     /** Further messages that the relay derives from a stored event, and publishes with it. */
     derivedEvents?: PartsOf;
+    /** For a consumer that stores its positions in the log with its rows: how `tradewind recover` has it start again. */
+    positions?: StoredPositions;
     /** Wraps the appends of all parts of the service, so that this part can commit something with them. */
     aroundAppend?(append: EventStore['append']): EventStore['append'];
+  }
+  /** The positions that a consumer keeps in its own database, in the place of those of its group. */
+  export interface StoredPositions {
+    group: string;
+    /** Returns the next offset to read in each partition that has one. */
+    list(): Promise<{
+      topic: string;
+      partition: number;
+      next: number;
+    }[]>;
+    /**
+     * Forgets the positions and all that was folded up to them, so that the next start reads the log from its beginning.
+     * No process of the service runs meanwhile.
+     */
+    forget(): Promise<void>;
   }
   /**
    * The ports and helpers that a part is created with. Reading a port that no part of the service declared in `needs`
@@ -1872,6 +1904,7 @@ declare module 'tradewind/declaration/runtime/create-service.ts' {
   import type { HttpClient } from 'tradewind/chassis/http/client.ts';
   import { type Service, type ServiceRuntime } from 'tradewind/chassis/service.ts';
   import type { Wakeup } from 'tradewind/chassis/wakeup.ts';
+  import type { Continuity } from 'tradewind/event-store/continuity/port.ts';
   import type { Outbox } from 'tradewind/event-store/outbox.ts';
   import type { EventStore } from 'tradewind/event-store/port.ts';
   import type { ParkingLot } from 'tradewind/log/parking/port.ts';
@@ -1882,6 +1915,10 @@ declare module 'tradewind/declaration/runtime/create-service.ts' {
   /** The adapters that a topology gives a service. `accessOf` and `needs` say which of them are required. */
   export interface ServicePorts {
     store?: (EventStore & Outbox) | undefined;
+    /** Lets the service notice that its store went back in time. A store in memory needs none. */
+    continuity?: Continuity | undefined;
+    /** Whether the service's database can be restored, so that its consumers must watch the positions that they store. */
+    restorable?: boolean;
     log?: Log | undefined;
     /** Partitions of the topics that the service has to create. Default 4. */
     partitions?: number | undefined;
@@ -1904,7 +1941,7 @@ declare module 'tradewind/declaration/runtime/create-service.ts' {
    * Compiles a declaration into the `Service` that every topology runs. It does no I/O.
    * @param settings as `readSettings` gives them. What is left out has its default.
    */
-  export function createService(declared: DeclaredService, ports: ServicePorts, runtime: ServiceRuntime, settings?: SettingValues): Service;
+  export function createService(declared: DeclaredService, given: ServicePorts, runtime: ServiceRuntime, settings?: SettingValues): Service;
   /** Returns the values of the settings that have a default. */
   export function defaultsOf({ settings }: DeclaredService): SettingValues;
 }
@@ -2197,9 +2234,40 @@ declare module 'tradewind/event-store/aggregates.ts' {
   export {};
 }
 
+declare module 'tradewind/event-store/continuity/port.ts' {
+  import type { Outbox } from 'tradewind/event-store/outbox.ts';
+  import type { EventStore } from 'tradewind/event-store/port.ts';
+  /** Tells a database from one that has taken its place. */
+  export interface DatabaseIdentity {
+    /** Names the database. A restore or a promotion changes it, a restart does not. Undefined if the server hides it. */
+    identity: string | undefined;
+    /** Names one uninterrupted run of the database. A restart of its server changes that too. */
+    run: string;
+    /** Whether the database lacks the tables of an event store. */
+    isBlank: boolean;
+  }
+  /** The port by which a service notices that its database is no longer the one that it has checked. */
+  export interface Continuity {
+    /** @throws CodedError `store-unavailable` */
+    identify(): Promise<DatabaseIdentity>;
+    /** Returns a store whose calls reach only this run. In any other they have no effect, and throw `store-unchecked`. */
+    bind(run: string): EventStore & Outbox;
+  }
+}
+
 declare module 'tradewind/event-store/idempotent-responses.ts' {
   import type { IdempotencyKey, RouteResponse } from 'tradewind/chassis/http/route.ts';
-  import type { EventStore, StoredResponse } from 'tradewind/event-store/port.ts';
+  import type { Envelope } from 'tradewind/messages/envelope.ts';
+  import type { EventStore, StoredResponse, Version } from 'tradewind/event-store/port.ts';
+  /** What a request wrote to its first stream, as it was recovered from the log. */
+  export interface RecoveredRequest {
+    stream: string;
+    /** The stream's version after these events. */
+    version: Version;
+    events: [Envelope, ...Envelope[]];
+  }
+  /** Makes the first response to a request again, after a restore has lost it. Undefined says that it cannot. */
+  export type RemakeResponse = (written: RecoveredRequest) => RouteResponse | undefined | Promise<RouteResponse | undefined>;
   /**
    * Gives each idempotency key one response. An equal request at the same time waits for the first and gets its response;
    * a later one gets it from the store. A different request under the same key is refused.
@@ -2211,8 +2279,9 @@ declare module 'tradewind/event-store/idempotent-responses.ts' {
      * Runs `work` and stores its response, or returns the stored response.
      * @param work must append its events together with `keep(response)`, so that both commit or neither, and have no
      * other effect: it runs again for a request that was answered before. If it throws, the key stays free.
+     * @param remake without it, a retry whose response was lost gets the problem `request-already-done`.
      */
-    respondOnce(key: IdempotencyKey, now: number, work: (keep: (response: RouteResponse) => StoredResponse) => Promise<RouteResponse>): Promise<RouteResponse>;
+    respondOnce(key: IdempotencyKey, now: number, work: (keep: (response: RouteResponse) => StoredResponse) => Promise<RouteResponse>, remake?: RemakeResponse): Promise<RouteResponse>;
   }
 }
 
@@ -2321,6 +2390,8 @@ declare module 'tradewind/event-store/outbox.ts' {
      * @returns the stored number.
      */
     pinPartitions(partitions: number): Promise<number>;
+    /** Returns `parts` as a row would have it now. A store that has no such setting lacks the method. */
+    defaultParts?(): Promise<EventParts | undefined>;
     /** How many rows wait, and the age of the oldest in ms: for metrics and the console. */
     backlog(lane: OutboxLane): Promise<{
       rows: number;
@@ -2352,13 +2423,20 @@ declare module 'tradewind/event-store/port.ts' {
      * `snapshotSchema`.
      */
     load(wanted: StreamRead[]): Promise<LoadedStream[]>;
+    /** Returns the id of the event at each of these places, or undefined where there is none. */
+    findEventIds(places: {
+      stream: string;
+      version: Version;
+    }[]): Promise<(string | undefined)[]>;
+    /** Changes whenever what was read from the store may no longer hold, so that a cache of it must be dropped. */
+    epoch?(): number;
     /** Saves a snapshot, so that a load need not read all events. Losing or repeating this write does no harm. */
     saveSnapshot(stream: string, snapshot: Snapshot): Promise<void>;
     /** Reads the current levels with these names. Levels that do not exist are left out. */
     findLevels(names: string[]): Promise<Level[]>;
     /** Levels whose names start with `prefix` and follow `after`, in the order of names. */
     listLevels(prefix: string, after: string, limit: number): Promise<Level[]>;
-    /** Returns the response stored under an idempotency key, unless it has been pruned. */
+    /** Returns the response stored under an idempotency key, or else the recovered one, unless it has been pruned. */
     findResponse(scope: string, key: string): Promise<StoredResponse | undefined>;
     /** Timers that are due at `now` (epoch ms), earliest first. They stay until an append clears them. */
     dueTimers(now: number, limit: number): Promise<Timer[]>;
@@ -2401,7 +2479,10 @@ declare module 'tradewind/event-store/port.ts' {
     };
     /** Commands and notifications to send after the commit, in this order. */
     tasks?: OutgoingTask[];
-    /** Response to keep under the request's idempotency key until it is pruned: a second one fails with `key-used`. */
+    /**
+     * Response to keep under the request's idempotency key until it is pruned: a second one fails with `key-used`, also
+     * if the first was recovered. The first event of the append gets the key's digest.
+     */
     response?: StoredResponse;
     /** Timers to set (a timer replaces one of the same id) and to clear. */
     timers?: {
@@ -2455,6 +2536,10 @@ declare module 'tradewind/event-store/port.ts' {
     alias?: string;
     /** A hash of the request, to detect a different request under the same key. */
     fingerprint: string;
+    /** Set by a layer that seals `fingerprint`: the digest on the event is made from this one. It is not stored. */
+    clearFingerprint?: string;
+    /** `findResponse` sets it on a recovered response, whose `fingerprint` is a digest with this salt: see key-digest.ts. */
+    salt?: string;
     status: number;
     headers: Record<string, string>;
     /** The response body, as a JSON value. */
@@ -2499,7 +2584,7 @@ declare module 'tradewind/event-store/port.ts' {
     /** The aggregate's state, as a JSON value. */
     state: unknown;
   }
-  export const storeErrors: import("tradewind/messages/errors.ts").ErrorCatalogue<"stream-conflict" | "level-short" | "already-handled" | "key-used" | "event-invalid" | "store-unavailable">;
+  export const storeErrors: import("tradewind/messages/errors.ts").ErrorCatalogue<"stream-conflict" | "level-short" | "already-handled" | "key-used" | "event-invalid" | "store-unavailable" | "store-behind-log" | "log-behind-store" | "store-unchecked">;
 }
 
 declare module 'tradewind/event-store/postgres/migrate.ts' {
@@ -2555,10 +2640,12 @@ declare module 'tradewind/ledger/audit.ts' {
   import type { CheckResult, InvariantResult } from 'tradewind/ledger/check-result.ts';
   import type { SagaProgress } from 'tradewind/ledger/saga-progress.ts';
   import type { LedgerSources, StoreRow } from 'tradewind/ledger/sources.ts';
-  import type { StateTable } from 'tradewind/ledger/states.ts';
+  import type { KeptTable, StateTable } from 'tradewind/ledger/tables.ts';
   /** One or more hand-written invariants, for checks that a keyed fold cannot express. */
   export interface Audit extends SystemInvariant, AuditDefinition<readonly Contract[], Named> {
     readonly kind: 'audit';
+    /** The source text by which a state file knows the audit again. Default: that of `begin`. */
+    readonly text?: string;
   }
   interface AuditDefinition<From extends readonly Contract[], Event> {
     /** The services whose stores and topics the audit reads. */
@@ -2567,13 +2654,27 @@ declare module 'tradewind/ledger/audit.ts' {
     readonly first?: From[number];
     /** The name prefixes of the levels that the audit reads. */
     readonly levels?: readonly string[];
+    /**
+     * Says that the audit can go on from an earlier check: it is then shown each event and record only once, and has in
+     * `context.keep` all that it needs of them later. A system with an audit that is not resumable is always read in full.
+     */
+    readonly resumable?: boolean;
     /** Creates the audit's state, once for each check. */
     begin(context: AuditContext): AuditRun<Event>;
   }
-  export interface AuditContext extends Omit<LedgerSources, 'store'> {
+  export interface AuditContext extends Omit<LedgerSources, 'store' | 'stamps'> {
     readonly system: System;
     /** Creates a table for states. Only states in tables can be spilled to disk. */
     table<State>(): StateTable<State>;
+    /** Opens a table that a continued check takes over. Its name must be unique in the audit. */
+    keep<State>(name: string): KeptTable<State>;
+    /** Creates a list of breaches that can be spilled to disk. */
+    breaches(): Breaches;
+    /**
+     * In a continued check, a time in epoch milliseconds: what has an earlier timestamp was there for the last check to
+     * read. In a full check it is undefined.
+     */
+    readonly continuedSince: number | undefined;
     /** Whether something with this timestamp (epoch ms) was certainly committed before the check began to read. */
     predatesCheck(at: number): boolean;
     /**
@@ -2581,6 +2682,8 @@ declare module 'tradewind/ledger/audit.ts' {
      * before any store was read, so that every store shows all their effects. Call it only in `findings`.
      */
     sagaProgress(id: string): SagaProgress | undefined;
+    /** Lists the ids whose sagas have not ended. Call it only in `findings`. */
+    unsettledSagas(): Iterable<[id: string, progress: SagaProgress]>;
   }
   export interface AuditRun<Event = Named> {
     /** Handlers for the data, called in this order: the acknowledged ids, each store as of one instant, the log. */
@@ -2633,18 +2736,31 @@ declare module 'tradewind/ledger/audit.ts' {
 }
 
 declare module 'tradewind/ledger/breaches.ts' {
-  /** Counts breaches, and keeps the details of the first few. */
+  import type { StateTable } from 'tradewind/ledger/tables.ts';
+  /** The most breaches that can be acknowledged at one time. */
+  export const MAX_ACKNOWLEDGED = 50000;
+  /** The number of breaches of an invariant that a result names. */
+  export const NAMED = 10;
+  export interface Breach {
+    subject: string;
+    detail: string;
+    /** What tells this breach from another one of its subject, if that is not the detail. */
+    identity?: string;
+  }
+  /** Counts breaches, and lists as many as may be needed to find the first few that are not acknowledged. */
   export class Breaches {
-    readonly first: {
-      subject: string;
-      detail: string;
-    }[];
+    #private;
     count: number;
+    /** @param table where the breaches are listed. Default: in memory. */
+    constructor(table?: StateTable<Breach>);
     /**
      * Records a breach.
      * @param subject the stream, key or id that is wrong.
+     * @param identity what an acknowledgement goes by, in the place of the detail. Give it if the detail has figures that
+     * change in ordinary use, or if it stays the same when the breach gets worse.
      */
-    add(subject: string, detail: string): void;
+    add(subject: string, detail: string, identity?: string): void;
+    listed(): Iterable<Breach>;
   }
 }
 
@@ -2670,7 +2786,21 @@ declare module 'tradewind/ledger/check-result.ts' {
     duplicatesDelivered: number;
     /** The lines of the report between the invariants and the conclusion. */
     summary: string[];
+    /** The number of breaches that a person has acknowledged, if there are any. They break no invariant. */
+    acknowledgedBreaches?: number;
+    /** How much a check with a state file has read. */
+    reading?: Reading;
   }
+  export type Reading = {
+    kind: 'full';
+    why: string;
+  }
+  /** `since` is when the check before began, and `lastFull` when the last full one did, in RFC 3339 format. */
+   | {
+    kind: 'continued';
+    since: string;
+    lastFull: string;
+  };
   export interface InvariantResult {
     name: string;
     /** The invariant, as a sentence. */
@@ -2690,13 +2820,17 @@ declare module 'tradewind/ledger/check-result.ts' {
      * flight.
      */
     waiting?: number;
-    /** The number of breaches, and the first ten with their stream, key or id. */
+    /**
+     * The number of breaches, and the first ten with their stream, key or id. Those that are acknowledged are counted
+     * apart.
+     */
     breaches: {
       count: number;
       first: {
         subject: string;
         detail: string;
       }[];
+      acknowledged?: number;
     };
   }
   /** Returns the exit code: 0 if all invariants hold, 1 for a breach, 3 if something is still in flight. */
@@ -2764,6 +2898,8 @@ declare module 'tradewind/ledger/postgres/snapshot.ts' {
    * @throws CodedError `source-unavailable` (canRetry)
    */
   export function snapshot<T>(url: string, read: (from: Snapshot) => AsyncIterable<T>): AsyncIterable<T>;
+  /** Returns the first row of a query that has few. */
+  export function firstRow<Row extends pg.QueryResultRow>(from: Snapshot, query: string, values?: unknown[]): Promise<Row | undefined>;
 }
 
 declare module 'tradewind/ledger/saga-progress.ts' {
@@ -2792,19 +2928,47 @@ declare module 'tradewind/ledger/sources.ts' {
       group: string;
     }>;
     open<Reader>(source: OwnSource<Reader>): Reader;
+    /** Returns a text for each database, which changes whenever the database may have gone back. */
+    stamps?(): Promise<Record<string, string>>;
   }
   /** The event store of one service. */
   export interface StoreSource {
     /**
      * Reads the whole store as of one instant. Events come in the order of their commits.
      * @param levels the name prefixes of the levels to read.
+     * @param progress for a check with a state file: which events and responses to leave out.
      */
-    read(levels?: readonly string[]): AsyncIterable<StoreRow>;
-    /** The streams whose names start with `prefix`, as of one instant. */
-    streams(prefix: string): AsyncIterable<{
+    read(levels?: readonly string[], progress?: StoreProgress): AsyncIterable<StoreRow>;
+    /**
+     * The streams whose names start with `prefix`, as of one instant.
+     * @param after leaves out the streams that have no event above this cursor's mark.
+     */
+    streams(prefix: string, after?: StoreCursor): AsyncIterable<{
       stream: string;
       version: number;
     }>;
+    /** Whether the store still has this event at this position. */
+    has?(event: NonNullable<StoreCursor['last']>): Promise<boolean>;
+  }
+  /** Which events of a store were read. */
+  export interface StoreCursor {
+    /** The high-water mark: all events up to this position were read, and none will be committed below it. */
+    mark: number;
+    /** The positions of the events above the mark that were read too. */
+    ahead: number[];
+    /** The event with the highest position, by which the next check knows the store again. */
+    last?: {
+      position: number;
+      id: string;
+    } | undefined;
+  }
+  export interface StoreProgress {
+    /** The cursor of the last check; absent in a full one. */
+    from?: StoreCursor | undefined;
+    /** Responses from before this time, in epoch milliseconds, are left out. */
+    responsesSince?: number | undefined;
+    /** Called with the cursor after this reading, unless the store cannot give one. */
+    reached(cursor: StoreCursor): void;
   }
   export type StoreRow = {
     type: 'event';
@@ -2843,7 +3007,7 @@ declare module 'tradewind/ledger/sources.ts' {
   }
 }
 
-declare module 'tradewind/ledger/states.ts' {
+declare module 'tradewind/ledger/tables.ts' {
   /** States by key. A state is JSON, since it may leave memory at any time and come back as a copy. */
   export interface StateTable<State> {
     /** Returns a key's state. A change to it counts only once it is `set`. */
@@ -2852,29 +3016,58 @@ declare module 'tradewind/ledger/states.ts' {
     /** Lists the entries in the order in which the keys were first set. Do not `set` in this table meanwhile. */
     entries(): Iterable<[key: string, state: State]>;
   }
-  /** Keeps the states of one table that do not fit into memory, as JSON text. */
-  export interface SpilledTable {
-    get(key: string): string | undefined;
-    /** Stores states. A key that exists already keeps its position in `entries`. */
-    put(entries: [key: string, json: string][]): void;
-    entries(): Iterable<[key: string, json: string]>;
+  /**
+   * A table that a continued check takes over from the check before it. A key is due if this check has set it, or if the
+   * last one left it open. In a full check every key is due.
+   */
+  export interface KeptTable<State> extends StateTable<State> {
+    /** Lists the entries that are due. Meanwhile you may `set` the keys that were listed already. */
+    due(): AsyncIterable<[key: string, state: State]>;
+    /**
+     * Judges each key that is due. Call it once in a check.
+     * @returns the sums of the latest counts of all keys, also of those that were not due.
+     */
+    review(judge: (state: State, key: string) => Verdict): Promise<Counts>;
+    clear(): void;
+  }
+  export type Counts = Partial<Record<string, number>>;
+  export interface Verdict {
+    /** What the key adds to the sums of its table, such as `{ judged: 1 }`. */
+    counts: Counts;
+    /** Whether the next check must judge the key again, even if it has not changed: it is in flight, or a breach. */
+    open: boolean;
   }
   /** The storage for states that do not fit into memory. */
   export interface Spill {
     createTable(): SpilledTable;
   }
-  export interface StateLimit {
-    /** The most states that all tables together hold in memory. */
-    maxStates: number;
-    spill: Spill;
+  /** Keeps the states of one table outside of memory, as JSON text. */
+  export interface SpilledTable {
+    get(key: string): string | undefined;
+    /** Stores states. A key that exists already keeps its position in `entries`. */
+    put(entries: [key: string, json: string][]): void;
+    entries(): Iterable<[key: string, json: string]>;
+    clear(): void;
   }
-  /** The tables of one check. Beyond the limit, the older half of the fullest table is spilled. */
-  export class States {
-    #private;
-    /** The most states that were in memory at one time. */
-    peak: number;
-    constructor(limit?: StateLimit);
-    table<State>(): StateTable<State>;
+  /** The storage in which a check leaves its kept tables for the next one. */
+  export interface StateFile {
+    /** Returns what the last check gave to `commit`, if there was one. */
+    checkpoint(): string | undefined;
+    /** Deletes everything at once. It must be called before any table is opened. */
+    reset(): void;
+    openTable(name: string): SavedTable;
+    /** Saves all changes or none. */
+    commit(checkpoint: string): void;
+  }
+  /** A table of a state file. `put` makes keys due. */
+  export interface SavedTable extends SpilledTable {
+    /** Lists the entries that are due. `record` replaces the verdict that the entry had. */
+    due(): Iterable<{
+      key: string;
+      json: string;
+      record(verdict: Verdict): void;
+    }>;
+    sums(): Counts;
   }
 }
 
@@ -2990,6 +3183,7 @@ declare module 'tradewind/log/memory/durable.ts' {
       record: StoredRecord;
     }[];
     forget(before: number): void;
+    truncate(before: number): void;
   }
   export class MemoryTopic {
     readonly partitions: MemoryPartition[];
@@ -3030,6 +3224,7 @@ declare module 'tradewind/log/parking/memory/lot.ts' {
   }
   interface ParkedKey {
     wanted: boolean;
+    redrivenBy?: ParkedRecord['redrivenBy'];
     holder?: string;
     heldUntil: number;
   }
@@ -3135,7 +3330,7 @@ declare module 'tradewind/log/parking/parking.ts' {
 }
 
 declare module 'tradewind/log/parking/port.ts' {
-  import type { Envelope } from 'tradewind/messages/envelope.ts';
+  import type { Envelope, Principal } from 'tradewind/messages/envelope.ts';
   import type { LogRecord } from 'tradewind/log/port.ts';
   /**
    * Where a consumer group puts records that it cannot handle, so that its partitions go on. It lives in the consumer's
@@ -3151,8 +3346,12 @@ declare module 'tradewind/log/parking/port.ts' {
      * @returns the state of the record now; `free` if it may be handled.
      */
     park(group: string, arrival: ParkRequest): Promise<ParkResult>;
-    /** Requests that the records of a key, or of all keys, are handled again. @returns how many records. */
-    redrive(group: string, key?: string): Promise<number>;
+    /**
+     * Requests that the records of a key, or of all keys, are handled again.
+     * @param by who asks. The events that follow name them.
+     * @returns how many records.
+     */
+    redrive(group: string, key?: string, by?: Principal): Promise<number>;
     /**
      * Claims the first record of each key to redrive that no other holder has claimed, for `ttlMs`. Claims only avoid double
      * work: a holder that outlives its claim may handle a record twice.
@@ -3180,6 +3379,11 @@ declare module 'tradewind/log/parking/port.ts' {
     find(group: string, id: string): Promise<ParkedRecord | undefined>;
     /** All parked or dropped records, which a replay of the log has to leave out. */
     aside(group: string): Promise<ExcludedRecord[]>;
+    /**
+     * Gives a parked or dropped record another place, after the log was filled again. No other record of the group may
+     * have that place. A negative offset says that the log no longer has the record.
+     */
+    relocate(group: string, id: string, to: Omit<RecordLocation, 'topic'>): Promise<void>;
     close(): Promise<void>;
   }
   export interface RecordLocation {
@@ -3236,6 +3440,8 @@ declare module 'tradewind/log/parking/port.ts' {
     takenAt: number;
     state: 'parked' | 'dropped';
     dropped?: DropDetails;
+    /** On a claimed record: who asked for the redrive, if that is known. */
+    redrivenBy?: Principal;
   }
   /** Code of a record that was not tried, because it waits behind another of its key. */
   export const WAITS_BEHIND = "waits-behind";
@@ -3298,7 +3504,7 @@ declare module 'tradewind/log/parking/redriver.ts' {
   }
   /**
    * Handles parked records again on request: those of a key in order, one at a time, while new records of the key queue behind
-   * them. Several replicas may run it.
+   * them. The events that follow name who asked. Several replicas may run it.
    */
   export function startRedriver({ parking, clock, random, logger, everyMs, handle }: RedriverOptions): Stoppable;
   export {};
@@ -3361,6 +3567,11 @@ declare module 'tradewind/log/port.ts' {
     groups(): Promise<string[]>;
     /** Moves a group's positions, so that it reads on from there. @throws CodedError `group-active` while it has members. */
     seek(group: string, topic: string, to: SeekTarget): Promise<void>;
+    /**
+     * Deletes the records of a partition that lie before an offset, as retention would. The others keep their offsets.
+     * @param before at most the partition's next offset.
+     */
+    truncate(topic: string, partition: number, before: number): Promise<void>;
     close(): Promise<void>;
   }
   export interface LogFeatures {
@@ -3715,11 +3926,23 @@ declare module 'tradewind/messages/duration.ts' {
 
 declare module 'tradewind/messages/envelope.ts' {
   /**
+   * The kinds of principal, as the CloudEvents extension Auth Context names them: a customer is an `app_user`, an operator a
+   * `user`, and another service a `service_account`.
+   */
+  export const authTypes: readonly ["app_user", "user", "service_account", "unauthenticated", "system", "unknown"];
+  /** Who caused a message: the caller of a request, or the system itself. */
+  export interface Principal {
+    authtype: (typeof authTypes)[number];
+    /** The id of the customer, operator or service. */
+    authid?: string;
+  }
+  /**
    * Where a message comes from: what caused it, and which process and trace it belongs to.
    * `correlationid` is the id of the saga that it takes part in, or that of its aggregate where no saga is involved;
-   * `causationid` is the id of the message or request that led to this one.
+   * `causationid` is the id of the message or request that led to this one. The runtime adds the principal; messages of
+   * releases up to 0.2.0 have none.
    */
-  export interface Lineage {
+  export interface Lineage extends Partial<Principal> {
     correlationid: string;
     causationid: string;
     /** W3C trace context, as in the HTTP header of that name. */
@@ -3744,6 +3967,8 @@ declare module 'tradewind/messages/envelope.ts' {
     partitionkey: string;
     /** Position of an event in its stream, counted from 1; absent on commands. */
     streamversion?: number;
+    /** On the first event of a request with an idempotency key: a keyed digest of that key and of the request. */
+    keydigest?: string;
     data: Data;
   }
   /** An event that is not stored yet: the store adds `subject` and `streamversion`. */
@@ -3826,6 +4051,17 @@ declare module 'tradewind/messages/names.ts' {
   export function pascalCase(name: string): string;
 }
 
+declare module 'tradewind/messages/principal.ts' {
+  import type { Principal } from 'tradewind/messages/envelope.ts';
+  /** The principal of what no request caused: steps of sagas, timers and other background work. */
+  export const SYSTEM: Principal;
+  export const UNKNOWN: Principal;
+  /** Reads who caused a message. That is unknown if an earlier release wrote it, or a writer with other kinds of principal. */
+  export function principalOf({ authtype, authid }: Partial<Principal>): Principal;
+  /** Formats who caused a message: `customer:ID`, `operator:ID`, `service:NAME`, `anonymous`, `system` or `unknown`. */
+  export function formatPrincipal(message: Partial<Principal>): string;
+}
+
 declare module 'tradewind/messages/versions.ts' {
   import type { z } from 'zod';
   /** The current schema of a message, and the versions before it. */
@@ -3883,7 +4119,7 @@ declare module 'tradewind/platform/cli/api.ts' {
      * Set if the command continues where it stopped when run again, so that no advice about uncertain changes is needed.
      */
     resumable?: true;
-    /** The caller whose token is sent. Default: an operator. */
+    /** The caller whose token is sent. Default: the operator `cli`, with the person as its actor. */
     caller?: TokenSubject;
   }
   /**
@@ -6641,8 +6877,13 @@ declare module 'tradewind/views/definition.ts' {
   import type { DataNamed, EventFacts, FieldsOf } from 'tradewind/declaration/handled-events.ts';
   import type { Contract } from 'tradewind/messages/contract.ts';
   import type { z } from 'zod';
+  /** The metadata of an event that the functions of a view get besides its data. */
+  export interface ViewedEvent extends EventFacts {
+    /** Who caused the event: `customer:ID`, `operator:ID`, `service:NAME`, `anonymous`, `system` or `unknown`. */
+    by: string;
+  }
   /** Gives the row after an event. `undefined` means that there is no such row, as an argument and as the result. */
-  export type RowHandler<Row, Data> = (row: Row | undefined, data: Data, event: EventFacts) => Row | undefined;
+  export type RowHandler<Row, Data> = (row: Row | undefined, data: Data, event: ViewedEvent) => Row | undefined;
   /** A value by which rows can be looked up. */
   export type FieldValue = string | number | boolean;
   /** The fields of a row that can be listed in `by`. */
@@ -6651,7 +6892,7 @@ declare module 'tradewind/views/definition.ts' {
    * Selects an event's row key: a field that all handled events have, or a function. If that returns `undefined`, the
    * event is skipped.
    */
-  type KeyOf<Data> = FieldsOf<Data, string | number> | ((data: Data, event: EventFacts) => string | number | undefined);
+  type KeyOf<Data> = FieldsOf<Data, string | number> | ((data: Data, event: ViewedEvent) => string | number | undefined);
   /**
    * The type of a view's handler. The conditional type is resolved before the handler's body is checked, which keeps a
    * literal such as 'pending' from widening to string.
@@ -6680,10 +6921,10 @@ declare module 'tradewind/views/definition.ts' {
   export interface AnyDefinition {
     from: readonly Contract[];
     row: z.ZodObject;
-    key: string | ((data: never, event: EventFacts) => unknown);
+    key: string | ((data: never, event: ViewedEvent) => unknown);
     by?: readonly string[];
     version?: number;
-    on: Record<string, (row: never, data: never, event: EventFacts) => unknown>;
+    on: Record<string, (row: never, data: never, event: ViewedEvent) => unknown>;
   }
   export {};
 }

@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import { checkShop, NOT_CONCERNED } from './contract/check-shop.ts';
 import { notification, sampleRun, SAMPLE_TIME, type SampleRun } from './contract/sample-run.ts';
 import { sampleSources } from './contract/sample-sources.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { exitCode } from '@tradewind/ledger/check-result.ts';
 
 const NOW = SAMPLE_TIME + 3_600_000;
@@ -96,6 +97,21 @@ test('breaches are all counted, and the first ten named', async () => {
   const { breaches } = result.invariants.find((each) => !each.holds)!;
   expect(breaches.count).toBe(25);
   expect(breaches.first.map((each) => each.subject)).toEqual(lost.slice(0, 10));
+});
+
+test('an order that a recovery has cancelled, since its store had lost it, breaks nothing', async () => {
+  const run = sampleRun();
+  const isLost = ({ id }: { id: string }) => id === 'order-o-short:1' || id === 'saga-o-short:1';
+  const renumber = (event: Envelope): Envelope => {
+    if (!/^(order|saga)-o-short$/.test(event.subject)) return event;
+    const data = event.subject === 'order-o-short' ? { ...(event.data as object), detail: 'saga-lost' } : event.data;
+    return { ...event, data, streamversion: event.streamversion! - 1 };
+  };
+  run.log.orders = run.stores.orders.events = run.stores.orders.events.filter((each) => !isLost(each)).map(renumber);
+  run.stores.orders.acknowledged = [];
+  const { invariants } = await checkRun(run);
+  // The sample has no events of the engine, which begin the saga anew.
+  expect(invariants.filter((each) => !each.holds && each.name !== 'every-saga-ends')).toEqual([]);
 });
 
 function forget(run: SampleRun, orderId: string): void {

@@ -55,6 +55,38 @@ test('a broken book ends with 1 and is named, in words and as JSON', async () =>
   }
 });
 
+test('a breach that is acknowledged ends no check with 1, continued or not, until it changes or that is withdrawn', async () => {
+  const ledger = (...args: string[]) => runTradewind(folder, ['ledger', ...args]);
+  const goOn = () => check('--allow-in-flight', '--state', path.join(folder, 'ledger.state'));
+  const charge = (times: number) =>
+    execute(written.databases.provider, `update entries set charges = ${times} where order_id = 'o-sold'`);
+  const acknowledge = (...args: string[]) => ledger('acknowledge', ...args, '--reason', 'paid back', '--by', 'olga');
+  await charge(2);
+  try {
+    expect(await goOn()).toMatchObject({ code: 1, out: expect.stringContaining('Everything was read') });
+    for (const [args, why] of [
+      [[], 'say which breaches'],
+      [['no-such', '--all'], 'has no invariant "no-such"'],
+      [['provider-book-agrees', 'o-late'], '"o-late" has no open breach'],
+    ] as const)
+      expect(await acknowledge(...args)).toMatchObject({ code: 2, err: expect.stringContaining(why) });
+    expect(await acknowledge('provider-book-agrees', 'o-sold')).toMatchObject({ code: 0 });
+    expect(await goOn()).toMatchObject({
+      code: 0,
+      out: expect.stringMatching(/Acknowledged: 1 breach.*\nContinued from/),
+    });
+    await charge(3);
+    expect(await goOn()).toMatchObject({ code: 1, out: expect.stringContaining('was charged 3 times') });
+    await charge(2);
+    expect(await ledger('withdraw', '1', '--reason', 'it was not', '--by', 'otto')).toMatchObject({ code: 0 });
+    expect((await ledger('acknowledgements')).out).toMatch(/by olga: paid back\n[^]*o-sold\n.* by otto: it was not$/);
+    expect(await check()).toMatchObject({ code: 1 });
+  } finally {
+    await written.restore('provider');
+  }
+  expect(await goOn()).toMatchObject({ code: 0 });
+});
+
 test('books that hold with nothing in flight end with 0', async () => {
   for (const name of ['orders', 'customers'] as const)
     await execute(

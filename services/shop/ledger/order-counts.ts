@@ -1,5 +1,9 @@
 import type { EventOf } from '@tradewind/contracts/catalogue.ts';
-import type { LedgerOrders } from './orders.ts';
+import type { Counts } from '@tradewind/ledger/tables.ts';
+import type { LedgerOrder } from './orders.ts';
+
+const SALES = 'sales in ';
+const BECAUSE = 'cancelled because ';
 
 /** Orders by outcome. */
 export interface OrderCounts {
@@ -13,23 +17,30 @@ export interface OrderCounts {
   parked: number;
 }
 
-/** Sums the totals of confirmed orders, in minor units by currency. */
-export function sumSales(orders: LedgerOrders): Record<string, number> {
-  const sales: Record<string, number> = {};
-  for (const [, { outcome, total }] of orders.all())
-    if (outcome === 'confirmed') sales[total.currency] = (sales[total.currency] ?? 0) + total.amount;
-  return sales;
+/** Returns what one order adds to the counts of the report. */
+export function countOrder({ stored, placed, outcome, reason, parked, total }: LedgerOrder): Counts {
+  if (!stored) return {};
+  const counts: Counts = { placed: Math.min(placed, 1), [outcome ?? 'inFlight']: 1 };
+  if (parked && !outcome) counts.parked = 1;
+  if (outcome === 'confirmed') counts[SALES + total.currency] = total.amount;
+  if (outcome === 'cancelled' && reason) counts[BECAUSE + reason] = 1;
+  return counts;
 }
 
-export function countOrders(orders: LedgerOrders): OrderCounts {
-  const outcomes: OrderCounts = { placed: 0, confirmed: 0, cancelled: 0, cancelledBecause: {}, inFlight: 0, parked: 0 };
-  for (const [, { placed, outcome, reason, parked }] of orders.all()) {
-    if (placed > 0) outcomes.placed += 1;
-    if (!outcome) outcomes.inFlight += 1;
-    else outcomes[outcome] += 1;
-    if (parked && !outcome) outcomes.parked += 1;
-    if (outcome === 'cancelled' && reason)
-      outcomes.cancelledBecause[reason] = (outcomes.cancelledBecause[reason] ?? 0) + 1;
-  }
-  return outcomes;
+export function toOrderCounts(sums: Counts): OrderCounts {
+  const { placed = 0, confirmed = 0, cancelled = 0, inFlight = 0, parked = 0 } = sums;
+  return { placed, confirmed, cancelled, cancelledBecause: withPrefix(sums, BECAUSE), inFlight, parked };
+}
+
+/** Returns the totals of confirmed orders, in minor units by currency. */
+export function toSales(sums: Counts): Record<string, number> {
+  return withPrefix(sums, SALES);
+}
+
+function withPrefix(sums: Counts, prefix: string): Record<string, number> {
+  return Object.fromEntries(
+    Object.entries(sums).flatMap(([name, sum]) =>
+      sum && name.startsWith(prefix) ? [[name.slice(prefix.length), sum]] : [],
+    ),
+  );
 }

@@ -19,18 +19,18 @@ export function noEffects() {
     payments: 0,
     paid: 0,
     refunded: 0,
-    /** Whether an amount was in another currency than the order. */
-    foreign: false,
+    /** The currencies of the amounts. */
+    currencies: [] as string[],
   };
 }
 
-export function addEffect({ effects, total }: { effects: OrderEffects; total: Money }, event: DomainEvent): void {
+export function addEffect(effects: OrderEffects, event: DomainEvent): void {
   const addMoney = (
     to: `credit${'Reserved' | 'Released' | 'Used'}` | 'paid' | 'refunded',
     { amount, currency }: Money,
   ) => {
     effects[to] += amount;
-    if (amount > 0 && currency !== total.currency) effects.foreign = true;
+    if (amount > 0 && !effects.currencies.includes(currency)) effects.currencies.push(currency);
   };
   const addLines = (to: `stock${'Reserved' | 'Released' | 'Sold'}`, lines: Parameters<typeof digestLines>[0]) => {
     effects[to] = addDigests(effects[to], digestLines(lines));

@@ -1,16 +1,27 @@
 import type { DomainEvent, EventOf } from '@tradewind/contracts/catalogue.ts';
-import type { AuditContext, Finding } from '@tradewind/ledger/audit.ts';
-import { Breaches } from '@tradewind/ledger/breaches.ts';
-import type { StateTable } from '@tradewind/ledger/states.ts';
+import type { AuditContext } from '@tradewind/ledger/audit.ts';
+import { dueKeys } from '@tradewind/ledger/due-keys.ts';
+import type { KeptTable } from '@tradewind/ledger/tables.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { Money } from '@tradewind/messages/money.ts';
 import { digestLines } from './lines-digest.ts';
-import { noEffects, type OrderEffects } from './order-effects.ts';
+import { addEffect, noEffects, type OrderEffects } from './order-effects.ts';
+import type { BookEntry, OrderHistoryRow } from './sources/readers.ts';
+
+/** The beginning of the detail with which a recovery cancels an order that its store has lost. */
+const LOST = 'saga-lost';
 
 /**
  * Everything that the ledger knows of one order. The store of orders is read first, so an order that ended there is
  * final everywhere.
  */
 export interface LedgerOrder {
+  /** Whether the store of orders has an event of it. Other stores, which are read later, may know an order first. */
+  stored?: true;
+  /** Whether the store keeps a response that accepted it. */
+  acknowledged?: true;
+  /** Set if the order was lost with its database, and a recovery has cancelled it to undo its effects. */
+  lost?: true;
   /** How often each of these events occurred; more than once is a breach. */
   placed: number;
   confirmed: number;
@@ -24,71 +35,97 @@ export interface LedgerOrder {
   /** The digest of the order's products and quantities, from `digestLines`. */
   lines: number;
   effects: OrderEffects;
-  /** The minor units that refunds have given back since the order was confirmed. */
-  returned?: number;
-  /** The payment provider's records for the order. */
-  book?: { charges: number; charged: number; refunded: number; foreign: boolean };
+  /** How many events of other services it has, and those that were read while it was not placed. */
+  effectEvents: number;
+  orphans?: Sighting[];
+  refunds?: Record<string, LedgerRefund>;
   /** The fold of the order's own stream in the log, with the place of its last record. */
   logged?: { version: number; status: string; total: number; partition: number; offset: number };
-  /** The number of the order's rows in order-history, and whether that has parked a record of the order. */
-  historyRows?: number;
-  historyParked?: true;
-  /** How often the customer was told each outcome, and whether a notification is in an outbox or a dead letter. */
-  toldConfirmed?: number;
-  toldCancelled?: number;
-  notificationWaits?: true;
+  seen: Downstream;
 }
 
-/** The counting fields of a finding. */
-export type Tally = Pick<Finding, 'breaches' | 'judged' | 'of' | 'inFlight'>;
+/** Where something was done for an order, and when, in epoch milliseconds. */
+type Sighting = [where: string, at: number];
 
-/** The orders that the store of orders knows. */
+/** What the shop's own tables have of an order. A check that judges the order reads this anew. */
+export interface Downstream {
+  effects: Sighting[];
+  book?: Pick<BookEntry, 'amount' | 'charges' | 'refunds'>[];
+  history?: Pick<OrderHistoryRow, 'status' | 'version' | 'total'>[];
+  /** How often the customer was told each outcome. */
+  toldConfirmed?: number;
+  toldCancelled?: number;
+  refunds?: Record<string, Pick<RefundEffects, 'book' | 'notifications'> & { at: number }>;
+}
+
+/** The requested or the actual effects of a refund: amounts in minor units, a digest of lines, and a count. */
+export interface RefundEffects {
+  payment: number;
+  book: number;
+  credit: number;
+  stock: number;
+  notifications: number;
+}
+
+export interface LedgerRefund {
+  asked?: RefundEffects & { customerId: string };
+  done: RefundEffects;
+  outcomes: ('OrderRefunded' | 'RefundRejected')[];
+  /** When the refund had its first effect, in epoch milliseconds. */
+  at: number;
+}
+
+/** The orders that any source knows. */
 export class LedgerOrders {
-  readonly #byId: StateTable<LedgerOrder>;
+  readonly #byId: KeptTable<LedgerOrder>;
 
   constructor(context: AuditContext) {
-    this.#byId = context.table();
+    this.#byId = context.keep('orders');
   }
 
   /** Folds an event of the store of orders. */
   take(stream: string, event: DomainEvent): void {
-    const id = stream.slice(stream.indexOf('-') + 1);
-    const order = this.#byId.get(id) ?? newOrder();
-    evolve(order, event);
-    this.#byId.set(id, order);
+    this.update(stream.slice(stream.indexOf('-') + 1), (order) => {
+      order.stored = true;
+      evolve(order, event);
+    });
   }
 
-  /** Changes an order, if there is one. */
+  /** Folds an event of another service, if it belongs to an order. */
+  takeEffect({ subject, time }: Envelope, event: DomainEvent): void {
+    if (!('orderId' in event.data)) return;
+    this.update(event.data.orderId, (order) => {
+      addEffect(order.effects, event);
+      order.effectEvents += 1;
+      if (order.placed === 0) (order.orphans ??= []).push([subject, Date.parse(time)]);
+    });
+  }
+
+  get(id: string): LedgerOrder | undefined {
+    return this.#byId.get(id);
+  }
+
   update(id: string, change: (order: LedgerOrder) => void): void {
-    const order = this.#byId.get(id);
-    if (!order) return;
+    const order = this.#byId.get(id) ?? newOrder();
     change(order);
     this.#byId.set(id, order);
   }
 
-  all(): Iterable<[id: string, order: LedgerOrder]> {
-    return this.#byId.entries();
+  /** Has this check judge an order, even if it has no new event. */
+  reopen(id: string): void {
+    this.update(id, () => undefined);
   }
 
-  timesPlaced(id: string): number {
-    return this.#byId.get(id)?.placed ?? 0;
+  async forgetDownstream(): Promise<void> {
+    for await (const [id, order] of this.#byId.due()) this.#byId.set(id, { ...order, seen: { effects: [] } });
   }
 
-  /**
-   * Checks orders one by one.
-   * @param findProblem returns what is wrong with an order, if anything
-   * @param outcome checks only orders that ended this way
-   */
-  check(findProblem: (order: LedgerOrder) => string | undefined, outcome?: LedgerOrder['outcome']): Tally {
-    const tally = { breaches: new Breaches(), judged: 0, of: outcome ? `${outcome} orders` : 'orders', inFlight: 0 };
-    for (const [id, order] of this.all()) {
-      if (!order.outcome) tally.inFlight += 1;
-      if (outcome && order.outcome !== outcome) continue;
-      if (order.outcome) tally.judged += 1;
-      const problem = findProblem(order);
-      if (problem) tally.breaches.add(id, problem);
-    }
-    return tally;
+  dueIds(batch: number): AsyncIterable<string[]> {
+    return dueKeys(this.#byId, batch);
+  }
+
+  review(...given: Parameters<KeptTable<LedgerOrder>['review']>) {
+    return this.#byId.review(...given);
   }
 }
 
@@ -103,6 +140,8 @@ function newOrder(): LedgerOrder {
     total: { amount: 0, currency: '' },
     lines: 0,
     effects: noEffects(),
+    effectEvents: 0,
+    seen: { effects: [] },
   };
 }
 
@@ -119,6 +158,7 @@ function evolve(order: LedgerOrder, event: DomainEvent): void {
     case 'OrderCancelled':
       order.cancelled += 1;
       order.reason = event.data.reason;
+      if (order.placed === 0 && event.data.detail?.startsWith(LOST)) order.lost = true;
       break;
     case 'SagaStarted':
       order.sagaStarted += 1;

@@ -6,9 +6,10 @@ import { underway, type SagaState } from '@tradewind/sagas/domain/state.ts';
 import { isWaiting, sagaFold } from '@tradewind/sagas/journal.ts';
 import type { Saga } from '@tradewind/sagas/saga.ts';
 import type { AuditContext, Finding } from '../../audit.ts';
+import type { Checkpoint } from '../../continuing/checkpoint.ts';
 import type { SagaProgress } from '../../saga-progress.ts';
 import type { LedgerSources } from '../../sources.ts';
-import type { StateTable } from '../../states.ts';
+import type { KeptTable, StateTable } from '../../tables.ts';
 
 /** The ledger's findings about the saga with one id. */
 interface Run {
@@ -21,8 +22,6 @@ interface Run {
   againAt?: number;
   /** The name of a step that the saga's stream records as done twice. */
   doneTwice?: string;
-  /** Set if the saga started after its store was read, or is about to start. */
-  starting?: true;
 }
 
 export type SagaTally = Required<Pick<Finding, 'breaches' | 'judged' | 'inFlight' | 'waiting'>>;
@@ -34,9 +33,11 @@ export class SagaRuns {
   readonly #context: AuditContext;
   readonly #fold: ReturnType<typeof sagaFold>;
   readonly #prefix: string;
-  readonly #runs: StateTable<Run>;
+  readonly #runs: KeptTable<Run>;
   /** The time of an event that starts a saga, by the id of that saga. */
-  readonly #triggered: StateTable<number>;
+  readonly #triggered: KeptTable<number>;
+  /** The sagas that started after their store was read, or are about to start. */
+  readonly #starting: StateTable<true>;
   readonly #timers: StateTable<true>;
 
   constructor(service: DeclaredService, saga: Saga, context: AuditContext) {
@@ -45,14 +46,18 @@ export class SagaRuns {
     this.#context = context;
     this.#fold = sagaFold(saga);
     this.#prefix = `${saga.name}-`;
-    this.#runs = context.table();
-    this.#triggered = context.table();
+    this.#runs = context.keep(`sagas ${service.name}.${saga.name}`);
+    this.#triggered = context.keep(`triggers ${service.name}.${saga.name}`);
+    this.#starting = context.table();
     this.#timers = context.table();
   }
 
-  async beforeStores(sources: LedgerSources): Promise<void> {
-    for await (const { stream, version } of sources.store(this.#service.name).streams(this.#prefix))
-      this.#runs.set(stream.slice(this.#prefix.length), { before: version });
+  async beforeStores(sources: LedgerSources, last: Checkpoint | undefined): Promise<void> {
+    // An end that the last check has read came before all that this one reads.
+    for await (const [id, run] of this.#runs.due())
+      if (run.endedAt) this.#runs.set(id, { ...run, before: run.endedAt });
+    for await (const [id, before] of this.#listChanged(sources, last))
+      this.#runs.set(id, { ...this.#runs.get(id), before });
   }
 
   event(service: string, envelope: Envelope, event: Named | undefined): void {
@@ -69,31 +74,49 @@ export class SagaRuns {
    * Finds the sagas that have started since their store was read, or are about to: a store that was read later may show
    * their effects. @param unpublished whether an event waited in some outbox.
    */
-  async afterStores(sources: LedgerSources, unpublished: boolean): Promise<void> {
+  async afterStores(sources: LedgerSources, last: Checkpoint | undefined, unpublished: boolean): Promise<void> {
     let isBehind: boolean | undefined = unpublished || undefined;
-    for (const [id, at] of this.#triggered.entries())
+    for await (const [id, at] of this.#triggered.due())
       if (!this.#runs.get(id) && (!this.#context.predatesCheck(at) || (isBehind ??= await this.#isBehind())))
-        this.#runs.set(id, { starting: true });
-    for await (const { stream } of sources.store(this.#service.name).streams(this.#prefix)) {
-      const id = stream.slice(this.#prefix.length);
-      if (!this.#runs.get(id)) this.#runs.set(id, { starting: true });
-    }
+        this.#starting.set(id, true);
+    await this.#triggered.review((_, id) => ({ counts: {}, open: !this.#runs.get(id) }));
+    for await (const [id] of this.#listChanged(sources, last)) if (!this.#runs.get(id)) this.#starting.set(id, true);
   }
 
-  progressOf(id: string): SagaProgress | undefined {
-    const { before = 0, state, endedAt = Infinity, starting } = this.#runs.get(id) ?? {};
-    if (!state) return starting && 'in-flight';
+  progressOf(id: string, run = this.#runs.get(id)): SagaProgress | undefined {
+    const { before = 0, state, endedAt = Infinity } = run ?? {};
+    if (!state) return this.#starting.get(id) && 'in-flight';
     if (endedAt <= before) return 'ended';
     return isWaiting(this.#saga, state) ? 'waiting' : 'in-flight';
   }
 
-  addTo(tally: SagaTally): void {
-    for (const [id, run] of this.#runs.entries()) {
+  /** @param noteUnsettled is called for each saga that had not ended before the stores were read. */
+  async addTo(tally: SagaTally, noteUnsettled: (id: string, progress: SagaProgress) => void): Promise<void> {
+    const sums = await this.#runs.review((run, id) => {
       const problem = this.#findProblem(id, run);
+      const progress = this.progressOf(id, run) ?? 'ended';
       if (problem) tally.breaches.add(this.#prefix + id, problem);
-      if (problem || run.endedAt) tally.judged += 1;
-      else if (run.state ?? run.starting) tally[this.progressOf(id) === 'waiting' ? 'waiting' : 'inFlight'] += 1;
+      if (progress !== 'ended') noteUnsettled(id, progress);
+      const counted = problem || run.endedAt ? 'judged' : progress;
+      return { counts: run.state ? { [counted]: 1 } : {}, open: problem !== undefined || progress !== 'ended' };
+    });
+    tally.judged += sums.judged ?? 0;
+    tally.waiting += sums.waiting ?? 0;
+    tally.inFlight += sums['in-flight'] ?? 0;
+    for (const [id] of this.#starting.entries()) {
+      tally.inFlight += 1;
+      noteUnsettled(id, 'in-flight');
     }
+  }
+
+  /** Lists the sagas with their versions. A continued check leaves out those that have no new events. */
+  async *#listChanged(
+    sources: LedgerSources,
+    last: Checkpoint | undefined,
+  ): AsyncIterable<[id: string, version: number]> {
+    const { name } = this.#service;
+    for await (const { stream, version } of sources.store(name).streams(this.#prefix, last?.stores[name]))
+      yield [stream.slice(this.#prefix.length), version];
   }
 
   #findProblem(id: string, { state, endedAt, againAt, doneTwice }: Run): string | undefined {

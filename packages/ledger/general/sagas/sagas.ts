@@ -1,8 +1,9 @@
 import { isSaga } from '@tradewind/sagas/saga.ts';
 import type { AuditContext, AuditRun, Finding, Handlers } from '../../audit.ts';
-import { Breaches } from '../../breaches.ts';
+import type { Checkpoint } from '../../continuing/checkpoint.ts';
 import { slower, type SagaProgress } from '../../saga-progress.ts';
 import type { LedgerSources } from '../../sources.ts';
+import type { StateTable } from '../../tables.ts';
 import { SagaRuns } from './saga-runs.ts';
 
 /**
@@ -11,6 +12,8 @@ import { SagaRuns } from './saga-runs.ts';
  */
 export class Sagas implements AuditRun {
   readonly #all: SagaRuns[];
+  readonly #context: AuditContext;
+  readonly #unsettled: StateTable<SagaProgress>;
   #unpublished = false;
 
   readonly on: Handlers = {
@@ -20,17 +23,19 @@ export class Sagas implements AuditRun {
   };
 
   constructor(context: AuditContext) {
+    this.#context = context;
+    this.#unsettled = context.table();
     this.#all = context.system.services.flatMap((service) =>
       service.parts.filter(isSaga).map((saga) => new SagaRuns(service, saga, context)),
     );
   }
 
-  async beforeStores(sources: LedgerSources): Promise<void> {
-    for (const runs of this.#all) await runs.beforeStores(sources);
+  async beforeStores(sources: LedgerSources, last: Checkpoint | undefined): Promise<void> {
+    for (const runs of this.#all) await runs.beforeStores(sources, last);
   }
 
-  async afterStores(sources: LedgerSources): Promise<void> {
-    for (const runs of this.#all) await runs.afterStores(sources, this.#unpublished);
+  async afterStores(sources: LedgerSources, last: Checkpoint | undefined): Promise<void> {
+    for (const runs of this.#all) await runs.afterStores(sources, last, this.#unpublished);
   }
 
   progressOf(id: string): SagaProgress | undefined {
@@ -38,10 +43,17 @@ export class Sagas implements AuditRun {
     return found.length > 0 ? found.reduce(slower) : undefined;
   }
 
-  findings(): Finding[] {
+  /** Lists the ids that have a saga which has not ended. They are known after `findings`. */
+  unsettled(): Iterable<[id: string, progress: SagaProgress]> {
+    return this.#unsettled.entries();
+  }
+
+  async findings(): Promise<Finding[]> {
     if (this.#all.length === 0) return [];
-    const tally = { breaches: new Breaches(), judged: 0, inFlight: 0, waiting: 0 };
-    for (const runs of this.#all) runs.addTo(tally);
+    const tally = { breaches: this.#context.breaches(), judged: 0, inFlight: 0, waiting: 0 };
+    const note = (id: string, progress: SagaProgress) =>
+      this.#unsettled.set(id, slower(this.#unsettled.get(id), progress));
+    for (const runs of this.#all) await runs.addTo(tally, note);
     const says = 'each saga ends once, and has a timer until then';
     return [{ name: 'every-saga-ends', says, kind: 'settled', of: 'sagas', ...tally }];
   }

@@ -30,18 +30,24 @@ export function foldStep(fold: Fold, envelope: Envelope, row: Row, onFailure?: (
  * Checks whether some order of a row's events gives the stored row. If there are too many orders to try, it tries the
  * order of time, and each partition as the last: if these agree, the order does not matter; if not, the answer is
  * `unknown`.
+ * @param start the row before these events.
  */
-export function explainRow(fold: Fold, partitions: Lane[], stored: Row): 'possible' | 'impossible' | 'unknown' {
+export function explainRow(
+  fold: Fold,
+  partitions: Lane[],
+  stored: Row,
+  start: Row = null,
+): 'possible' | 'impossible' | 'unknown' {
   const orders = [byTime(partitions), ...partitions.map((_, first) => rotated(partitions, first))];
   const rows = new Set<Row>();
   for (const order of orders) {
-    let row: Row = null;
+    let row = start;
     for (const envelope of order) row = foldStep(fold, envelope, row);
     if (row === stored) return 'possible';
     rows.add(row);
   }
   const events = partitions.reduce((sum, { length }) => sum + length, 0);
-  const found = events <= MAX_EVENTS ? search(fold, byKey(partitions), stored) : 'unknown';
+  const found = events <= MAX_EVENTS ? search(fold, byKey(partitions), stored, start) : 'unknown';
   return found === 'unknown' && rows.size === 1 ? 'impossible' : found;
 }
 
@@ -73,8 +79,8 @@ function byKey(partitions: Lane[]): Envelope[][] {
 }
 
 /** Searches the interleavings depth first, visiting each pair of progress and row once. */
-function search(fold: Fold, lanes: Envelope[][], stored: Row): 'possible' | 'impossible' | 'unknown' {
-  const open = [{ taken: lanes.map(() => 0), row: null as Row }];
+function search(fold: Fold, lanes: Envelope[][], stored: Row, start: Row): 'possible' | 'impossible' | 'unknown' {
+  const open = [{ taken: lanes.map(() => 0), row: start }];
   const seen = new Set<string>();
   let steps = 0;
   for (let node = open.pop(); node; node = open.pop()) {

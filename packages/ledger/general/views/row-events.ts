@@ -2,7 +2,7 @@ import type { LogRecord } from '@tradewind/log/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { partitionName } from '@tradewind/views/store/port.ts';
 import type { AuditContext } from '../../audit.ts';
-import type { StateTable } from '../../states.ts';
+import type { StateTable } from '../../tables.ts';
 import type { Lane } from './interleavings.ts';
 
 /** Stores the events of some rows, each as a separate state, since one row may have more than fit into memory. */

@@ -7,11 +7,12 @@ import { messageErrors } from '@tradewind/messages/errors.ts';
 import { snapshotInDatabase, snapshotInMemory } from '@tradewind/views/audit.ts';
 import { groupOf, isView, type View } from '@tradewind/views/declared-view.ts';
 import { intentOf } from '@tradewind/views/fold/changes.ts';
-import { partitionName } from '@tradewind/views/store/port.ts';
+import { partitionName, type Snapshot } from '@tradewind/views/store/port.ts';
 import type { AuditContext, AuditRun, Finding } from '../../audit.ts';
-import { Breaches } from '../../breaches.ts';
+import type { Breaches } from '../../breaches.ts';
+import { dueKeys } from '../../due-keys.ts';
 import { readPartition } from '../../read-partition.ts';
-import type { StateTable } from '../../states.ts';
+import type { Counts, KeptTable, StateTable } from '../../tables.ts';
 import { explainRow, FAILED, foldStep, type Row } from './interleavings.ts';
 import { RowEvents } from './row-events.ts';
 
@@ -19,6 +20,10 @@ type Tally = Pick<Finding, 'breaches' | 'judged' | 'inFlight'>;
 
 /** The stored and the recomputed row for one key of a view. */
 interface RowState {
+  /** The number of the check that this state is of. */
+  round: number;
+  /** The stored row at the last check, from which a continued check folds on. */
+  start?: Row;
   stored: Row;
   /** The fold of the log up to the view's positions, one partition after the other. */
   folded: Row;
@@ -30,10 +35,21 @@ interface RowState {
   parked?: true;
 }
 
+/** How far the last check has folded a view. */
+interface ViewProgress {
+  round: number;
+  generation: string;
+  /** The next offset to fold, by partition. */
+  offsets: Record<string, number>;
+  /** Whether no row was wrong and no record parked. Only then can the stored rows be folded on. */
+  isSound: boolean;
+}
+
 /** Whether a view has folded a record, has not reached it yet, or has parked it. */
 type Standing = 'folded' | 'lags' | 'parked';
 
 const SHOWN = 200;
+const KEYS_A_QUERY = 1_000;
 
 /** Checks that each view's rows are the fold of the log, up to the positions that were stored with them. */
 export function viewsEqualFold(context: AuditContext): AuditRun {
@@ -43,7 +59,7 @@ export function viewsEqualFold(context: AuditContext): AuditRun {
   return {
     async findings() {
       if (views.length === 0) return [];
-      const tally = { breaches: new Breaches(), judged: 0, inFlight: 0 };
+      const tally = { breaches: context.breaches(), judged: 0, inFlight: 0 };
       for (const { name, view } of views) await new ViewCheck(name, view, context).addTo(tally);
       const says = 'each view equals the fold of the log';
       return [{ name: 'views-equal-their-fold', says, kind: 'settled', of: 'rows', ...tally }];
@@ -55,95 +71,162 @@ class ViewCheck {
   readonly #service: string;
   readonly #view: View;
   readonly #context: AuditContext;
-  readonly #rows: StateTable<RowState>;
+  readonly #rows: KeptTable<RowState>;
+  /** The last folded version of each stream. */
+  readonly #versions: KeptTable<number>;
+  readonly #progress: KeptTable<ViewProgress>;
+  readonly #round: number;
   /** The parked and dropped records, keyed by their position in the log. */
   readonly #setAside: StateTable<'parked' | 'dropped'>;
-  readonly #positions = new Map<string, number>();
+  #hasParked = false;
+  #positions = new Map<string, number>();
+  #generation = '';
+  #offsets: ViewProgress['offsets'] = {};
 
   constructor(service: string, view: View, context: AuditContext) {
     this.#service = service;
     this.#view = view;
     this.#context = context;
-    this.#rows = context.table();
+    const group = groupOf(service, view);
+    this.#rows = context.keep(`rows ${group}`);
+    this.#versions = context.keep(`versions ${group}`);
+    this.#progress = context.keep(`progress ${group}`);
+    this.#round = (this.#progress.get('')?.round ?? 0) + 1;
     this.#setAside = context.table();
   }
 
   async addTo(tally: Tally): Promise<void> {
-    // The parking lot is read before and after the snapshot, since a key may be parked or redriven in between.
-    await this.#readParkingLot();
-    if (!(await this.#readSnapshot())) return void (tally.inFlight += 1);
-    await this.#readParkingLot();
-    await this.#replay((key, record, standing) => {
-      const row = this.#rows.get(key) ?? { stored: null, folded: null };
-      if (standing === 'folded')
-        row.folded = foldStep(this.#view.fold, record.envelope, row.folded, (error) => {
-          row.failure = describeFailure(record.envelope, error);
-        });
-      else row[standing] = true;
-      this.#rows.set(key, row);
+    const before = tally.breaches.count;
+    const last = this.#progress.get('');
+    const counts = (last?.isSound && (await this.#checkFrom(last))) || (await this.#checkAll(tally.breaches));
+    const isSound = counts !== undefined && tally.breaches.count === before && !this.#hasParked;
+    this.#progress.set('', { round: this.#round, generation: this.#generation, offsets: this.#offsets, isSound });
+    const { judged = 0, inFlight = 0 } = counts ?? { inFlight: 1 };
+    tally.judged += judged;
+    tally.inFlight += inFlight;
+  }
+
+  /** @returns undefined while this version of the view is not built. */
+  async #checkAll(breaches: Breaches): Promise<Counts | undefined> {
+    this.#rows.clear();
+    this.#versions.clear();
+    const isBuilt = await this.#inSnapshot(async (snapshot) => {
+      for await (const { key, row } of snapshot.rows())
+        this.#rows.set(key, { round: this.#round, stored: row, folded: null });
+      return true;
     });
-    let differ = false;
-    for (const [, row] of this.#rows.entries()) {
-      if (differs(row)) differ = true;
-      else tally[row.lags || row.parked ? 'inFlight' : 'judged'] += 1;
-    }
-    if (differ) await this.#judgeDiffering(tally);
+    if (!isBuilt) return undefined;
+    await this.#replay({}, this.#versions, (key, record, standing) => this.#fold(key, record, standing));
+    const events = new RowEvents(this.#context);
+    if (await this.#anyDiffers())
+      await this.#replay({}, this.#context.table(), (key, record, standing) => {
+        const row = this.#rows.get(key);
+        if (standing === 'folded' && row && differs(row)) events.add(key, record);
+      });
+    return this.#judge(events, breaches);
   }
 
   /**
-   * Judges the rows that differ. The view read its partitions concurrently, so such a row may be the fold of the same
-   * events in another order.
+   * Folds the new records onto the rows of the last check, and compares only the rows that they belong to.
+   * @returns undefined if that does not explain these rows, so that the whole view must be checked.
    */
-  async #judgeDiffering(tally: Tally): Promise<void> {
+  async #checkFrom({ generation, offsets }: ViewProgress): Promise<Counts | undefined> {
     const events = new RowEvents(this.#context);
-    await this.#replay((key, record, standing) => {
-      const row = this.#rows.get(key);
-      if (standing === 'folded' && row && differs(row)) events.add(key, record);
+    const isRead = await this.#inSnapshot(async (snapshot) => {
+      const wentBack = Object.entries(offsets).some(([name, next]) => (this.#positions.get(name) ?? 0) < next);
+      if (wentBack || this.#hasParked || snapshot.generation !== generation) return false;
+      await this.#replay(offsets, this.#versions, (key, record, standing) => {
+        this.#fold(key, record, standing);
+        if (standing === 'folded') events.add(key, record);
+      });
+      for await (const keys of dueKeys(this.#rows, KEYS_A_QUERY))
+        for await (const { key, row } of snapshot.rows(keys))
+          this.#rows.set(key, { ...this.#inThisRound(this.#rows.get(key)), stored: row });
+      return true;
     });
-    for (const [key, row] of this.#rows.entries()) {
-      if (!differs(row)) continue;
-      const verdict = explainRow(this.#view.fold, events.of(key), row.stored);
-      if (verdict === 'impossible')
-        tally.breaches.add(`${this.#service}.${this.#view.name} ${key}`.trim(), describe(row));
-      if (row.lags) tally.inFlight += 1;
-      else if (verdict !== 'unknown') tally.judged += 1;
-    }
+    const breaches = this.#context.breaches();
+    const counts = isRead ? await this.#judge(events, breaches) : undefined;
+    return breaches.count === 0 ? counts : undefined;
+  }
+
+  /** Returns a row's state, or a new one that starts from what the last check found stored. */
+  #inThisRound(found: RowState | undefined): RowState {
+    if (found?.round === this.#round) return found;
+    const start = found?.stored ?? null;
+    return { round: this.#round, start, stored: null, folded: start };
+  }
+
+  #fold(key: string, { envelope }: LogRecord, standing: Standing): void {
+    const row = this.#inThisRound(this.#rows.get(key));
+    if (standing === 'folded')
+      row.folded = foldStep(this.#view.fold, envelope, row.folded, (error) => {
+        row.failure = describeFailure(envelope, error);
+      });
+    else row[standing] = true;
+    this.#rows.set(key, row);
+  }
+
+  async #anyDiffers(): Promise<boolean> {
+    for await (const [, row] of this.#rows.due()) if (differs(row)) return true;
+    return false;
+  }
+
+  /**
+   * Judges the rows that are due. The view read its partitions concurrently, so a row that differs may be the fold of
+   * the same events in another order.
+   */
+  #judge(events: RowEvents, breaches: Breaches): Promise<Counts> {
+    return this.#rows.review((state, key) => {
+      const row = this.#inThisRound(state);
+      const verdict = differs(row) ? explainRow(this.#view.fold, events.of(key), row.stored, row.start) : 'possible';
+      if (verdict === 'impossible') breaches.add(`${this.#service}.${this.#view.name} ${key}`.trim(), describe(row));
+      if (row.lags || row.parked) return { counts: { inFlight: 1 }, open: true };
+      return { counts: verdict === 'unknown' ? {} : { judged: 1 }, open: false };
+    });
   }
 
   async #readParkingLot(): Promise<void> {
     const group = groupOf(this.#service, this.#view);
-    for await (const record of this.#context.setAside())
-      if (record.group === group && this.#setAside.get(placeOf(record)) !== 'parked')
-        this.#setAside.set(placeOf(record), record.state);
+    for await (const record of this.#context.setAside()) {
+      if (record.group !== group || this.#setAside.get(placeOf(record)) === 'parked') continue;
+      this.#setAside.set(placeOf(record), record.state);
+      this.#hasParked ||= record.state === 'parked';
+    }
   }
 
   /**
-   * Reads the view's stored rows.
-   * @returns false while this version of the view is not built
+   * Calls `read` with a snapshot of the view. The parking lot is read before and after the snapshot is taken, since a
+   * key may be parked or redriven in between.
+   * @returns false while this version of the view is not built.
    */
-  async #readSnapshot(): Promise<boolean> {
+  async #inSnapshot(read: (snapshot: Snapshot) => Promise<boolean>): Promise<boolean> {
+    await this.#readParkingLot();
     const snapshot = await this.#context.open({
       postgres: (url) => snapshotInDatabase(url(databaseName(this.#service)), this.#view),
       memory: (memory) => snapshotInMemory(memory, this.#service, this.#view),
     });
     if (!snapshot) return false;
     try {
-      for (const position of snapshot.positions) this.#positions.set(partitionName(position), position.next);
-      for await (const { key, row } of snapshot.rows()) this.#rows.set(key, { stored: row, folded: null });
+      await this.#readParkingLot();
+      this.#generation = snapshot.generation;
+      this.#positions = new Map(snapshot.positions.map((position) => [partitionName(position), position.next]));
+      return await read(snapshot);
     } finally {
       await snapshot.close();
     }
-    return true;
   }
 
   /**
-   * Calls `show` for each event that the view handles, with the key of its row. Duplicates of a folded event are
-   * skipped.
+   * Calls `show` for each event from some offsets on that the view handles, with the key of its row. Duplicates of a
+   * folded event are skipped.
    */
-  async #replay(show: (key: string, record: LogRecord, standing: Standing) => void): Promise<void> {
-    const versions = this.#context.table<number>();
+  async #replay(
+    from: ViewProgress['offsets'],
+    versions: StateTable<number>,
+    show: (key: string, record: LogRecord, standing: Standing) => void,
+  ): Promise<void> {
     const parkedKeys = this.#context.table<true>();
-    for await (const page of this.#pages())
+    for await (const page of this.#pages(from))
       for (const record of page) {
         const standing = this.#standingOf(record, parkedKeys);
         const intent = standing && intentOf(this.#view.fold, record);
@@ -153,10 +236,15 @@ class ViewCheck {
       }
   }
 
-  async *#pages(): AsyncIterable<LogRecord[]> {
+  async *#pages(from: ViewProgress['offsets']): AsyncIterable<LogRecord[]> {
     const { log } = this.#context;
+    this.#offsets = {};
     for (const topic of this.#view.fold.topics)
-      for (const ends of await log.ends(topic)) yield* readPartition(log, topic, ends);
+      for (const ends of await log.ends(topic)) {
+        const name = partitionName({ topic, ...ends });
+        this.#offsets[name] = Math.min(ends.next, this.#positions.get(name) ?? 0);
+        yield* readPartition(log, topic, { ...ends, first: Math.max(ends.first, from[name] ?? 0) });
+      }
   }
 
   /**

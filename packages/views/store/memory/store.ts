@@ -135,8 +135,8 @@ function snapshotOf(generation: string, kept: MemoryGeneration): Snapshot {
   return {
     generation,
     positions: kept.sortedPositions(),
-    async *rows() {
-      yield* rows;
+    async *rows(keys) {
+      yield* keys ? rows.filter(({ key }) => keys.includes(key)) : rows;
     },
     close: async () => undefined,
   };

@@ -60,7 +60,8 @@ async function snapshotOf({ query, close }: Reading, generation: string): Promis
   return {
     generation,
     positions: await query<Position>(sql.POSITIONS, [generation]),
-    async *rows() {
+    async *rows(keys) {
+      if (keys) return yield* await query<StoredRow>(sql.ROWS_OF_KEYS, [generation, keys]);
       for (let afterKey: string | undefined = ''; afterKey !== undefined;) {
         const page: StoredRow[] = await query<StoredRow>(sql.PAGE, [generation, afterKey, PAGE_SIZE]);
         yield* page;

@@ -90,6 +90,13 @@ export const STREAM_VERSION = statement(
   where generation = (select live from views.catalogues where view = $1 and version = $2) and stream = $3`,
 );
 
+export const ROWS_OF_KEYS = statement(
+  'rows-of-keys',
+  `select r.key, r.data::text as row from unnest($2::text[]) as wanted(key),
+    lateral (select key, data from views.rows where generation = $1 and key = wanted.key collate "C" limit 1) as r
+  order by r.key`,
+);
+
 export const PAGE = statement(
   'page',
   'select key, data::text as row from views.rows where generation = $1 and key > $2 order by key limit $3',

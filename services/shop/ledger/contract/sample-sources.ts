@@ -48,11 +48,16 @@ function storeOf(run: SampleRun, name: StoreName): StoreSource {
   const heads = new Map(run.stores[name].events.map(({ subject, streamversion = 0 }) => [subject, streamversion]));
   const streams = [...heads].map(([stream, version]) => ({ stream, version }));
   return {
-    read: () => list(rowsOf(run, name)),
+    read(_, progress) {
+      const { events } = run.stores[name];
+      progress?.reached({ mark: events.length, ahead: [] });
+      return list(rowsOf(run, name).slice(progress?.from?.mark));
+    },
     streams: (prefix) => list(streams.filter(({ stream }) => stream.startsWith(prefix))),
   };
 }
 
+/** Lists a store's rows, the events first. */
 function rowsOf(run: SampleRun, name: StoreName): StoreRow[] {
   const { events, unpublished, unsent, acknowledged } = run.stores[name];
   return [

@@ -1,46 +1,34 @@
-import type { AuditContext, Finding } from '@tradewind/ledger/audit.ts';
-import { Breaches } from '@tradewind/ledger/breaches.ts';
-import type { StateTable } from '@tradewind/ledger/states.ts';
-import type { LedgerOrders } from '../orders.ts';
+import type { OrderInvariant } from '../order-invariant.ts';
+import type { LedgerOrder, LedgerOrders } from '../orders.ts';
+import type { StateTable } from '@tradewind/ledger/tables.ts';
 
-/** Checks that each acknowledged order was placed exactly once. */
-export class AcknowledgedOrders {
-  readonly #orders: LedgerOrders;
-  readonly #ids: StateTable<true>;
+/** Takes a response that the store of orders keeps under an idempotency key. */
+export function noteResponse(orders: LedgerOrders, status: number, body: unknown): void {
+  const { orderId } = (body ?? {}) as { orderId?: unknown };
+  if (status === 202 && typeof orderId === 'string')
+    orders.update(orderId, (order) => void (order.acknowledged = true));
+}
 
-  constructor(orders: LedgerOrders, context: AuditContext) {
-    this.#orders = orders;
-    this.#ids = context.table();
-  }
+/**
+ * Checks that each acknowledged order was placed exactly once.
+ * @param given the ids that clients gave to this check.
+ */
+export function acknowledgedExist(given: StateTable<true>): OrderInvariant {
+  return {
+    name: 'acknowledged-orders-exist',
+    kind: 'always',
+    says: 'each acknowledged order exists once',
+    of: 'acknowledged orders',
+    judge(order, report) {
+      if (!order.acknowledged && !given.get(report.orderId)) return;
+      report.count('judged');
+      const problem = findProblem(order);
+      if (problem) report.breach(problem);
+    },
+  };
+}
 
-  add(orderId: string): void {
-    this.#ids.set(orderId, true);
-  }
-
-  /** Takes a response that the store of orders keeps under an idempotency key. */
-  addResponse(status: number, body: unknown): void {
-    const { orderId } = (body ?? {}) as { orderId?: unknown };
-    if (status === 202 && typeof orderId === 'string') this.add(orderId);
-  }
-
-  finding(): Finding {
-    const breaches = new Breaches();
-    let judged = 0;
-    for (const [id] of this.#ids.entries()) {
-      judged += 1;
-      const placed = this.#orders.timesPlaced(id);
-      if (placed !== 1)
-        breaches.add(id, placed === 0 ? 'was acknowledged, but does not exist' : `was placed ${placed} times`);
-    }
-    const says = 'each acknowledged order exists once';
-    return {
-      name: 'acknowledged-orders-exist',
-      kind: 'always',
-      says,
-      breaches,
-      judged,
-      of: 'acknowledged orders',
-      inFlight: 0,
-    };
-  }
+function findProblem({ placed }: LedgerOrder): string | undefined {
+  if (placed === 1) return undefined;
+  return placed === 0 ? 'was acknowledged, but does not exist' : `was placed ${placed} times`;
 }

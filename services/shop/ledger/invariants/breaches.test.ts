@@ -1,4 +1,10 @@
-import { expect, test } from '@jest/globals';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { afterAll, expect, test } from '@jest/globals';
+import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
+import type { CheckOptions } from '@tradewind/ledger/check.ts';
+import { checkWithState, verdictOf } from '@tradewind/ledger/contract/same-verdict.ts';
 import { customers } from '@tradewind/contracts/customers.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
 import { inventory } from '@tradewind/contracts/inventory.ts';
@@ -329,6 +335,41 @@ test.each(breaks)('$what, which is also found with one state in memory', async (
   const states = new States({ maxStates: 1, spill });
   expect(await checkShop(sampleSources(run), { now, states }).finally(spill.close)).toEqual(result);
 });
+
+const folder = mkdtempSync(path.join(tmpdir(), 'tradewind-state-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+test.each(breaks.map((each, seed) => ({ ...each, seed })))(
+  '$what, which a continued check finds too, whatever part the one before has seen',
+  async ({ how, seed }) => {
+    const run = sampleRun();
+    how(run);
+    const file = path.join(folder, `state-${seed}`);
+    const checkAt = (now: number, seen: SampleRun) => (options: Partial<CheckOptions>) =>
+      checkShop(sampleSources(seen), { now, ...options });
+    const late = checkAt(SAMPLE_TIME + 3_600_000, run);
+    await checkWithState(file, checkAt(SAMPLE_TIME, beginningOf(run, seed)));
+    const { found } = await verdictOf(late);
+    // The last check finds nothing new to read.
+    for (const _ of ['next', 'last'])
+      expect(await verdictOf((options) => checkWithState(file, late, options))).toEqual({
+        reading: expect.objectContaining({ kind: 'continued' }),
+        found,
+      });
+  },
+);
+
+/** Returns a run as a check might have seen it earlier: each store, topic and table only up to some place. */
+function beginningOf(run: SampleRun, seed: number): SampleRun {
+  const random = seededRandom(seed);
+  const cut = <Item>(items: Item[]) => items.slice(0, Math.floor(random.next() * items.length * 2));
+  const earlier = { ...run, stores: { ...run.stores }, log: { ...run.log } };
+  for (const name of storeNames) {
+    earlier.stores[name] = { ...run.stores[name], events: cut(run.stores[name].events) };
+    earlier.log[name] = cut(run.log[name]);
+  }
+  return { ...earlier, book: cut(run.book), history: cut(run.history), notifications: cut(run.notifications) };
+}
 
 test('every invariant is broken by one of these', async () => {
   const { invariants } = await checkShop(sampleSources(sampleRun()), { now: SAMPLE_TIME });

@@ -1,18 +1,15 @@
-import type { Finding } from '@tradewind/ledger/audit.ts';
-import type { LedgerOrder, LedgerOrders } from '../orders.ts';
+import { onceEnded, type OrderInvariant } from '../order-invariant.ts';
+import type { LedgerOrder } from '../orders.ts';
 
 /**
  * Checks that for a cancelled order, all credit and stock was released, every payment was refunded, and nothing was
  * used or sold.
  */
-export function cancelled(orders: LedgerOrders): Finding {
-  return {
-    name: 'cancelled-orders-hold-nothing',
-    kind: 'settled',
-    says: 'cancelled orders hold no credit, stock or payment',
-    ...orders.check(findHeld, 'cancelled'),
-  };
-}
+export const cancelled: OrderInvariant = {
+  name: 'cancelled-orders-hold-nothing',
+  says: 'cancelled orders hold no credit, stock or payment',
+  ...onceEnded(findHeld, 'cancelled'),
+};
 
 function findHeld({ effects }: LedgerOrder): string | undefined {
   const { creditReserved, creditReleased, creditUsed, stockReserved, stockReleased, stockSold, paid, refunded } =

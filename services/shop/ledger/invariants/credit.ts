@@ -48,11 +48,9 @@ export const creditAddsUp = invariant('credit limit = available + reserved + use
   always: true,
   holds({ limit, reserved, used, problem }) {
     const available = limit - reserved - used;
-    return (
-      problem ??
-      ((available >= 0 && used >= 0) ||
-        `available ${available}, reserved ${reserved}, used ${used}: nothing may be negative`)
-    );
+    // A problem stays in the state, so it must not hide a later overdraft.
+    if (available >= 0 && used >= 0) return problem ?? true;
+    return `available ${available}, reserved ${reserved}, used ${used}: nothing may be negative`;
   },
 });
 

@@ -1,10 +1,9 @@
 import type { DomainEvent } from '@tradewind/contracts/catalogue.ts';
-import { consumerGroups, topics } from '@tradewind/contracts/topology.ts';
-import type { Finding } from '@tradewind/ledger/audit.ts';
-import { Breaches } from '@tradewind/ledger/breaches.ts';
+import { topics } from '@tradewind/contracts/topology.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
+import type { OrderInvariant } from '../order-invariant.ts';
 import type { LedgerOrder, LedgerOrders } from '../orders.ts';
-import type { Reading } from '../reading.ts';
+import type { HistoryProgress } from '../read-downstream.ts';
 import type { OrderHistoryRow } from '../sources/readers.ts';
 
 const statusByEvent: Partial<Record<DomainEvent['type'], OrderHistoryRow['status']>> = {
@@ -34,33 +33,21 @@ export function foldRecord(
  * the saga has ended, the log has the whole order, the read model's position is past it, and no record of the order is
  * parked.
  */
-export async function orderHistoryMatches({ orderHistory, orders, effects, context }: Reading): Promise<Finding> {
-  const positions = new Map((await orderHistory.positions()).map(({ partition, next }) => [partition, next]));
-  // Parked records are read between positions and rows: one parked later had not been passed yet, and one redriven
-  // later is in flight.
-  for await (const { group, key, state } of context.setAside())
-    if (group === consumerGroups.history && state === 'parked')
-      orders.update(key, (order) => void (order.historyParked = true));
-  const tally = { breaches: new Breaches(), judged: 0, of: 'orders', inFlight: 0 };
-  for await (const row of orderHistory.rows()) {
-    effects.look(row.orderId, 'order-history', () => row.placedAt);
-    orders.update(row.orderId, (order) => {
-      order.historyRows = (order.historyRows ?? 0) + 1;
-      const problem = isFolded(order, positions) ? findDifference(row, order) : undefined;
-      if (problem) tally.breaches.add(row.orderId, problem);
-    });
-  }
-  for (const [id, order] of orders.all()) {
-    const folded = isFolded(order, positions);
-    tally[folded ? 'judged' : 'inFlight'] += 1;
-    if (folded && order.historyRows !== 1)
-      tally.breaches.add(id, order.historyRows ? 'has several rows' : 'has no row');
-  }
+export function orderHistoryMatches({ positions, parked }: HistoryProgress): OrderInvariant {
   return {
     name: 'order-history-equals-log',
     kind: 'settled',
     says: 'order-history equals the fold of the log',
-    ...tally,
+    of: 'orders',
+    judge(order, report) {
+      // The row of a lost order has no total, or does not exist.
+      if (!order.stored || order.lost) return;
+      if (parked.get(report.orderId) || !isFolded(order, positions)) return report.count('inFlight');
+      report.count('judged');
+      const { history = [] } = order.seen;
+      for (const problem of history.flatMap((row) => findDifference(row, order) ?? [])) report.breach(problem);
+      if (history.length !== 1) report.breach(history.length > 0 ? 'has several rows' : 'has no row');
+    },
   };
 }
 
@@ -68,12 +55,15 @@ type FoldedOrder = LedgerOrder & Required<Pick<LedgerOrder, 'logged'>>;
 
 /** Whether the order is final, and the read model has read all of it. */
 function isFolded(order: LedgerOrder, positions: Map<number, number>): order is FoldedOrder {
-  const { historyParked, outcome, logged, placed, confirmed, cancelled } = order;
-  if (historyParked || !outcome || logged?.version !== placed + confirmed + cancelled) return false;
+  const { outcome, logged, placed, confirmed, cancelled } = order;
+  if (!outcome || logged?.version !== placed + confirmed + cancelled) return false;
   return (positions.get(logged.partition) ?? 0) > logged.offset;
 }
 
-function findDifference(row: OrderHistoryRow, { logged, total: { currency } }: FoldedOrder): string | undefined {
+function findDifference(
+  row: Pick<OrderHistoryRow, 'status' | 'version' | 'total'>,
+  { logged, total: { currency } }: FoldedOrder,
+): string | undefined {
   if (row.status !== logged.status) return `the row says ${row.status}, the log ${logged.status}`;
   if (row.version !== logged.version) return `the row is at version ${row.version}, the log at ${logged.version}`;
   if (row.total.amount === logged.total && row.total.currency === currency) return undefined;

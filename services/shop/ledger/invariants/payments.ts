@@ -1,30 +1,43 @@
 import type { Finding } from '@tradewind/ledger/audit.ts';
-import type { LedgerOrder, LedgerOrders } from '../orders.ts';
+import { onceEnded, type OrderInvariant, type Report } from '../order-invariant.ts';
+import type { LedgerOrder } from '../orders.ts';
+
+const eachOrder = onceEnded(findProblem);
 
 /**
  * Checks that a confirmed order was paid once and in full, and that all payments add up to the totals of confirmed
  * orders plus refunds.
  */
-export function paymentsMatch(orders: LedgerOrders): Finding {
-  const due = new Map<string, number>();
-  const tally = orders.check((order) => {
+export class PaymentsMatch implements OrderInvariant {
+  readonly name = 'payments-match-orders';
+  readonly says = 'payments taken = confirmed totals + refunds, at most one per order';
+  readonly kind = eachOrder.kind;
+  readonly of = eachOrder.of;
+  /** What is missing in each currency. An order that adds to it breaks an invariant, so it is due in every check. */
+  readonly #short = new Map<string, number>();
+
+  judge(order: LedgerOrder, report: Report): void {
+    eachOrder.judge(order, report);
     const { outcome, total, effects } = order;
-    if (!outcome) return undefined;
+    if (!outcome) return;
     const owed = outcome === 'confirmed' ? total.amount : 0;
-    due.set(total.currency, (due.get(total.currency) ?? 0) + owed + effects.refunded - effects.paid);
-    return findProblem(order);
-  });
-  for (const [currency, difference] of due)
-    if (difference !== 0)
-      tally.breaches.add(
-        'payments',
-        `payments taken are ${difference} ${currency} short of confirmed totals plus refunds`,
-      );
-  const says = 'payments taken = confirmed totals + refunds, at most one per order';
-  return { name: 'payments-match-orders', kind: 'settled', says, ...tally };
+    this.#short.set(total.currency, (this.#short.get(total.currency) ?? 0) + owed + effects.refunded - effects.paid);
+  }
+
+  /** Adds a breach to this invariant's finding for each currency whose sums differ, once all orders are judged. */
+  compareSums(findings: Finding[]): void {
+    const breaches = findings.find(({ name }) => name === this.name)?.breaches;
+    for (const [currency, difference] of this.#short)
+      if (difference !== 0)
+        breaches?.add(
+          'payments',
+          `payments taken are ${difference} ${currency} short of confirmed totals plus refunds`,
+        );
+  }
 }
 
 function findProblem({ outcome, total, effects: { payments, paid, refunded } }: LedgerOrder): string | undefined {
+  if (!outcome) return undefined;
   if (payments > 1) return `was paid ${payments} times`;
   if (outcome === 'cancelled' || (payments === 1 && paid - refunded === total.amount)) return undefined;
   return `its total is ${total.amount}, but ${paid} was paid and ${refunded} refunded`;

@@ -1,87 +1,68 @@
 import type { DomainEvent } from '@tradewind/contracts/catalogue.ts';
 import { splitRefundId } from '@tradewind/contracts/ids.ts';
-import type { AuditContext, Finding } from '@tradewind/ledger/audit.ts';
-import { Breaches } from '@tradewind/ledger/breaches.ts';
-import type { StateTable } from '@tradewind/ledger/states.ts';
-import { refundKey } from '@tradewind/payments/provider/port.ts';
+import { refundNotificationsQueue } from '@tradewind/contracts/notifications.ts';
+import type { AuditContext } from '@tradewind/ledger/audit.ts';
+import type { StateTable } from '@tradewind/ledger/tables.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { addDigests, digestLines } from '../lines-digest.ts';
-import type { LedgerOrders } from '../orders.ts';
-import type { BookSource } from '../sources/readers.ts';
+import type { OrderInvariant } from '../order-invariant.ts';
+import type { LedgerOrder, LedgerOrders, LedgerRefund, RefundEffects } from '../orders.ts';
+import type { WaitingNotifications } from './notifications.ts';
 
-/** The requested or the actual effects of a refund: amounts in minor units, a digest of lines, and a count. */
-interface Effects {
-  payment: number;
-  book: number;
-  credit: number;
-  stock: number;
-  notifications: number;
-}
-
-interface LedgerRefund {
-  asked?: Effects & { customerId: string };
-  done: Effects;
-  outcomes: ('OrderRefunded' | 'RefundRejected')[];
-  notificationWaits?: true;
-  /** When the refund had its first effect, in epoch milliseconds. */
-  at: number;
-}
-
-const NOTHING: Effects = { payment: 0, book: 0, credit: 0, stock: 0, notifications: 0 };
+const NOTHING: RefundEffects = { payment: 0, book: 0, credit: 0, stock: 0, notifications: 0 };
 
 /**
  * Checks that a paid refund did what it asked for, once, in every service and at the provider, and that a rejected one
- * did nothing.
+ * did nothing. A refund is kept in the state of its order.
  */
 export class LedgerRefunds {
+  readonly #orders: LedgerOrders;
   readonly #context: AuditContext;
-  readonly #byId: StateTable<LedgerRefund>;
   /** The customers with revolving credit, which is free before any refund. */
   readonly #revolving: StateTable<true>;
 
-  constructor(context: AuditContext) {
+  constructor(orders: LedgerOrders, context: AuditContext) {
+    this.#orders = orders;
     this.#context = context;
-    this.#byId = context.table();
-    this.#revolving = context.table();
+    this.#revolving = context.keep('revolving');
   }
 
-  take(event: DomainEvent, at: () => number): void {
+  take(event: DomainEvent, { time }: Envelope): void {
     if (event.type === 'RevolvingCreditGranted') this.#revolving.set(event.data.customerId, true);
-    if ('refundId' in event.data) this.update(event.data.refundId, at(), (refund) => evolve(refund, event));
+    if (!('refundId' in event.data)) return;
+    const { refundId } = event.data;
+    this.#orders.update(splitRefundId(refundId).orderId, (order) =>
+      evolve(((order.refunds ??= {})[refundId] ??= newRefund(Date.parse(time))), event),
+    );
   }
 
-  update(refundId: string, at: number, change: (refund: LedgerRefund) => void): void {
-    const refund = this.#byId.get(refundId) ?? { done: { ...NOTHING }, outcomes: [], at };
-    change(refund);
-    this.#byId.set(refundId, refund);
-  }
-
-  /**
-   * Returns the finding about all refunds.
-   * @param queued whether notifications of refunds wait in their queue.
-   */
-  async finding(orders: LedgerOrders, provider: BookSource | undefined, queued: boolean): Promise<Finding> {
-    for await (const { key, amount, at } of provider?.partRefunds() ?? [])
-      this.update(key.slice(refundKey('').length), at, ({ done }) => void (done.book += amount));
-    const tally = { breaches: new Breaches(), judged: 0, of: 'refunds', inFlight: 0 };
-    for (const [id, refund] of this.#byId.entries()) {
-      const problem = this.#isInFlight(id, refund, queued)
-        ? 'in flight'
-        : (this.#findProblem(refund, provider !== undefined) ?? addToOrder(orders, id, refund));
-      tally[problem === 'in flight' ? 'inFlight' : 'judged'] += 1;
-      if (problem && problem !== 'in flight') tally.breaches.add(id, problem);
-    }
-    const says = 'each refund gave back its money, credit and stock once, and no more than was paid';
-    return { name: 'refunds-add-up', kind: 'settled', says, ...tally };
+  addUp(waiting: WaitingNotifications, hasBook: boolean): OrderInvariant {
+    return {
+      name: 'refunds-add-up',
+      kind: 'settled',
+      says: 'each refund gave back its money, credit and stock once, and no more than was paid',
+      of: 'refunds',
+      judge: (order, report) => {
+        let returned = 0;
+        for (const [id, refund] of refundsOf(order)) {
+          const isInFlight = this.#isInFlight(id, refund, waiting.mayCome(refundNotificationsQueue, id));
+          report.count(isInFlight ? 'inFlight' : 'judged');
+          if (isInFlight) continue;
+          const problem = this.#findProblem(refund, hasBook) ?? findExcess(order, (returned += refund.done.payment));
+          if (problem) report.breach(problem, id);
+        }
+      },
+    };
   }
 
   /**
    * Whether a refund is still in flight. Recent effects may belong to one that was requested after the store of orders
    * was read.
    */
-  #isInFlight(id: string, { asked, done, outcomes, notificationWaits, at }: LedgerRefund, queued: boolean): boolean {
+  #isInFlight(id: string, { asked, done, outcomes, at }: LedgerRefund, mayBeNotified: boolean): boolean {
     if (!asked) return !this.#context.predatesCheck(at);
     if (this.#context.sagaProgress(id) !== 'ended') return true;
-    return outcomes[0] === 'OrderRefunded' && done.notifications === 0 && (queued || notificationWaits === true);
+    return outcomes[0] === 'OrderRefunded' && done.notifications === 0 && mayBeNotified;
   }
 
   #findProblem({ asked, done, outcomes }: LedgerRefund, hasBook: boolean): string | undefined {
@@ -95,16 +76,24 @@ export class LedgerRefunds {
   }
 }
 
-/** Adds what a refund has paid to its order. @returns what is wrong with the sum, if anything. */
-function addToOrder(orders: LedgerOrders, refundId: string, { done }: LedgerRefund): string | undefined {
-  let problem: string | undefined = 'its order is not confirmed';
-  orders.update(splitRefundId(refundId).orderId, (order) => {
-    const returned = (order.returned = (order.returned ?? 0) + done.payment);
-    if (order.confirmed === 0) return;
-    problem =
-      returned > order.total.amount ? `its order has paid ${order.total.amount}, and got back ${returned}` : undefined;
-  });
-  return problem;
+function newRefund(at: number): LedgerRefund {
+  return { done: { ...NOTHING }, outcomes: [], at };
+}
+
+/** Returns an order's refunds, each with what the provider's book and the notifications have of it. */
+function refundsOf({ refunds, seen }: LedgerOrder): [id: string, refund: LedgerRefund][] {
+  const all = { ...refunds };
+  for (const [id, { at, ...downstream }] of Object.entries(seen.refunds ?? {})) {
+    const refund = all[id] ?? newRefund(at);
+    all[id] = { ...refund, done: { ...refund.done, ...downstream } };
+  }
+  return Object.entries(all);
+}
+
+/** @param returned the minor units that the order's refunds have given back so far. */
+function findExcess({ confirmed, total }: LedgerOrder, returned: number): string | undefined {
+  if (confirmed === 0) return 'its order is not confirmed';
+  return returned > total.amount ? `its order has paid ${total.amount}, and got back ${returned}` : undefined;
 }
 
 function evolve(refund: LedgerRefund, { type, data }: DomainEvent): void {

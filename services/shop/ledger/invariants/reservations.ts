@@ -2,8 +2,7 @@ import type { InventoryEvent } from '@tradewind/contracts/catalogue.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
 import { inventory } from '@tradewind/contracts/inventory.ts';
 import { audit } from '@tradewind/ledger/audit.ts';
-import { Breaches } from '@tradewind/ledger/breaches.ts';
-import type { StateTable } from '@tradewind/ledger/states.ts';
+import type { StateTable } from '@tradewind/ledger/tables.ts';
 import { formatMoney } from '@tradewind/messages/format-money.ts';
 import type { Money } from '@tradewind/messages/money.ts';
 import { describeUnits, move, NO_UNITS, type Units } from '../product-units.ts';
@@ -15,14 +14,17 @@ interface Listing {
   writtenOff?: number;
 }
 
+type Product = Omit<Units, 'received'> & Listing;
+
 /** Checks that each product's level, on which inventory decides, has the units, name and price that its events give. */
 export const reservationsMatch = audit({
   from: [inventory],
   levels: [streamName.product('')],
+  resumable: true,
   begin(context) {
-    const told = context.table<Units>();
-    const listed = context.table<Listing>();
-    const kept = context.table<string>();
+    const told = context.keep<Units>('units');
+    const listed = context.keep<Listing>('listings');
+    const kept = context.table<Product>();
     return {
       on: {
         event({ event }) {
@@ -31,15 +33,16 @@ export const reservationsMatch = audit({
           list(listed, event);
         },
         level: ({ level: { name, free, held, spent, data } }) =>
-          kept.set(name, describe({ available: free, reserved: held, sold: spent }, Object(data) as Listing)),
+          kept.set(name, { ...(Object(data) as Listing), available: free, reserved: held, sold: spent }),
       },
       findings() {
-        const breaches = new Breaches();
+        const breaches = context.breaches();
         let judged = 0;
         for (const [name, level] of kept.entries()) {
           judged += 1;
-          const folded = describe(told.get(name) ?? NO_UNITS, listed.get(name) ?? {});
-          if (level !== folded) breaches.add(name, `kept is ${level}, but the events say ${folded}`);
+          const folded = { ...(told.get(name) ?? NO_UNITS), ...listed.get(name) };
+          const [has, due] = [describe(level), describe(folded)];
+          if (has !== due) breaches.add(name, `kept is ${has}, but the events say ${due}`, difference(level, folded));
         }
         // A store has no levels before its first start in this version.
         if (judged > 0)
@@ -53,9 +56,21 @@ export const reservationsMatch = audit({
   },
 });
 
-function describe(units: Omit<Units, 'received'>, { name, price, writtenOff = 0 }: Listing): string {
-  const listing = price ? `${JSON.stringify(name)} at ${formatMoney(price)}` : 'no price';
-  return `${describeUnits(units)}, written off ${writtenOff}, ${listing}`;
+function describe(product: Product): string {
+  return `${describeUnits(product)}, written off ${product.writtenOff ?? 0}, ${describeListing(product)}`;
+}
+
+function describeListing({ name, price }: Listing): string {
+  return price ? `${JSON.stringify(name)} at ${formatMoney(price)}` : 'no price';
+}
+
+/** Returns by how much a level is wrong. That stays the same while the product goes on selling. */
+function difference(level: Product, folded: Product): string {
+  const counts = (['available', 'reserved', 'sold', 'writtenOff'] as const).map(
+    (each) => (level[each] ?? 0) - (folded[each] ?? 0),
+  );
+  const listings = new Set([level, folded].map(describeListing));
+  return JSON.stringify([counts, listings.size > 1 ? [...listings] : []]);
 }
 
 function list(listed: StateTable<Listing>, { type, data }: InventoryEvent): void {

@@ -1,21 +1,19 @@
-import type { Finding } from '@tradewind/ledger/audit.ts';
-import type { LedgerOrder, LedgerOrders } from '../orders.ts';
+import { onceEnded, type OrderInvariant } from '../order-invariant.ts';
+import type { LedgerOrder } from '../orders.ts';
 
 /**
  * Checks that each saga ends once, with the order's outcome. Until then it is in flight, even if its compensation has
  * failed.
  */
-export function sagas(orders: LedgerOrders): Finding {
-  return {
-    name: 'sagas-end',
-    kind: 'settled',
-    says: "each saga ends once, with its order's outcome",
-    ...orders.check(findProblem),
-  };
-}
+export const sagas: OrderInvariant = {
+  name: 'sagas-end',
+  says: "each saga ends once, with its order's outcome",
+  ...onceEnded(findProblem),
+};
 
 function findProblem(order: LedgerOrder): string | undefined {
-  const { placed, confirmed, cancelled, sagaStarted, sagaEnded } = order;
+  const { confirmed, cancelled, sagaStarted, sagaEnded } = order;
+  const placed = order.placed + Number(order.lost ?? false);
   if (placed !== 1) return placed === 0 ? 'has events, but was never placed' : `was placed ${placed} times`;
   if (confirmed + cancelled > 1) return `was confirmed ${times(confirmed)} and cancelled ${times(cancelled)}`;
   if (sagaEnded > 1 || sagaStarted > 1) return `its saga started ${times(sagaStarted)} and ended ${times(sagaEnded)}`;
@@ -27,6 +25,6 @@ function times(n: number): string {
 }
 
 function findOutcomeProblem(order: LedgerOrder, outcome: 'confirmed' | 'cancelled'): string | undefined {
-  if (order.sagaStarted === 0) return 'its saga ended, but never started';
+  if (order.sagaStarted === 0 && !order.lost) return 'its saga ended, but never started';
   return order[outcome] === 1 ? undefined : `its saga ended ${outcome}, but the order is not ${outcome}`;
 }

@@ -7,37 +7,42 @@ import type {
   OrderHistoryRow,
   OrderHistorySource,
   PartRefundEntry,
+  Selection,
 } from '../sources/readers.ts';
+import { paymentKey } from '@tradewind/payments/provider/port.ts';
 import { snapshot } from '@tradewind/ledger/postgres/snapshot.ts';
 
 const BOOK = `
   select order_id, amount::float8 as amount, currency, charges, refunds, floor(extract(epoch from at) * 1000)::float8 as at
-  from entries where charges > 0 order by key`;
-const PART_REFUNDS = 'select key, amount::float8 as amount, at::float8 as at from part_refunds order by key';
+  from entries where charges > 0`;
+const PART_REFUNDS = 'select key, amount::float8 as amount, at::float8 as at from part_refunds where true';
 /** The query for whether the table of partial refunds exists, which a provider of release 0.2.0 lacks. */
 const HAS_PART_REFUNDS = "select to_regclass('part_refunds') is not null as exists";
 const POSITIONS = `select partition, next::float8 as next from live.positions where topic = '${topics.orders}'`;
 const ORDERS = `
   select order_id, status, version, amount::float8 as amount, currency, placed_at::float8 as placed_at
-  from live.orders where status is not null order by order_id`;
+  from live.orders where status is not null`;
 
 /** Opens the simulated payment provider's own records as a source for the ledger. */
 export function postgresBook(url: string): BookSource {
   return {
-    entries: () =>
+    entries: (selection) =>
       snapshot(url, async function* (from): AsyncIterable<BookEntry> {
         for await (const row of from.rows<
           { order_id: string; amount: number; currency: string } & Omit<BookEntry, 'orderId' | 'amount'>
-        >(BOOK)) {
+        >(...narrow(BOOK, selection, { since: 'at >= to_timestamp($1::float8 / 1000)', order: 'key' }))) {
           const { order_id: orderId, amount, currency, charges, refunds, at } = row;
           yield { orderId, amount: { amount, currency }, charges, refunds, at };
         }
       }),
-    partRefunds: () =>
+    partRefunds: (selection) =>
       snapshot(url, async function* (from): AsyncIterable<PartRefundEntry> {
         let exists = false;
         for await (const row of from.rows<{ exists: boolean }>(HAS_PART_REFUNDS)) ({ exists } = row);
-        if (exists) yield* from.rows<PartRefundEntry>(PART_REFUNDS);
+        const ofCharges =
+          selection && 'orderIds' in selection ? { orderIds: selection.orderIds.map(paymentKey) } : selection;
+        if (exists)
+          yield* from.rows<PartRefundEntry>(...narrow(PART_REFUNDS, ofCharges, { id: 'charge_key', order: 'key' }));
       }),
   };
 }
@@ -60,7 +65,7 @@ export function postgresOrderHistory(url: string): OrderHistorySource {
         positions.push(position);
       return positions;
     },
-    rows: () =>
+    rows: (selection) =>
       snapshot(url, async function* (from): AsyncIterable<OrderHistoryRow> {
         for await (const {
           order_id: orderId,
@@ -69,14 +74,33 @@ export function postgresOrderHistory(url: string): OrderHistorySource {
           amount,
           currency,
           placed_at: placedAt,
-        } of from.rows<OrderRow>(ORDERS))
+        } of from.rows<OrderRow>(...narrow(ORDERS, selection, { since: 'placed_at >= $1', order: 'order_id' })))
           yield { orderId, status, version, total: { amount, currency }, placedAt };
       }),
   };
 }
 
-const NOTIFICATIONS = 'select order_id as "orderId", kind, at::float8 as at from notifications order by order_id, kind';
+const NOTIFICATIONS = 'select order_id as "orderId", kind, at::float8 as at from notifications where true';
 
 export function postgresNotifications(url: string): NotificationsSource {
-  return { rows: () => snapshot(url, (from) => from.rows<NotificationRow & Record<string, unknown>>(NOTIFICATIONS)) };
+  return {
+    rows: (selection) =>
+      snapshot(url, (from) =>
+        from.rows<NotificationRow & Record<string, unknown>>(
+          ...narrow(NOTIFICATIONS, selection, { order: 'order_id, kind' }),
+        ),
+      ),
+  };
+}
+
+/** Completes a query that ends in a condition, and returns it with its values. Without a selection, it is sorted. */
+function narrow(
+  query: string,
+  selection: Selection | undefined,
+  { id = 'order_id', since = 'at >= $1', order }: { id?: string; since?: string; order: string },
+): [query: string, values: unknown[]] {
+  if (!selection) return [`${query} order by ${order}`, []];
+  return 'since' in selection
+    ? [`${query} and ${since}`, [selection.since]]
+    : [`${query} and ${id} = any($1)`, [selection.orderIds]];
 }

@@ -8,10 +8,16 @@ export interface ShopReaders {
   notifications: NotificationsSource;
 }
 
+/**
+ * The rows that a continued check needs: those of some orders, or those from a time on, in epoch milliseconds. A reader
+ * may return more.
+ */
+export type Selection = { orderIds: string[] } | { since: number };
+
 /** The payment provider's own records. */
 export interface BookSource {
-  entries(): AsyncIterable<BookEntry>;
-  partRefunds(): AsyncIterable<PartRefundEntry>;
+  entries: (selection?: Selection) => AsyncIterable<BookEntry>;
+  partRefunds: (selection?: Selection) => AsyncIterable<PartRefundEntry>;
 }
 /** The amount that went back under the key of a refund, in minor units; 0 if it was refused. */
 export interface PartRefundEntry {
@@ -34,7 +40,7 @@ export interface BookEntry {
 export interface OrderHistorySource {
   /** Next offset the read model will fold, by partition of `tradewind.orders`. */
   positions(): Promise<{ partition: number; next: number }[]>;
-  rows(): AsyncIterable<OrderHistoryRow>;
+  rows: (selection?: Selection) => AsyncIterable<OrderHistoryRow>;
 }
 export interface OrderHistoryRow {
   orderId: string;
@@ -46,7 +52,7 @@ export interface OrderHistoryRow {
 }
 
 export interface NotificationsSource {
-  rows(): AsyncIterable<NotificationRow>;
+  rows: (selection?: Selection) => AsyncIterable<NotificationRow>;
 }
 export interface NotificationRow {
   orderId: string;

@@ -7,8 +7,8 @@ export const shopSources: OwnSource<ShopReaders> = {
   postgres: (url) => ({
     // A system with a provider of its own has no such database, and does not read this.
     provider: {
-      entries: () => postgresBook(url('provider')).entries(),
-      partRefunds: () => postgresBook(url('provider')).partRefunds(),
+      entries: (selection) => postgresBook(url('provider')).entries(selection),
+      partRefunds: (selection) => postgresBook(url('provider')).partRefunds(selection),
     },
     orderHistory: postgresOrderHistory(url('order_history')),
     notifications: postgresNotifications(url('notifications')),

@@ -1,0 +1,119 @@
+import pg from 'pg';
+import { COPY_MARK, ORDER_ID } from './place-orders.ts';
+
+/** A table that the ledger reads. A copy renames the ids in the columns `renamed`, and has `changed` in others. */
+interface Copied {
+  table: string;
+  renamed: Record<string, 'text' | 'json'>;
+  /** Expressions by column. `k` is the number of the copy, and `at_ms` its time. */
+  changed?: Record<string, string>;
+  order?: string;
+}
+
+const NOW_MS = 'floor(extract(epoch from now()) * 1000)::bigint';
+const STORE: Copied[] = [
+  {
+    table: 'events',
+    renamed: { stream: 'text', envelope: 'json' },
+    changed: { position: 'position + k * (select max(position) from original_events)' },
+    order: 'position',
+  },
+  { table: 'answers', renamed: { key: 'text', body: 'json' }, changed: { at: 'at_ms' } },
+  { table: 'levels', renamed: { name: 'text', data: 'json' } },
+];
+const AFTER_STORE = 'update relay_position set position = (select max(position) from events)';
+
+/** What is copied in each of the shop's databases, and what must follow so that nothing seems to lag. */
+const DATABASES: Record<string, { tables: Copied[]; after?: string }> = {
+  ...Object.fromEntries(
+    ['orders', 'customers', 'inventory', 'payments'].map((name) => [name, { tables: STORE, after: AFTER_STORE }]),
+  ),
+  provider: {
+    tables: [
+      { table: 'entries', renamed: { key: 'text', order_id: 'text' }, changed: { at: 'to_timestamp(at_ms / 1000)' } },
+    ],
+  },
+  notifications: {
+    tables: [{ table: 'notifications', renamed: { order_id: 'text', customer_id: 'text' }, changed: { at: 'at_ms' } }],
+  },
+  order_history: {
+    tables: [
+      { table: 'live.orders', renamed: { order_id: 'text', customer_id: 'text' }, changed: { placed_at: 'at_ms' } },
+    ],
+    after: 'update live.positions set next = 1e12',
+  },
+  brokers: {
+    tables: [
+      {
+        table: 'log.entries',
+        renamed: { body: 'text' },
+        changed: { record_offset: 'record_offset + k * (max(record_offset) over (partition by partition_id) + 1)' },
+        order: 'partition_id, record_offset',
+      },
+    ],
+    after: `update log.partitions p set next_offset =
+      (select coalesce(max(record_offset) + 1, 0) from log.entries e where e.partition_id = p.partition_id)`,
+  },
+};
+
+/** Copies the orders of a stopped shop under new ids, each copy with customers and products of its own. */
+export class Multiplier {
+  readonly #url: (database: string) => string;
+  /** How many times the original orders are there, with the originals. */
+  copies = 1;
+
+  constructor(url: (database: string) => string) {
+    this.#url = url;
+  }
+
+  /** Keeps the original rows beside their tables, each with the id of the order that it mentions. */
+  async prepare(): Promise<void> {
+    for (const [database, { tables }] of Object.entries(DATABASES))
+      for (const { table } of tables)
+        await this.execute(
+          database,
+          `create table ${originalOf(table)} as
+            select t.*, coalesce(substring(t::text from '${ORDER_ID}'), 'no order') as mentioned from ${table} t`,
+        );
+  }
+
+  /** Adds copies until there are so many. @param ageMs how long ago their rows seem to have been written. */
+  async growTo(copies: number, ageMs: number): Promise<void> {
+    for (const [database, { tables, after = '' }] of Object.entries(DATABASES)) {
+      const statements = ['set synchronous_commit = off'];
+      for (const copied of tables) {
+        const listed = await this.execute(database, `select * from ${copied.table} limit 0`);
+        const columns = listed.fields.map(({ name }) => name);
+        for (let k = this.copies; k < copies; k += 1) statements.push(copyStatement(copied, columns, k, ageMs));
+      }
+      await this.execute(database, [...statements, after].join(';'));
+      // Autovacuum would do this during a measurement.
+      if (copies > this.copies + 1) await this.execute(database, 'vacuum analyze');
+    }
+    this.copies = copies;
+  }
+
+  async execute(database: string, statement: string): Promise<pg.QueryResult> {
+    const client = new pg.Client({ connectionString: this.#url(database) });
+    await client.connect();
+    return client.query(statement).finally(() => client.end());
+  }
+}
+
+function copyStatement(
+  { table, renamed, changed = {}, order }: Copied,
+  columns: string[],
+  k: number,
+  ageMs: number,
+): string {
+  const rename = (column: string) =>
+    `replace(replace(${column}::text, mentioned, 'o-' || md5(mentioned || k)), '${COPY_MARK}', 'copy' || k || '-')::${renamed[column]}`;
+  const values = columns.map((column) => changed[column] ?? (renamed[column] ? rename(column) : column));
+  return `insert into ${table} select ${values.join(', ')}
+    from ${originalOf(table)} o, (select ${k} as k, ${NOW_MS} - ${ageMs} as at_ms) copy
+    ${order ? `order by o.${order.replace(', ', ', o.')}` : ''}`;
+}
+
+function originalOf(table: string): string {
+  return `original_${table.replace('.', '_')}`;
+}

@@ -1,0 +1,116 @@
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { digestSources } from '@tradewind/access/source-digest.ts';
+import { systemClock } from '@tradewind/chassis/system/clock.ts';
+import { createProgress } from '@tradewind/client/progress.ts';
+import { formatCheckResult } from '@tradewind/ledger/format.ts';
+import { exitCode } from '@tradewind/ledger/check-result.ts';
+import { waitUntilSettled } from '@tradewind/ledger/wait.ts';
+import { ledgerJob } from '@tradewind/kubernetes/job/ledger.ts';
+import { Option, type Command } from 'commander';
+import { addCommand } from '../../command-help.ts';
+import { parseDuration } from '../../duration.ts';
+import { formatNumber } from '../../number-format.ts';
+import { runCommandInCluster } from '../../run-command-in-cluster.ts';
+import { systemFileOf } from '../../system-file.ts';
+import { resolveTarget, type PlatformTarget } from '../../target.ts';
+import { UserError, writeResult, type CommandContext } from '../../terminal.ts';
+import { withLedger } from './connect.ts';
+
+const FULL_EVERY = '7d';
+
+interface Options {
+  wait: number;
+  acknowledged?: string[];
+  allowInFlight?: true;
+  state?: string;
+  fullEvery: number;
+  json?: true;
+}
+
+/** `tradewind ledger check`: checks the general invariants, and those that the running system declares. */
+export function check(parent: Command, context: CommandContext): void {
+  addCommand(parent, 'check', {
+    summary: 'print one line for each invariant of the whole platform',
+    description:
+      'Reads stores, log and views, and prints one line for each invariant: the general ones, and those of the system. ' +
+      'Sagas that have not ended count as in flight, and are not checked.',
+    examples: [
+      'ledger check',
+      'ledger check --wait 60s',
+      'ledger check --state ledger.state',
+      "ledger check --json | jq '.invariants[] | select(.holds | not)'",
+    ],
+    exits: {
+      0: 'every invariant holds, and nothing is in flight',
+      1: 'an invariant is broken, by a breach that is not acknowledged',
+      3: 'nothing is broken, but something is still in flight',
+    },
+  })
+    .addOption(
+      new Option('--wait <duration>', 'maximum time to wait until nothing is in flight')
+        .argParser(parseDuration)
+        .default(0, 'not at all'),
+    )
+    .option(
+      '--acknowledged <file...>',
+      'files with the ids of sagas or aggregates that clients were told were accepted, one on each line; each must exist',
+    )
+    .option('--allow-in-flight', 'end with 0 instead of 3: for a scheduled check of a platform that is never idle')
+    .option(
+      '--state <file>',
+      'go on from the check that left this file, and read only what is new; old data that was changed in place is not seen',
+    )
+    .addOption(
+      new Option('--full-every <duration>', 'with --state: read everything again once the last full check is this old')
+        .argParser(parseDuration)
+        .default(parseDuration(FULL_EVERY), FULL_EVERY),
+    )
+    .action((options: Options, command: Command) => run(resolveTarget(command, context), options, context));
+}
+
+async function run(place: PlatformTarget, options: Options, context: CommandContext): Promise<void> {
+  const { wait, allowInFlight, json } = options;
+  const ids = options.acknowledged?.flatMap(readIds);
+  const state = stateOf(place, options, context);
+  const flags = [json && '--json', allowInFlight && '--allow-in-flight'].filter((flag) => flag !== undefined);
+  if (place.type === 'kubernetes')
+    return runCommandInCluster(place.cluster, ledgerJob(ids, `${wait}ms`, ...flags), context);
+  const shown = createProgress(context.screen);
+  const onProgress = context.screen.isTTY ? (doing: string) => shown.show(doing) : undefined;
+  const verdict = await withLedger(place, context, (ledger) =>
+    waitUntilSettled(
+      async () => {
+        const judged = await ledger.check(ids && (() => ids), { state, onProgress });
+        if (wait > 0 || onProgress) shown.show(`in flight ${formatNumber(judged.inFlight)}`);
+        return judged;
+      },
+      { clock: systemClock, waitMs: wait },
+    ),
+  );
+  shown.end();
+  writeResult(context, json, verdict, () => formatCheckResult(verdict));
+  context.exit(allowInFlight && verdict.holds ? 0 : exitCode(verdict));
+}
+
+function stateOf(place: PlatformTarget, { state, fullEvery }: Options, { edition }: CommandContext) {
+  if (state === undefined) return undefined;
+  if (state === '') throw new UserError('--state needs the name of a file');
+  if (place.type === 'kubernetes')
+    throw new UserError(
+      'in a cluster only the scheduled check keeps a state: leave out --state, or see docs/invariants.md',
+    );
+  const systemFile = systemFileOf(place.type === 'folder' ? place.platform : undefined, edition);
+  return { file: path.resolve(state), fullEveryMs: fullEvery, code: digestSources(path.dirname(systemFile)) };
+}
+
+function readIds(file: string): string[] {
+  try {
+    return readFileSync(file, 'utf8')
+      .split('\n')
+      .map((line) => line.trim())
+      .filter(Boolean);
+  } catch {
+    throw new UserError(`${file} cannot be read`);
+  }
+}

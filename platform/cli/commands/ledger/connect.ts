@@ -1,0 +1,58 @@
+import path from 'node:path';
+import { ACKNOWLEDGEMENTS_FILE } from '@tradewind/access/data-folder.ts';
+import type { LedgerConnection } from '@tradewind/access/ledger.ts';
+import type { Acknowledgement } from '@tradewind/ledger/acknowledgements/list.ts';
+import { connectionInfoOf } from '../../connection-info.ts';
+import { loadSystemOf } from '../../system-file.ts';
+import type { PlatformTarget } from '../../target.ts';
+import type { CommandContext } from '../../terminal.ts';
+
+type Reachable = Exclude<PlatformTarget, { type: 'kubernetes' }>;
+
+/** The place of a platform's acknowledgements. */
+interface AcknowledgementStore {
+  read(): Acknowledgement[] | Promise<Acknowledgement[]>;
+  change(change: (list: Acknowledgement[]) => Acknowledgement[]): Acknowledgement[] | Promise<Acknowledgement[]>;
+}
+
+// The modules that these functions import are slow to load, so they are imported lazily to keep `--help` fast.
+
+/** Calls `use` with the ledger of a platform that this process can reach. */
+export async function withLedger<Result>(
+  place: Reachable,
+  context: CommandContext,
+  use: (ledger: LedgerConnection) => Promise<Result>,
+): Promise<Result> {
+  const { openLedger } = await import('@tradewind/access/ledger.ts');
+  const { databasesOf } = await import('@tradewind/access/databases.ts');
+  const system = await loadSystemOf(place, context);
+  const reach = await connectionInfoOf(place, context.env, databasesOf(system));
+  const opened = await openLedger(system, { ...reach, acknowledgementsFile: await fileOf(place, context) });
+  try {
+    return await use(opened);
+  } finally {
+    await opened.close();
+  }
+}
+
+export async function acknowledgementsOf(
+  place: PlatformTarget,
+  context: CommandContext,
+): Promise<AcknowledgementStore> {
+  if (place.type === 'kubernetes') {
+    const inCluster = await import('@tradewind/kubernetes/kubectl/acknowledgements.ts');
+    return {
+      read: () => inCluster.readAcknowledgementsIn(place.cluster),
+      change: (change) => inCluster.changeAcknowledgementsIn(place.cluster, change),
+    };
+  }
+  const { readAcknowledgements, changeAcknowledgements } = await import('@tradewind/access/acknowledgements-file.ts');
+  const file = await fileOf(place, context);
+  return { read: () => readAcknowledgements(file), change: (change) => changeAcknowledgements(file, change) };
+}
+
+async function fileOf(place: Reachable, { env }: CommandContext): Promise<string> {
+  return place.type === 'folder'
+    ? path.join(place.platform.folder, ACKNOWLEDGEMENTS_FILE)
+    : (await import('@tradewind/kubernetes/connection-info.ts')).readAcknowledgementsFile(env);
+}

@@ -1,0 +1,106 @@
+import { splitRefundId, toRefundId } from '@tradewind/contracts/ids.ts';
+import { consumerGroups } from '@tradewind/contracts/topology.ts';
+import type { AuditContext } from '@tradewind/ledger/audit.ts';
+import type { StateTable } from '@tradewind/ledger/tables.ts';
+import { refundKey } from '@tradewind/payments/provider/port.ts';
+import type { Downstream, LedgerOrders } from './orders.ts';
+import type { BookSource, NotificationRow, Selection, ShopReaders } from './sources/readers.ts';
+
+const ORDERS_A_QUERY = 2_000;
+
+export interface Reading extends Omit<ShopReaders, 'provider'> {
+  /** Absent if the system has a provider of its own, whose records the ledger cannot read. */
+  provider: BookSource | undefined;
+  orders: LedgerOrders;
+  context: AuditContext;
+}
+
+/** How far order-history has come: the next offset of each partition, and the orders with a parked record. */
+export interface HistoryProgress {
+  positions: Map<number, number>;
+  parked: StateTable<true>;
+}
+
+/** Reads one of the shop's own tables, whose rows each belong to an order. */
+type Rows<Row> = (selection?: Selection) => AsyncIterable<Row & { orderId: string }>;
+
+/** Notes in each order that is due what order-history, notifications and the provider's book have of it now. */
+export async function readDownstream(reading: Reading): Promise<HistoryProgress> {
+  const { orderHistory, notifications, provider, context } = reading;
+  const progress = await readHistoryProgress(reading);
+  if (context.continuedSince !== undefined) await prepareContinued(reading, context.continuedSince);
+  await take(reading, orderHistory.rows, (seen, { status, version, total, placedAt }) => {
+    seen.effects.push(['order-history', placedAt]);
+    (seen.history ??= []).push({ status, version, total });
+  });
+  await take(reading, notifications.rows, addNotification);
+  if (!provider) return progress;
+  await take(reading, provider.entries, (seen, { amount, charges, refunds, at }) => {
+    if (charges > 0) seen.effects.push(["the provider's book", at]);
+    (seen.book ??= []).push({ amount, charges, refunds });
+  });
+  await take(reading, partRefundsOf(provider), (seen, { refundId, amount, at }) => {
+    refundIn(seen, refundId, at).book += amount;
+  });
+  return progress;
+}
+
+/**
+ * Parked records are read between positions and rows: one parked later had not been passed yet, and one redriven later
+ * is in flight.
+ */
+async function readHistoryProgress({ orderHistory, orders, context }: Reading): Promise<HistoryProgress> {
+  const positions = new Map((await orderHistory.positions()).map(({ partition, next }) => [partition, next]));
+  const parked = context.table<true>();
+  for await (const { group, key, state } of context.setAside())
+    if (group === consumerGroups.history && state === 'parked' && orders.get(key)) {
+      parked.set(key, true);
+      orders.reopen(key);
+    }
+  return { positions, parked };
+}
+
+/** Makes the orders due that have new rows, and forgets what the last check saw of all that are due. */
+async function prepareContinued(
+  { orders, orderHistory, notifications, provider }: Reading,
+  since: number,
+): Promise<void> {
+  const book = provider ? [provider.entries, partRefundsOf(provider)] : [];
+  for (const rows of [orderHistory.rows, notifications.rows, ...book])
+    for await (const { orderId } of rows({ since })) orders.reopen(orderId);
+  await orders.forgetDownstream();
+}
+
+/** Adds all rows of a table to their orders. A continued check asks only for those of the orders that are due. */
+async function take<Row>(
+  { orders, context }: Reading,
+  rows: Rows<Row>,
+  add: (seen: Downstream, row: Row & { orderId: string }) => void,
+): Promise<void> {
+  const batches = context.continuedSince === undefined ? [undefined] : orders.dueIds(ORDERS_A_QUERY);
+  for await (const orderIds of batches) {
+    const wanted = orderIds && new Set(orderIds);
+    for await (const row of rows(orderIds && { orderIds }))
+      if (wanted?.has(row.orderId) ?? true) orders.update(row.orderId, ({ seen }) => add(seen, row));
+  }
+}
+
+function partRefundsOf(provider: BookSource): Rows<{ refundId: string; amount: number; at: number }> {
+  return async function* (selection) {
+    for await (const { key, amount, at } of provider.partRefunds(selection)) {
+      const refundId = key.slice(refundKey('').length);
+      yield { orderId: splitRefundId(refundId).orderId, refundId, amount, at };
+    }
+  };
+}
+
+function addNotification(seen: Downstream, { orderId, kind, at }: NotificationRow): void {
+  seen.effects.push(['the notifications', at]);
+  if (kind === 'order-confirmed') seen.toldConfirmed = (seen.toldConfirmed ?? 0) + 1;
+  else if (kind === 'order-cancelled') seen.toldCancelled = (seen.toldCancelled ?? 0) + 1;
+  else refundIn(seen, toRefundId(orderId, Number(kind.split('~')[1])), at).notifications += 1;
+}
+
+function refundIn(seen: Downstream, refundId: string, at: number) {
+  return ((seen.refunds ??= {})[refundId] ??= { book: 0, notifications: 0, at });
+}
