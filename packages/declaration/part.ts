@@ -11,6 +11,7 @@ import type { CommandType, Contract, EventType } from '@tradewind/messages/contr
 import type { Tasks } from '@tradewind/tasks/port.ts';
 import type { z } from 'zod';
 import type { PartOutline } from './outline-types.ts';
+import type { PartRecovery } from './recovery.ts';
 
 /**
  * The platform resources that a part needs, as data. Topics, queues, databases and permissions are derived from them,
@@ -88,6 +89,8 @@ export interface CreatedPart<Value = unknown> {
   derivedEvents?: PartsOf;
   /** For a consumer that stores its positions in the log with its rows: how `tradewind recover` has it start again. */
   positions?: StoredPositions;
+  /** What the part does when databases are brought up to date from the log. */
+  recovery?: PartRecovery;
   /** Wraps the appends of all parts of the service, so that this part can commit something with them. */
   aroundAppend?(append: EventStore['append']): EventStore['append'];
 }

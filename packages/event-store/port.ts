@@ -31,6 +31,14 @@ export interface EventStore {
   /** Changes whenever what was read from the store may no longer hold, so that a cache of it must be dropped. */
   epoch?(): number;
 
+  /**
+   * Stores events that the log has and this store had lost, exactly as they were, with what their commits implied: all or
+   * none. The events do not wait in the outbox again.
+   * @throws CodedError `stream-conflict` (an event does not follow its stream's last, or a level has another revision) ·
+   *   `event-invalid` · `store-unavailable`
+   */
+  takeBack(batch: Partial<RecoveredBatch>): Promise<void>;
+
   /** Saves a snapshot, so that a load need not read all events. Losing or repeating this write does no harm. */
   saveSnapshot(stream: string, snapshot: Snapshot): Promise<void>;
 
@@ -45,6 +53,9 @@ export interface EventStore {
 
   /** Timers that are due at `now` (epoch ms), earliest first. They stay until an append clears them. */
   dueTimers(now: number, limit: number): Promise<Timer[]>;
+
+  /** Timers whose ids follow `after`, in the order of ids. */
+  listTimers(after: string, limit: number): Promise<Timer[]>;
 
   /** Counts all timers by the text that each has at a place of its data. Those without one are left out. */
   countTimers(places: TimerPlaces): Promise<TimerCount[]>;
@@ -92,6 +103,22 @@ export interface AppendEffects {
    * The changes to levels, at most one for each. An append that would take more than there is fails with `level-short`.
    */
   levels?: LevelChange[];
+}
+
+/** What `takeBack` commits. */
+export interface RecoveredBatch {
+  /** Events with their `subject` and `streamversion`, in the order in which `readAll` is to give them. */
+  events: Envelope[];
+  /** Levels as they are to be, each with the revision that it must have now. */
+  levels: (Level & { expected: Version })[];
+  /** Inbox rows and responses. One that exists stays as it is. */
+  inbox: NonNullable<AppendEffects['inbox']>[];
+  responses: StoredResponse[];
+  /** Timers to set, at most one for each id. */
+  timers: Timer[];
+  tasks: OutgoingTask[];
+  /** The ids of outbox rows whose tasks must not be sent again. */
+  sentTasks: number[];
 }
 
 /**

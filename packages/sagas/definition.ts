@@ -23,6 +23,8 @@ export interface SagaDefinition {
   started?(input: unknown): Decided<Named>;
   confirmed?(input: unknown): Decided<Named>;
   cancelled?(input: unknown, why: Cancellation): Decided<Named>;
+  /** The names that fields of the input have in the saga's commands and answers, where those differ. */
+  inputAliases?: Record<string, string | undefined>;
   subject?: Part<SagaSubject>;
   format?: SagaFormat;
   dormant?: Part<boolean>;
@@ -86,8 +88,9 @@ export interface LoadedSubject {
   /**
    * Returns the write and tasks that commit with the saga's outcome. The write expects the loaded version, even if it
    * has no events.
+   * @param lostInput what is known of the input, if the saga was lost with its database, and only its effects were left.
    */
-  conclude(conclusion: Conclusion, lineage: Lineage): { write: StreamWrite; tasks: OutgoingTask[]; committed(): void };
+  conclude(conclusion: Conclusion, lineage: Lineage, lostInput?: unknown): { write: StreamWrite; tasks: OutgoingTask[]; committed(): void };
 }
 
 /**
@@ -107,5 +110,7 @@ export interface SagaFormat<Event extends Named = Named> {
    * the step's `key`.
    */
   command(step: string, input: never, resumed: number): { id: string; subject: string } | undefined;
+  /** The reverse of `command`. Without it, a recovery does not find the effects of such sagas that were lost. */
+  parseCommandId?(commandId: string): { id: string; step: string; resumed: number } | undefined;
   timerId(id: string): string;
 }

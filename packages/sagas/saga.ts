@@ -24,6 +24,7 @@ import { sagaProblems } from './routes/problems.ts';
 import { cancelRoute, readRoute, startRoute } from './routes/saga-routes.ts';
 import { createConsumer } from './runtime/consumer.ts';
 import { sagaHost } from './runtime/host.ts';
+import { impliedBySagaEvent } from './runtime/recovered-event.ts';
 import type { Sagas } from './runtime/sagas.ts';
 import { timerIdOf } from './runtime/timer.ts';
 import { addCompensation, addStep, commandStep, eventStep, timeStep, type Draft } from './steps.ts';
@@ -37,6 +38,11 @@ export interface SagaOptions<C extends Contract, Schema extends z.ZodType, Start
   started?(input: z.output<Schema>): Started;
   confirmed?(input: z.output<Schema>): Confirmed;
   cancelled?(input: z.output<Schema>, why: Cancellation): Cancelled;
+  /**
+   * The names that fields of the input have in the saga's commands and answers, where those differ. A recovery makes the
+   * input of a lost saga from these messages, to compensate its steps.
+   */
+  inputAliases?: { [Field in keyof z.output<Schema>]?: string };
   subject?: Part<SagaSubject>;
   format?: SagaFormat<EventIn<C>>;
   /** For a saga behind a switch. While this part's value is true, a saga that was never in use does not read the log. */
@@ -204,6 +210,7 @@ export class Saga<Input = unknown, Answers = unknown, Emits extends string = str
       routes: [...consumer.routes, ...routes],
       problems,
       aroundAppend: consumer.aroundAppend,
+      recovery: { implied: (event) => impliedBySagaEvent(definition, event) },
     };
   }
 

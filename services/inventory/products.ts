@@ -1,9 +1,12 @@
+import { decodeEvent, decodeEventName } from '@tradewind/contracts/codec.ts';
+import type { ImpliedLevel } from '@tradewind/declaration/recovery.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { EventStore, Level, LevelChange, Version } from '@tradewind/event-store/port.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
 import type { Money } from '@tradewind/messages/money.ts';
 import type { Line } from './domain/lines.ts';
 import { movementsOf } from './domain/movements.ts';
-import { availableUnits, type Product } from './domain/product.ts';
+import { availableUnits, type Product, type ProductEvent } from './domain/product.ts';
 import type { ReservationEvent } from './domain/reservation.ts';
 
 /** A product as the store holds it, and the number of changes that led there. */
@@ -54,7 +57,7 @@ export function productChange({ productId, version, state: before }: KeptProduct
 }
 
 /** Builds the changes that a reservation's events make to their products' levels, to be committed with them. */
-export function levelChanges(events: readonly ReservationEvent[]): LevelChange[] {
+export function levelChanges(events: readonly (ProductEvent | ReservationEvent)[]): LevelChange[] {
   return events.flatMap(movementsOf).map(({ productId, available, reserved, sold }) => ({
     name: streamName.product(productId),
     expected: 'any',
@@ -70,4 +73,27 @@ export function stillShort(lines: readonly Line[], products?: ReadonlyMap<string
     name: streamName.product(productId),
     ...(products?.get(productId)?.version ? { expected: 'any', below: quantity } : { expected: 0 }),
   }));
+}
+
+/** Returns the changes of levels that were committed with an event, for a recovery from the log. */
+export function levelsMovedBy(envelope: Envelope): ImpliedLevel[] {
+  if (!decodeEventName(envelope)) return [];
+  const event = decodeEvent<(ProductEvent | ReservationEvent)['type']>(envelope);
+  switch (event.type) {
+    case 'ProductRegistered':
+    case 'ProductChanged': {
+      const { productId, name, price } = event.data;
+      return [{ name: streamName.product(productId), data: (before) => ({ ...(before as LevelData), name, price }) }];
+    }
+    case 'StockWrittenOff': {
+      const { productId, quantity } = event.data;
+      const data = (before: unknown) => {
+        const kept = before as LevelData | undefined;
+        return kept && { ...kept, writtenOff: (kept.writtenOff ?? 0) + quantity };
+      };
+      return [{ name: streamName.product(productId), free: -quantity, data }];
+    }
+    default:
+      return levelChanges([event]).map(({ name, free = 0, held = 0, spent = 0 }) => ({ name, free, held, spent }));
+  }
 }

@@ -11,6 +11,7 @@ import { productCommandRoutes } from './http/product-commands.ts';
 import { productQueryRoutes } from './http/product-queries.ts';
 import { quantityEventMaker } from './messaging/quantity-events.ts';
 import { migrate } from './postgres/migrate.ts';
+import { levelsMovedBy } from './products.ts';
 import { Stock } from './stock.ts';
 
 const products = part({
@@ -23,7 +24,7 @@ const products = part({
       ...productQueryRoutes(store),
       ...productCommandRoutes({ stock, store, switched: use(switches), ...runtime }),
     ];
-    return { value: stock, routes, problems };
+    return { value: stock, routes, problems, recovery: { implied: (event) => ({ levels: levelsMovedBy(event) }) } };
   },
 });
 

@@ -12,6 +12,7 @@ import { consumeNotifications, queues } from './messaging/handlers.ts';
 import { DurableNotifications, memoryNotifications } from './model/memory/model.ts';
 import { migrate } from './model/postgres/migrate.ts';
 import { openPostgresNotifications } from './model/postgres/model.ts';
+import { rebuildLost } from './rebuild-lost.ts';
 import type { Sender } from './sender.ts';
 
 export const notificationModel = port('notification-model', {
@@ -41,6 +42,7 @@ export function notificationsService(sender?: Port<Sender>): DeclaredService {
         problems,
         start: () => consumeNotifications(parts, use(consumerSettings).PREFETCH),
         unreadyReasons: () => storeUnreadyReasons(model),
+        recovery: { review: async (review) => (review.isOpen(notificationModel) ? rebuildLost(model, review) : undefined) },
       };
     },
   });

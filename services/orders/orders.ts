@@ -13,7 +13,7 @@ import { streamName } from '@tradewind/contracts/ids.ts';
 import { largestAmount, switches } from '@tradewind/contracts/switches.ts';
 import { BY_THE_SHOP } from './domain/cancel-reason.ts';
 import { order, type Order, type OrderCommand } from './domain/order.ts';
-import { MessageFactory } from './messaging/message-factory.ts';
+import { MessageFactory, notificationsSentWith } from './messaging/message-factory.ts';
 import { createOrderMetrics } from './messaging/order-metrics.ts';
 
 export type LoadedOrder = VersionedState<Order>;
@@ -147,5 +147,6 @@ export const allOrders = part({
       largestTotal: largestAmount(use(switches)),
       count: createOrderMetrics(runtime.metrics),
     }),
+    recovery: { implied: (event) => ({ tasks: notificationsSentWith(event, runtime) }) },
   }),
 });

@@ -10,6 +10,7 @@ import { service, type DeclaredService } from '@tradewind/declaration/service.ts
 import { paymentRoutes, providerCallbackRoute } from './http/payment-routes.ts';
 import { problems } from './http/problems.ts';
 import { Payments, PROVIDER } from './payments.ts';
+import { compareBook } from './provider/compare-book.ts';
 import { createMemoryChargeStore } from './provider/memory/charge-store.ts';
 import type { PaymentProvider, ProviderAdapter } from './provider/port.ts';
 import { openPostgresChargeStore } from './provider/postgres/charge-store.ts';
@@ -67,6 +68,7 @@ function paymentsService(
         value: all,
         routes: [...paymentRoutes(all), ...(moreRoutes?.(all, limited) ?? [])],
         problems,
+        recovery: { review: async (review) => (review.isOpen(its) ? compareBook(limited, review) : undefined) },
         start() {
           const unsubscribe = use(its).onCallback?.((callback) => all.recordCallback(callback, PROVIDER));
           return [{ stop: async () => unsubscribe?.() }];

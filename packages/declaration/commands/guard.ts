@@ -7,12 +7,14 @@ import type { Envelope, Lineage } from '@tradewind/messages/envelope.ts';
 import type { Consumer } from '@tradewind/tasks/port.ts';
 import type { Part, PartContext } from '../part.ts';
 import { commandSettings, consumeCommands } from '../parts/handler.ts';
+import type { DoubtfulCommand, EventCause, Implied } from '../recovery.ts';
 import { CommandAnswered, toDetail, type UndoAttributes } from './engine-events.ts';
 import { EventWriter } from './own-events.ts';
 import {
   decideCommand,
   decideCompensation,
   recordAnswer,
+  recordEvent,
   type Answer,
   type Compensation,
   type Receipt,
@@ -90,6 +92,35 @@ export class Guard {
       );
   }
 
+  /** Returns the change of a receipt that was committed with a recovered event. */
+  impliedBy(event: Envelope, { commandId, undoes }: EventCause): Implied {
+    if (commandId === undefined || !this.#hasWritten(event.subject)) return {};
+    const undone = undoes && this.#executors.has(undoes.type) ? undoes.id : undefined;
+    const compensation = undone === undefined ? undefined : { id: commandId, unless: [] };
+    const data = (before: unknown) => recordEvent(before ?? {}, toWire(event), compensation);
+    return { levels: [{ name: receiptName(undone ?? commandId), data }] };
+  }
+
+  /**
+   * Notes that a worker may have run a command whose receipt is lost, so that a compensation is passed on to it. If the
+   * command's data is known, it is run again first.
+   * @returns whether the command is that of a worker, and had no receipt.
+   */
+  async doubt({ id, type, message }: DoubtfulCommand): Promise<boolean> {
+    if (!this.#executors.get(type)?.executor.actsOutside) return false;
+    const stored = await this.#findReceipt({ receiptId: id });
+    if (stored.revision > 0) return false;
+    const receipt: Receipt = message ? { begun: toWire(message) } : { answer: { outcome: 'accepted' } };
+    await this.#save({ receiptId: id }, stored, receipt);
+    return true;
+  }
+
+  #hasWritten(stream: string): boolean {
+    const owns = ({ kind, name }: Part) =>
+      (kind === 'aggregate' && stream.startsWith(`${name}-`)) || (kind === 'worker' && stream.startsWith(`${name}:`));
+    return stream.startsWith('answers:') || this.#context.parts.some(owns);
+  }
+
   /**
    * Finds the receipt that applies to a message. A command with a hand-written handler leaves no receipt, so its
    * compensation counts as an ordinary command.
@@ -140,13 +171,13 @@ export class Guard {
     await this.#save(guarded, stored, recordAnswer(stored.receipt, answer, guarded.compensation), writes);
   }
 
-  async #save({ receiptId }: Guarded, { revision }: StoredReceipt, receipt: Receipt, writes: StreamWrite[] = []) {
+  async #save({ receiptId }: Pick<Guarded, 'receiptId'>, { revision }: StoredReceipt, receipt: Receipt, writes: StreamWrite[] = []) {
     const level = { name: receiptName(receiptId), expected: revision, data: receipt };
     await this.#context.store.append(writes, { levels: [level] });
     return { revision: revision + 1, receipt };
   }
 
-  async #findReceipt({ receiptId }: Guarded): Promise<StoredReceipt> {
+  async #findReceipt({ receiptId }: Pick<Guarded, 'receiptId'>): Promise<StoredReceipt> {
     const [level] = await this.#context.store.findLevels([receiptName(receiptId)]);
     return level ? { revision: level.revision, receipt: level.data as Receipt } : NO_RECEIPT;
   }
@@ -170,7 +201,13 @@ export const guard: Part<Guard, never> = {
   kind: 'guard',
   uses: [commandSettings],
   needs: () => ({ store: true, publishes: [CommandAnswered] }),
-  create: (context) => ({ value: new Guard(context) }),
+  create(context) {
+    const value = new Guard(context);
+    return {
+      value,
+      recovery: { implied: (event, cause) => value.impliedBy(event, cause), doubt: (command) => value.doubt(command) },
+    };
+  },
 };
 
 function receiptName(commandId: string): string {

@@ -1,6 +1,6 @@
 import { parseWireType, type WireMessage } from '@tradewind/messages/codec.ts';
 import type { DataOf } from '@tradewind/messages/contract.ts';
-import type { CommandAnswered } from './engine-events.ts';
+import { CommandAnswered } from './engine-events.ts';
 
 /** The recorded outcome of a command. */
 export type Answer = DataOf<typeof CommandAnswered>;
@@ -53,4 +53,15 @@ function hadEffect(answer: Answer, unless: string[]): boolean {
 export function recordAnswer({ answer: first, undone }: Receipt, answer: Answer, compensation?: Compensation): Receipt {
   if (!compensation) return { answer, ...(undone && { undone }) };
   return { ...(first && { answer: first }), undone: { ...undone, [compensation.id]: answer } };
+}
+
+/** Returns the receipt with an event added that answered its command, or a compensation of that command. */
+export function recordEvent(receipt: Receipt, event: WireMessage, compensation?: Compensation): Receipt {
+  if (parseWireType(event.type).type === CommandAnswered.definition.type)
+    return recordAnswer(receipt, event.data as Answer, compensation);
+  const before = compensation ? receipt.undone?.[compensation.id] : receipt.answer;
+  const events = before?.outcome === 'events' ? before.events : [];
+  // The answer to a repeated command has all events, and the log may give it before them.
+  const isKnown = events.some((each) => JSON.stringify(each) === JSON.stringify(event));
+  return recordAnswer(receipt, { outcome: 'events', events: isKnown ? events : [...events, event] }, compensation);
 }

@@ -44,7 +44,14 @@ export function handler<Command extends CommandType>(
     needs: () => ({ handles: commands }),
     create(context) {
       const handle = create(context);
-      return { start: () => consumeCommands(context, commands, handle) };
+      return {
+        start: () => consumeCommands(context, commands, handle),
+        // An event does not say which command caused it, so the command counts as handled on each of the queues.
+        recovery: {
+          implied: (_, { commandId: messageId }) =>
+            messageId === undefined ? {} : { inbox: commands.map(({ queue }) => ({ consumer: queue, messageId })) },
+        },
+      };
     },
   };
 }

@@ -7,11 +7,12 @@ import { levels } from './levels.ts';
 import { outboxes } from './outboxes.ts';
 import { reads } from './reads.ts';
 import { refusals } from './refusals.ts';
+import { takingBack } from './taking-back.ts';
 import { timers } from './timers.ts';
 
 /** The contract suite that every adapter of `EventStore` and `Outbox` must pass unchanged. */
 export function eventStoreContract(name: string, open: OpenStore): void {
   describe(`event store: ${name}`, () => {
-    for (const part of [appends, concurrency, appendEffects, levels, timers, reads, refusals, outboxes]) part(open);
+    for (const part of [appends, concurrency, appendEffects, levels, timers, reads, refusals, outboxes, takingBack]) part(open);
   });
 }

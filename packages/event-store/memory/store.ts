@@ -9,6 +9,7 @@ import { DurableState } from './durable.ts';
 import { deepFreeze } from './deep-freeze.ts';
 import { listLevels } from './levels.ts';
 import { memoryOutbox } from './outbox.ts';
+import { takeBack } from './take-back.ts';
 import { countTimers } from './timers.ts';
 
 export interface MemoryEventStoreOptions {
@@ -32,6 +33,10 @@ export function memoryEventStore(options: MemoryEventStoreOptions): EventStore &
       if (effects.tasks?.length) wakeup?.wake(outboxChannel(name, 'tasks'));
       return versions;
     },
+    async takeBack(batch) {
+      takeBack(durable, batch, clock.now());
+      if (batch.tasks?.length) wakeup?.wake(outboxChannel(name, 'tasks'));
+    },
     load: async (wanted) => wanted.map((each) => load(durable, each)),
     findEventIds: async (places) => places.map(({ stream, version }) => durable.streams.get(stream)?.[version - 1]?.id),
     async saveSnapshot(stream, snapshot) {
@@ -46,6 +51,11 @@ export function memoryEventStore(options: MemoryEventStoreOptions): EventStore &
       [...durable.timers.values()]
         .filter((timer) => timer.dueAt <= now)
         .sort((a, b) => a.dueAt - b.dueAt || compareNames(a.id, b.id))
+        .slice(0, limit),
+    listTimers: async (after, limit) =>
+      [...durable.timers.values()]
+        .filter(({ id }) => compareNames(id, after) > 0)
+        .sort((a, b) => compareNames(a.id, b.id))
         .slice(0, limit),
     countTimers: async (places) => countTimers(durable.timers.values(), places),
     async rescheduleTimersAfter(latest, dueAt) {

@@ -14,6 +14,7 @@ import { toStoreError } from './errors.ts';
 import { trackLeadership } from './leadership.ts';
 import { migrate as migrateStore } from './migrate.ts';
 import { postgresOutbox } from './outbox.ts';
+import { takeBack } from './take-back.ts';
 import { traceAppend } from './trace-append.ts';
 import { findEventIds, listLevels, listStreams, readAll, saveSnapshot } from './read.ts';
 import { PostgresResponses } from './responses.ts';
@@ -44,6 +45,10 @@ const CHANNEL = 'tradewind_outbox';
 const DUE_TIMERS = {
   name: 'due-timers',
   text: 'select id, due_at::float8 as "dueAt", data from timers where due_at <= $1 order by due_at, id limit $2',
+};
+const LIST_TIMERS = {
+  name: 'list-timers',
+  text: 'select id, due_at::float8 as "dueAt", data from timers where id > $1 order by id limit $2',
 };
 const COUNT_TIMERS = {
   name: 'count-timers',
@@ -99,11 +104,13 @@ function createStore(
     ...shareReads(database),
     findResponse: (scope, key) => responses.find(scope, key),
     findEventIds: (places) => findEventIds(database, places),
+    takeBack: (batch) => takeBack(database, batch, clock.now()),
     saveSnapshot: (stream, snapshot) => saveSnapshot(database, stream, snapshot),
     listStreams: (prefix, after, limit) => listStreams(database, prefix, after, limit),
     listLevels: (prefix, after, limit) => listLevels(database, prefix, after, limit),
     readAll: (after, limit) => readAll(database, after, limit),
     dueTimers: (now, limit) => database.query<Timer>(DUE_TIMERS, [now, limit]),
+    listTimers: (after, limit) => database.query<Timer>(LIST_TIMERS, [after, limit]),
     countTimers: ({ text, since }) => database.query<TimerCount>(COUNT_TIMERS, [text, since]),
     async rescheduleTimersAfter(latest, dueAt) {
       await database.query(HASTEN_TIMERS, [latest, dueAt]);

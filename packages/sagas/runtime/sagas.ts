@@ -101,6 +101,13 @@ export class Sagas {
     });
   }
 
+  /** The parts that read and prepare changes without committing them, for a recovery. */
+  get parts() {
+    const { context, subject, stepTimeoutMs, reminderMs } = this.#options;
+    const settings: TimerSettings = { stepTimeoutMs, reminderMs };
+    return { context, subject, settings, commands: this.#commands, inputs: this.#inputs, changes: this.#changes };
+  }
+
   /**
    * Starts a saga, unless one with its id exists.
    * @throws Refusal `id-invalid` · CodedError `message-invalid` · `saga-not-deployed`

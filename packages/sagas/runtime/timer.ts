@@ -28,6 +28,8 @@ export interface TimerData {
   parked?: Omit<FailedSaga, 'id'>;
   /** The trace context of the message that set the timer, so that a timeout continues the same trace. */
   traceparent?: string;
+  /** Set while a recovery has taken back events of the saga, and has not yet worked out its timer. */
+  recovered?: true;
 }
 
 export interface FailedSaga {

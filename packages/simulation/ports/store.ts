@@ -17,6 +17,7 @@ const operationsOn = (name: string) =>
       'listLevels',
       'findResponse',
       'dueTimers',
+      'listTimers',
       'countTimers',
       'readAll',
       'listStreams',
@@ -27,6 +28,7 @@ const operationsOn = (name: string) =>
     ],
     changing: [
       'append',
+      'takeBack',
       'rescheduleTimersAfter',
       'saveSnapshot',
       'prune',

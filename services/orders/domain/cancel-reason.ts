@@ -1,5 +1,6 @@
 import { cancelReason } from '@tradewind/contracts/saga-events.ts';
 import { toDetail } from '@tradewind/declaration/commands/engine-events.ts';
+import { SAGA_LOST } from '@tradewind/sagas/domain/state.ts';
 import type { CancelReason } from './order.ts';
 
 /**
@@ -9,8 +10,8 @@ import type { CancelReason } from './order.ts';
 export const BY_THE_SHOP = 'by the shop';
 
 /**
- * Maps a cancellation's reason to the closed list in released messages. Any other reason is reported as a declined
- * payment, and named in the detail.
+ * Maps a cancellation's reason to the closed list in released messages. A lost saga is reported as one that timed
+ * out, and any other reason as a declined payment. The detail then names the reason.
  */
 export function toReleasedReason({ reason, detail }: { reason: string; detail?: string }): {
   reason: CancelReason;
@@ -19,5 +20,5 @@ export function toReleasedReason({ reason, detail }: { reason: string; detail?: 
   const released = cancelReason.options.find((each) => each === reason);
   if (released) return { reason: released, ...(detail !== undefined && { detail }) };
   const named = detail === undefined ? reason : `${reason}: ${detail}`;
-  return { reason: 'payment-declined', detail: toDetail(named) };
+  return { reason: reason === SAGA_LOST ? 'step-timed-out' : 'payment-declined', detail: toDetail(named) };
 }

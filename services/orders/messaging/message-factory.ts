@@ -1,11 +1,12 @@
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import type { OrderEvent, RefundEvent } from '@tradewind/contracts/catalogue.ts';
+import { decodeEvent, decodeEventName } from '@tradewind/contracts/codec.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
 import { notifications } from '@tradewind/contracts/notifications.ts';
 import { orders } from '@tradewind/contracts/orders.ts';
 import { EventWriter } from '@tradewind/declaration/commands/own-events.ts';
 import type { OutgoingTask } from '@tradewind/event-store/port.ts';
-import type { Lineage } from '@tradewind/messages/envelope.ts';
+import type { Envelope, Lineage } from '@tradewind/messages/envelope.ts';
 import { notifyCustomerMessages } from '../domain/notify-customer.ts';
 
 /** Makes the events and notifications of one decision about an order, all with the same cause. */
@@ -27,4 +28,12 @@ export class MessageFactory extends EventWriter {
       envelope: { ...this.message(notifications[type], data, id), subject: streamName.order(data.orderId) },
     }));
   }
+}
+
+/** Builds the notifications that were committed with an event. The log cannot tell whether they were sent. */
+export function notificationsSentWith(event: Envelope, runtime: Pick<ServiceRuntime, 'clock' | 'random'>): OutgoingTask[] {
+  const name = decodeEventName(event);
+  if (name !== 'OrderConfirmed' && name !== 'OrderCancelled' && name !== 'OrderRefunded') return [];
+  const outcome = decodeEvent<typeof name>(event);
+  return new MessageFactory(runtime, outcome.data.orderId, { causationid: event.causationid }).notifications([outcome]);
 }

@@ -32,6 +32,11 @@ export const releasedFormat: SagaFormat<Stored> = {
     if (step.endsWith('-credit')) return { id, subject: streamName.customer(terms.customerId) };
     return { id, subject: streamName[step.endsWith('-stock') ? 'reservation' : 'payment'](terms.orderId) };
   },
+  parseCommandId(commandId) {
+    const [, id, name = '', resumed = 0] = /^([^:]+):([a-z-]+)(?::resumed-(\d+))?$/.exec(commandId) ?? [];
+    const step = findReleased(name);
+    return id && step ? { id, step, resumed: Number(resumed) } : undefined;
+  },
 };
 
 function write(event: SagaEvent, orderId: string): (Stored | SagaEvent)[] {

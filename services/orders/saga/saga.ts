@@ -20,6 +20,7 @@ const stock = ({ orderId, lines }: Terms) => ({ orderId, lines });
 export const orderSaga = saga(orders, 'saga', {
   input: orders.SagaStarted.definition.schema,
   id: key,
+  inputAliases: { total: 'amount' },
   subject: orderAsSubject,
   format: releasedFormat,
   operatorRoutes: false,

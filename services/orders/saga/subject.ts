@@ -1,10 +1,11 @@
+import type { OrderEvent } from '@tradewind/contracts/catalogue.ts';
 import { notifications } from '@tradewind/contracts/notifications.ts';
 import { part } from '@tradewind/declaration/parts/custom.ts';
 import type { LoadedSubject, SagaSubject } from '@tradewind/sagas/definition.ts';
 import { toReleasedReason } from '../domain/cancel-reason.ts';
 import { order, type Order, type OrderCommand } from '../domain/order.ts';
 import { MessageFactory } from '../messaging/message-factory.ts';
-import { allOrders } from '../orders.ts';
+import { allOrders, type LoadedOrder } from '../orders.ts';
 
 /** Confirms or cancels an order in the commit that decides its saga, and notifies its customer. */
 export const orderAsSubject = part<SagaSubject>({
@@ -16,12 +17,13 @@ export const orderAsSubject = part<SagaSubject>({
       const loaded = await orders.load(orderId, fresh);
       return {
         cancelledFor: cancelledFor(loaded.state),
-        conclude(conclusion, cause) {
+        conclude(conclusion, cause, lostTerms) {
           const command: OrderCommand =
             conclusion.outcome === 'confirmed'
               ? { type: 'ConfirmOrder' }
               : { type: 'CancelOrder', ...toReleasedReason(conclusion) };
-          const events = loaded.state.status === 'placed' ? order.decide(command, loaded.state) : [];
+          const events =
+            loaded.state.status === 'placed' ? order.decide(command, loaded.state) : cancelLost(loaded, command, lostTerms);
           const messages = new MessageFactory(runtime, orderId, cause);
           return {
             write: { stream: loaded.stream, expected: loaded.version, events: messages.events(events) },
@@ -42,4 +44,15 @@ export const orderAsSubject = part<SagaSubject>({
 function cancelledFor(state: Order): string | undefined {
   if (state.status === 'cancelled') return state.reason;
   return state.status === 'absent' ? 'step-timed-out' : undefined;
+}
+
+/**
+ * Cancels an order that was lost together with its saga. Its customer may have had a 202, and is told. The event also
+ * keeps the id from being placed again: that order would find its saga ended.
+ */
+function cancelLost({ version }: LoadedOrder, command: OrderCommand, lostTerms: unknown): OrderEvent[] {
+  const { orderId, customerId } = Object(lostTerms) as { orderId?: string; customerId?: string };
+  if (version > 0 || command.type !== 'CancelOrder' || !orderId || !customerId) return [];
+  const { reason, detail } = command;
+  return [{ type: 'OrderCancelled', data: { orderId, customerId, reason, ...(detail !== undefined && { detail }) } }];
 }

@@ -1,0 +1,53 @@
+import { decodeEvent, decodeEventName } from '@tradewind/contracts/codec.ts';
+import type { Review } from '@tradewind/declaration/recovery.ts';
+import { CodedError } from '@tradewind/messages/errors.ts';
+import { paymentKey, type ProviderAdapter } from './port.ts';
+
+/** The provider is asked about this many payments at most. */
+const NEWEST = 10_000;
+/** A book that went back lacks a run of entries. The search ends after this many payments in a row that it has. */
+const AGREEING = 200;
+
+type Status = 'taken' | 'refunded';
+
+/**
+ * Reports the payments that the provider's book lacks, as when that has itself gone back. Nothing is charged again: only
+ * the provider can tell whether the money has moved.
+ */
+export async function compareBook(provider: Pick<ProviderAdapter, 'lookup'>, review: Review): Promise<void> {
+  let agreeing = 0;
+  const payments = [...(await readNewest(review))].reverse();
+  for (const [orderId, status] of payments) {
+    const key = paymentKey(orderId);
+    const found = await provider.lookup(key).catch(describeFailure);
+    if (typeof found === 'string') return review.disagrees(key, `The provider cannot be asked (${found}).`);
+    // A refund is in the book before it is an event.
+    const agrees = found.status === status || found.status === 'refunded';
+    if (!agrees) review.disagrees(key, `The payment is ${status}, but the provider's book says: ${found.status}.`);
+    agreeing = agrees ? agreeing + 1 : 0;
+    if (agreeing === AGREEING) return;
+  }
+  if (payments.length === NEWEST) review.disagrees('provider', `Only the newest ${NEWEST} payments were compared.`);
+}
+
+/** Returns the status of the payments that moved money last, by order, oldest first. */
+async function readNewest(review: Review): Promise<Map<string, Status>> {
+  const newest = new Map<string, Status>();
+  const note = (orderId: string, status: Status) => {
+    newest.delete(orderId);
+    newest.set(orderId, status);
+    if (newest.size > NEWEST) newest.delete(newest.keys().next().value ?? '');
+  };
+  for await (const page of review.events('payments'))
+    for (const envelope of page) {
+      const name = decodeEventName(envelope);
+      if (name !== 'PaymentTaken' && name !== 'PaymentRefunded') continue;
+      const { orderId, amount } = decodeEvent<typeof name>(envelope).data;
+      if (amount.amount > 0) note(orderId, name === 'PaymentTaken' ? 'taken' : 'refunded');
+    }
+  return newest;
+}
+
+function describeFailure(error: unknown): string {
+  return error instanceof CodedError ? error.code : 'its adapter failed';
+}
