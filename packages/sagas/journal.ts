@@ -45,8 +45,13 @@ export class Journal {
     return message ? { message, event: engineDecoder.decode(envelope) } : this.ofContract(this.#own.decode(envelope));
   }
 
-  evolve(state: SagaState, { message, event }: JournalEntry): SagaState {
-    const read = message.service === engine.service ? (event as SagaEvent) : this.#definition.format?.read(event);
+  /** Returns the engine's event that an entry stands for; undefined for an announcement. */
+  read({ message, event }: JournalEntry): SagaEvent | undefined {
+    return message.service === engine.service ? (event as SagaEvent) : this.#definition.format?.read(event);
+  }
+
+  evolve(state: SagaState, entry: JournalEntry): SagaState {
+    const read = this.read(entry);
     return read ? evolve(state, read) : state;
   }
 }

@@ -31,11 +31,11 @@ interface TimerContext {
 export class SagaTimers {
   readonly #definition: SagaDefinition;
   readonly #commands: SagaCommands;
-  readonly #clock: Clock;
+  readonly #clock: Pick<Clock, 'now'>;
   readonly #reminderMs: number;
   readonly #answerTimes: AnswerTimes;
 
-  constructor(definition: SagaDefinition, commands: SagaCommands, clock: Clock, settings: TimerSettings) {
+  constructor(definition: SagaDefinition, commands: SagaCommands, clock: Pick<Clock, 'now'>, settings: TimerSettings) {
     this.#definition = definition;
     this.#commands = commands;
     this.#clock = clock;

@@ -1,0 +1,75 @@
+import type { Port } from '@tradewind/declaration/part.ts';
+import { DatabaseRecovery } from './events/database.ts';
+import { readMark } from './mark.ts';
+import type { RecoveryOptions } from './options.ts';
+import type { DatabaseReport, RecoveryReport } from './report.ts';
+import { Run } from './run.ts';
+import { Reconciliation } from './sagas/reconciliation.ts';
+
+/** Beside running services, what is younger than this may still be on its way. */
+const IN_FLIGHT_MS = 5_000;
+
+/**
+ * Brings the databases of a system up to date from the log, and repairs its sagas. No service may run meanwhile, except in
+ * a dry run. A service whose database it writes to stays refused until the caller ends that with `endRecovery`. It can be
+ * interrupted at any point, and run again.
+ * @throws the signal's reason · CodedError of a port
+ */
+export async function recoverDatabases(options: RecoveryOptions): Promise<RecoveryReport> {
+  const run = new Run(options);
+  const startedAt = options.runtime.clock.now();
+  const databases = new Map(run.storing.map((service) => [service.name, new DatabaseRecovery(run, service)]));
+  const all = [...databases.values()];
+  for (const database of all) await database.takeBack();
+
+  const begun = all.flatMap(({ begunAt }) => begunAt ?? []);
+  const mayRun = run.dryRun && begun.length === 0;
+  const complete = all.every((database) => database.complete);
+  const sagas = new Reconciliation(run, {
+    settledBefore: mayRun ? startedAt - IN_FLIGHT_MS : Infinity,
+    begunAt: Math.min(...begun),
+    sinceOf: (service) => databases.get(service)?.since ?? -Infinity,
+  });
+  // A database that is held may yet be replaced by a newer backup, which has the sagas that seem lost now.
+  if (complete && !all.some(({ isHeld }) => isHeld)) {
+    await sagas.repair();
+    await review(run, mayRun ? startedAt - IN_FLIGHT_MS : startedAt);
+    run.checkSignal();
+    for (const database of all) await database.finish();
+  }
+  const reports = [...databases].map(([name, database]) => database.report(sagas.droppedCommands(name)));
+  return { ...toReport(run, reports), complete };
+}
+
+/**
+ * Does only the part of a recovery that concerns sagas, and is safe beside running services. It compensates what the
+ * commands of lost sagas have done since, and leaves sagas alone that are moving.
+ */
+export async function reconcileSagas(options: RecoveryOptions): Promise<RecoveryReport> {
+  const run = new Run(options);
+  const settledBefore = options.runtime.clock.now() - IN_FLIGHT_MS;
+  const marks = await Promise.all(run.storing.map(({ store }) => readMark(store)));
+  if (!marks.some(({ mark }) => mark.underway))
+    await new Reconciliation(run, { settledBefore, begunAt: Infinity, sinceOf: () => Infinity }).repair();
+  return toReport(run, []);
+}
+
+async function review(run: Run, settledBefore: number): Promise<void> {
+  const { findings, dryRun } = run;
+  for (const { name: service, hooks, ports } of run.services)
+    for (const hook of hooks)
+      await hook.review?.({
+        dryRun,
+        settledBefore,
+        events: (of) => run.events(of),
+        isOpen: (port) => ports.adapters?.has(port as Port) === true,
+        rebuilt: (what, count) => void (count > 0 && findings.rebuilt.push({ service, what, count })),
+        disagrees: (subject, detail) => findings.lost({ kind: 'outside', service, subject, detail }),
+      });
+}
+
+function toReport({ dryRun, findings }: Run, databases: DatabaseReport[]): RecoveryReport {
+  const { sagas, rebuilt, losses, counts } = findings;
+  const needed = sagas.length + rebuilt.length > 0 || databases.some(({ state }) => state !== 'current');
+  return { dryRun, needed, complete: true, databases, sagas, rebuilt, losses, counts };
+}

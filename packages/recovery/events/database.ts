@@ -1,0 +1,219 @@
+import { beginRecovery } from '@tradewind/event-store/continuity/recovery.ts';
+import { recoveredResponse } from '@tradewind/event-store/key-digest.ts';
+import type { RecoveredBatch } from '@tradewind/event-store/port.ts';
+import type { Implied } from '@tradewind/declaration/recovery.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { topicOf } from '@tradewind/messages/names.ts';
+import { markLevel, readMark, type Mark, type StoredMark } from '../mark.ts';
+import type { DatabaseReport, Loss } from '../report.ts';
+import type { Run, StoringService } from '../run.ts';
+import { askParts, mergeImplied } from './implied.ts';
+import { describeDebt, Levels } from './levels.ts';
+import { findNewestTime } from './newest-event.ts';
+import { planBatch, type Candidate, type Lane, type LeftOut, type PlanState } from './plan-batch.ts';
+import { openTopic, type PartitionReader } from './topic.ts';
+
+/** A dry run keeps the events that it would take back in memory, up to this many for each database. */
+const DRY_RUN_EVENTS = 100_000;
+
+/** The events of one stream that the log has, and the store cannot take. */
+interface Damage {
+  why: LeftOut['why'];
+  from: number;
+  to: number;
+  time: number;
+}
+
+/** Brings the event store of one service up to date from its topic, a batch at a time. */
+export class DatabaseRecovery {
+  /** False if a dry run has stopped at its limit. */
+  complete = true;
+  readonly recovered = { events: 0, levels: 0, inbox: 0, answers: 0, tasks: 0 };
+  readonly #run: Run;
+  readonly #service: StoringService;
+  readonly #impliedBy: (event: Envelope) => Implied;
+  readonly #astray: PlanState['astray'] = new Map();
+  readonly #damaged = new Map<string, Damage>();
+  #stored: StoredMark = { mark: {}, revision: 0 };
+  #since: number | undefined;
+  #knownUntil: number | undefined;
+  #isHeld = false;
+  #hasBegun = false;
+
+  constructor(run: Run, service: StoringService) {
+    this.#run = run;
+    this.#service = service;
+    this.#impliedBy = askParts(run, service);
+  }
+
+  /** Takes back all that the log can give, and names the rest. The service stays refused. */
+  async takeBack(): Promise<void> {
+    const { store, name } = this.#service;
+    this.#stored = await readMark(store);
+    const { underway } = this.#stored.mark;
+    this.#since = underway ? underway.since : await findNewestTime(store);
+    const partitions = await openTopic(this.#service);
+    const total = partitions.reduce((sum, { ends }) => sum + ends.next - ends.first, 0);
+    do {
+      this.#run.checkSignal();
+      await this.#takeBatch(partitions);
+      const done = partitions.reduce((sum, each) => sum + each.done, 0);
+      this.#run.options.onProgress?.({ phase: 'events', service: name, done, total });
+      this.complete = !this.#run.dryRun || this.recovered.events < DRY_RUN_EVENTS;
+    } while (this.complete && partitions.some(({ hasMore, events }) => hasMore || events.length > 0));
+    await this.#nameLosses(partitions);
+  }
+
+  /** Notes that the recovery is whole, unless the database is held. */
+  async finish(): Promise<void> {
+    const { mark } = this.#stored;
+    if (!mark.underway || this.#isHeld) return;
+    const { acceptLoss, runtime } = this.#run.options;
+    const acceptedUntil = acceptLoss ? runtime.clock.now() : mark.acceptedUntil;
+    await this.#write({ ...mark, underway: undefined, acceptedUntil });
+    this.#stored = { ...this.#stored, mark };
+  }
+
+  /** When the recovery of this database began, in this run or an interrupted one; undefined if it needed none. */
+  get begunAt(): number | undefined {
+    return this.#stored.mark.underway?.begunAt;
+  }
+
+  get isHeld(): boolean {
+    return this.#isHeld;
+  }
+
+  get since(): number | undefined {
+    return this.#since;
+  }
+
+  report(droppedCommands: number): DatabaseReport {
+    const repaired = this.#run.dryRun ? 'behind' : 'recovered';
+    return {
+      service: this.#service.name,
+      state: this.#isHeld ? 'held' : this.begunAt === undefined ? 'current' : repaired,
+      ...(this.#since !== undefined && { since: toTime(this.#since) }),
+      ...(this.#knownUntil !== undefined && { knownUntil: toTime(this.#knownUntil) }),
+      recovered: this.recovered,
+      droppedCommands,
+    };
+  }
+
+  async #takeBatch(partitions: PartitionReader[]): Promise<void> {
+    const lanes: Lane[] = [];
+    for (const partition of partitions) {
+      await partition.fill();
+      lanes.push({ candidates: await this.#compare(partition.events), hasMore: partition.hasMore });
+    }
+    const levels = await this.#loadLevels(lanes);
+    const { taken, leftOut, settled } = planBatch(lanes, { levels, astray: this.#astray });
+    await this.#commit(taken, levels);
+    for (const each of leftOut) this.#noteDamage(each);
+    for (const { time } of partitions.flatMap(({ events }, at) => events.splice(0, settled[at])))
+      this.#knownUntil = Math.max(this.#knownUntil ?? 0, Date.parse(time) || 0);
+  }
+
+  async #compare(events: Envelope[]): Promise<Candidate[]> {
+    const find = (wanted: Envelope[], offset: number) =>
+      wanted.length === 0
+        ? []
+        : this.#service.store.findEventIds(
+            wanted.map(({ subject: stream, streamversion = 0 }) => ({ stream, version: streamversion + offset })),
+          );
+    const ids = await find(events, 0);
+    const missing = events.filter((_, at) => ids[at] === undefined);
+    const before = await find(missing, -1);
+    const following = new Set(missing.filter((event, at) => event.streamversion === 1 || before[at] !== undefined));
+    return events.map((event, at) => ({
+      event,
+      storedId: ids[at],
+      follows: following.has(event),
+      implied: ids[at] === undefined ? this.#impliedBy(event) : {},
+    }));
+  }
+
+  async #loadLevels(lanes: Lane[]): Promise<Levels> {
+    const { debts = {} } = this.#stored.mark;
+    const changes = lanes.flatMap(({ candidates }) => candidates).flatMap(({ implied }) => implied.levels ?? []);
+    const names = [...new Set([...Object.keys(debts), ...changes.map(({ name }) => name)])];
+    return new Levels(names.length > 0 ? await this.#service.store.findLevels(names) : [], debts);
+  }
+
+  async #commit(taken: Candidate[], changed: Levels): Promise<void> {
+    const { levels, debts } = changed.result();
+    if (taken.length + levels.length === 0) return;
+    const events = taken.map(({ event }) => event);
+    const { inbox, timers, tasks } = mergeImplied(taken.map(({ implied }) => implied));
+    const responses = events.flatMap((event) => recoveredResponse(event) ?? []);
+    // A database that was written to after it went back has events that are newer than those that it lacks.
+    if (this.#since !== undefined)
+      for (const { time } of events) this.#since = Math.min(this.#since, Date.parse(time) || this.#since);
+    await this.#write({ ...this.#underway(), debts }, { events, levels, inbox, responses, timers, tasks });
+    this.recovered.events += events.length;
+    this.recovered.levels += levels.length;
+    this.recovered.inbox += inbox.length;
+    this.recovered.answers += responses.length;
+    this.recovered.tasks += tasks.length;
+  }
+
+  #underway(): Mark {
+    const begunAt = this.begunAt ?? this.#run.options.runtime.clock.now();
+    return { ...this.#stored.mark, underway: { begunAt, since: this.#since } };
+  }
+
+  async #write(mark: Mark, batch: Partial<RecoveredBatch> = {}): Promise<void> {
+    const { store } = this.#service;
+    if (!this.#hasBegun) await beginRecovery(store);
+    this.#hasBegun = true;
+    const level = markLevel(this.#stored, mark);
+    await store.takeBack({ ...batch, levels: [...(batch.levels ?? []), level] });
+    this.#stored = { mark, revision: level.revision };
+  }
+
+  #noteDamage({ event: { subject, streamversion: version = 0, time }, why }: LeftOut): void {
+    const first = this.#damaged.get(subject) ?? { why, from: version, to: version, time: Date.parse(time) };
+    this.#damaged.set(subject, { ...first, to: Math.max(first.to, version) });
+  }
+
+  async #nameLosses(partitions: PartitionReader[]): Promise<void> {
+    const { acceptedUntil = -Infinity, debts = {} } = this.#stored.mark;
+    for (const [stream, damage] of this.#damaged) this.#lose(damage.why, stream, describeDamage(damage));
+    if (this.complete)
+      for (const [name, debt] of Object.entries(debts))
+        this.#lose('overdrawn', name, `Its events give ${describeDebt(debt)}, which the level cannot show.`);
+    const hasGap = [...this.#damaged.values()].some(({ why, time }) => why === 'gap' && time > acceptedUntil);
+    const isCut = (hasGap || this.begunAt !== undefined) && (await this.#nameCuts(partitions, acceptedUntil));
+    if (!hasGap && !isCut) return;
+    this.#isHeld = !this.#run.options.acceptLoss;
+    if (this.begunAt === undefined) await this.#write(this.#underway());
+  }
+
+  /** Names the partitions of which retention may have dropped events that the database lacks. @returns whether any. */
+  async #nameCuts(partitions: PartitionReader[], acceptedUntil: number): Promise<boolean> {
+    let isCut = false;
+    const from = this.#since === undefined ? 'from before' : `between ${toTime(this.#since)} and`;
+    for (const partition of partitions.filter(({ ends }) => ends.first > 0)) {
+      const beginsAt = await partition.beginsAt();
+      if (beginsAt === undefined || beginsAt <= Math.max(this.#since ?? 0, acceptedUntil)) continue;
+      const detail = `The log has dropped its first ${partition.ends.first} records. Events ${from} ${toTime(beginsAt)} may be lost.`;
+      this.#lose('log-begins-later', `${topicOf(this.#service.name)}/${partition.ends.partition}`, detail);
+      isCut = true;
+    }
+    return isCut;
+  }
+
+  #lose(kind: Loss['kind'], subject: string, detail: string): void {
+    this.#run.findings.lost({ kind, service: this.#service.name, subject, detail });
+  }
+}
+
+function describeDamage({ why, from, to }: Damage): string {
+  const versions = from === to ? `version ${from}` : `versions ${from} to ${to}`;
+  return why === 'gap'
+    ? `The log has ${versions}, but neither it nor the store has version ${from - 1}.`
+    : `Version ${from} was used twice. The store keeps its own events, and the log has others as ${versions}.`;
+}
+
+function toTime(epochMs: number): string {
+  return new Date(epochMs).toISOString();
+}

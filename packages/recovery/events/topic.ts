@@ -1,0 +1,71 @@
+import { isEventOf } from '@tradewind/event-store/continuity/compare.ts';
+import { logErrors, type Log, type LogRecord, type PartitionEnds } from '@tradewind/log/port.ts';
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { topicOf } from '@tradewind/messages/names.ts';
+import type { OpenService } from '../run.ts';
+
+const PAGE = 500;
+
+/** Reads a service's own events from one partition of its topic, up to the end that it had when it was opened. */
+export class PartitionReader {
+  /** The events that have been read, and not yet settled. */
+  readonly events: Envelope[] = [];
+  readonly ends: PartitionEnds;
+  readonly #log: Log;
+  readonly #service: string;
+  #next: number;
+
+  constructor(log: Log, service: string, ends: PartitionEnds) {
+    this.#log = log;
+    this.#service = service;
+    this.ends = ends;
+    this.#next = ends.first;
+  }
+
+  get hasMore(): boolean {
+    return this.#next < this.ends.next;
+  }
+
+  /** The number of records that have been read. */
+  get done(): number {
+    return Math.min(this.#next, this.ends.next) - this.ends.first;
+  }
+
+  /** Reads on, unless half a page is left. */
+  async fill(): Promise<void> {
+    if (!this.hasMore || this.events.length > PAGE / 2) return;
+    const page = await this.#read(this.#next, Math.min(PAGE, this.ends.next - this.#next));
+    this.#next = (page.at(-1)?.offset ?? this.ends.next) + 1;
+    this.events.push(...page.map(({ envelope }) => envelope).filter((event) => isEventOf(this.#service, event)));
+  }
+
+  /** Returns when the oldest record that the partition still has was appended; undefined if it has none. */
+  async beginsAt(): Promise<number | undefined> {
+    const { first, next } = this.ends;
+    return first < next ? (await this.#read(first, 1))[0]?.at : undefined;
+  }
+
+  #read(from: number, limit: number): Promise<LogRecord[]> {
+    return this.#log.read(topicOf(this.#service), this.ends.partition, from, limit);
+  }
+}
+
+/** Opens the partitions of a service's topic. A topic that is lost has none. */
+export async function openTopic({ name, ports }: OpenService): Promise<PartitionReader[]> {
+  const log = ports.log ?? refuseDeclaration(`the recovery needs the log of ${name}`);
+  try {
+    return (await log.ends(topicOf(name))).map((ends) => new PartitionReader(log, name, ends));
+  } catch (error) {
+    if (logErrors.is(error, 'topic-unknown')) return [];
+    throw error;
+  }
+}
+
+/** Returns the time from which the log has all that a service has published; Infinity if it has nothing. */
+export async function findCompleteFrom(service: OpenService): Promise<number> {
+  const partitions = await openTopic(service);
+  const times = await Promise.all(partitions.map((each) => each.beginsAt()));
+  const cut = times.filter((_, at) => (partitions[at]?.ends.first ?? 0) > 0);
+  return Math.max(Math.min(...times.map((time) => time ?? Infinity)), ...cut.map((time) => time ?? Infinity));
+}

@@ -1,0 +1,99 @@
+import { createInProcessHttpClient } from '@tradewind/chassis/http/in-process-client.ts';
+import type { CreatedPart, Part } from '@tradewind/declaration/part.ts';
+import type { PartRecovery } from '@tradewind/declaration/recovery.ts';
+import { createParts, defaultsOf, type ServicePorts } from '@tradewind/declaration/runtime/create-service.ts';
+import { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import type { Outbox } from '@tradewind/event-store/outbox.ts';
+import type { EventStore } from '@tradewind/event-store/port.ts';
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { Registry } from 'prom-client';
+import { dryRunStore } from './dry-run-store.ts';
+import { Findings } from './findings.ts';
+import type { RecoveryOptions } from './options.ts';
+
+const PAGE = 1_000;
+
+/** A service whose parts are created for a recovery. None of them is started. */
+export interface OpenService {
+  name: string;
+  declared: DeclaredService;
+  /** The ports that the caller has given. In a dry run, the store writes nothing. */
+  ports: ServicePorts;
+  parts: ReadonlyMap<Part, CreatedPart | undefined>;
+  hooks: PartRecovery[];
+}
+
+export interface StoringService extends OpenService {
+  store: EventStore & Outbox;
+}
+
+/** The services and the findings of one recovery. */
+export class Run {
+  readonly options: RecoveryOptions;
+  readonly findings = new Findings();
+  readonly services: OpenService[];
+  readonly storing: StoringService[];
+
+  constructor(options: RecoveryOptions) {
+    this.options = options;
+    this.services = options.system.services.map((declared) => openService(declared, options));
+    this.storing = this.services.filter(({ declared }) => declared.needs.store).map(withStore);
+  }
+
+  get dryRun(): boolean {
+    return this.options.dryRun === true;
+  }
+
+  /** @throws the signal's reason if the recovery has been interrupted. */
+  checkSignal(): void {
+    this.options.signal?.throwIfAborted();
+  }
+
+  storeOf(service: string): StoringService | undefined {
+    return this.storing.find(({ name }) => name === service);
+  }
+
+  /** Yields the stored events of a service, oldest first, in pages. */
+  async *events(service: string): AsyncIterable<Envelope[]> {
+    const store = this.storeOf(service)?.store;
+    for (let after = 0, done = 0; store; ) {
+      this.checkSignal();
+      const page = await store.readAll(after, PAGE);
+      const last = page.at(-1);
+      if (!last) return;
+      yield page.map(({ event }) => event);
+      after = last.position;
+      done += page.length;
+      this.options.onProgress?.({ phase: 'sagas', service, done });
+      // A running service would otherwise keep the reader going.
+      if (page.length < PAGE && !this.dryRun) return;
+    }
+  }
+}
+
+function openService(declared: DeclaredService, options: RecoveryOptions): OpenService {
+  const given = options.portsOf(declared);
+  const ports = { ...given, store: given.store && options.dryRun ? dryRunStore(given.store) : given.store };
+  const { clock, random, logger } = options.runtime;
+  const runtime = { clock, random, logger, metrics: new Registry() };
+  const settings = { ...defaultsOf(declared), ...options.settingsOf?.(declared) };
+  // Parts take their ports when they are created. Those that a recovery does not use are in memory.
+  const http = createInProcessHttpClient(() => undefined, clock);
+  const unused = new SystemMemory().portsOf(declared, runtime, { http, settings });
+  const adapters = new Map([...(unused.adapters ?? []), ...(given.adapters ?? [])]);
+  const created = createParts(declared, { ...unused, store: ports.store, adapters }, runtime, settings);
+  return {
+    name: declared.name,
+    declared,
+    ports,
+    parts: new Map(declared.parts.map((part, at) => [part, created[at]])),
+    hooks: created.flatMap(({ recovery }) => recovery ?? []),
+  };
+}
+
+function withStore(service: OpenService): StoringService {
+  const store = service.ports.store ?? refuseDeclaration(`the recovery needs the event store of ${service.name}`);
+  return { ...service, store };
+}

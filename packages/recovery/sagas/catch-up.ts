@@ -1,0 +1,82 @@
+import type { OutgoingTask } from '@tradewind/event-store/port.ts';
+import { pendingSteps, underway, type SagaState, type Underway } from '@tradewind/sagas/domain/state.ts';
+import { joinChanges, type Change } from '@tradewind/sagas/runtime/changes.ts';
+import { RECOVERY, type LoadedSaga, type SagaKind } from './kind.ts';
+import { findNextInput, type NextInput, type Rules } from './next-input.ts';
+import type { Evidence, Trace } from './trace.ts';
+
+/**
+ * Gives an open saga the answers that it has missed, in one commit, and sends the commands that it then waits for. A
+ * participant that was written by hand may not answer a command a second time, so sending alone would not do.
+ * @param asksAgain whether commands that have left no trace are sent again, also those of earlier commits.
+ */
+export async function catchUp(kind: SagaKind, saga: LoadedSaga, evidence: Evidence, asksAgain: boolean): Promise<void> {
+  const { id, stream, version } = saga;
+  const { change, steps } = await replay(kind, saga, evidence);
+  if (!change && !asksAgain) return;
+  const after = change?.after.state ?? saga.state;
+  const commands = findUnsent(kind, id, after, evidence);
+  if (asksAgain) await doubtUnanswered(kind, id, after, evidence.traces);
+  if (!change && commands.length === 0) return;
+  const { write = { stream, expected: version, events: [] }, ofSubject = [], tasks = [], timers } = change ?? {};
+  const ofOthers = tasks.filter((task) => !isStepOf(kind, task));
+  await kind.append([write, ...ofSubject], { timers, tasks: [...commands.map(({ task }) => task), ...ofOthers] });
+  kind.repaired(id, change ? 'continued' : 'asked-again', change ? steps : commands.map(({ step }) => step));
+}
+
+async function replay(kind: SagaKind, saga: LoadedSaga, { traces, trigger }: Evidence) {
+  const { definition, parts } = kind;
+  const rules: Rules = {
+    steps: definition.steps,
+    ruleOf: (step) => parts.commands.stepOf(step),
+    commandIdOf: (going, pending) => parts.commands.idOf(saga.id, going, pending),
+  };
+  const steps: string[] = [];
+  let change: Change | undefined;
+  const apply = async ({ input, trace }: NextInput, causationid = trace?.envelope.id ?? RECOVERY): Promise<Change> => {
+    const occasion = { id: saga.id, cause: { causationid }, fresh: true };
+    const next = await parts.changes.prepare(input, change?.after ?? saga, occasion);
+    if ('step' in input) steps.push(input.step);
+    return change ? joinChanges(change, next) : next;
+  };
+  if (trigger && saga.version === 0) {
+    const input = { type: 'start' as const, input: kind.wrapInput(trigger.input), plan: definition.plan };
+    change = await apply({ input }, trigger.envelope.id);
+  }
+  for (;;) {
+    const next = findNextInput(change?.after.state ?? saga.state, traces, rules);
+    if (!next) return { change, steps };
+    change = await apply(next);
+  }
+}
+
+/** Returns the commands that the saga waits for, or relies on, and that are nowhere. */
+function findUnsent(kind: SagaKind, id: string, saga: SagaState, { traces, lostSteps }: Evidence) {
+  const going = underway(saga);
+  if (!going) return [];
+  const lost = going.status === 'compensating' ? [] : lostSteps.map((step) => ({ step, attempt: 1, resumed: 0 }));
+  return [...lost, ...pendingSteps(saga)]
+    .flatMap((pending) => kind.commandsFor(id, going, [pending]).map((task) => ({ step: pending.step, task })))
+    .filter(({ task }) => !traces.some(({ commandId }) => commandId === task.envelope.id));
+}
+
+async function doubtUnanswered(kind: SagaKind, id: string, saga: SagaState, traces: Trace[]): Promise<void> {
+  const going = underway(saga);
+  if (!going) return;
+  for (const step of mayHaveRun(kind, going))
+    if (!traces.some((each) => each.step === step && each.type === 'answer')) await kind.doubt(id, going, step);
+}
+
+/** Returns the steps whose compensation is to come, or may yet be. */
+function mayHaveRun(kind: SagaKind, saga: Underway): string[] {
+  const done = saga.done.map(({ step }) => step);
+  if (saga.status === 'running') return [...done, ...saga.pending.map(({ step }) => step)];
+  const open = saga.stages.flat().filter((step) => !done.includes(step));
+  return open.flatMap((step) => kind.commandStep(step)?.undoes ?? []);
+}
+
+function isStepOf(kind: SagaKind, { envelope }: OutgoingTask): boolean {
+  return [...kind.definition.steps.values()].some(
+    (step) => step.kind === 'command' && envelope.type.startsWith(`${step.send.definition.type}.v`),
+  );
+}

@@ -1,0 +1,106 @@
+import { checkEvents, type Decided } from '@tradewind/declaration/commands/own-events.ts';
+import type { Named } from '@tradewind/messages/contract.ts';
+import { fold } from '@tradewind/messages/decider.ts';
+import { engine, type SagaEvent } from '@tradewind/sagas/domain/events.ts';
+import { absent, evolve, SAGA_LOST, type Underway } from '@tradewind/sagas/domain/state.ts';
+import type { JournalEntry } from '@tradewind/sagas/journal.ts';
+import { SagaTimers } from '@tradewind/sagas/runtime/saga-timers.ts';
+import { RECOVERY, type SagaKind } from './kind.ts';
+import { guessInput, planLostSaga, type LostSagaPlan } from './lost-saga.ts';
+import type { Trace } from './trace.ts';
+
+export const LOST_DETAIL = 'The saga was lost with its input, and is cancelled. Whoever started it may have had an answer.';
+
+const WHY = { reason: SAGA_LOST, detail: 'its events were lost in a restore' };
+const decider = { evolve, initial: absent };
+
+/**
+ * Stores a lost saga anew, as one that is cancelled. The engine then undoes its steps as for any other. The stream also
+ * keeps a client's retry from starting it again: its commands would get the answers from before they were undone.
+ * @returns whether the saga was stored.
+ */
+export async function compensate(kind: SagaKind, id: string, traces: Trace[], logCompleteFrom: number): Promise<boolean> {
+  const { definition } = kind;
+  const plan = planLostSaga(definition, traces, logCompleteFrom);
+  if (plan.type === 'report') {
+    kind.lost(id, 'not-undone', `The saga is lost, and ${plan.why}. These steps stay: ${plan.steps.join(', ') || 'none'}.`);
+    return false;
+  }
+  const input = guessInput(definition, id, traces);
+  const started = engine.SagaStarted({ input: kind.wrapInput(input, { isPartial: true }), plan: definition.plan });
+  // The data of a compensation may come from the answers, which a custom format does not keep.
+  const answered = definition.format ? [] : plan.sent.flatMap((step) => doneEvent(step, traces));
+  const known = fold(decider, [started, ...answered], absent) as Underway;
+  const steps = await chooseCompensations(kind, { id, known, plan, traces });
+  await store(kind, id, input, [started, engine.SagaCompensating({ ...WHY, steps }), ...answered]);
+  kind.repaired(id, 'compensated', steps);
+  kind.lost(id, 'saga', LOST_DETAIL);
+  return true;
+}
+
+function doneEvent(step: string, traces: Trace[]): SagaEvent[] {
+  const input = traces.find((each) => each.step === step && each.input?.type === 'done')?.input;
+  return input?.type === 'done' ? [engine.SagaStepDone({ step, ...(input.answer && { answer: input.answer }) })] : [];
+}
+
+interface Lost {
+  id: string;
+  known: Underway;
+  plan: Extract<LostSagaPlan, { type: 'compensate' }>;
+  traces: Trace[];
+}
+
+/** Returns the compensations whose commands can be built, last step first, and names the steps that stay. */
+async function chooseCompensations(kind: SagaKind, { id, known, plan, traces }: Lost): Promise<string[]> {
+  const chosen: string[] = [];
+  const possible = known.plan.steps.flat().filter((step) => [...plan.sent, ...plan.unseen].includes(step));
+  for (const step of possible.reverse()) {
+    const own = traces.filter((each) => each.step === step);
+    const isOutside =
+      !own.some(({ type }) => type === 'answer') && (await kind.doubt(id, known, step, own[0]?.envelope));
+    const undo = Object.hasOwn(known.plan.undo, step) ? known.plan.undo[step] : undefined;
+    if (undo !== undefined && kind.tryCommand(id, known, undo)) chosen.push(undo);
+    else if (isOutside || plan.sent.includes(step)) {
+      const why = undo === undefined ? 'it has no compensation' : `the data of ${undo} is lost`;
+      const key = kind.parts.commands.idOf(id, known, { step, resumed: 0 });
+      kind.lost(id, 'not-undone', `The step ${step} may have been done, as the command ${key}, and ${why}.`);
+    }
+  }
+  return chosen;
+}
+
+async function store(kind: SagaKind, id: string, input: unknown, decided: SagaEvent[]): Promise<void> {
+  const { definition, journal, parts } = kind;
+  const after = fold(decider, decided, absent) as Underway;
+  const hasEnded = after.pending.length === 0;
+  const events = hasEnded ? [...decided, engine.SagaEnded({ outcome: 'cancelled' })] : decided;
+  // A custom format would give its readers a start that lacks fields.
+  const entries = events.flatMap((event) =>
+    event.type === 'SagaStarted' ? [{ message: engine.events.SagaStarted, event }] : journal.write(event, id),
+  );
+  const announced = [
+    ...announce(kind, () => definition.started?.(input)),
+    ...announce(kind, () => definition.cancelled?.(input, WHY)),
+  ];
+  const writer = kind.writer(id);
+  const written = [...entries, ...announced].map(({ message, event }) => writer.message(message, event.data));
+  const lineage = { correlationid: id, causationid: RECOVERY };
+  const concluded = (await parts.subject?.load(id, true))?.conclude({ outcome: 'cancelled', ...WHY }, lineage, input);
+  const timers = new SagaTimers(definition, parts.commands, parts.context.runtime.clock, parts.settings).effectsOf(
+    { events, after, asked: after.pending, timer: hasEnded ? 'clear' : 'await' },
+    { id, traceparent: undefined, before: undefined },
+  );
+  await kind.append([{ stream: kind.streamOf(id), expected: 0, events: written }, ...(concluded ? [concluded.write] : [])], {
+    tasks: [...kind.commandsFor(id, after, after.pending), ...(concluded?.tasks ?? [])],
+    timers,
+  });
+}
+
+/** Returns the events that the saga announces, unless they need a field of the input that is lost. */
+function announce({ definition, journal }: SagaKind, decide: () => Decided<Named>): JournalEntry[] {
+  try {
+    return checkEvents(definition.contract, decide()).map((event) => journal.ofContract(event));
+  } catch {
+    return [];
+  }
+}

@@ -1,0 +1,72 @@
+import { BloomFilter } from '@tradewind/chassis/bloom-filter.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import type { SagaKind } from './kind.ts';
+import { wasSent, type Evidence, type Trace } from './trace.ts';
+
+/**
+ * Gathers the evidence on the sagas of one kind. It keeps that of open and of lost sagas. Of all others it only notes
+ * which steps have an answer, in a filter of a fixed size.
+ */
+export class Investigation {
+  readonly kind: SagaKind;
+  /** The evidence by the saga's id. */
+  readonly cases = new Map<string, Evidence>();
+  readonly #answered = new BloomFilter();
+
+  constructor(kind: SagaKind) {
+    this.kind = kind;
+  }
+
+  /** Returns the evidence on a saga, which is kept from now on. */
+  follow(id: string): Evidence {
+    const evidence = this.cases.get(id) ?? { traces: [], lostSteps: [] };
+    this.cases.set(id, evidence);
+    return evidence;
+  }
+
+  /** Notes commands that wait in an outbox or a queue. */
+  async noteCommands(envelopes: Envelope[]): Promise<void> {
+    const { kind } = this;
+    const opened = await kind.open(envelopes.filter(({ id }) => kind.findCommand(id)));
+    const traces = opened.flatMap((envelope): Trace[] => {
+      const named = kind.findCommand(envelope.id);
+      return named ? [{ id: named.id, step: named.step.name, type: 'command', commandId: envelope.id, envelope }] : [];
+    });
+    await this.#keep(traces);
+  }
+
+  /** Notes the answers among the events of any service. */
+  async noteAnswers(events: Envelope[]): Promise<void> {
+    const { kind } = this;
+    const opened = await kind.open(events.filter((event) => kind.parts.inputs.concerns(event) || kind.findCause(event)));
+    const traces = opened.flatMap((event) => kind.tracesIn(event));
+    for (const { id, step } of traces) this.#answered.add(`${step} ${id}`);
+    await this.#keep(traces);
+  }
+
+  /**
+   * Notes the events that start sagas which the store does not have.
+   * @param from a start before this time counts only if the saga has sent a command. Its consumer handles the others.
+   */
+  async noteTriggers(events: Envelope[], from: number): Promise<void> {
+    const { kind } = this;
+    const types = kind.definition.triggers.flatMap(({ type, event }) => (type === 'start' ? event.definition.type : []));
+    const opened = await kind.open(events.filter(({ type }) => types.some((each) => type.startsWith(`${each}.v`))));
+    const starts = opened
+      .flatMap((envelope) => kind.startsIn(envelope).map((start) => ({ ...start, envelope })))
+      .filter(({ id, envelope }) => Date.parse(envelope.time) >= from || this.cases.get(id)?.traces.some(wasSent));
+    const absent = await kind.findAbsent(starts.map(({ id }) => id));
+    for (const { id, ...trigger } of starts) if (absent.has(id)) this.follow(id).trigger ??= trigger;
+  }
+
+  hasAnswer(id: string, step: string): boolean {
+    return this.#answered.has(`${step} ${id}`);
+  }
+
+  async #keep(traces: Trace[]): Promise<void> {
+    const unknown = traces.filter(({ id, step }) => !this.cases.has(id) && this.kind.commandStep(step));
+    const absent = await this.kind.findAbsent(unknown.map(({ id }) => id));
+    for (const trace of traces)
+      if (this.cases.has(trace.id) || absent.has(trace.id)) this.follow(trace.id).traces.push(trace);
+  }
+}

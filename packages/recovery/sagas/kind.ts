@@ -1,0 +1,188 @@
+import { EventWriter } from '@tradewind/declaration/commands/own-events.ts';
+import type { VersionedState } from '@tradewind/event-store/aggregates.ts';
+import type { AppendEffects, OutgoingTask, StreamWrite } from '@tradewind/event-store/port.ts';
+import { parseData, wireType, type WireMessage } from '@tradewind/messages/codec.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { sourceOf } from '@tradewind/messages/names.ts';
+import type { CommandStep, SagaDefinition } from '@tradewind/sagas/definition.ts';
+import { absent, type PendingStep, type SagaState, type Underway } from '@tradewind/sagas/domain/state.ts';
+import { Journal } from '@tradewind/sagas/journal.ts';
+import { qualifiedName } from '@tradewind/sagas/needs.ts';
+import { parseCommandId } from '@tradewind/sagas/runtime/commands.ts';
+import type { Addressed } from '@tradewind/sagas/runtime/inputs.ts';
+import type { Sagas } from '@tradewind/sagas/runtime/sagas.ts';
+import type { Loss, SagaRepair } from '../report.ts';
+import type { Run, StoringService } from '../run.ts';
+import type { Trace } from './trace.ts';
+
+/** The causation id of events that a recovery writes of its own accord. */
+export const RECOVERY = 'recovery';
+
+export interface LoadedSaga extends VersionedState<SagaState> {
+  id: string;
+  events: Envelope[];
+}
+
+/** One declared saga during a recovery: it reads the messages and streams of its instances, and writes to them. */
+export class SagaKind {
+  readonly service: StoringService;
+  readonly definition: SagaDefinition;
+  readonly journal: Journal;
+  readonly parts: Sagas['parts'];
+  readonly #run: Run;
+
+  constructor(run: Run, service: StoringService, sagas: Sagas) {
+    this.#run = run;
+    this.service = service;
+    this.definition = sagas.definition;
+    this.journal = new Journal(sagas.definition);
+    this.parts = sagas.parts;
+  }
+
+  streamOf(id: string): string {
+    return `${this.definition.name}-${id}`;
+  }
+
+  /** Returns the id of the saga that a stream belongs to, if it is of this kind. */
+  idIn(stream: string): string | undefined {
+    const prefix = this.streamOf('');
+    return stream.startsWith(prefix) ? stream.slice(prefix.length) : undefined;
+  }
+
+  commandStep(name: string): CommandStep | undefined {
+    const step = this.definition.steps.get(name);
+    return step?.kind === 'command' ? step : undefined;
+  }
+
+  /** Finds the saga and the step that a command id names, if it is one of this kind. */
+  findCommand(commandId: string): { id: string; step: CommandStep } | undefined {
+    const own = parseCommandId(commandId);
+    const named = own?.saga === qualifiedName(this.definition) ? own : this.definition.format?.parseCommandId?.(commandId);
+    const step = named && this.commandStep(named.step);
+    return named && step && { id: named.id, step };
+  }
+
+  /** Finds the command that caused an event. A request can have any id, so the events of requests do not count. */
+  findCause({ causationid, source, keydigest }: Envelope): { id: string; step: CommandStep } | undefined {
+    const named = keydigest === undefined ? this.findCommand(causationid) : undefined;
+    return named && source === sourceOf(named.step.send.service) ? named : undefined;
+  }
+
+  /** Returns the messages as the service's own code gets them. */
+  async open(envelopes: Envelope[]): Promise<Envelope[]> {
+    return envelopes;
+  }
+
+  /** Returns what an event shows of sagas of this kind. */
+  tracesIn(envelope: Envelope): Trace[] {
+    const cause = this.findCause(envelope);
+    const traces = this.#read(envelope).flatMap((each): Trace[] => {
+      if (!('input' in each) || !('step' in each.input)) return [];
+      const { id, input } = each;
+      const { step } = each.input;
+      const commandId = cause?.id === id && cause.step.name === step ? envelope.causationid : undefined;
+      return [{ id, step, type: 'answer', commandId, input, envelope }];
+    });
+    if (!cause || traces.some(({ commandId }) => commandId !== undefined)) return traces;
+    return [...traces, { id: cause.id, step: cause.step.name, type: 'answer', commandId: envelope.causationid, envelope }];
+  }
+
+  /** Returns the step with a command that an event of a saga's stream records as done. */
+  stepDoneIn(envelope: Envelope): CommandStep | undefined {
+    try {
+      const event = this.journal.read(this.journal.decode(envelope));
+      return event?.type === 'SagaStepDone' ? this.commandStep(event.data.step) : undefined;
+    } catch {
+      return undefined; // The ledger reports events that cannot be decoded.
+    }
+  }
+
+  /** Returns the sagas that an event starts, with their inputs. */
+  startsIn(envelope: Envelope): { id: string; input: unknown }[] {
+    return this.#read(envelope).flatMap((each) => {
+      const id: unknown = 'start' in each ? Object(each.start)[this.definition.id] : undefined;
+      return 'start' in each && typeof id === 'string' ? [{ id, input: each.start }] : [];
+    });
+  }
+
+  /**
+   * Wraps the input of a new saga.
+   * @throws CodedError `message-invalid` unless `isPartial`
+   */
+  wrapInput(input: unknown, { isPartial = false } = {}): WireMessage {
+    const { definition } = this.definition.input;
+    return { type: wireType(definition), data: isPartial ? input : parseData(definition, input) };
+  }
+
+  /** Returns those of these sagas that the store does not have. */
+  async findAbsent(ids: string[]): Promise<Set<string>> {
+    const places = [...new Set(ids)].map((id) => ({ id, stream: this.streamOf(id), version: 1 }));
+    const found = places.length > 0 ? await this.service.store.findEventIds(places) : [];
+    return new Set(places.filter((_, at) => found[at] === undefined).map(({ id }) => id));
+  }
+
+  async load(id: string): Promise<LoadedSaga> {
+    const stream = this.streamOf(id);
+    const [{ version, events } = { version: 0, events: [] }] = await this.parts.context.store.load([{ stream }]);
+    const state = events.reduce((saga, event) => this.journal.evolve(saga, this.journal.decode(event)), absent);
+    return { id, stream, version, events, state };
+  }
+
+  writer(id: string, causationid = RECOVERY): EventWriter {
+    return new EventWriter(this.parts.context, id, { correlationid: id, causationid });
+  }
+
+  /**
+   * Builds the commands of these steps.
+   * @throws whatever the declaration's `data` throws · CodedError `message-invalid`
+   */
+  commandsFor(id: string, saga: Underway, steps: readonly PendingStep[]): OutgoingTask[] {
+    return this.parts.commands.tasksFor(id, saga, steps, this.writer(id));
+  }
+
+  /** Builds the first command of a step; undefined if the saga lacks the data for it. */
+  tryCommand(id: string, saga: Underway, step: string): OutgoingTask | undefined {
+    try {
+      return this.commandsFor(id, saga, [{ step, attempt: 1, resumed: 0 }])[0];
+    } catch {
+      return undefined;
+    }
+  }
+
+  /**
+   * Tells a step's participant that it may have handled the step's command, and lost the commit.
+   * @returns whether the command may have had an effect outside.
+   */
+  async doubt(id: string, saga: Underway, name: string, message?: WireMessage): Promise<boolean> {
+    const step = this.commandStep(name);
+    if (!step) return false;
+    const command = {
+      id: this.parts.commands.idOf(id, saga, { step: name, resumed: 0 }),
+      type: step.send.definition.type,
+      message: message ?? this.tryCommand(id, saga, name)?.envelope,
+    };
+    const hooks = this.#run.storeOf(step.send.service)?.hooks ?? [];
+    return (await Promise.all(hooks.map(async (hook) => hook.doubt?.(command)))).includes(true);
+  }
+
+  async append(writes: StreamWrite[], effects: AppendEffects): Promise<void> {
+    await this.parts.context.store.append(writes, effects);
+  }
+
+  repaired(id: string, action: SagaRepair['action'], steps: string[]): void {
+    this.#run.findings.repaired({ service: this.service.name, saga: this.definition.name, id, action, steps });
+  }
+
+  lost(id: string, kind: Loss['kind'], detail: string): void {
+    this.#run.findings.lost({ kind, service: this.service.name, subject: this.streamOf(id), detail });
+  }
+
+  /** An event that cannot be read concerns no saga: the saga's consumer has parked it. */
+  #read(envelope: Envelope): Addressed[] {
+    try {
+      return this.parts.inputs.read(envelope);
+    } catch {
+      return [];
+    }
+  }
+}

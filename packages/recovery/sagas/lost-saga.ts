@@ -1,0 +1,64 @@
+import { Decoder, type WireMessage } from '@tradewind/messages/codec.ts';
+import type { SagaDefinition } from '@tradewind/sagas/definition.ts';
+import { answersTo } from '@tradewind/sagas/needs.ts';
+import { wasSent, type Trace } from './trace.ts';
+
+/** What to do about a saga that its store does not have, and whose commands were sent. */
+export type LostSagaPlan =
+  /** The saga was confirmed, may have been, or undoes nothing. A person must settle its `steps`. */
+  | { type: 'report'; why: string; steps: string[] }
+  /** `sent` steps have left a trace. `unseen` ones come next, and may have been sent. Neither was rejected. */
+  | { type: 'compensate'; sent: string[]; unseen: string[] };
+
+/**
+ * Decides whether the effects of a lost saga are undone. They are, if nobody can have seen the saga confirmed in the log.
+ * @param logCompleteFrom the time from which the log has all that the saga's service has published.
+ */
+export function planLostSaga({ plan, steps }: SagaDefinition, traces: Trace[], logCompleteFrom: number): LostSagaPlan {
+  const has = (step: string, test: (trace: Trace) => boolean) => traces.some((each) => each.step === step && test(each));
+  const isDone = (step: string) => has(step, ({ input }) => input?.type === 'done');
+  const isRejected = (step: string) =>
+    !isDone(step) && has(step, ({ input }) => input?.type === 'rejected' && !input.unclear);
+  const stages = plan.steps.map((stage) => stage.filter((step) => steps.get(step)?.kind === 'command'));
+  const forward = stages.flat();
+  const traced = [...new Set(traces.filter(wasSent).map(({ step }) => step))];
+  const report = (why: string): LostSagaPlan => ({ type: 'report', why, steps: traced.filter((step) => !isRejected(step)) });
+
+  if (traced.some((step) => steps.get(step)?.afterwards)) return report('it had been confirmed');
+  if (Object.keys(plan.undo).length === 0) return report('it has no compensations');
+  const isOld = traces.some(({ envelope }) => Date.parse(envelope.time) < logCompleteFrom);
+  const wasCancelled = traced.some((step) => Object.values(plan.undo).includes(step));
+  if (isOld && !wasCancelled && forward.every(isDone))
+    return report('it may have been confirmed in a part of the log that is gone');
+
+  const reached = stages.findLastIndex((stage) => stage.some((step) => traced.includes(step)));
+  const goesOn = (stages[reached] ?? []).every(isDone);
+  const next = goesOn ? (stages.slice(reached + 1).find((stage) => stage.length > 0) ?? []) : [];
+  const possible = [...stages.slice(0, reached + 1).flat(), ...next].filter((step) => !isRejected(step));
+  return {
+    type: 'compensate',
+    sent: possible.filter((step) => traced.includes(step)),
+    unseen: possible.filter((step) => !traced.includes(step)),
+  };
+}
+
+/** Makes as much of a lost saga's input as its commands and their answers have, by the names of their fields. */
+export function guessInput(definition: SagaDefinition, id: string, traces: Trace[]): Record<string, unknown> {
+  const forward = [...definition.steps.values()].flatMap((step) =>
+    step.kind === 'command' && step.undoes === undefined ? [step] : [],
+  );
+  const decoder = new Decoder(forward.flatMap((step) => [step.send, ...answersTo(step)]));
+  const messages: WireMessage[] = [
+    ...traces.flatMap(({ type, input, envelope }) =>
+      type === 'answer' ? ((input?.type === 'done' ? input.answer : undefined) ?? envelope) : [],
+    ),
+    ...traces.flatMap(({ type, envelope }) => (type === 'command' ? envelope : [])),
+  ];
+  const known = new Map<string, unknown>(
+    messages.filter((each) => decoder.find(each)).flatMap((each) => Object.entries(Object(decoder.decode(each).data))),
+  );
+  const { schema } = definition.input.definition;
+  const fields = 'shape' in schema ? Object.keys(Object(schema.shape)) : [...known.keys()];
+  const values = fields.map((field) => [field, known.get(definition.inputAliases?.[field] ?? field)] as const);
+  return { ...Object.fromEntries(values.filter(([, value]) => value !== undefined)), [definition.id]: id };
+}

@@ -1,0 +1,210 @@
+import { storeErrors, type Timer } from '@tradewind/event-store/port.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { CodedError } from '@tradewind/messages/errors.ts';
+import { qualifiedName } from '@tradewind/sagas/needs.ts';
+import type { Sagas } from '@tradewind/sagas/runtime/sagas.ts';
+import type { TimerData } from '@tradewind/sagas/runtime/timer.ts';
+import { isSaga } from '@tradewind/sagas/saga.ts';
+import { findCompleteFrom } from '../events/topic.ts';
+import type { Run } from '../run.ts';
+import { catchUp } from './catch-up.ts';
+import { compensate, LOST_DETAIL } from './compensate.ts';
+import { finishCommit } from './finish-commit.ts';
+import { Investigation } from './investigation.ts';
+import { RECOVERY, SagaKind, type LoadedSaga } from './kind.ts';
+import { wasSent, type Evidence } from './trace.ts';
+import { readDeadLetters, readOutbox, readQueue } from './waiting-commands.ts';
+
+/** This many sagas are loaded and repaired at once. */
+const WIDTH = 100;
+/** A saga's consumer may have been this far behind when its database was saved. */
+const CONSUMER_LAG_MS = 60_000;
+
+/** The times that a reconciliation goes by, in epoch milliseconds. */
+export interface Times {
+  /** Running services may still be at work on what is younger. Infinity if none runs. */
+  settledBefore: number;
+  /** When the recovery began, also if that was in a run that was interrupted. */
+  begunAt: number;
+  /** Returns the time to which a service's database had gone back. */
+  sinceOf(service: string): number;
+}
+
+/** Compares all sagas with what their participants have done, once the stores have all that the log can give. */
+export class Reconciliation {
+  readonly #run: Run;
+  readonly #times: Times;
+  readonly #all: (readonly [Investigation, Sagas])[];
+  /** The rows of each service's outbox whose commands have been answered. */
+  readonly #sent = new Map<string, number[]>();
+
+  constructor(run: Run, times: Times) {
+    this.#run = run;
+    this.#times = times;
+    this.#all = run.storing.flatMap((service) =>
+      service.declared.parts.filter(isSaga).map((saga) => {
+        const sagas = service.parts.get(saga)?.value as Sagas;
+        return [new Investigation(new SagaKind(run, service, sagas)), sagas] as const;
+      }),
+    );
+  }
+
+  droppedCommands(service: string): number {
+    return this.#sent.get(service)?.length ?? 0;
+  }
+
+  async repair(): Promise<void> {
+    const startedAt = this.#run.options.runtime.clock.now();
+    for (const [investigation, sagas] of this.#all) await this.#findOpen(investigation, sagas);
+    // A command goes from the outbox to a queue, and then becomes an event. Reading in that order misses none.
+    const waiting = await this.#readOutboxes();
+    await this.#readQueues();
+    await this.#readAnswers(waiting);
+    for (const [investigation] of this.#all) {
+      await this.#readSagas(investigation, startedAt);
+      await this.#repairAll(investigation);
+    }
+  }
+
+  get #isAlone(): boolean {
+    return this.#times.settledBefore === Infinity;
+  }
+
+  /** Finds the open sagas by their timers, and finishes those whose events have just been taken back. */
+  async #findOpen(investigation: Investigation, sagas: Sagas): Promise<void> {
+    const { kind } = investigation;
+    const look = async (timer: Timer) => {
+      const { id = timer.id, recovered } = timer.data as TimerData;
+      const finish = async () => finishCommit(kind, await kind.load(id));
+      if (!recovered || (await attempt(kind, id, finish))) investigation.follow(id);
+    };
+    for (let page = await kind.service.store.listTimers('', WIDTH); page.length > 0; ) {
+      this.#run.checkSignal();
+      await settleAll(page.filter((timer) => sagas.owns(timer)).map(look));
+      page = await kind.service.store.listTimers(page.at(-1)?.id ?? '', WIDTH);
+    }
+  }
+
+  /** @returns the rows that wait, by the ids of their commands. */
+  async #readOutboxes(): Promise<Map<string, { service: string; id: number }[]>> {
+    const waiting = new Map<string, { service: string; id: number }[]>();
+    for (const { name: service, store } of this.#run.storing) {
+      const rows = await readOutbox(store);
+      for (const { id, envelope } of rows) waiting.set(envelope.id, [...(waiting.get(envelope.id) ?? []), { service, id }]);
+      for (const [investigation] of this.#all) await investigation.noteCommands(rows.map(({ envelope }) => envelope));
+    }
+    return waiting;
+  }
+
+  async #readQueues(): Promise<void> {
+    const { services, options, findings, dryRun } = this.#run;
+    const steps = this.#all.flatMap(([{ kind }]) => [...kind.definition.steps.values()]);
+    const commands = new Set(steps.flatMap((step) => (step.kind === 'command' ? [step.send] : [])));
+    const read = async ({ service, queue }: { service: string; queue: string }): Promise<Envelope[]> => {
+      const tasks = services.find(({ name }) => name === service)?.ports.tasks;
+      if (!tasks) return [];
+      const dead = await readDeadLetters(tasks, queue);
+      if (dryRun || !this.#isAlone) return dead;
+      const { messages, unread } = await readQueue(tasks, queue, { ...options.runtime, signal: options.signal });
+      const detail = `${unread} of its commands could not be read. Recover again once they are handled.`;
+      if (unread > 0) findings.lost({ kind: 'not-undone', service, subject: queue, detail });
+      return [...dead, ...messages];
+    };
+    const envelopes = (await settleAll([...commands].map(read))).flat();
+    for (const [investigation] of this.#all) await investigation.noteCommands(envelopes);
+  }
+
+  /** Reads all stores for answers, and takes the commands that have one out of the outboxes. */
+  async #readAnswers(waiting: Map<string, { service: string; id: number }[]>): Promise<void> {
+    const noteSent = ({ causationid }: Envelope) => {
+      for (const { service, id } of waiting.get(causationid) ?? [])
+        this.#sent.set(service, [...(this.#sent.get(service) ?? []), id]);
+      waiting.delete(causationid);
+    };
+    for (const { name } of this.#all.length + waiting.size > 0 ? this.#run.storing : [])
+      for await (const page of this.#run.events(name)) {
+        for (const [investigation] of this.#all) await investigation.noteAnswers(page);
+        if (this.#isAlone) page.forEach(noteSent);
+      }
+    // An inbox row does not last for ever, so an old command could take effect a second time.
+    for (const [service, sentTasks] of this.#sent) await this.#run.storeOf(service)?.store.takeBack({ sentTasks });
+  }
+
+  /** Reads the events that start sagas, and the sagas' own for answers that no participant has. */
+  async #readSagas(investigation: Investigation, startedAt: number): Promise<void> {
+    const { service, definition } = investigation.kind;
+    const from = this.#times.sinceOf(service.name) - CONSUMER_LAG_MS;
+    for (const name of new Set([service.name, ...definition.triggers.map(({ event }) => event.service)]))
+      for await (const page of this.#run.events(name)) {
+        await investigation.noteTriggers(page, from);
+        if (name === service.name) for (const event of page) this.#check(investigation, event, startedAt);
+      }
+  }
+
+  #check(investigation: Investigation, envelope: Envelope, startedAt: number): void {
+    const { kind } = investigation;
+    const id = kind.idIn(envelope.subject);
+    const time = Date.parse(envelope.time);
+    if (id === undefined || (time >= startedAt && !this.#isAlone)) return;
+    if (envelope.streamversion === 1 && envelope.causationid === RECOVERY && time >= this.#times.begunAt)
+      kind.lost(id, 'saga', LOST_DETAIL);
+    const step = kind.stepDoneIn(envelope);
+    if (!step || !this.#run.storeOf(step.send.service) || investigation.hasAnswer(id, step.name)) return;
+    investigation.cases.get(id)?.lostSteps.push(step.name);
+    const detail = `The saga has the step ${step.name} as done at ${envelope.time}, but ${step.send.service} has no event of it.`;
+    kind.lost(id, 'effect', detail);
+  }
+
+  async #repairAll({ kind, cases }: Investigation): Promise<void> {
+    if (cases.size === 0) return;
+    const logCompleteFrom = await findCompleteFrom(kind.service);
+    const aside = (await kind.service.ports.lot?.aside(qualifiedName(kind.definition))) ?? [];
+    // The later messages of a saga must not overtake one that is parked, nor one that an operator has dropped.
+    const parked = new Set(aside.map(({ key }) => key));
+    const all = [...cases].filter(([id]) => !parked.has(id));
+    for (let at = 0; at < all.length; at += WIDTH) {
+      this.#run.checkSignal();
+      const repairs = all
+        .slice(at, at + WIDTH)
+        .map(([id, evidence]) => attempt(kind, id, () => this.#repair(kind, id, evidence, logCompleteFrom)));
+      await settleAll(repairs);
+    }
+  }
+
+  async #repair(kind: SagaKind, id: string, evidence: Evidence, logCompleteFrom: number): Promise<void> {
+    const saga = await kind.load(id);
+    const { traces, trigger } = evidence;
+    if (saga.version > 0 || trigger) {
+      if (!this.#isMoving(saga, evidence)) await catchUp(kind, saga, evidence, this.#isAlone);
+    } else if (traces.some(wasSent) && (await compensate(kind, id, traces, logCompleteFrom)))
+      // The lost saga may have begun to compensate.
+      await catchUp(kind, await kind.load(id), evidence, false);
+  }
+
+  #isMoving({ events }: LoadedSaga, { traces, trigger }: Evidence): boolean {
+    const messages = [events.at(-1), trigger?.envelope, ...traces.map(({ envelope }) => envelope)];
+    return messages.some((each) => each && Date.parse(each.time) >= this.#times.settledBefore);
+  }
+}
+
+/**
+ * Repairs one saga. A conflict means that its service has moved it on. A fault of its data or its declaration is
+ * reported, and keeps no other saga from its repair.
+ */
+async function attempt<T>(kind: SagaKind, id: string, repair: () => Promise<T>): Promise<T | undefined> {
+  try {
+    return await repair();
+  } catch (error) {
+    if (storeErrors.is(error, 'stream-conflict')) return undefined;
+    if (error instanceof CodedError && error.canRetry) throw error;
+    kind.parts.context.runtime.logger.warn({ err: error, saga: kind.streamOf(id) }, 'a saga cannot be repaired');
+    kind.lost(id, 'not-undone', `The saga cannot be repaired: ${error instanceof CodedError ? error.code : 'its code threw'}.`);
+    return undefined;
+  }
+}
+
+/** Like `Promise.all`, but it rejects only when all have ended, so that nothing is written after a recovery has failed. */
+async function settleAll<T>(promises: Promise<T>[]): Promise<T[]> {
+  await Promise.allSettled(promises);
+  return Promise.all(promises);
+}

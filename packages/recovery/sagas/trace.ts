@@ -1,0 +1,30 @@
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import type { SagaInput } from '@tradewind/sagas/domain/transition.ts';
+
+/** A sign, outside of a saga's own stream, that the saga has reached a step. */
+export interface Trace {
+  /** The saga's id. */
+  id: string;
+  step: string;
+  /** A `command` waits in a queue or an outbox. An `answer` is an event of a participant. */
+  type: 'command' | 'answer';
+  /** The id of the step's command. An event that only names the saga, as after a callback, has none. */
+  commandId?: string | undefined;
+  /** What an answer means to the saga, if anything. */
+  input?: SagaInput | undefined;
+  envelope: Envelope;
+}
+
+/** All that the stores and queues show of one saga. */
+export interface Evidence {
+  traces: Trace[];
+  /** The event that starts the saga, and the input that it gives, if the store has no such saga. */
+  trigger?: { envelope: Envelope; input: unknown };
+  /** Steps that the saga has an answer to, and whose participant has no event of them. */
+  lostSteps: string[];
+}
+
+/** Whether the saga itself has sent the command behind a trace. */
+export function wasSent({ commandId }: Trace): boolean {
+  return commandId !== undefined;
+}

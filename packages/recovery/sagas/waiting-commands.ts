@@ -1,0 +1,77 @@
+import type { Clock } from '@tradewind/chassis/clock.ts';
+import type { Outbox } from '@tradewind/event-store/outbox.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { DEFAULT_RETRY, tasksErrors, type Tasks } from '@tradewind/tasks/port.ts';
+
+const PAGE = 1_000;
+const DEAD_LETTERS = 10_000;
+const LOOK_INTERVAL_MS = 250;
+const GIVE_BACK_AFTER_MS = 1_000;
+/** A message that waits for its next attempt comes within this time. */
+const QUIET_MS = DEFAULT_RETRY.maxDelayMs + 5_000;
+
+/** Reads the tasks that wait in an outbox, with the ids of their rows. */
+export async function readOutbox(outbox: Outbox): Promise<{ id: number; envelope: Envelope }[]> {
+  const rows: { id: number; envelope: Envelope }[] = [];
+  for (;;) {
+    const page = await outbox.scan('tasks', rows.at(-1)?.id ?? 0, PAGE);
+    rows.push(...page);
+    if (page.length < PAGE) return rows;
+  }
+}
+
+/** Reads a queue's dead letters. A queue that is lost has none. */
+export async function readDeadLetters(tasks: Tasks, queue: string): Promise<Envelope[]> {
+  try {
+    return (await tasks.deadLetters(queue, DEAD_LETTERS)).map(({ envelope }) => envelope);
+  } catch (error) {
+    if (tasksErrors.is(error, 'queue-unknown')) return [];
+    throw error;
+  }
+}
+
+/**
+ * Reads the messages that wait in a queue without other consumers. A broker shows a message only by delivering it, so
+ * each is given back, and uses up no attempt.
+ * @returns the messages, and how many more the queue seems to have.
+ */
+export async function readQueue(
+  tasks: Tasks,
+  queue: string,
+  { clock, signal }: { clock: Clock; signal: AbortSignal | undefined },
+): Promise<{ messages: Envelope[]; unread: number }> {
+  const depth = await countWaiting(tasks, queue);
+  if (depth === undefined || (depth === 0 && tasks.features.exactDepths)) return { messages: [], unread: 0 };
+  // A command that was sent again is in the queue twice under one id, but with another time.
+  const seen = new Map<string, Envelope>();
+  let deliveries = 0;
+  let newsAt = clock.elapsed();
+  const consumer = await tasks.consume(queue, { prefetch: 200 }, async ({ envelope }) => {
+    const key = `${envelope.time} ${envelope.id}`;
+    if (!seen.has(key)) newsAt = clock.elapsed();
+    seen.set(key, envelope);
+    deliveries += 1;
+    return { type: 'retry', reason: 'read by a recovery', uncounted: true, delayMs: GIVE_BACK_AFTER_MS };
+  });
+  try {
+    return await waitForAll();
+  } finally {
+    await consumer.stop();
+  }
+
+  async function waitForAll(): Promise<{ messages: Envelope[]; unread: number }> {
+    for (;;) {
+      await clock.sleep(LOOK_INTERVAL_MS, signal);
+      signal?.throwIfAborted();
+      const quietMs = clock.elapsed() - newsAt;
+      const waiting = Math.min(depth ?? 0, (await countWaiting(tasks, queue)) ?? 0);
+      const hasAll = seen.size >= waiting && quietMs >= LOOK_INTERVAL_MS;
+      if (hasAll || quietMs >= QUIET_MS) return { messages: [...seen.values()], unread: Math.max(0, waiting - deliveries) };
+    }
+  }
+}
+
+async function countWaiting(tasks: Tasks, queue: string): Promise<number | undefined> {
+  const depth = (await tasks.depths()).find((each) => each.queue === queue);
+  return depth && (depth.ready ?? 0) + (depth.unsettled ?? 0) + (depth.retrying ?? 0);
+}
