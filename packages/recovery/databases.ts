@@ -23,7 +23,7 @@ export async function recoverDatabases(options: RecoveryOptions): Promise<Recove
   for (const database of all) await database.takeBack();
 
   const begun = all.flatMap(({ begunAt }) => begunAt ?? []);
-  const mayRun = run.dryRun && begun.length === 0;
+  const mayRun = run.dryRun && !options.isAlone && begun.length === 0;
   const complete = all.every((database) => database.complete);
   const sagas = new Reconciliation(run, {
     settledBefore: mayRun ? startedAt - IN_FLIGHT_MS : Infinity,

@@ -45,9 +45,9 @@ export function dryRunStore(store: EventStore & Outbox): EventStore & Outbox {
     },
     async readAll(after, limit) {
       const stored = after < BEYOND_ALL ? await store.readAll(after, limit) : [];
-      if (stored.length > 0) return stored;
       const from = Math.max(0, after - BEYOND_ALL);
-      return events.slice(from, from + limit).map((event, at) => ({ position: BEYOND_ALL + from + at + 1, event }));
+      const later = events.slice(from, from + limit - stored.length);
+      return [...stored, ...later.map((event, at) => ({ position: BEYOND_ALL + from + at + 1, event }))];
     },
     async listTimers(after, limit) {
       const stored = (await store.listTimers(after, limit)).filter(({ id }) => !timers.has(id));

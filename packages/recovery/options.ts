@@ -7,12 +7,17 @@ export interface RecoveryOptions {
   runtime: Pick<ServiceRuntime, 'clock' | 'random' | 'logger'>;
   /**
    * Returns the ports of a service, and is called once for each. Recovery needs `store`, `log` and `lot`. Without `tasks`
-   * it does not see the commands that wait in the service's queues. A part whose adapter is missing reviews nothing.
+   * it does not see the commands that wait in the service's queues. A port without an adapter gets its simulated one.
    */
   portsOf(service: DeclaredService): ServicePorts;
   settingsOf?: ((service: DeclaredService) => SettingValues) | undefined;
   /** Reports what a recovery would do, and writes nothing. This is safe beside running services. */
   dryRun?: boolean | undefined;
+  /**
+   * For a dry run: no service runs, so that nothing counts as on its way, and the queues are read. Their messages are given
+   * back, perhaps in another order.
+   */
+  isAlone?: boolean | undefined;
   /** Lets a service go on although the log no longer has some of the events that its database lacks. */
   acceptLoss?: boolean | undefined;
   /** Stops the recovery between two batches, with the signal's reason as its error. The next recovery goes on from there. */

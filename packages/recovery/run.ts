@@ -67,8 +67,7 @@ export class Run {
       after = last.position;
       done += page.length;
       this.options.onProgress?.({ phase: 'sagas', service, done });
-      // A running service would otherwise keep the reader going.
-      if (page.length < PAGE && !this.dryRun) return;
+      if (page.length < PAGE) return;
     }
   }
 }

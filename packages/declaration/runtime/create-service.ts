@@ -147,7 +147,8 @@ export function defaultsOf({ settings }: DeclaredService): SettingValues {
   );
 }
 
-function createParts(
+/** Creates the parts of a service, in the order of `declared.parts`, and starts none. */
+export function createParts(
   declared: DeclaredService,
   ports: ServicePorts,
   runtime: ServiceRuntime,

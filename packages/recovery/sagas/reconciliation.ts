@@ -1,3 +1,4 @@
+import { settleAll } from '@tradewind/chassis/settle-all.ts';
 import { storeErrors, type Timer } from '@tradewind/event-store/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
@@ -104,13 +105,15 @@ export class Reconciliation {
       const tasks = services.find(({ name }) => name === service)?.ports.tasks;
       if (!tasks) return [];
       const dead = await readDeadLetters(tasks, queue);
-      if (dryRun || !this.#isAlone) return dead;
+      if ((dryRun && !options.isAlone) || !this.#isAlone) return dead;
       const { messages, unread } = await readQueue(tasks, queue, { ...options.runtime, signal: options.signal });
       const detail = `${unread} of its commands could not be read. Recover again once they are handled.`;
       if (unread > 0) findings.lost({ kind: 'not-undone', service, subject: queue, detail });
       return [...dead, ...messages];
     };
-    const envelopes = (await settleAll([...commands].map(read))).flat();
+    const reading = [...commands].map(read);
+    await settleAll(reading);
+    const envelopes = (await Promise.all(reading)).flat();
     for (const [investigation] of this.#all) await investigation.noteCommands(envelopes);
   }
 
@@ -145,7 +148,7 @@ export class Reconciliation {
     const { kind } = investigation;
     const id = kind.idIn(envelope.subject);
     const time = Date.parse(envelope.time);
-    if (id === undefined || (time >= startedAt && !this.#isAlone)) return;
+    if (id === undefined || (time >= startedAt && (this.#run.dryRun || !this.#isAlone))) return;
     if (envelope.streamversion === 1 && envelope.causationid === RECOVERY && time >= this.#times.begunAt)
       kind.lost(id, 'saga', LOST_DETAIL);
     const step = kind.stepDoneIn(envelope);
@@ -201,10 +204,4 @@ async function attempt<T>(kind: SagaKind, id: string, repair: () => Promise<T>):
     kind.lost(id, 'not-undone', `The saga cannot be repaired: ${error instanceof CodedError ? error.code : 'its code threw'}.`);
     return undefined;
   }
-}
-
-/** Like `Promise.all`, but it rejects only when all have ended, so that nothing is written after a recovery has failed. */
-async function settleAll<T>(promises: Promise<T>[]): Promise<T[]> {
-  await Promise.allSettled(promises);
-  return Promise.all(promises);
 }
