@@ -14,7 +14,7 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import { notificationModel } from '@tradewind/notifications/service.ts';
 import { provider } from '@tradewind/payments/service.ts';
-import { reconcileSagas, recoverDatabases } from '@tradewind/recovery/databases.ts';
+import { recoverDatabases } from '@tradewind/recovery/databases.ts';
 import type { RecoveryOptions } from '@tradewind/recovery/options.ts';
 import type { RecoveryReport } from '@tradewind/recovery/report.ts';
 import { saga } from '@tradewind/sagas/saga.ts';
@@ -216,7 +216,7 @@ describe('the shop', () => {
     expect(await bed.settle()).toEqual({});
     expect(product('mug')).toMatchObject({ free: 10, held: 0 });
     expect(await read('/customers/ada')).toMatchObject({ credit: { reserved: { amount: 0 } } });
-    expect(await reconcileSagas(bed.options())).toMatchObject({ needed: false, losses: [] });
+    expect(await recoverDatabases(bed.options({ dryRun: true }))).toMatchObject({ needed: false, losses: [] });
   });
   const LINES = [{ productId: 'mug', quantity: 1, unitPrice: { amount: 1_250, currency: 'EUR' } }];
 

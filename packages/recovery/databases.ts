@@ -1,6 +1,5 @@
 import type { Port } from '@tradewind/declaration/part.ts';
 import { DatabaseRecovery } from './events/database.ts';
-import { readMark } from './mark.ts';
 import type { RecoveryOptions } from './options.ts';
 import type { DatabaseReport, RecoveryReport } from './report.ts';
 import { Run } from './run.ts';
@@ -39,19 +38,6 @@ export async function recoverDatabases(options: RecoveryOptions): Promise<Recove
   }
   const reports = [...databases].map(([name, database]) => database.report(sagas.droppedCommands(name)));
   return { ...toReport(run, reports), complete };
-}
-
-/**
- * Does only the part of a recovery that concerns sagas, and is safe beside running services. It compensates what the
- * commands of lost sagas have done since, and leaves sagas alone that are moving.
- */
-export async function reconcileSagas(options: RecoveryOptions): Promise<RecoveryReport> {
-  const run = new Run(options);
-  const settledBefore = options.runtime.clock.now() - IN_FLIGHT_MS;
-  const marks = await Promise.all(run.storing.map(({ store }) => readMark(store)));
-  if (!marks.some(({ mark }) => mark.underway))
-    await new Reconciliation(run, { settledBefore, begunAt: Infinity, sinceOf: () => Infinity }).repair();
-  return toReport(run, []);
 }
 
 async function review(run: Run, settledBefore: number): Promise<void> {

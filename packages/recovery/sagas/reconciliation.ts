@@ -105,7 +105,7 @@ export class Reconciliation {
       const tasks = services.find(({ name }) => name === service)?.ports.tasks;
       if (!tasks) return [];
       const dead = await readDeadLetters(tasks, queue);
-      if ((dryRun && !options.isAlone) || !this.#isAlone) return dead;
+      if (dryRun && !options.isAlone) return dead;
       const { messages, unread } = await readQueue(tasks, queue, { ...options.runtime, signal: options.signal });
       const detail = `${unread} of its commands could not be read. Recover again once they are handled.`;
       if (unread > 0) findings.lost({ kind: 'not-undone', service, subject: queue, detail });
@@ -148,7 +148,7 @@ export class Reconciliation {
     const { kind } = investigation;
     const id = kind.idIn(envelope.subject);
     const time = Date.parse(envelope.time);
-    if (id === undefined || (time >= startedAt && (this.#run.dryRun || !this.#isAlone))) return;
+    if (id === undefined || (time >= startedAt && this.#run.dryRun)) return;
     if (envelope.streamversion === 1 && envelope.causationid === RECOVERY && time >= this.#times.begunAt)
       kind.lost(id, 'saga', LOST_DETAIL);
     const step = kind.stepDoneIn(envelope);
