@@ -95,7 +95,9 @@ class RestoreTestBed extends ShopTestBed {
     const dying =
       <Args extends unknown[], Result>(write: (...args: Args) => Promise<Result>) =>
       (...args: Args) =>
-        (left -= 1) < 0 ? Promise.reject(Object.assign(logErrors.error('log-unavailable'), { cause: CRASH })) : write(...args);
+        (left -= 1) < 0
+          ? Promise.reject(Object.assign(logErrors.error('log-unavailable'), { cause: CRASH }))
+          : write(...args);
     const portsOf = (declared: DeclaredService): ServicePorts => {
       const { store, ...ports } = this.portsOf(declared);
       return { ...ports, store: store && { ...store, append: dying(store.append), takeBack: dying(store.takeBack) } };
@@ -128,7 +130,8 @@ function copy(store: DurableState): DurableState {
   saved.pinnedPartitions = store.pinnedPartitions;
   saved.events.push(...store.events);
   for (const [name, events] of store.streams) saved.streams.set(name, [...events]);
-  const fill = <Key, Value>(into: Map<Key, Value>, from: Map<Key, Value>) => from.forEach((value, key) => into.set(key, value));
+  const fill = <Key, Value>(into: Map<Key, Value>, from: Map<Key, Value>) =>
+    from.forEach((value, key) => into.set(key, value));
   for (const table of ['inbox', 'responses', 'timers', 'levels', 'snapshots'] as const)
     fill<string, unknown>(saved[table], store[table]);
   for (const lane of ['log', 'tasks'] as const) fill<number, unknown>(saved.outbox[lane], store.outbox[lane]);
@@ -139,7 +142,8 @@ const of = (name: string) => (event: Envelope) => event.source.endsWith(`/${name
 const is = (word: string) => (event: Envelope) => event.type.split('.').at(-2) === word;
 const byId = (events: Envelope[]) => Object.fromEntries(events.map((event) => [event.id, event]));
 const losses = (report: RecoveryReport) => report.losses.map(({ kind, subject }) => `${kind} ${subject}`).sort();
-const repairs = (report: RecoveryReport) => report.sagas.map(({ action, id, steps }) => [action, id, ...steps].join(' '));
+const repairs = (report: RecoveryReport) =>
+  report.sagas.map(({ action, id, steps }) => [action, id, ...steps].join(' '));
 
 let bed: RestoreTestBed;
 afterEach(() => bed.stop());
@@ -192,32 +196,36 @@ describe('the shop', () => {
   test.each([
     ['has reserved credit', ['inventory'], ['release-stock', 'release-credit'], 'reserved'],
     ['has paid', [], ['refund-payment', 'release-stock', 'release-credit'], 'taken'],
-  ])('an order that never reached the log and %s is cancelled, also what waits in a queue', async (_, down, steps, last) => {
-    await open();
-    await bed.stop();
-    bed.down = down;
-    await bed.open();
-    await bed.call('POST /orders', { orderId: 'warm', customerId: 'nobody', paymentMethod: 'card-ok', lines: LINES });
-    await bed.clock.until(() => bed.stored('orders').some(is('cancelled')));
-    await bed.clock.sleep(100);
-    const putBack = bed.save('orders');
-    bed.withholds = (event) => of('orders')(event) || is('taken')(event);
-    const place = () => bed.call('POST /orders', { orderId: 'lost', customerId: 'ada', paymentMethod: 'card-ok', lines: LINES });
-    expect((await place()).status).toBe(202);
-    const happened = () => [...bed.stored('customers'), ...bed.stored('payments')].filter(is(last));
-    await bed.clock.until(() => happened().some(({ correlationid }) => correlationid === 'lost'));
-    await bed.clock.sleep(100);
-    await putBack();
+  ])(
+    'an order that never reached the log and %s is cancelled, also what waits in a queue',
+    async (_, down, steps, last) => {
+      await open();
+      await bed.stop();
+      bed.down = down;
+      await bed.open();
+      await bed.call('POST /orders', { orderId: 'warm', customerId: 'nobody', paymentMethod: 'card-ok', lines: LINES });
+      await bed.clock.until(() => bed.stored('orders').some(is('cancelled')));
+      await bed.clock.sleep(100);
+      const putBack = bed.save('orders');
+      bed.withholds = (event) => of('orders')(event) || is('taken')(event);
+      const place = () =>
+        bed.call('POST /orders', { orderId: 'lost', customerId: 'ada', paymentMethod: 'card-ok', lines: LINES });
+      expect((await place()).status).toBe(202);
+      const happened = () => [...bed.stored('customers'), ...bed.stored('payments')].filter(is(last));
+      await bed.clock.until(() => happened().some(({ correlationid }) => correlationid === 'lost'));
+      await bed.clock.sleep(100);
+      await putBack();
 
-    const report = await bed.recover();
-    expect(repairs(report)).toEqual([['compensated', 'lost', ...steps].join(' ')]);
-    expect(losses(report)).toEqual(['saga saga-lost']);
-    expect((await place()).body.code).toBe('order-exists');
-    expect(await bed.settle()).toEqual({});
-    expect(product('mug')).toMatchObject({ free: 10, held: 0 });
-    expect(await read('/customers/ada')).toMatchObject({ credit: { reserved: { amount: 0 } } });
-    expect(await recoverDatabases(bed.options({ dryRun: true }))).toMatchObject({ needed: false, losses: [] });
-  });
+      const report = await bed.recover();
+      expect(repairs(report)).toEqual([['compensated', 'lost', ...steps].join(' ')]);
+      expect(losses(report)).toEqual(['saga saga-lost']);
+      expect((await place()).body.code).toBe('order-exists');
+      expect(await bed.settle()).toEqual({});
+      expect(product('mug')).toMatchObject({ free: 10, held: 0 });
+      expect(await read('/customers/ada')).toMatchObject({ credit: { reserved: { amount: 0 } } });
+      expect(await recoverDatabases(bed.options({ dryRun: true }))).toMatchObject({ needed: false, losses: [] });
+    },
+  );
   const LINES = [{ productId: 'mug', quantity: 1, unitPrice: { amount: 1_250, currency: 'EUR' } }];
 
   test('a lost order that had been confirmed is named, and nothing of it is undone', async () => {
@@ -342,26 +350,29 @@ describe('the shop', () => {
   });
 
   const seeds = Array.from({ length: Number(process.env['RECOVERY_SEEDS'] ?? 12) }, (_, n) => n + 1);
-  test.each(seeds)('seed %i: any databases go back to any moment, the recovery dies at any write, and the ledger holds', async (seed) => {
-    const random = seededRandom(seed);
-    const below = (limit: number) => Math.floor(random.next() * limit);
-    await open();
-    const chosen = STORES.filter((_, at) => at === seed % STORES.length || below(3) === 0);
-    const saveAt = chosen.map(() => below(12));
-    const putBack: (() => Promise<void>)[] = [];
-    for (let n = 0; n < 12; n += 1) {
-      putBack.push(...chosen.filter((_, at) => saveAt[at] === n).map((name) => bed.save(name)));
-      await bed.place(`o${n}`, { tea: 1 + below(3) }, below(3) === 0 ? 'card-declined' : 'card-ok');
-      await bed.clock.sleep(below(12));
-      if (below(5) === 0) await bed.call(`POST /orders/o${n}/cancel`);
-    }
-    for (const each of putBack) await each();
+  test.each(seeds)(
+    'seed %i: any databases go back to any moment, the recovery dies at any write, and the ledger holds',
+    async (seed) => {
+      const random = seededRandom(seed);
+      const below = (limit: number) => Math.floor(random.next() * limit);
+      await open();
+      const chosen = STORES.filter((_, at) => at === seed % STORES.length || below(3) === 0);
+      const saveAt = chosen.map(() => below(12));
+      const putBack: (() => Promise<void>)[] = [];
+      for (let n = 0; n < 12; n += 1) {
+        putBack.push(...chosen.filter((_, at) => saveAt[at] === n).map((name) => bed.save(name)));
+        await bed.place(`o${n}`, { tea: 1 + below(3) }, below(3) === 0 ? 'card-declined' : 'card-ok');
+        await bed.clock.sleep(below(12));
+        if (below(5) === 0) await bed.call(`POST /orders/o${n}/cancel`);
+      }
+      for (const each of putBack) await each();
 
-    for (let writes = below(4); await bed.crashAfter(writes); ) writes += 1 + below(3);
-    const report = await bed.recover();
-    expect(report.losses.filter(({ kind }) => kind !== 'saga')).toEqual([]);
-    expect(await bed.settle()).toEqual({});
-  });
+      for (let writes = below(4); await bed.crashAfter(writes);) writes += 1 + below(3);
+      const report = await bed.recover();
+      expect(report.losses.filter(({ kind }) => kind !== 'saga')).toEqual([]);
+      expect(await bed.settle()).toEqual({});
+    },
+  );
 });
 
 describe('a declared system', () => {
@@ -378,18 +389,28 @@ describe('a declared system', () => {
   const room = aggregate(rooms, 'room', {
     id: 'roomId',
     initial: { taken: false },
-    decide: { Hold: (given, { taken }) => (taken ? rooms.Refused(given) : rooms.Held(given)), Release: (given) => rooms.Released(given) },
+    decide: {
+      Hold: (given, { taken }) => (taken ? rooms.Refused(given) : rooms.Held(given)),
+      Release: (given) => rooms.Released(given),
+    },
     evolve: { Held: () => ({ taken: true }), Released: () => ({ taken: false }) },
   });
 
   /** The keys of the charges that the bank has, and has not refunded. */
   let charges: Set<string>;
   const charge = worker(bookings.Charge, { run: (given, { key }) => (charges.add(key), bookings.Charged(given)) });
-  const refund = worker(bookings.Refund, { run: (given, { undoes = '' }) => (charges.delete(undoes), bookings.Refunded(given)) });
+  const refund = worker(bookings.Refund, {
+    run: (given, { undoes = '' }) => (charges.delete(undoes), bookings.Refunded(given)),
+  });
 
   async function open(waitsFor?: '1h'): Promise<void> {
     charges = new Set();
-    const held = saga(bookings, 'booking', { input: stay, id: 'bookingId', confirmed: bookings.Confirmed, cancelled: bookings.Cancelled })
+    const held = saga(bookings, 'booking', {
+      input: stay,
+      id: 'bookingId',
+      confirmed: bookings.Confirmed,
+      cancelled: bookings.Cancelled,
+    })
       .step(rooms.Hold, { done: rooms.Held, rejected: rooms.Refused })
       .undo(rooms.Release, { done: rooms.Released });
     const booking = (waitsFor ? held.wait(waitsFor) : held)
@@ -405,8 +426,15 @@ describe('a declared system', () => {
   const book = (bookingId: string, roomId = '1') =>
     bed.call('POST /bookings', { bookingId, roomId, card: 'visa' }, { key: bookingId });
   const happened = (name: string, id: string) =>
-    bed.stored(name).flatMap(({ correlationid, type }) => (correlationid === id && !type.includes('.engine.') ? type.split('.').at(-2) : []));
-  const levelsOf = (name: string) => [...bed.memory.of(name).store.levels].filter(([level]) => level.startsWith('receipt:')).map(([level, { data }]) => [level, data]);
+    bed
+      .stored(name)
+      .flatMap(({ correlationid, type }) =>
+        correlationid === id && !type.includes('.engine.') ? type.split('.').at(-2) : [],
+      );
+  const levelsOf = (name: string) =>
+    [...bed.memory.of(name).store.levels]
+      .filter(([level]) => level.startsWith('receipt:'))
+      .map(([level, { data }]) => [level, data]);
 
   test('receipts come back, so that a compensation still undoes its step, and a retry books once', async () => {
     await open('1h');
@@ -416,7 +444,10 @@ describe('a declared system', () => {
     await bed.clock.sleep(1_000);
     await bed.call('POST /bookings/cancelled/cancel');
     await bed.clock.sleep(60_000);
-    const state = () => [Object.fromEntries(levelsOf('rooms')), bed.memory.of('bookings').store.timers.get('booking:kept')];
+    const state = () => [
+      Object.fromEntries(levelsOf('rooms')),
+      bed.memory.of('bookings').store.timers.get('booking:kept'),
+    ];
     const whole = state();
     await putBack();
 
@@ -441,7 +472,10 @@ describe('a declared system', () => {
     expect([repairs(report), losses(report)]).toEqual([['compensated lost refund release'], ['saga booking-lost']]);
     await book('lost');
     expect(await bed.settle()).toEqual({});
-    expect([happened('rooms', 'lost'), happened('bookings', 'lost')]).toEqual([['held', 'released'], ['cancelled', 'refunded']]);
+    expect([happened('rooms', 'lost'), happened('bookings', 'lost')]).toEqual([
+      ['held', 'released'],
+      ['cancelled', 'refunded'],
+    ]);
     expect(charges.size).toBe(0);
   });
 

@@ -58,7 +58,7 @@ export class Run {
   /** Yields the stored events of a service, oldest first, in pages. */
   async *events(service: string): AsyncIterable<Envelope[]> {
     const store = this.storeOf(service)?.store;
-    for (let after = 0, done = 0; store; ) {
+    for (let after = 0, done = 0; store;) {
       this.checkSignal();
       const page = await store.readAll(after, PAGE);
       const last = page.at(-1);

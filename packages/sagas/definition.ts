@@ -90,7 +90,11 @@ export interface LoadedSubject {
    * has no events.
    * @param lostInput what is known of the input, if the saga was lost with its database, and only its effects were left.
    */
-  conclude(conclusion: Conclusion, lineage: Lineage, lostInput?: unknown): { write: StreamWrite; tasks: OutgoingTask[]; committed(): void };
+  conclude(
+    conclusion: Conclusion,
+    lineage: Lineage,
+    lostInput?: unknown,
+  ): { write: StreamWrite; tasks: OutgoingTask[]; committed(): void };
 }
 
 /**

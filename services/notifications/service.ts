@@ -42,7 +42,9 @@ export function notificationsService(sender?: Port<Sender>): DeclaredService {
         problems,
         start: () => consumeNotifications(parts, use(consumerSettings).PREFETCH),
         unreadyReasons: () => storeUnreadyReasons(model),
-        recovery: { review: async (review) => (review.isOpen(notificationModel) ? rebuildLost(model, review) : undefined) },
+        recovery: {
+          review: async (review) => (review.isOpen(notificationModel) ? rebuildLost(model, review) : undefined),
+        },
       };
     },
   });

@@ -171,7 +171,12 @@ export class Guard {
     await this.#save(guarded, stored, recordAnswer(stored.receipt, answer, guarded.compensation), writes);
   }
 
-  async #save({ receiptId }: Pick<Guarded, 'receiptId'>, { revision }: StoredReceipt, receipt: Receipt, writes: StreamWrite[] = []) {
+  async #save(
+    { receiptId }: Pick<Guarded, 'receiptId'>,
+    { revision }: StoredReceipt,
+    receipt: Receipt,
+    writes: StreamWrite[] = [],
+  ) {
     const level = { name: receiptName(receiptId), expected: revision, data: receipt };
     await this.#context.store.append(writes, { levels: [level] });
     return { revision: revision + 1, receipt };

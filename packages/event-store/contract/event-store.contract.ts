@@ -13,6 +13,7 @@ import { timers } from './timers.ts';
 /** The contract suite that every adapter of `EventStore` and `Outbox` must pass unchanged. */
 export function eventStoreContract(name: string, open: OpenStore): void {
   describe(`event store: ${name}`, () => {
-    for (const part of [appends, concurrency, appendEffects, levels, timers, reads, refusals, outboxes, takingBack]) part(open);
+    for (const part of [appends, concurrency, appendEffects, levels, timers, reads, refusals, outboxes, takingBack])
+      part(open);
   });
 }

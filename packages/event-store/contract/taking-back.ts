@@ -1,6 +1,16 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
-import { newEvent, newEvents, order, outcome, storedResponse, task, useStore, waiting, type OpenStore } from './harness.ts';
+import {
+  newEvent,
+  newEvents,
+  order,
+  outcome,
+  storedResponse,
+  task,
+  useStore,
+  waiting,
+  type OpenStore,
+} from './harness.ts';
 
 const logged = (subject: string, streamversion: number): Envelope => ({
   ...newEvent(streamversion, { time: '2020-02-02T02:02:02.002Z', data: { z: 'ü', a: { $sealed: 'AAEC' } } }),

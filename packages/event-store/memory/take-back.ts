@@ -4,7 +4,15 @@ import { responseKey } from './append.ts';
 import { deepFreeze } from './deep-freeze.ts';
 import type { DurableState } from './durable.ts';
 
-const EMPTY: RecoveredBatch = { events: [], levels: [], inbox: [], responses: [], timers: [], tasks: [], sentTasks: [] };
+const EMPTY: RecoveredBatch = {
+  events: [],
+  levels: [],
+  inbox: [],
+  responses: [],
+  timers: [],
+  tasks: [],
+  sentTasks: [],
+};
 
 /**
  * Applies a batch of recovered events to the in-memory state.

@@ -19,7 +19,10 @@ export function askParts(run: Run, { hooks, name }: OpenService): (event: Envelo
     const step = named && steps?.get(named.step);
     const undone = step?.kind === 'command' ? steps?.get(step.undoes ?? '') : undefined;
     if (!named || undone?.kind !== 'command') return { commandId };
-    return { commandId, undoes: { id: `${named.saga}:${undone.name}:0:${named.id}`, type: undone.send.definition.type } };
+    return {
+      commandId,
+      undoes: { id: `${named.saga}:${undone.name}:0:${named.id}`, type: undone.send.definition.type },
+    };
   }
 
   return (event) => {

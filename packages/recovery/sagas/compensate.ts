@@ -9,7 +9,8 @@ import { RECOVERY, type SagaKind } from './kind.ts';
 import { guessInput, planLostSaga, type LostSagaPlan } from './lost-saga.ts';
 import type { Trace } from './trace.ts';
 
-export const LOST_DETAIL = 'The saga was lost with its input, and is cancelled. Whoever started it may have had an answer.';
+export const LOST_DETAIL =
+  'The saga was lost with its input, and is cancelled. Whoever started it may have had an answer.';
 
 const WHY = { reason: SAGA_LOST, detail: 'its events were lost in a restore' };
 const decider = { evolve, initial: absent };
@@ -19,11 +20,20 @@ const decider = { evolve, initial: absent };
  * keeps a client's retry from starting it again: its commands would get the answers from before they were undone.
  * @returns whether the saga was stored.
  */
-export async function compensate(kind: SagaKind, id: string, traces: Trace[], logCompleteFrom: number): Promise<boolean> {
+export async function compensate(
+  kind: SagaKind,
+  id: string,
+  traces: Trace[],
+  logCompleteFrom: number,
+): Promise<boolean> {
   const { definition } = kind;
   const plan = planLostSaga(definition, traces, logCompleteFrom);
   if (plan.type === 'report') {
-    kind.lost(id, 'not-undone', `The saga is lost, and ${plan.why}. These steps stay: ${plan.steps.join(', ') || 'none'}.`);
+    kind.lost(
+      id,
+      'not-undone',
+      `The saga is lost, and ${plan.why}. These steps stay: ${plan.steps.join(', ') || 'none'}.`,
+    );
     return false;
   }
   const input = guessInput(definition, id, traces);
@@ -90,10 +100,13 @@ async function store(kind: SagaKind, id: string, input: unknown, decided: SagaEv
     { events, after, asked: after.pending, timer: hasEnded ? 'clear' : 'await' },
     { id, traceparent: undefined, before: undefined },
   );
-  await kind.append([{ stream: kind.streamOf(id), expected: 0, events: written }, ...(concluded ? [concluded.write] : [])], {
-    tasks: [...kind.commandsFor(id, after, after.pending), ...(concluded?.tasks ?? [])],
-    timers,
-  });
+  await kind.append(
+    [{ stream: kind.streamOf(id), expected: 0, events: written }, ...(concluded ? [concluded.write] : [])],
+    {
+      tasks: [...kind.commandsFor(id, after, after.pending), ...(concluded?.tasks ?? [])],
+      timers,
+    },
+  );
 }
 
 /** Returns the events that the saga announces, unless they need a field of the input that is lost. */

@@ -38,7 +38,9 @@ export class Investigation {
   /** Notes the answers among the events of any service. */
   async noteAnswers(events: Envelope[]): Promise<void> {
     const { kind } = this;
-    const opened = await kind.open(events.filter((event) => kind.parts.inputs.concerns(event) || kind.findCause(event)));
+    const opened = await kind.open(
+      events.filter((event) => kind.parts.inputs.concerns(event) || kind.findCause(event)),
+    );
     const traces = opened.flatMap((event) => kind.tracesIn(event));
     for (const { id, step } of traces) this.#answered.add(`${step} ${id}`);
     await this.#keep(traces);
@@ -50,7 +52,9 @@ export class Investigation {
    */
   async noteTriggers(events: Envelope[], from: number): Promise<void> {
     const { kind } = this;
-    const types = kind.definition.triggers.flatMap(({ type, event }) => (type === 'start' ? event.definition.type : []));
+    const types = kind.definition.triggers.flatMap(({ type, event }) =>
+      type === 'start' ? event.definition.type : [],
+    );
     const opened = await kind.open(events.filter(({ type }) => types.some((each) => type.startsWith(`${each}.v`))));
     const starts = opened
       .flatMap((envelope) => kind.startsIn(envelope).map((start) => ({ ...start, envelope })))

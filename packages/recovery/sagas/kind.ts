@@ -57,7 +57,8 @@ export class SagaKind {
   /** Finds the saga and the step that a command id names, if it is one of this kind. */
   findCommand(commandId: string): { id: string; step: CommandStep } | undefined {
     const own = parseCommandId(commandId);
-    const named = own?.saga === qualifiedName(this.definition) ? own : this.definition.format?.parseCommandId?.(commandId);
+    const named =
+      own?.saga === qualifiedName(this.definition) ? own : this.definition.format?.parseCommandId?.(commandId);
     const step = named && this.commandStep(named.step);
     return named && step && { id: named.id, step };
   }
@@ -84,7 +85,10 @@ export class SagaKind {
       return [{ id, step, type: 'answer', commandId, input, envelope }];
     });
     if (!cause || traces.some(({ commandId }) => commandId !== undefined)) return traces;
-    return [...traces, { id: cause.id, step: cause.step.name, type: 'answer', commandId: envelope.causationid, envelope }];
+    return [
+      ...traces,
+      { id: cause.id, step: cause.step.name, type: 'answer', commandId: envelope.causationid, envelope },
+    ];
   }
 
   /** Returns the step with a command that an event of a saga's stream records as done. */

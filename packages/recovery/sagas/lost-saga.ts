@@ -15,14 +15,19 @@ export type LostSagaPlan =
  * @param logCompleteFrom the time from which the log has all that the saga's service has published.
  */
 export function planLostSaga({ plan, steps }: SagaDefinition, traces: Trace[], logCompleteFrom: number): LostSagaPlan {
-  const has = (step: string, test: (trace: Trace) => boolean) => traces.some((each) => each.step === step && test(each));
+  const has = (step: string, test: (trace: Trace) => boolean) =>
+    traces.some((each) => each.step === step && test(each));
   const isDone = (step: string) => has(step, ({ input }) => input?.type === 'done');
   const isRejected = (step: string) =>
     !isDone(step) && has(step, ({ input }) => input?.type === 'rejected' && !input.unclear);
   const stages = plan.steps.map((stage) => stage.filter((step) => steps.get(step)?.kind === 'command'));
   const forward = stages.flat();
   const traced = [...new Set(traces.filter(wasSent).map(({ step }) => step))];
-  const report = (why: string): LostSagaPlan => ({ type: 'report', why, steps: traced.filter((step) => !isRejected(step)) });
+  const report = (why: string): LostSagaPlan => ({
+    type: 'report',
+    why,
+    steps: traced.filter((step) => !isRejected(step)),
+  });
 
   if (traced.some((step) => steps.get(step)?.afterwards)) return report('it had been confirmed');
   if (Object.keys(plan.undo).length === 0) return report('it has no compensations');

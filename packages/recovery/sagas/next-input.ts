@@ -42,7 +42,9 @@ function isCompensation({ step }: Trace, { steps }: Rules): boolean {
 
 function inputsFor(pending: PendingStep, saga: Underway, traces: Trace[], rules: Rules): NextInput[] {
   const { step } = pending;
-  const answers = traces.flatMap((trace) => (trace.step === step && trace.input ? [{ input: trace.input, trace }] : []));
+  const answers = traces.flatMap((trace) =>
+    trace.step === step && trace.input ? [{ input: trace.input, trace }] : [],
+  );
   const { kind } = rules.ruleOf(step);
   if (kind === 'command') {
     const commandId = rules.commandIdOf(saga, pending);

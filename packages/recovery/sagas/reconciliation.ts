@@ -79,7 +79,7 @@ export class Reconciliation {
       const finish = async () => finishCommit(kind, await kind.load(id));
       if (!recovered || (await attempt(kind, id, finish))) investigation.follow(id);
     };
-    for (let page = await kind.service.store.listTimers('', WIDTH); page.length > 0; ) {
+    for (let page = await kind.service.store.listTimers('', WIDTH); page.length > 0;) {
       this.#run.checkSignal();
       await settleAll(page.filter((timer) => sagas.owns(timer)).map(look));
       page = await kind.service.store.listTimers(page.at(-1)?.id ?? '', WIDTH);
@@ -91,7 +91,8 @@ export class Reconciliation {
     const waiting = new Map<string, { service: string; id: number }[]>();
     for (const { name: service, store } of this.#run.storing) {
       const rows = await readOutbox(store);
-      for (const { id, envelope } of rows) waiting.set(envelope.id, [...(waiting.get(envelope.id) ?? []), { service, id }]);
+      for (const { id, envelope } of rows)
+        waiting.set(envelope.id, [...(waiting.get(envelope.id) ?? []), { service, id }]);
       for (const [investigation] of this.#all) await investigation.noteCommands(rows.map(({ envelope }) => envelope));
     }
     return waiting;
@@ -201,7 +202,11 @@ async function attempt<T>(kind: SagaKind, id: string, repair: () => Promise<T>):
     if (storeErrors.is(error, 'stream-conflict')) return undefined;
     if (error instanceof CodedError && error.canRetry) throw error;
     kind.parts.context.runtime.logger.warn({ err: error, saga: kind.streamOf(id) }, 'a saga cannot be repaired');
-    kind.lost(id, 'not-undone', `The saga cannot be repaired: ${error instanceof CodedError ? error.code : 'its code threw'}.`);
+    kind.lost(
+      id,
+      'not-undone',
+      `The saga cannot be repaired: ${error instanceof CodedError ? error.code : 'its code threw'}.`,
+    );
     return undefined;
   }
 }

@@ -66,7 +66,8 @@ export async function readQueue(
       const quietMs = clock.elapsed() - newsAt;
       const waiting = Math.min(depth ?? 0, (await countWaiting(tasks, queue)) ?? 0);
       const hasAll = seen.size >= waiting && quietMs >= LOOK_INTERVAL_MS;
-      if (hasAll || quietMs >= QUIET_MS) return { messages: [...seen.values()], unread: Math.max(0, waiting - deliveries) };
+      if (hasAll || quietMs >= QUIET_MS)
+        return { messages: [...seen.values()], unread: Math.max(0, waiting - deliveries) };
     }
   }
 }

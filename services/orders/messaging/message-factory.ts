@@ -31,7 +31,10 @@ export class MessageFactory extends EventWriter {
 }
 
 /** Builds the notifications that were committed with an event. The log cannot tell whether they were sent. */
-export function notificationsSentWith(event: Envelope, runtime: Pick<ServiceRuntime, 'clock' | 'random'>): OutgoingTask[] {
+export function notificationsSentWith(
+  event: Envelope,
+  runtime: Pick<ServiceRuntime, 'clock' | 'random'>,
+): OutgoingTask[] {
   const name = decodeEventName(event);
   if (name !== 'OrderConfirmed' && name !== 'OrderCancelled' && name !== 'OrderRefunded') return [];
   const outcome = decodeEvent<typeof name>(event);

@@ -23,7 +23,9 @@ export const orderAsSubject = part<SagaSubject>({
               ? { type: 'ConfirmOrder' }
               : { type: 'CancelOrder', ...toReleasedReason(conclusion) };
           const events =
-            loaded.state.status === 'placed' ? order.decide(command, loaded.state) : cancelLost(loaded, command, lostTerms);
+            loaded.state.status === 'placed'
+              ? order.decide(command, loaded.state)
+              : cancelLost(loaded, command, lostTerms);
           const messages = new MessageFactory(runtime, orderId, cause);
           return {
             write: { stream: loaded.stream, expected: loaded.version, events: messages.events(events) },
