@@ -19,7 +19,7 @@ export interface PartRecovery {
 }
 
 export interface EventCause {
-  /** The id of the command or other message that caused the event; absent if a request did. */
+  /** The id of the message that caused the event; absent if its idempotency key shows that a request did. */
   commandId?: string;
   /** For a compensation, the command that it undoes: its id, and its wire type without the version. */
   undoes?: { id: string; type: string };

@@ -1,6 +1,7 @@
 import { createInProcessHttpClient } from '@tradewind/chassis/http/in-process-client.ts';
 import type { CreatedPart, Part } from '@tradewind/declaration/part.ts';
 import type { PartRecovery } from '@tradewind/declaration/recovery.ts';
+import { attributePorts } from '@tradewind/declaration/runtime/attribution.ts';
 import { createParts, defaultsOf, type ServicePorts } from '@tradewind/declaration/runtime/create-service.ts';
 import { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
@@ -82,7 +83,7 @@ function openService(declared: DeclaredService, options: RecoveryOptions): OpenS
   const http = createInProcessHttpClient(() => undefined, clock);
   const unused = new SystemMemory().portsOf(declared, runtime, { http, settings });
   const adapters = new Map([...(unused.adapters ?? []), ...(given.adapters ?? [])]);
-  const created = createParts(declared, { ...unused, store: ports.store, adapters }, runtime, settings);
+  const created = createParts(declared, attributePorts({ ...unused, store: ports.store, adapters }), runtime, settings);
   return {
     name: declared.name,
     declared,

@@ -5,16 +5,14 @@ import { qualifiedName } from '@tradewind/sagas/needs.ts';
 import { isSaga } from '@tradewind/sagas/saga.ts';
 import type { OpenService, Run } from '../run.ts';
 
-const CALLERS: readonly (string | undefined)[] = ['app_user', 'user', 'service_account', 'unauthenticated'];
-
 /** Returns the function that asks all parts of a service what an event's commit wrote besides events. */
 export function askParts(run: Run, { hooks, name }: OpenService): (event: Envelope) => Implied {
   const sagas = run.services.flatMap(({ declared }) => declared.parts.filter(isSaga));
   const stepsOf = new Map(sagas.map(({ definition }) => [qualifiedName(definition), definition.steps]));
 
-  function causeOf({ causationid: commandId, keydigest, authtype }: Envelope): EventCause {
+  function causeOf({ causationid: commandId, keydigest }: Envelope): EventCause {
+    if (keydigest !== undefined) return {};
     const named = parseCommandId(commandId);
-    if (keydigest !== undefined || (!named && CALLERS.includes(authtype))) return {};
     const steps = named && stepsOf.get(named.saga);
     const step = named && steps?.get(named.step);
     const undone = step?.kind === 'command' ? steps?.get(step.undoes ?? '') : undefined;
