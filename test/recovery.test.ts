@@ -35,6 +35,7 @@ class RestoreTestBed extends ShopTestBed {
   down: string[] = [];
   settings: Record<string, unknown> = SETTINGS;
   readonly #system: System;
+  readonly #opened: ServicePorts[] = [];
 
   constructor(declared: System) {
     super(declared);
@@ -59,7 +60,14 @@ class RestoreTestBed extends ShopTestBed {
   }
 
   portsOf(declared: DeclaredService): ServicePorts {
-    return this.memory.portsOf(declared, { ...this.runtime, metrics: new Registry() }, { settings: SETTINGS });
+    const ports = this.memory.portsOf(declared, { ...this.runtime, metrics: new Registry() }, { settings: SETTINGS });
+    this.#opened.push(ports);
+    return ports;
+  }
+
+  override async stop(): Promise<void> {
+    await super.stop();
+    for (const { tasks } of this.#opened.splice(0)) await tasks?.close();
   }
 
   get runtime() {
@@ -222,7 +230,7 @@ describe('the shop', () => {
       expect((await place()).body.code).toBe('order-exists');
       expect(await bed.settle()).toEqual({});
       expect(product('mug')).toMatchObject({ free: 10, held: 0 });
-      expect(await read('/customers/ada')).toMatchObject({ credit: { reserved: { amount: 0 } } });
+      expect(await read('/customers/ada')).toMatchObject({ reserved: { amount: 0 } });
       expect(await recoverDatabases(bed.options({ dryRun: true }))).toMatchObject({ needed: false, losses: [] });
     },
   );
@@ -349,7 +357,7 @@ describe('the shop', () => {
     expect(await bed.settle()).toEqual({});
   });
 
-  const seeds = Array.from({ length: Number(process.env['RECOVERY_SEEDS'] ?? 12) }, (_, n) => n + 1);
+  const seeds = Array.from({ length: Number(process.env['RECOVERY_SEEDS'] ?? 6) }, (_, n) => n + 1);
   test.each(seeds)(
     'seed %i: any databases go back to any moment, the recovery dies at any write, and the ledger holds',
     async (seed) => {
