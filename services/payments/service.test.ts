@@ -178,6 +178,7 @@ test('a callback is believed while nothing else can be learnt', async () => {
     { type: 'PaymentTaken', data: { amount: eur(700) } },
   ]);
   expect((await platform.envelopes()).map(({ causationid }) => causationid)).toEqual(['payment-one:taken']);
+  expect(await platform.envelopes()).toMatchObject([{ authtype: 'service_account', authid: 'payment-provider' }]);
 });
 
 test('a refund that comes while the charge waits for its late answer gives the money back', async () => {
@@ -225,6 +226,7 @@ test('a callback over HTTP counts once, and only from inside the platform', asyn
     (await Promise.all([report('service:provider'), report('service:provider')])).map(({ status }) => status),
   ).toEqual([204, 204]);
   await platform.waitUntilSettled();
+  expect(await platform.envelopes()).toMatchObject([{ authtype: 'service_account', authid: 'provider' }]);
   expect(await story('one')).toEqual(['PaymentTaken']);
   expect(
     await platform.request('POST', '/payments/callbacks', {

@@ -18,6 +18,8 @@ const MAX_SPLIT_LENGTH = 8_000;
 const MAX_TEMPLATE_LENGTH = 800;
 /** A publisher whose messages are all different stores no more templates than this. */
 const MAX_TEMPLATES = 1_000;
+/** The tree of templates begins anew at this size, so that messages that are all different cannot fill the memory. */
+const MAX_BRANCHES = 10_000;
 
 const STORE_TEMPLATE = {
   name: 'log-store-template',
@@ -32,26 +34,66 @@ export interface Entry {
   body: string;
 }
 
+/** Matches the characters that JSON escapes, or may. */
+// eslint-disable-next-line no-control-regex
+const ESCAPED = /["\\\u0000-\u001f\ud800-\udfff]/;
+
 /**
- * Splits the JSON of a message into a template for PostgreSQL's `format`, which messages of one type share, and a body.
- * The body has the key, and then the other values, in which a mark stands for the key.
+ * A node in the tree of templates. Each attribute of a message leads one level further, so that finding its template
+ * builds no text.
  */
-export function splitMessage({ key, envelope }: Message): { template: string; body: string } {
-  const keyText = JSON.stringify(key).slice(1, -1);
-  let [attributes, values] = ['', ''];
-  for (const [name, value] of Object.entries(envelope)) {
-    const text = JSON.stringify(value) as string | undefined;
-    if (text === undefined) continue;
-    const isConstant = CONSTANT_ATTRIBUTES.has(name);
-    const isString = text.startsWith('"');
-    const hole = isString ? '"%s"' : '%s';
-    attributes += `,${escapePercent(JSON.stringify(name))}:${isConstant ? escapePercent(text) : hole}`;
-    if (!isConstant) values += `${isString ? text.slice(1, -1) : text}${SEPARATOR}`;
+interface Branch {
+  /** The attributes so far, as they stand in a template. */
+  attributes: string;
+  template?: string;
+  /** The next attribute, by its name, and then by its value if that is constant, or else by whether it is a string. */
+  next: Map<string, Map<string | boolean, Branch>>;
+}
+
+/** Splits the JSON of messages into a template for PostgreSQL's `format`, which messages of one type share, and a body. */
+export class MessageSplitter {
+  #root: Branch = { attributes: '', next: new Map() };
+  #branches = 0;
+
+  /** The body has the key, and then the other values, in which a mark stands for the key. */
+  split({ key, envelope }: Message): { template: string; body: string } {
+    if (this.#branches > MAX_BRANCHES) [this.#root, this.#branches] = [{ attributes: '', next: new Map() }, 0];
+    let branch = this.#root;
+    let values = '';
+    for (const [name, value] of Object.entries(envelope)) {
+      const isString = typeof value === 'string';
+      if (isString && CONSTANT_ATTRIBUTES.has(name)) {
+        branch = this.#follow(branch, name, value);
+        continue;
+      }
+      const text = isString ? escapeString(value) : (JSON.stringify(value) as string | undefined);
+      if (text === undefined) continue;
+      branch = this.#follow(branch, name, isString);
+      values += text + SEPARATOR;
+    }
+    const keyText = escapeString(key);
+    return {
+      template: (branch.template ??= `{"key":"%s","envelope":{${branch.attributes.slice(1)}}}`),
+      body: `${keyText}${SEPARATOR}${keyText === '' ? values : values.replaceAll(keyText, KEY_MARK)}`,
+    };
   }
-  return {
-    template: `{"key":"%s","envelope":{${attributes.slice(1)}}}`,
-    body: `${keyText}${SEPARATOR}${keyText === '' ? values : values.replaceAll(keyText, KEY_MARK)}`,
-  };
+
+  #follow(from: Branch, name: string, kind: string | boolean): Branch {
+    const byKind = from.next.get(name) ?? new Map<string | boolean, Branch>();
+    const known = byKind.get(kind);
+    if (known) return known;
+    const value = typeof kind === 'string' ? escapePercent(JSON.stringify(kind)) : kind ? '"%s"' : '%s';
+    const attributes = `${from.attributes},${escapePercent(JSON.stringify(name))}:${value}`;
+    const branch: Branch = { attributes, next: new Map() };
+    from.next.set(name, byKind.set(kind, branch));
+    this.#branches += 1;
+    return branch;
+  }
+}
+
+/** Returns a string as JSON has it between its quotes. */
+function escapeString(text: string): string {
+  return ESCAPED.test(text) ? JSON.stringify(text).slice(1, -1) : text;
 }
 
 function escapePercent(text: string): string {
@@ -64,6 +106,7 @@ function escapePercent(text: string): string {
  */
 export class TemplateCache {
   readonly #database: LogDatabase;
+  readonly #splitter = new MessageSplitter();
   readonly #ids = new Map<string, number>();
   /** The server's hash of each template, by its id. */
   readonly #hashes = new Map<number, number>();
@@ -79,7 +122,7 @@ export class TemplateCache {
   async toEntries(messages: { message: Message; line: string }[]): Promise<Entry[]> {
     const entries: Entry[] = [];
     for (const { message, line } of messages) {
-      const split = line.length <= MAX_SPLIT_LENGTH ? splitMessage(message) : undefined;
+      const split = line.length <= MAX_SPLIT_LENGTH ? this.#splitter.split(message) : undefined;
       const templateId = split && (this.#ids.get(split.template) ?? (await this.#store(split.template)));
       entries.push(split && templateId ? { templateId, body: split.body } : { templateId: null, body: line });
     }
