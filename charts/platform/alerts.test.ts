@@ -129,6 +129,20 @@ const scenarios: [what: string, series: GivenSeries, firing: Record<string, stri
     { '26m': ['TradewindServiceInactive critical'], '44m': [] },
   ],
   [
+    'a database is behind its log, the log has lost events of another, and a third cannot be checked',
+    {
+      ...busy,
+      [`store_behind_log{${ofPod('inventory')}}`]: meanwhile(0, 1),
+      [`log_behind_store{${ofPod('orders')}}`]: meanwhile(0, 1),
+      [`store_unchecked{${ofPod('payments')}}`]: meanwhile(0, 1),
+    },
+    {
+      '12m': ['TradewindStoreBehindLog critical', 'TradewindLogBehindStore critical'],
+      '26m': ['TradewindStoreBehindLog critical', 'TradewindLogBehindStore critical', 'TradewindStoreUnchecked warning'],
+      '44m': [],
+    },
+  ],
+  [
     'one request in ten fails',
     { ...busy, [requests(500)]: growingMeanwhile(0, 120) },
     {

@@ -22,6 +22,19 @@
   for: 5m
   labels: { severity: critical }
   annotations: { summary: "No process of {{ "{{ $labels.service }}" }} takes requests" }
+- alert: TradewindStoreBehindLog
+  expr: max by (service) (store_behind_log{ {{- $here }}}) > 0
+  labels: { severity: critical }
+  annotations: { summary: "The database of {{ "{{ $labels.service }}" }} is behind its log: tradewind recover" }
+- alert: TradewindLogBehindStore
+  expr: max by (service) (log_behind_store{ {{- $here }}}) > 0
+  labels: { severity: critical }
+  annotations: { summary: "The log has lost events of {{ "{{ $labels.service }}" }}: tradewind recover" }
+- alert: TradewindStoreUnchecked
+  expr: max by (service) (store_unchecked{ {{- $here }}}) > 0
+  for: 10m
+  labels: { severity: warning }
+  annotations: { summary: "{{ "{{ $labels.service }}" }} cannot compare its database with its log" }
 - alert: TradewindRequestsFail
   expr: >-
     sum(rate(http_requests_total{ {{- $here }}, service="gateway", status=~"5.."}[5m])) / sum(rate(http_requests_total{ {{- $here }}, service="gateway"}[5m])) > 0.01

@@ -2,10 +2,9 @@ import type { Outbox } from '../outbox.ts';
 import { storeErrors, type EventStore } from '../port.ts';
 import { isMismatch } from './finding.ts';
 import type { ContinuityGuard, Session } from './guard.ts';
+import { redirect, type StoreCall } from './redirect.ts';
 
 type Store = EventStore & Outbox;
-type Call = (store: Store) => Promise<unknown>;
-type Method = (...args: unknown[]) => Promise<unknown>;
 
 /** Returns a store whose calls reach only a database that the guard has admitted, and throw its hold otherwise. */
 export function guardStore(store: Store, guard: ContinuityGuard): Store {
@@ -39,7 +38,7 @@ export function outboxOf(session: Session, guard: ContinuityGuard): Outbox {
 }
 
 /** @throws CodedError `store-unchecked` if the call had no effect · `store-unavailable` if its session ended meanwhile */
-async function callIn(session: Session, guard: ContinuityGuard, call: Call): Promise<unknown> {
+async function callIn(session: Session, guard: ContinuityGuard, call: StoreCall): Promise<unknown> {
   if (guard.session !== session) throw storeErrors.error('store-unchecked');
   let result: unknown;
   try {
@@ -50,12 +49,4 @@ async function callIn(session: Session, guard: ContinuityGuard, call: Call): Pro
   }
   if (guard.session === session) return result;
   throw storeErrors.error('store-unavailable', 'the answer came from a database that is no longer in use');
-}
-
-/** Hands each call to `through`, except those that neither change nor decide anything. */
-function redirect(store: Store, through: (call: Call, method: keyof Store) => Promise<unknown>): Store {
-  const methods = (Object.keys(store) as (keyof Store)[])
-    .filter((method) => typeof store[method] === 'function' && method !== 'close' && method !== 'backlog')
-    .map((method) => [method, (...args: unknown[]) => through((to) => (to[method] as Method)(...args), method)]);
-  return { ...store, ...(Object.fromEntries(methods) as Partial<Store>) };
 }

@@ -21,6 +21,15 @@ export function reads(open: OpenStore): void {
       await refused;
     });
 
+    test('the id of an event is found by its stream and version', async () => {
+      const { store } = fixture;
+      const events = newEvents(2);
+      await store.append([{ stream: 'a', expected: 0, events }]);
+      const places = [2, 3, 1].map((version) => ({ stream: 'a', version }));
+      const ids = await store.findEventIds([...places, { stream: 'none', version: 1 }]);
+      expect(ids).toEqual([events[1]?.id, undefined, events[0]?.id, undefined]);
+    });
+
     test('several streams are loaded at once, each from where its reader is', async () => {
       const { store } = fixture;
       await store.append([

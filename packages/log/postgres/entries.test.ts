@@ -42,6 +42,17 @@ const publishAsReleased = (id: number, one: Message) =>
   sql.query(`select log.publish($1, '{1}', $2, '{1}', '{0}')`, [[id], encodeMessage(one)]);
 
 describe('templates', () => {
+  test('no record is written with the id of a template that the database has lost', async () => {
+    const { topic, id } = await createTopic();
+    const one = { key: 'k', envelope: { ...message('k', 0).envelope, type: 'lost.with.a.restore' } };
+    await log.publish(topic, [one]);
+    await sql.query(`update log.templates set template = 'another' where template like '%lost.with.a.restore%'`);
+    await expect(log.publish(topic, [one])).rejects.toMatchObject({ code: 'log-unavailable' });
+    await log.publish(topic, [one]);
+    const { rows } = await sql.query('select message from log.records where partition_id = $1 and record_offset > 0', [id]);
+    expect(rows).toEqual([{ message: encodeMessage(one) }]);
+  });
+
   test('the view that earlier releases read has the text of every message, whatever is in it', async () => {
     const { topic, id } = await createTopic();
     const pieces = fc.constantFrom(

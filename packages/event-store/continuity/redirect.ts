@@ -1,0 +1,16 @@
+import type { Outbox } from '../outbox.ts';
+import type { EventStore } from '../port.ts';
+
+type Store = EventStore & Outbox;
+type Method = (...args: unknown[]) => Promise<unknown>;
+
+/** A call of a store's method with its arguments, which can be made on any store. */
+export type StoreCall = (store: Store) => Promise<unknown>;
+
+/** Returns a store that hands each call to `through`, except those that neither change nor decide anything. */
+export function redirect(store: Store, through: (call: StoreCall, method: keyof Store) => Promise<unknown>): Store {
+  const methods = (Object.keys(store) as (keyof Store)[])
+    .filter((method) => typeof store[method] === 'function' && method !== 'close' && method !== 'backlog')
+    .map((method) => [method, (...args: unknown[]) => through((to) => (to[method] as Method)(...args), method)]);
+  return { ...store, ...(Object.fromEntries(methods) as Partial<Store>) };
+}

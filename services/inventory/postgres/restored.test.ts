@@ -1,0 +1,133 @@
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { createServiceHandler } from '@tradewind/chassis/http/handler.ts';
+import type { Handler } from '@tradewind/chassis/http/raw.ts';
+import type { Service } from '@tradewind/chassis/service.ts';
+import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
+import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
+import { encodeCommand } from '@tradewind/contracts/codec.ts';
+import { commandQueues, exchanges } from '@tradewind/contracts/topology.ts';
+import { createService } from '@tradewind/declaration/runtime/create-service.ts';
+import { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';
+import { openPostgresEventStore } from '@tradewind/event-store/postgres/store.ts';
+import type { Tasks } from '@tradewind/tasks/port.ts';
+import pg from 'pg';
+import { pino } from 'pino';
+import { Registry } from 'prom-client';
+import { testDatabase } from '../../../test/database.ts';
+import { waitUntil } from '../../../test/wait-until.ts';
+import inventory from '../service.ts';
+import { migrate } from './migrate.ts';
+
+const BEHIND = 'store-behind-log: run tradewind recover';
+
+let database: Awaited<ReturnType<typeof testDatabase>>;
+let name: string;
+let admin: pg.Client;
+let store: Awaited<ReturnType<typeof openPostgresEventStore>>;
+let tasks: Tasks;
+let service: Service;
+let handler: Handler;
+let orders: number;
+
+beforeEach(async () => {
+  database = await testDatabase();
+  name = new URL(database.url).pathname.slice(1);
+  admin = new pg.Client({ connectionString: process.env['TRADEWIND_TEST_POSTGRES'] });
+  await admin.connect();
+  const runtime = { clock, random, logger: pino({ level: 'silent' }), metrics: new Registry() };
+  const ports = new SystemMemory().portsOf(inventory, runtime);
+  const own = { url: database.url, topic: 'tradewind.inventory', name: 'inventory', notify: false };
+  store = await openPostgresEventStore({ ...own, clock, wakeup: ports.wakeup, migrate });
+  service = createService(inventory, { ...ports, store, continuity: store.continuity }, runtime);
+  [tasks, handler, orders] = [ports.tasks!, createServiceHandler(service, runtime), 0];
+  await service.start();
+  await post('/products', { productId: 'tea', name: 'Tea', price: { amount: 250, currency: 'EUR' } });
+  await post('/products/tea/stock', { quantity: 10 });
+});
+
+afterEach(async () => {
+  await service.stop();
+  await Promise.all([store.close(), tasks.close()]);
+  for (const copy of ['backup', 'whole']) await admin.query(`drop database if exists ${name}_${copy}`);
+  await Promise.all([admin.end(), database.drop()]);
+});
+
+async function post(path: string, body: object) {
+  const headers = { 'x-caller': 'operator:olga', 'idempotency-key': random.id(), 'content-type': 'application/json' };
+  const answer = await handler({ method: 'POST', path, headers, body: Buffer.from(JSON.stringify(body)) });
+  return { status: answer.status, code: (JSON.parse(answer.body.toString()) as { code?: string }).code };
+}
+
+/** Sends the commands of an order that reserve these units. */
+async function order(quantity: number): Promise<void> {
+  const orderId = `o-${(orders += 1)}`;
+  const ids = { id: orderId, partitionkey: orderId, correlationid: orderId, causationid: 'saga' };
+  const command = { type: 'ReserveStock', data: { orderId, lines: [{ productId: 'tea', quantity }] } } as const;
+  const envelope = encodeCommand(command, { ...ids, source: '/tradewind/orders', now: clock.now() }, orderId);
+  await tasks.publish([{ exchange: exchanges.commands, routingKey: commandQueues.ReserveStock, envelope }]);
+}
+
+const eventually = (what: string, holds: () => Promise<boolean>) =>
+  waitUntil(what, () => holds().catch(() => false), { everyMs: 20 });
+
+/** Waits until the last order is answered in the log. @returns whether its units were reserved */
+async function answered(): Promise<boolean> {
+  const load = async () => (await store.load([{ stream: `reservation-o-${orders}` }]))[0]!.events;
+  await eventually('an answer', async () => (await load()).length > 0 && (await store.backlog('log')).rows === 0);
+  return (await load())[0]!.type.includes('reserved');
+}
+
+/** Copies the database, which cuts its connections. */
+async function copyTo(copy: string): Promise<void> {
+  await admin.query(`alter database ${name} allow_connections false`);
+  await admin.query('select pg_terminate_backend(pid, 5000) from pg_stat_activity where datname = $1', [name]);
+  await admin.query(`create database ${name}_${copy} template ${name}`);
+  await admin.query(`alter database ${name} allow_connections true`);
+}
+
+async function replaceBy(copy: string): Promise<void> {
+  await admin.query(`drop database ${name} with (force)`);
+  await admin.query(`alter database ${name}_${copy} rename to ${name}`);
+}
+
+const isBehind = async () => (await service.unreadyReasons()).includes(BEHIND);
+
+test('with 10 of 10 units gone and the database put back to when 2 were, no further unit goes', async () => {
+  await order(2);
+  expect(await answered()).toBe(true);
+  await copyTo('backup');
+  await order(8);
+  expect(await answered()).toBe(true);
+  await copyTo('whole');
+
+  await replaceBy('backup');
+  await order(8);
+  await eventually('the refusal', isBehind);
+  expect(await post('/products/tea/stock', { quantity: 1 })).toEqual({ status: 503, code: 'store-behind-log' });
+  expect(await store.load([{ stream: 'reservation-o-3' }])).toMatchObject([{ version: 0 }]);
+
+  await replaceBy('whole');
+  expect(await answered()).toBe(false);
+  expect(await store.findLevels(['product-tea'])).toMatchObject([{ free: 0, held: 10 }]);
+});
+
+test('a restore that leaves the connections open is noticed by the next append', async () => {
+  await order(10);
+  await answered();
+  const inside = new pg.Client({ connectionString: database.url });
+  await inside.connect();
+  await inside.query(`
+    alter table events rename to former;
+    create table events (like former including all);
+    insert into events select * from former where stream not like 'reservation-%'`);
+  await inside.end();
+  expect(await post('/products/tea/stock', { quantity: 1 })).toEqual({ status: 503, code: 'store-behind-log' });
+});
+
+test('a database without tables is behind its log', async () => {
+  await order(1);
+  await answered();
+  await admin.query(`create database ${name}_backup`);
+  await replaceBy('backup');
+  await eventually('the refusal', isBehind);
+});
