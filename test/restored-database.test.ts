@@ -247,11 +247,14 @@ describe('without the log', () => {
   });
 });
 
-test.each([0, 10])('a log that was lost holds the service, also if it has got %i new records since', async (count) => {
+test.each([
+  ['all its records, while the service is idle', 0, () => bed.clock.sleep(11_000)],
+  ['all its records, while no process runs', 0, () => restart()],
+  ['its last record, whose offset the next one gets', 4, () => sell().then(() => bed.clock.sleep(100)).then(() => restart())],
+])('a log that loses %s holds the service', async (_, kept, goOn) => {
   await sellPastBackup();
-  for (const partition of bed.memory.log.topic(TOPIC).partitions) partition.records.length = 0;
-  await sellAndPublish(count);
-  await bed.clock.until(async () => (await reasons()).length > 0, 11_000);
+  for (const { records } of bed.memory.log.topic(TOPIC).partitions) records.splice(kept);
+  await goOn();
   expect([await reasons(), await gauge('log_behind_store')]).toEqual([LOG_LOST, 1]);
   expect(await sell()).toMatchObject({ status: 503, body: { code: 'log-behind-store' } });
   await endRecovery({ service: 'seats', store: replica.ports.store!, log: replica.ports.log! });

@@ -138,7 +138,7 @@ export class GuardedService {
   /** Runs the relay anew in each session, since its cursors and the ids of its rows hold for one database only. */
   startRelay(options: RelayOptions): Stoppable {
     const { guard } = this;
-    const relay = createRelay({ ...options, log: { ...options.log, publish: guard.track(options.log.publish) } });
+    const relay = createRelay({ ...options, log: { ...options.log, publish: guard.publications.track(options.log.publish) } });
     let running: Stoppable | undefined;
     const follow = (): void => {
       void running?.stop();

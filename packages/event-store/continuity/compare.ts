@@ -50,6 +50,16 @@ export async function compare(both: StoreAndLog, checkpoint: Checkpoint, thoroug
   return results.find(({ type }) => type !== 'agreement') ?? { type: 'agreement', marks };
 }
 
+/** Returns those of these records that the log no longer has. */
+export async function findLostMarks(both: StoreAndLog, marks: Mark[]): Promise<Mark[]> {
+  const partitions = marks.length > 0 ? await listPartitions(both) : [];
+  const lost = marks.map(async (mark) => {
+    const ends = partitions.find(({ partition }) => partition === mark.partition);
+    return !ends || (await findLost(both, ends, mark, true)) ? [mark] : [];
+  });
+  return (await Promise.all(lost)).flat();
+}
+
 /** Marks the last record of each partition, without comparing anything. */
 export async function markEnds(both: Omit<StoreAndLog, 'store'>): Promise<Mark[]> {
   const lasts = (await listPartitions(both)).map(({ partition, first, next }) =>

@@ -1,9 +1,10 @@
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { logErrors } from '@tradewind/log/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { CodedError } from '@tradewind/messages/errors.ts';
 import { storeErrors, type EventStore } from '../port.ts';
-import { NO_CHECKPOINT, readCheckpoint, writeCheckpoint, type Checkpoint, type StoredCheckpoint } from './checkpoint.ts';
-import { compare, findMissing, type Comparison, type StoreAndLog } from './compare.ts';
+import { NO_CHECKPOINT, readCheckpoint, writeCheckpoint, type Checkpoint, type Mark, type StoredCheckpoint } from './checkpoint.ts';
+import { compare, findLostMarks, findMissing, type Comparison, type StoreAndLog } from './compare.ts';
 import type { Finding } from './finding.ts';
 import type { Continuity, DatabaseIdentity } from './port.ts';
 
@@ -29,6 +30,8 @@ interface Knowledge {
   isWary: boolean;
   /** Events that this process is publishing. They may reach the log after it was read. */
   publishing: Envelope[];
+  /** The last records that this process has published. */
+  published: Mark[];
 }
 
 const BLANK_STORE: StoreAndLog['store'] = { findEventIds: async (places) => places.map(() => undefined) };
@@ -37,7 +40,8 @@ const BLANK_STORE: StoreAndLog['store'] = { findEventIds: async (places) => plac
  * Compares the database that answers now with the log, and moves the checkpoint if they agree.
  * @throws CodedError of the store
  */
-export async function examine(ports: ExaminedPorts, { agreed, isWary, publishing }: Knowledge): Promise<Examination> {
+export async function examine(ports: ExaminedPorts, knowledge: Knowledge): Promise<Examination> {
+  const { agreed, isWary, publishing, published } = knowledge;
   const database = await ports.continuity.identify();
   const { run, identity, isBlank } = database;
   const store = ports.continuity.bind(run);
@@ -47,10 +51,13 @@ export async function examine(ports: ExaminedPorts, { agreed, isWary, publishing
   const thorough = isWary || run !== agreed.run || change !== 'none';
   let comparison: Comparison;
   try {
+    // What was published from a former database may have gone back together with it.
+    const lost = await findLostMarks(both, change === 'none' ? published : []);
+    if (lost.length > 0) return { run, revision: stored.revision, change, finding: await noteLost(store, stored, lost) };
     const unsent = thorough ? await findMissing(both, publishing) : undefined;
     comparison = unsent ?? (await compare(both, stored.checkpoint, thorough));
   } catch (error) {
-    if (storeErrors.is(error, 'store-unavailable') || storeErrors.is(error, 'store-unchecked')) throw error;
+    if (error instanceof CodedError && error.code in storeErrors.kinds) throw error;
     const isSame = change !== 'went-back' && (run === agreed.run || isProvenBy(stored.checkpoint, database));
     return { run, revision: stored.revision, change, finding: withoutLog(error, isSame) };
   }
@@ -80,6 +87,13 @@ function describeChange(
   if (revision < agreed.revision) return 'went-back';
   if (checkpoint.run !== undefined && checkpoint.identity !== identity) return 'replaced';
   return [checkpoint.run, agreed.run].some((known) => known !== undefined && known !== run) ? 'restarted' : 'none';
+}
+
+/** Puts lost records into the checkpoint, so that all processes find them missing, also after a restart. */
+async function noteLost(store: EventStore, { checkpoint, revision }: StoredCheckpoint, lost: Mark[]): Promise<Finding> {
+  const others = (checkpoint.marks ?? []).filter((mark) => !lost.some(({ partition }) => partition === mark.partition));
+  await writeCheckpoint(store, { checkpoint: { ...checkpoint, marks: [...others, ...lost] }, revision });
+  return { type: 'log-behind-store', detail: `the log no longer has ${lost.map(({ id }) => id).join(', ')}` };
 }
 
 function withoutLog(error: unknown, isSame: boolean): Finding {

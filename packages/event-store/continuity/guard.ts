@@ -1,9 +1,9 @@
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
-import type { Log, Message } from '@tradewind/log/port.ts';
 import type { Outbox } from '../outbox.ts';
 import { storeErrors, type EventStore } from '../port.ts';
 import { examine, type Agreed, type Examination, type ExaminedPorts } from './examine.ts';
 import { decideHold, isMismatch, prevailing, type Finding, type Hold, type OnLogMismatch } from './finding.ts';
+import { Publications } from './publications.ts';
 import { logExamination, registerFindingMetrics } from './report.ts';
 
 /** A time in which a process uses one run of its database. What it has learned from the store ends with it. */
@@ -26,11 +26,11 @@ const WARY_MS = 30_000;
  * that reaches another run of the database, and at an interval.
  */
 export class ContinuityGuard {
+  readonly publications = new Publications(() => this.#checkSoon());
   readonly #ports: ExaminedPorts;
   readonly #runtime: ServiceRuntime;
   readonly #setting: OnLogMismatch;
   readonly #listeners = new Set<() => void>();
-  readonly #publishing = new Set<Message[]>();
   #state: State = { type: 'held', hold: 'store-unchecked' };
   #finding: Finding | undefined;
   #agreed: Agreed = { run: undefined, revision: 0 };
@@ -98,20 +98,19 @@ export class ContinuityGuard {
     void this.#check();
   }
 
-  /** Wraps the relay's `publish`, so that a check counts the events that are on their way to the log. */
-  track(publish: Log['publish']): Log['publish'] {
-    return (topic, messages, options) => {
-      this.#publishing.add(messages);
-      return publish(topic, messages, options).finally(() => this.#publishing.delete(messages));
-    };
+  /** Begins the next periodic check now, unless one is under way. */
+  #checkSoon(): void {
+    if (this.#isRunning && this.#cancelNext) void this.#check();
   }
 
   #check(): Promise<void> {
     const { clock, logger } = this.#runtime;
     this.#cancelNext?.();
+    this.#cancelNext = undefined;
     const beganAt = clock.elapsed();
-    const publishing = [...this.#publishing].flat().map(({ envelope }) => envelope);
-    const checking = examine(this.#ports, { agreed: this.#agreed, isWary: this.#waryUntil !== undefined, publishing })
+    const { inFlight: publishing, marks: published } = this.publications;
+    const isWary = this.#waryUntil !== undefined;
+    const checking = examine(this.#ports, { agreed: this.#agreed, isWary, publishing, published })
       .catch((err: unknown) => void logger.debug({ err }, 'the database cannot be compared with the log yet'))
       .then((examination) => {
         if (this.#checking !== checking) return;
@@ -136,6 +135,7 @@ export class ContinuityGuard {
   }
 
   #remember({ finding, run, revision, change }: Examination, beganAt: number): void {
+    if (isMismatch(finding.type) || change !== 'none') this.publications.forgetMarks();
     if (isMismatch(finding.type)) this.#agreed = { ...this.#agreed, run: undefined };
     if (finding.type !== 'agreement') return;
     this.#agreed = { run, revision };
