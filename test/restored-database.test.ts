@@ -107,7 +107,9 @@ describe('a database that is behind its log', () => {
     const ids = { id: 'c', subject: 'a', partitionkey: 'a', correlationid: 'a', causationid: 'c' };
     const fixed = { specversion: '1.0', datacontenttype: 'application/json' } as const;
     const envelope = { ...fixed, ...ids, source, time, type: 'tradewind.seats.sell.v1', data: { showId: 'a' } };
-    await replica.ports.tasks!.publish([{ exchange: seats.Sell.exchange.name, routingKey: seats.Sell.queue, envelope }]);
+    await replica.ports.tasks!.publish([
+      { exchange: seats.Sell.exchange.name, routingKey: seats.Sell.queue, envelope },
+    ]);
     await bed.clock.sleep(120_000);
     expect([await reasons(), await gauge('store_behind_log'), numbers()]).toEqual([BEHIND, 1, [1, 2]]);
     expect(await replica.ports.tasks!.depths()).toMatchObject([{ ready: 1, unsettled: 0, retrying: 0, dead: 0 }]);
@@ -171,7 +173,10 @@ describe('a database that is behind its log', () => {
     const { envelope: unreadable } = unreadableRecord({ ...place, key: 'a', reason: 'no JSON', value: null });
     const others = [derived, unreadable, { ...event, id: 'foreign', source: '/elsewhere' }];
     for (let times = 0; times < 20; times += 1)
-      await replica.ports.log!.publish(TOPIC, others.map((envelope) => ({ key: event.partitionkey, envelope })));
+      await replica.ports.log!.publish(
+        TOPIC,
+        others.map((envelope) => ({ key: event.partitionkey, envelope })),
+      );
     await restart();
     expect(await reasons()).toEqual([]);
     restore();
@@ -250,7 +255,14 @@ describe('without the log', () => {
 test.each([
   ['all its records, while the service is idle', 0, () => bed.clock.sleep(11_000)],
   ['all its records, while no process runs', 0, () => restart()],
-  ['its last record, whose offset the next one gets', 4, () => sell().then(() => bed.clock.sleep(100)).then(() => restart())],
+  [
+    'its last record, whose offset the next one gets',
+    4,
+    () =>
+      sell()
+        .then(() => bed.clock.sleep(100))
+        .then(() => restart()),
+  ],
 ])('a log that loses %s holds the service', async (_, kept, goOn) => {
   await sellPastBackup();
   for (const { records } of bed.memory.log.topic(TOPIC).partitions) records.splice(kept);

@@ -138,7 +138,11 @@ const scenarios: [what: string, series: GivenSeries, firing: Record<string, stri
     },
     {
       '12m': ['TradewindStoreBehindLog critical', 'TradewindLogBehindStore critical'],
-      '26m': ['TradewindStoreBehindLog critical', 'TradewindLogBehindStore critical', 'TradewindStoreUnchecked warning'],
+      '26m': [
+        'TradewindStoreBehindLog critical',
+        'TradewindLogBehindStore critical',
+        'TradewindStoreUnchecked warning',
+      ],
       '44m': [],
     },
   ],

@@ -57,7 +57,11 @@ export function service<C extends Contract, P extends Part>(
   const stray = needs.queues.find((queue) => !queue.name.startsWith(`${name}.`));
   if (stray) refuseDeclaration(`the queue ${stray.name} of ${name} must start with "${name}."`);
   const shapes = parts.filter(isSettings).map(({ shape }) => shape);
-  const settings = Object.assign({}, needs.store && { ...pruningConfig, ...continuityConfig }, ...shapes) as z.ZodRawShape;
+  const settings = Object.assign(
+    {},
+    needs.store && { ...pruningConfig, ...continuityConfig },
+    ...shapes,
+  ) as z.ZodRawShape;
   return { ...options, kind: 'service', name, contract, parts, needs, ports: parts.filter(isPort), settings };
 }
 

@@ -92,14 +92,15 @@ export class Aggregates<State, Event> {
 
   /** States of `streams`, in that order: from the cache, or as the store holds them now with `fresh`, or while the cache is often stale. */
   async load(streams: string[], fresh = false): Promise<VersionedState<State>[]> {
-    const known = new Map(streams.map((stream) => [stream, this.#cache.get(stream)]));
+    const cache = this.#cache;
+    const known = new Map(streams.map((stream) => [stream, cache.get(stream)]));
     const checks = fresh || !this.#trust.isTrusted;
     const wanted = streams.filter((stream) => checks || !known.get(stream));
     const loaded =
       wanted.length > 0
         ? await this.#options.store.load(wanted.map((stream) => this.#wanted(stream, known.get(stream))))
         : [];
-    if (loaded.some(({ stream, version }) => version < (known.get(stream)?.version ?? 0))) {
+    if (cache !== this.#cache || loaded.some(({ stream, version }) => version < (known.get(stream)?.version ?? 0))) {
       // The database was restored to an earlier state, so the cached states are invalid.
       for (const stream of streams) this.#cache.delete(stream);
       return this.load(streams, true);

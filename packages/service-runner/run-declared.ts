@@ -55,7 +55,8 @@ async function openPorts(
   const hasPeers = access.calls.some((service) => config[peerVariable(service)] !== undefined);
   const http = hasPeers ? await openPeers(config, resources) : undefined;
   const opening = openStorage(declared, { url: (variable) => String(config[variable]), settings: config }, resources);
-  const hasSameDatabase = () => opening.then(({ continuity }) => continuity !== undefined && isSameDatabase(continuity));
+  const hasSameDatabase = () =>
+    opening.then(({ continuity }) => continuity !== undefined && isSameDatabase(continuity));
   const [storage, log, tasks] = await Promise.all([
     opening,
     access.log && openLog(config, resources, hasSameDatabase),

@@ -9,7 +9,7 @@ import type { Outbox } from '@tradewind/event-store/outbox.ts';
 import { storeErrors, type EventStore } from '@tradewind/event-store/port.ts';
 import { createRelay, type RelayOptions } from '@tradewind/event-store/relay/relay.ts';
 import { logErrors, type Log } from '@tradewind/log/port.ts';
-import type { Tasks } from '@tradewind/tasks/port.ts';
+import type { DeliveryOutcome, Tasks } from '@tradewind/tasks/port.ts';
 import { followStoredPositions } from './follow-positions.ts';
 import { Reopenable } from './reopenable.ts';
 
@@ -34,10 +34,15 @@ export function guardPorts<Ports extends GuardedPorts>(
   servesAnyway: boolean,
 ): { ports: Ports; guarded?: GuardedService } {
   const { store, continuity, tasks } = given;
-  const log = given.log && given.restorable ? { ...given.log, subscribe: followStoredPositions(given.log, runtime) } : given.log;
+  const log =
+    given.log && given.restorable ? { ...given.log, subscribe: followStoredPositions(given.log, runtime) } : given.log;
   if (!store || !continuity || !log) return { ports: { ...given, log } };
   const guarded = new GuardedService({ service, continuity, log }, runtime, servesAnyway ? 'serve' : 'hold');
-  const ports = { store: guardStore(store, guarded.guard), log: guarded.guardLog(log), tasks: tasks && guarded.guardTasks(tasks) };
+  const ports = {
+    store: guardStore(store, guarded.guard),
+    log: guarded.guardLog(log),
+    tasks: tasks && guarded.guardTasks(tasks),
+  };
   return { ports: { ...given, ...ports }, guarded };
 }
 
@@ -127,7 +132,7 @@ export class GuardedService {
       },
       consume: async (queue, options, handle) => {
         if (temporary.has(queue)) return tasks.consume(queue, options, handle);
-        const admitted = this.#admitted(handle, (error) => ({ type: 'retry', reason: String(error), uncounted: true }));
+        const admitted = this.#admitted(handle, giveBack);
         const consumer = new Reopenable(() => tasks.consume(queue, options, admitted), this.#runtime);
         await consumer.open();
         return this.#follow(consumer);
@@ -138,7 +143,10 @@ export class GuardedService {
   /** Runs the relay anew in each session, since its cursors and the ids of its rows hold for one database only. */
   startRelay(options: RelayOptions): Stoppable {
     const { guard } = this;
-    const relay = createRelay({ ...options, log: { ...options.log, publish: guard.publications.track(options.log.publish) } });
+    const relay = createRelay({
+      ...options,
+      log: { ...options.log, publish: guard.publications.track(options.log.publish) },
+    });
     let running: Stoppable | undefined;
     const follow = (): void => {
       void running?.stop();
@@ -183,4 +191,8 @@ export class GuardedService {
       },
     };
   }
+}
+
+function giveBack(error: unknown): DeliveryOutcome {
+  return { type: 'retry', reason: String(error), uncounted: true };
 }

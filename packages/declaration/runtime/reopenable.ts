@@ -53,7 +53,9 @@ export class Reopenable<Running extends Stoppable> {
 
   /** Stops it in the background. */
   pause(): void {
-    this.stop().catch((err: unknown) => this.#runtime.logger.warn({ err }, 'a part of the service did not stop cleanly'));
+    this.stop().catch((err: unknown) =>
+      this.#runtime.logger.warn({ err }, 'a part of the service did not stop cleanly'),
+    );
   }
 
   #inTurn(work: () => Promise<void>): Promise<void> {

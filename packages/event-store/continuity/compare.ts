@@ -75,7 +75,9 @@ export async function findMissing(
 ): Promise<Mismatch | undefined> {
   const events = envelopes.filter((envelope) => isEventOf(service, envelope));
   if (events.length === 0) return undefined;
-  const ids = await store.findEventIds(events.map((each) => ({ stream: each.subject, version: each.streamversion ?? 0 })));
+  const ids = await store.findEventIds(
+    events.map((each) => ({ stream: each.subject, version: each.streamversion ?? 0 })),
+  );
   const missing = events.find(({ id }, at) => ids[at] !== id);
   if (!missing) return undefined;
   const detail = `the database lacks the event ${missing.id}, version ${missing.streamversion} of ${missing.subject}`;
@@ -152,7 +154,7 @@ async function readRange(
   before: number,
 ): Promise<LogRecord[]> {
   const records: LogRecord[] = [];
-  for (let at = from; at < before; ) {
+  for (let at = from; at < before;) {
     const page = await log.read(topicOf(service), partition, at, Math.min(PAGE, before - at));
     records.push(...page.filter(({ offset }) => offset < before));
     at = (page.at(-1)?.offset ?? before) + 1;

@@ -3,7 +3,14 @@ import { logErrors } from '@tradewind/log/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 import { storeErrors, type EventStore } from '../port.ts';
-import { NO_CHECKPOINT, readCheckpoint, writeCheckpoint, type Checkpoint, type Mark, type StoredCheckpoint } from './checkpoint.ts';
+import {
+  NO_CHECKPOINT,
+  readCheckpoint,
+  writeCheckpoint,
+  type Checkpoint,
+  type Mark,
+  type StoredCheckpoint,
+} from './checkpoint.ts';
 import { compare, findLostMarks, findMissing, type Comparison, type StoreAndLog } from './compare.ts';
 import type { Finding } from './finding.ts';
 import type { Continuity, DatabaseIdentity } from './port.ts';
@@ -53,7 +60,8 @@ export async function examine(ports: ExaminedPorts, knowledge: Knowledge): Promi
   try {
     // What was published from a former database may have gone back together with it.
     const lost = await findLostMarks(both, change === 'none' ? published : []);
-    if (lost.length > 0) return { run, revision: stored.revision, change, finding: await noteLost(store, stored, lost) };
+    if (lost.length > 0)
+      return { run, revision: stored.revision, change, finding: await noteLost(store, stored, lost) };
     const unsent = thorough ? await findMissing(both, publishing) : undefined;
     comparison = unsent ?? (await compare(both, stored.checkpoint, thorough));
   } catch (error) {

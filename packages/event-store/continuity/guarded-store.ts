@@ -9,16 +9,15 @@ type Store = EventStore & Outbox;
 /** Returns a store whose calls reach only a database that the guard has admitted, and throw its hold otherwise. */
 export function guardStore(store: Store, guard: ContinuityGuard): Store {
   const guarded = redirect(store, async (call, method) => {
-    for (;;) {
-      const session = guard.session ?? (await guard.admit());
+    for (let { session } = guard; ;) {
       try {
-        return await callIn(session, guard, call);
+        if (session) return await callIn(session, guard, call);
       } catch (error) {
         if (!storeErrors.is(error, 'store-unchecked')) throw error;
-        await guard.admit();
-        // The append had no effect, but it was decided on what the former run had.
-        if (method === 'append') throw storeErrors.error('stream-conflict', 'the database was restarted or replaced');
       }
+      session = await guard.admit();
+      // The append had no effect, but it was decided on what the former run had.
+      if (method === 'append') throw storeErrors.error('stream-conflict', 'the database was restarted or replaced');
     }
   });
   const isHeld = () => isMismatch(guard.hold);

@@ -33,7 +33,9 @@ export async function pinEventsTable(connection: Connection): Promise<void> {
 
 async function readSystemIdentifier(connection: Connection): Promise<string | undefined> {
   try {
-    const { rows } = await connection.query<{ id: string }>('select system_identifier::text as id from pg_control_system()');
+    const { rows } = await connection.query<{ id: string }>(
+      'select system_identifier::text as id from pg_control_system()',
+    );
     return rows[0]?.id;
   } catch (error) {
     if (sqlstate(error) === undefined) throw error;

@@ -49,7 +49,9 @@ describe('templates', () => {
     await sql.query(`update log.templates set template = 'another' where template like '%lost.with.a.restore%'`);
     await expect(log.publish(topic, [one])).rejects.toMatchObject({ code: 'log-unavailable' });
     await log.publish(topic, [one]);
-    const { rows } = await sql.query('select message from log.records where partition_id = $1 and record_offset > 0', [id]);
+    const { rows } = await sql.query('select message from log.records where partition_id = $1 and record_offset > 0', [
+      id,
+    ]);
     expect(rows).toEqual([{ message: encodeMessage(one) }]);
   });
 

@@ -62,7 +62,7 @@ async function post(path: string, body: object) {
 async function order(quantity: number): Promise<void> {
   const orderId = `o-${(orders += 1)}`;
   const ids = { id: orderId, partitionkey: orderId, correlationid: orderId, causationid: 'saga' };
-  const command = { type: 'ReserveStock', data: { orderId, lines: [{ productId: 'tea', quantity }] } } as const;
+  const command = { type: 'ReserveStock' as const, data: { orderId, lines: [{ productId: 'tea', quantity }] } };
   const envelope = encodeCommand(command, { ...ids, source: '/tradewind/orders', now: clock.now() }, orderId);
   await tasks.publish([{ exchange: exchanges.commands, routingKey: commandQueues.ReserveStock, envelope }]);
 }
