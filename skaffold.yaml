@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (2a20889a). Once you edit it, it is left alone.
+# Written by `tradewind generate` (b0ebac5e). Once you edit it, it is left alone.
 # `skaffold dev` deploys all of it to the cluster kind-tradewind, and again when a file is saved. `skaffold dev -p SERVICE --cleanup=false`
 # does so for one service, in a release that stands. The cluster needs Strimzi. With Helm 4, skaffold must be 2.19 or newer.
 apiVersion: skaffold/v4beta13
@@ -77,6 +77,8 @@ deploy:
           ledger.image.tag: "{{.IMAGE_TAG_tradewind_platform}}"
           operator.image.repository: "{{.IMAGE_REPO_tradewind_platform}}"
           operator.image.tag: "{{.IMAGE_TAG_tradewind_platform}}"
+          recover.image.repository: "{{.IMAGE_REPO_tradewind_platform}}"
+          recover.image.tag: "{{.IMAGE_TAG_tradewind_platform}}"
           tradewind-operator.image.repository: "{{.IMAGE_REPO_tradewind_platform}}"
           tradewind-operator.image.tag: "{{.IMAGE_TAG_tradewind_platform}}"
     hooks:

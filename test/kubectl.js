@@ -2,7 +2,7 @@
 /**
  * Stands in for kubectl, and for the cluster behind it, in a folder (KUBECTL_FOLDER): objects are files `KIND-NAME.json`. A Job that is created
  * gets a pod, whose log and exit code are those that `play.json` there says; `breaks` cuts the log off after so many lines, once, and `rotated` of them are gone
- * then; one that `hangs` does not end.
+ * then; one that `hangs` does not end. A Job whose last argument is a key of `codes` ends with that code.
  */
 import { appendFileSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -16,6 +16,10 @@ const [verb, ...words] = args.slice(
 );
 const file = (kind, name) => path.join(folder, `${kind}-${name}.json`);
 const read = (name) => JSON.parse(readFileSync(path.join(folder, name), 'utf8'));
+const objects = (kind) =>
+  readdirSync(folder)
+    .filter((each) => each.startsWith(`${kind}-`))
+    .map(read);
 const print = (value) => process.stdout.write(typeof value === 'string' ? value : JSON.stringify(value));
 const refuse = (why) => {
   process.stderr.write(`Error from server: ${why}\n`);
@@ -33,7 +37,9 @@ function create() {
 
 /** Returns the Job's pod, which has ended unless its log is still to be cut off. */
 function pod() {
-  const { code, breaks } = read('play.json');
+  const { code: usual, codes = {}, breaks } = read('play.json');
+  const [job] = objects('job');
+  const code = codes[job?.spec?.template.spec.containers[0].args.at(-1)] ?? usual;
   const running = breaks !== undefined && !existsSync(path.join(folder, 'broken'));
   return {
     metadata: { name: 'pod-1' },
@@ -44,7 +50,17 @@ function pod() {
   };
 }
 
-function get(kind, name) {
+/** Merges the annotations and the spec of a patch into an object. */
+function patch(kind, name) {
+  const [object, { metadata, spec }] = [read(`${kind}-${name}.json`), JSON.parse(words.at(-1))];
+  const annotations = Object.entries({ ...object.metadata.annotations, ...metadata.annotations });
+  object.metadata.annotations = Object.fromEntries(annotations.filter(([, value]) => value !== null));
+  writeFileSync(file(kind, name), JSON.stringify({ ...object, spec: { ...object.spec, ...spec } }));
+}
+
+function get(kind, name, selector) {
+  if (kind === 'deployments')
+    return print({ items: objects('deployment').filter(({ selected }) => selected === selector) });
   if (kind === 'pods')
     return print({ items: readdirSync(folder).some((each) => each.startsWith('job-')) ? [pod()] : [] });
   if (kind === 'pod') return print(pod());
@@ -84,6 +100,9 @@ switch (verb) {
     break;
   case 'get':
     get(...words);
+    break;
+  case 'patch':
+    patch(...words);
     break;
   case 'logs':
     logs();

@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (2b8cbf12). Put your changes into a file of values.
+# Written by `tradewind generate` (5161fb6a). Put your changes into a file of values.
 apiVersion: v2
 name: platform
 description: "All of Tradewind, on PostgreSQL, RabbitMQ and a Kafka of Strimzi's."
@@ -17,5 +17,6 @@ dependencies:
   - { name: service, alias: console, version: ">=0.1.0", repository: "file://../service" }
   - { name: service, alias: ledger, version: ">=0.1.0", repository: "file://../service" }
   - { name: service, alias: operator, version: ">=0.1.0", repository: "file://../service" }
+  - { name: service, alias: recover, version: ">=0.1.0", repository: "file://../service" }
   - { name: operator, alias: tradewind-operator, condition: resilience.enabled, version: ">=0.1.0", repository: "file://../operator" }
   - { name: system, version: ">=0.1.0", repository: "file://../system" }

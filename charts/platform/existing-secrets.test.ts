@@ -65,7 +65,16 @@ describeWith('helm', () => {
       ),
     );
     const missing = readBy(parseManifests(runHelm('template', [], ...ALL).out)).filter((each) => !keys.has(each));
-    const kafkaUsers = ['customers', 'inventory', 'ledger', 'operator', 'order-history', 'orders', 'payments'];
+    const kafkaUsers = [
+      'customers',
+      'inventory',
+      'ledger',
+      'operator',
+      'order-history',
+      'orders',
+      'payments',
+      'recover',
+    ];
     // The second key exists only during a rotation.
     const others = ['kafka-cluster-ca-cert/ca.crt', 'callers/accepted'];
     expect(missing).toEqual([...kafkaUsers.map((user) => `${user}/password`), ...others].sort());

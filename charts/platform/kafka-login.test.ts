@@ -64,7 +64,7 @@ describeWith('helm', () => {
       });
       expect(logins).toEqual({
         ...Object.fromEntries(
-          ['customers', 'inventory', 'payments', 'order-history', 'ledger', 'operator'].map((each) => [
+          ['customers', 'inventory', 'payments', 'order-history', 'ledger', 'operator', 'recover'].map((each) => [
             each,
             from(each),
           ]),

@@ -108,6 +108,7 @@ describeWith('helm', () => {
       'console',
       'ledger',
       'operator',
+      'recover',
       ...itself,
     ];
     expect(peersOf(policyOf(manifests, server).ingress).filter((peer) => peer.endsWith(`:${port}`))).toEqual(
@@ -191,7 +192,8 @@ describeWith('helm', () => {
         }));
       });
     const sorted = (list: object[]) => list.map((each) => JSON.stringify(each)).sort();
-    expect(sorted(rights)).toEqual(sorted(kafkaAclsOf(shop)));
+    // On compose, a recovery uses the administrator.
+    expect(sorted(rights.filter(({ user }) => user !== 'recover'))).toEqual(sorted(kafkaAclsOf(shop)));
     const made = manifests.filter(({ kind }) => kind === 'KafkaTopic');
     expect(made.map(({ metadata }) => metadata.name).sort()).toEqual(Object.values(topics).sort());
     for (const { spec } of made)
@@ -269,3 +271,33 @@ function secretValue(manifests: Manifest[], from: { name: string; key: string } 
   const secret = manifests.find(({ kind, metadata }) => kind === 'Secret' && metadata.name === from?.name);
   return from && (secret ? secret.stringData?.[from.key] : 'made-by-strimzi');
 }
+
+describeWith('helm', () => {
+  const secretsOf = (made: Manifest) =>
+    (podOf(made)?.spec.containers ?? []).flatMap(({ env = [] }) =>
+      env.flatMap(({ valueFrom }) => valueFrom?.secretKeyRef?.name ?? []),
+    );
+
+  test('the Job recover never runs by itself, and is the only pod with the Secrets of several services', () => {
+    const manifests = renderManifests();
+    const job = findManifest<{ suspend: boolean }>(manifests, 'CronJob', 'recover');
+    const owners = [...new Set(databasesOf(shop).map(({ owner }) => `${owner}-credentials`))];
+    const isOwner = (secret: string) => owners.includes(secret);
+    expect(job.spec.suspend).toBe(true);
+    expect(secretsOf(job)).toEqual(expect.arrayContaining(owners));
+    expect(manifests.filter((each) => new Set(secretsOf(each).filter(isOwner)).size > 1)).toEqual([job]);
+  });
+
+  test('the Job recover is the only user of Kafka that may delete records, or write to more than one topic', () => {
+    type User = { authorization: { acls: { resource: { type: string }; operations: string[] }[] } };
+    const users = renderManifests().filter(({ kind }) => kind === 'KafkaUser');
+    const topicsWith = (user: Manifest, operation: string) =>
+      (user.spec as User).authorization.acls.filter(
+        ({ resource, operations }) => resource.type === 'topic' && operations.includes(operation),
+      );
+    const mighty = users.filter(
+      (each) => topicsWith(each, 'Delete').length > 0 || topicsWith(each, 'Write').length > 1,
+    );
+    expect(mighty.map(({ metadata }) => metadata.name)).toEqual(['recover']);
+  });
+});

@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (f45348df). Put your changes into a file of values.
+# Written by `tradewind generate` (f802d909). Put your changes into a file of values.
 
 # -- The only entry for clients. It also serves the console, which hands an operator's token to everybody: set `settings.CONSOLE_URL` to "" in production. This and the following services take the values of charts/service.
 # @default -- what it reaches
@@ -159,6 +159,39 @@ operator:
     TOKENS_AUDIENCE: tradewind
     RABBITMQ_MANAGEMENT_URL: https://rabbitmq:15671
     TOPOLOGY: environment
+
+# -- Runs `tradewind recover`. It alone may write every topic, and its `secrets` give it the users of all services on PostgreSQL and RabbitMQ.
+# @default -- what it reaches
+recover:
+  image: { repository: tradewind/platform }
+  workload: CronJob
+  args: [platform/cli/main.ts, recover, --dry-run]
+  users: { postgres: ledger, rabbitmq: ledger }
+  databases:
+    CUSTOMERS_DATABASE_URL: customers
+    INVENTORY_DATABASE_URL: inventory
+    PAYMENTS_DATABASE_URL: payments
+    PROVIDER_DATABASE_URL: provider
+    NOTIFICATIONS_DATABASE_URL: notifications
+    ORDER_HISTORY_DATABASE_URL: order_history
+    ORDERS_DATABASE_URL: orders
+  kafka: true
+  rabbitmq: true
+  secrets:
+    CUSTOMERS_DATABASE_URL: { secret: customers-credentials, key: DATABASE_URL }
+    CUSTOMERS_RABBITMQ_URL: { secret: customers-credentials, key: RABBITMQ_URL }
+    INVENTORY_DATABASE_URL: { secret: inventory-credentials, key: DATABASE_URL }
+    INVENTORY_RABBITMQ_URL: { secret: inventory-credentials, key: RABBITMQ_URL }
+    PAYMENTS_DATABASE_URL: { secret: payments-credentials, key: DATABASE_URL }
+    PROVIDER_DATABASE_URL: { secret: payments-credentials, key: PROVIDER_DATABASE_URL }
+    PAYMENTS_RABBITMQ_URL: { secret: payments-credentials, key: RABBITMQ_URL }
+    NOTIFICATIONS_DATABASE_URL: { secret: notifications-credentials, key: DATABASE_URL }
+    NOTIFICATIONS_RABBITMQ_URL: { secret: notifications-credentials, key: RABBITMQ_URL }
+    ORDER_HISTORY_DATABASE_URL: { secret: order-history-credentials, key: DATABASE_URL }
+    ORDERS_DATABASE_URL: { secret: orders-credentials, key: DATABASE_URL }
+    ORDERS_RABBITMQ_URL: { secret: orders-credentials, key: RABBITMQ_URL }
+  settings: { TOPOLOGY: environment, RABBITMQ_MANAGEMENT_URL: https://rabbitmq:15671 }
+  resources: { limits: { memory: 1Gi } }
 
 resilience:
   # -- Whether an operator manages services: it scales them and replaces pods that do not answer (docs/operator.md).

@@ -57,7 +57,7 @@ async function openServerBrokers({ kafka, rabbitmq }: BrokerCredentials, name: s
   const log = await openKafkaLog({ brokers: kafka.brokers, clientId: name, ...security, ...world });
   const tasks = await openRabbitTasks({
     url,
-    management,
+    ...(management !== '' && { management }),
     tls: caFile === undefined ? {} : reloadingAuthority('the authority of RabbitMQ', caFile),
     name,
     ...world,

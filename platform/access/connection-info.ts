@@ -31,7 +31,7 @@ export interface BrokerCredentials {
     certFile?: string;
     keyFile?: string;
   };
-  /** The RabbitMQ connection. `url` includes user and password; `management` is the origin of the management API. */
+  /** The RabbitMQ connection. `url` includes user and password; `management` is the origin of the management API, or empty for a user who may not use it. */
   rabbitmq: { url: string; management: string; caFile?: string };
 }
 

@@ -14,6 +14,8 @@ import {
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readAnnouncement } from '@tradewind/access/data-folder.ts';
+import { RECOVERY_LOCK } from '@tradewind/access/recovery.ts';
+import { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
 import { runTradewind } from '../../test/run-tradewind.ts';
 import { waitUntil } from '../../test/wait-until.ts';
 
@@ -202,6 +204,34 @@ test('a backup under load has what was accepted before it, and replaces data onl
   } finally {
     if (second.kill()) await once(second, 'exit');
   }
+});
+
+test('recover leaves a healthy platform alone, and fills a lost log while it has the services stopped', async () => {
+  const { databases, gateway } = readAnnouncement(path.join(project, '.tradewind'))!;
+  await tradewind('call POST /bookings roomId=4 card=amex');
+  await until('events tail', /declined/i);
+  expect(await inProject('recover')).toMatchObject({ code: 0, out: expect.stringMatching(/^Nothing to recover/) });
+  expect(await inProject('recover --rewind nobody')).toMatchObject(refusal('those are: desk'));
+  const [brokers, desk] = [databases.brokers!, databases.desk!].map(
+    (url) => new PostgresClient({ url, queryTimeoutMs: 0 }),
+  );
+  try {
+    await Promise.all([brokers!.connect(), desk!.connect()]);
+    await brokers!.query('delete from log.entries; update log.partitions set next_offset = 0');
+    expect(await inProject('recover --dry-run')).toMatchObject({
+      code: 3,
+      out: expect.stringContaining('were missing'),
+    });
+    await desk!.query(`select pg_advisory_lock(${RECOVERY_LOCK})`);
+    expect(await inProject('recover')).toMatchObject(refusal('another `tradewind recover` is running'));
+  } finally {
+    await Promise.all([brokers!.end(), desk!.end()]);
+  }
+  const { code, out } = await inProject('recover --json');
+  expect([code, JSON.parse(out)]).toMatchObject([0, { topics: [{ topic: 'tradewind.desk' }] }]);
+  expect(readAnnouncement(path.join(project, '.tradewind'))?.gateway).toBe(gateway);
+  expect((await tradewind('call POST /bookings roomId=3 card=visa')).code).toBe(0);
+  expect(await inProject('ledger check --wait 60s')).toMatchObject({ code: 0 });
 });
 
 test('the commands.ts of the manual adds its command, and help and completion know nothing of the shop', async () => {

@@ -15,6 +15,7 @@ import { logLevel } from './commands/log-level.ts';
 import { newProject } from './commands/new.ts';
 import { parked } from './commands/parked.ts';
 import { projections } from './commands/projections/projections.ts';
+import { recover } from './commands/recover/recover.ts';
 import { routes } from './commands/routes.ts';
 import { sagas } from './commands/sagas/sagas.ts';
 import { simulate } from './commands/simulate.ts';
@@ -48,6 +49,7 @@ const commands: ((program: Command, context: CommandContext, extension: Extensio
   ledger,
   backup,
   restore,
+  recover,
   contracts,
   logLevel,
   token,

@@ -10,7 +10,7 @@ const TARGET_OPTIONS = ['--data', '--topology', '--context', '--namespace'];
 /**
  * The command to run in the cluster: the current one, unless `args` gives another. `files` is as in `RunJobOptions`.
  */
-type ClusterCommand = Pick<RunJobOptions, 'files'> & { cronJob: 'ledger' | 'operator'; args?: string[] };
+type ClusterCommand = Pick<RunJobOptions, 'files'> & { cronJob: 'ledger' | 'operator' | 'recover'; args?: string[] };
 
 /**
  * Runs a command inside the cluster, as a Job made from a suspended CronJob, for commands that need direct access to

@@ -128,6 +128,8 @@ async function start({
     reach,
     folder,
     say,
+    // A Kafka that has lost its volume has lost its access lists too.
+    beforeResume: () => setUpServers(system, access, generated.passwords, partitions),
   });
   held.announce({
     ...reach,

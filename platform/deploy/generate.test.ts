@@ -69,7 +69,7 @@ describeWith('helm', () => {
   test("a system's chart has its databases, topics, users, monitors and dashboards, and nothing of the shop", () => {
     const manifests = render(two, 'production', 'scaling');
     expect(namesOf(manifests, 'KafkaTopic')).toEqual(['tradewind.rooms', 'tradewind.user']);
-    expect(namesOf(manifests, 'KafkaUser')).toEqual(['ledger', 'operator', 'rooms', 'user']);
+    expect(namesOf(manifests, 'KafkaUser')).toEqual(['ledger', 'operator', 'recover', 'rooms', 'user']);
     expect(namesOf(manifests, 'ServiceMonitor')).toEqual(expect.arrayContaining(['gateway', 'rooms', 'user']));
     expect(namesOf(manifests, 'ConfigMap')).toContain('dashboard-brokers');
     expect(findManifest(manifests, 'ConfigMap', 'postgres').data?.['databases.sql']).toContain(

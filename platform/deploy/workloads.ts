@@ -19,7 +19,13 @@ export interface Workload {
   image: Image;
 }
 
-const TOOLS = { console: 'tool', ledger: 'job', operator: 'job', 'tradewind-operator': 'tool' } as const;
+const TOOLS = {
+  console: 'tool',
+  ledger: 'job',
+  operator: 'job',
+  recover: 'job',
+  'tradewind-operator': 'tool',
+} as const;
 
 /**
  * Lists a system's workloads: the gateway, the services and the tools. A part of another system has only its services.

@@ -22,6 +22,7 @@ export function createLogLevels(logger: Logger): LogLevels {
 export async function openAdminPort(
   served: ComposedService[],
   levels: LogLevels,
+  port = 0,
 ): Promise<Pick<ListeningServer, 'url' | 'stop'>> {
   const reports = Object.fromEntries(
     served.map(({ service, metrics }) => {
@@ -30,7 +31,7 @@ export async function openAdminPort(
     }),
   );
   const notFound = () => Promise.resolve({ status: 404, headers: {}, body: '' });
-  const { url, stop } = await listen(withStatus(withLogLevels(notFound, levels), reports), { port: 0, clock });
+  const { url, stop } = await listen(withStatus(withLogLevels(notFound, levels), reports), { port, clock });
   return {
     url,
     async stop() {

@@ -53,6 +53,8 @@ export interface OneProcessOptions {
   system: System;
   /** Port of the gateway; 0 picks a free one. */
   port: number;
+  /** The admin port. Default: a free one. */
+  adminPort?: number;
   /** The folder for the issuer's key and platform.log. */
   folder: string;
   /** The connection string of each database of `embeddedDatabasesOf`. */
@@ -86,7 +88,7 @@ export async function startInOneProcess(options: OneProcessOptions): Promise<Run
 }
 
 async function start(
-  { system, port, folder, databases, logLevel = 'warn', env = {} }: OneProcessOptions,
+  { system, port, adminPort, folder, databases, logLevel = 'warn', env = {} }: OneProcessOptions,
   closing: Closing,
   observe: LoggerOptions['observe'],
 ): Promise<Omit<RunningServices, 'stop'>> {
@@ -139,7 +141,7 @@ async function start(
   const { check } = createLedgerChecks(system, url, brokers, path.join(folder, ACKNOWLEDGEMENTS_FILE));
   const checkLedger = recordVerdicts(check, brokers.metrics);
   const ledger = async () => toLedgerReport(await checkLedger());
-  const admin = await openAdminPort([...services, front], levels);
+  const admin = await openAdminPort([...services, front], levels, adminPort);
   closing.push(() => admin.stop());
   const components = [
     ...services.map((each) => toComponent(each, composer.origins, { port: 0 })),

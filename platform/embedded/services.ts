@@ -20,7 +20,7 @@ export async function startServices({
   logLevel = 'warn',
   ...options
 }: ServicesOptions): Promise<RunningServices> {
-  if (!replicas) return (await import('./one-process.ts')).startInOneProcess({ ...options, logLevel });
+  if (!replicas) return (await import('./pausable.ts')).startPausable({ ...options, logLevel }, options.say);
   const { startFleet } = await import('@tradewind/compose/fleet/fleet.ts');
   const { databases } = options;
   return startFleet({

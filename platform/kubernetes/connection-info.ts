@@ -1,6 +1,7 @@
 import { readConfig } from '@tradewind/chassis/config.ts';
 import { ACKNOWLEDGEMENTS_FILE } from '@tradewind/access/data-folder.ts';
 import type { BrokerCredentials, ConnectionInfo } from '@tradewind/access/connection-info.ts';
+import type { OwnerAccess } from '@tradewind/access/recovery.ts';
 import { logConfig, requireSetting, tasksConfig } from '@tradewind/service-runner/config.ts';
 import { databaseConfig } from '@tradewind/service-runner/config.ts';
 import { z } from 'zod';
@@ -56,6 +57,23 @@ export function readConnectionInfo(databases: { name: string }[], env: NodeJS.Pr
 /** Returns the path of the file with the ledger's acknowledged breaches. @throws CodedError `config-invalid` */
 export function readAcknowledgementsFile(env: NodeJS.ProcessEnv): string {
   return readConfig(acknowledgements, env).ACKNOWLEDGED_BREACHES_FILE;
+}
+
+/**
+ * Reads the connection details of the Job `recover`. It has the database URLs of their owners, and each service's own
+ * user of RabbitMQ, as `ORDERS_RABBITMQ_URL` and so on.
+ * @throws CodedError `config-invalid`
+ */
+export function readOwnerAccess(databases: { name: string }[], env: NodeJS.ProcessEnv): OwnerAccess {
+  return (service) => {
+    const own = { ...env, RABBITMQ_URL: env[rabbitmqVariable(service)] ?? env.RABBITMQ_URL };
+    const { kafka, rabbitmq } = toBrokerCredentials(readConfig(brokers, own));
+    return { ...readConnectionInfo(databases, own), operator: { kafka, rabbitmq: { ...rabbitmq, management: '' } } };
+  };
+}
+
+export function rabbitmqVariable(service: string): string {
+  return `${service.replaceAll('-', '_').toUpperCase()}_RABBITMQ_URL`;
 }
 
 function toBrokerCredentials(settings: z.infer<typeof brokers>): BrokerCredentials {

@@ -10,6 +10,7 @@ import { mountConsole } from '@tradewind/console/mount.ts';
 import { TraceStore } from '@tradewind/console/traces/store.ts';
 import { openBrokers } from '@tradewind/access/brokers.ts';
 import type { Environment, Replicas } from '@tradewind/access/local-config.ts';
+import { grantPauses, type Pausable } from '@tradewind/access/pause.ts';
 import type { RunningServices } from '@tradewind/access/platform.ts';
 import { openStatusReader } from '@tradewind/access/status-reader.ts';
 import { manifestOf } from '@tradewind/declaration/manifest.ts';
@@ -49,6 +50,8 @@ export interface FleetOptions {
   logLevel?: string;
   /** The variables that the child processes get: settings of the services and the gateway, and OpenTelemetry's. */
   env?: Environment;
+  /** Called before the services start again after a pause. */
+  beforeResume?: () => Promise<void>;
   say(line: string): void;
 }
 
@@ -124,6 +127,7 @@ export async function startFleet(options: FleetOptions): Promise<Fleet> {
     closing.push(() => stopAll(services));
     origin = services.find(({ service }) => service === 'gateway')?.url ?? '';
     await startAll(services);
+    closing.push(grantPauses(folder, toPausable(services, options), options.say).stop);
     writeScrapeTargets(
       system,
       folder,
@@ -225,6 +229,21 @@ function localOrigin(port: number): string {
 async function startAll(services: ServiceProcess[]): Promise<void> {
   for (const each of services) each.start();
   await Promise.all(services.map((each) => each.waitUntilReady(READY_WITHIN_MS)));
+}
+
+/** Pauses the services. The gateway goes on, and answers 503 meanwhile. */
+function toPausable(processes: ServiceProcess[], { beforeResume }: FleetOptions): Pausable {
+  const services = processes.filter(({ service }) => service !== 'gateway');
+  return {
+    pause: () => stopAll(services),
+    async resume() {
+      try {
+        await beforeResume?.();
+      } finally {
+        await startAll(services);
+      }
+    },
+  };
 }
 
 /** Stops the gateway before the services that it calls. */

@@ -97,11 +97,17 @@ export class ServiceProcess {
   }
 
   /**
-   * Waits until the process is ready.
+   * Waits until the process is ready, or says that only `tradewind recover` can make it so.
    * @throws Error in one line when it cannot start, or not in time.
    */
   async waitUntilReady(withinMs: number): Promise<void> {
     for (const end = Date.now() + withinMs; !(await this.isReady()); await sleep(READY_EVERY_MS)) {
+      if ((await fetchHealth(this.url))?.text.includes('tradewind recover')) {
+        this.#options.say(
+          `${this.name} takes no write, since its database and the log disagree: run \`tradewind recover\``,
+        );
+        return;
+      }
       if (this.#wanted && !this.#gaveUp && Date.now() < end) continue;
       throw new Error(readLastMessage(this.log) || `${this.name} is not ready; see ${this.log}`);
     }

@@ -4,7 +4,7 @@ import type { System } from '@tradewind/declaration/system.ts';
 export const NAMES_OF_THE_CHART = [
   ...['admin', 'alerts', 'callers', 'certificates', 'collector', 'console', 'dashboards', 'gateway', 'gateway-pods'],
   ...['gateway-routes', 'global', 'identity', 'kafka', 'ledger', 'listeners', 'operator', 'postgres', 'rabbitmq'],
-  ...['rabbitmq-nodes', 'resilience', 'system', 'tradewind-operator'],
+  ...['rabbitmq-nodes', 'recover', 'resilience', 'system', 'tradewind-operator'],
 ];
 
 /** Names that a service may not have, because Helm's YAML reads them as booleans or null. */

@@ -2,6 +2,7 @@ import { databasesOf } from '@tradewind/access/databases.ts';
 import { postgresRole } from '@tradewind/compose/servers/accounts.ts';
 import { kafkaAclsOf, type KafkaAcl } from '@tradewind/compose/servers/kafka.ts';
 import { rabbitDefinitions } from '@tradewind/compose/servers/rabbitmq.ts';
+import { accessOf } from '@tradewind/declaration/access.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import { topicSettings } from '@tradewind/log/kafka/topic-settings.ts';
 import { PARTITIONS, topicOf } from '@tradewind/messages/names.ts';
@@ -27,13 +28,25 @@ export function serverRights({ system, declared }: Pick<Project, 'system' | 'dec
       readable: [...topics, ...external.map(topicOf)],
       partitions: PARTITIONS,
       config: Object.fromEntries(topicSettings({})),
-      users: kafkaUsers(kafkaAclsOf(system).filter(({ user }) => isOwn(user))),
+      users: kafkaUsers([...kafkaAclsOf(system), ...recoveryAcls(system, topics)].filter(({ user }) => isOwn(user))),
     },
     rabbitmq: rabbitRights(system, isOwn),
     postgres: databaseOwners(system),
     names: [...services, ...external, ...NAMES_OF_THE_CHART],
     paths: [...new Set([...declared.routes.map(({ path }) => path.split('/')[1]), ...PATHS_OF_THE_GATEWAY])],
   };
+}
+
+/** The Job `recover` may fill and truncate the system's topics, and move its groups. */
+function recoveryAcls({ services }: System, topics: string[]): KafkaAcl[] {
+  const user = 'recover';
+  return [
+    { user, resource: 'topic', name: 'tradewind.', prefix: true, operations: ['read', 'describe'] },
+    ...topics.map((name): KafkaAcl => ({ user, resource: 'topic', name, operations: ['write', 'delete'] })),
+    ...services
+      .flatMap((each) => accessOf(each).log?.groups ?? [])
+      .map((name): KafkaAcl => ({ user, resource: 'group', name, prefix: true, operations: ['read', 'describe'] })),
+  ];
 }
 
 /** Groups Kafka ACLs by user, in the format of a KafkaUser's `acls`. */

@@ -1,6 +1,6 @@
 import { databasesOf } from '@tradewind/access/databases.ts';
 import { gatewayConfigOf } from '@tradewind/gateway/config.ts';
-import { connectionConfigOf } from '@tradewind/kubernetes/connection-info.ts';
+import { connectionConfigOf, rabbitmqVariable } from '@tradewind/kubernetes/connection-info.ts';
 import { config as consoleConfig } from '@tradewind/kubernetes/console/config.ts';
 import { identityConfig } from '@tradewind/kubernetes/token-issuer.ts';
 import { configOf } from '@tradewind/service-runner/declared-config.ts';
@@ -77,7 +77,13 @@ function variablesOf({ system, declared }: Project): Record<string, z.ZodObject>
     TOPOLOGY: z.enum(['environment']).describe('Where its servers are told'),
   });
   const console = consoleConfig.extend(connections);
-  return { gateway: gatewayConfigOf(declared), ...services, console, ledger: job, operator: job };
+  const recover = z.object({
+    ...Object.assign({}, ...system.services.map(({ settings }) => settings)),
+    ...connections,
+    ...Object.fromEntries(system.services.map(({ name }) => [rabbitmqVariable(name), connections.RABBITMQ_URL])),
+    TOPOLOGY: job.shape.TOPOLOGY,
+  } as z.ZodRawShape);
+  return { gateway: gatewayConfigOf(declared), ...services, console, ledger: job, operator: job, recover };
 }
 
 function workloadSchema(config: z.ZodObject): object {

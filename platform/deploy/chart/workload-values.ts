@@ -1,7 +1,7 @@
 import { databasesOf } from '@tradewind/access/databases.ts';
 import { tokenIdentity } from '@tradewind/access/token-identity.ts';
 import type { ServiceManifest } from '@tradewind/declaration/manifest.ts';
-import { databaseVariable } from '@tradewind/kubernetes/connection-info.ts';
+import { databaseVariable, rabbitmqVariable } from '@tradewind/kubernetes/connection-info.ts';
 import { pathInProject, type Project } from '../project.ts';
 import { workloadsOf, type Workload } from '../workloads.ts';
 
@@ -62,8 +62,8 @@ function serviceValues(project: Project, { name, databases, log, tasks, calls }:
   };
 }
 
-/** Builds the values of the console and the two Jobs, which read from all servers. */
-function toolValues({ system }: Project): Record<string, Values> {
+/** Builds the values of the console and the Jobs, which read from all servers. */
+function toolValues({ system, declared }: Project): Record<string, Values> {
   const management = { RABBITMQ_MANAGEMENT_URL: 'https://rabbitmq:15671' };
   const toRabbitmq = { podSelector: { matchLabels: { 'app.kubernetes.io/name': 'rabbitmq' } } };
   const reader = {
@@ -102,5 +102,23 @@ function toolValues({ system }: Project): Record<string, Values> {
       ...issuer,
       settings: { ...settings, TOPOLOGY: 'environment' },
     },
+    recover: {
+      workload: 'CronJob',
+      args: ['platform/cli/main.ts', 'recover', '--dry-run'],
+      users: { postgres: 'ledger', rabbitmq: 'ledger' },
+      databases: reader.databases,
+      kafka: true,
+      rabbitmq: true,
+      secrets: Object.fromEntries(declared.services.flatMap(secretsOf)),
+      settings: { TOPOLOGY: 'environment', ...management },
+      resources: { limits: { memory: '1Gi' } },
+    },
   };
+}
+
+/** Lists the connection strings in a service's own Secret, by the variables in which the Job `recover` expects them. */
+function secretsOf({ name, databases, tasks }: ServiceManifest): [string, object][] {
+  const keys = Object.entries(databases).map(([key, database]) => ({ variable: databaseVariable(database), key }));
+  if (tasks) keys.push({ variable: rabbitmqVariable(name), key: 'RABBITMQ_URL' });
+  return keys.map(({ variable, key }) => [variable, { secret: `${name}-credentials`, key }]);
 }

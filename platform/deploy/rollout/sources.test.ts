@@ -5,7 +5,7 @@ import { digestSources } from './sources.ts';
 
 const folder = useProjectFolder();
 const system = sampleSystem('rooms', 'bookings');
-const TOOLS = ['console', 'ledger', 'operator', 'tradewind-operator'];
+const TOOLS = ['console', 'ledger', 'operator', 'recover', 'tradewind-operator'];
 const ALL = ['gateway', 'rooms', 'bookings', ...TOOLS];
 
 beforeEach(() => {

@@ -28,7 +28,7 @@ beforeEach(() => {
   folder = path.join(bin, `cluster-${Date.now()}`);
   mkdirSync(folder);
   process.env.KUBECTL_FOLDER = folder;
-  for (const name of ['ledger', 'operator'])
+  for (const name of ['ledger', 'operator', 'recover'])
     put(`cronjob-${name}.json`, {
       metadata: { name },
       spec: { jobTemplate: { spec: { template: { spec: { containers: [{ name }] } } } } },
@@ -150,6 +150,28 @@ test('status is told by a Job in the cluster, and by each pod that is reached', 
   expect(JSON.parse(out)).toEqual({ ...summary, processes: [{ process: 'pod-1', error: expect.any(String) }] });
   expect((await status()).out).toMatch(/^SERVICE +STATE\norders +unready$[^]*^PROCESS +STATE\npod-1 +\S+/m);
 });
+
+test('recover stops the services only for a repair, and starts them as they were before an earlier run died', async () => {
+  const selected = 'app.kubernetes.io/component=service,app.kubernetes.io/part-of=tradewind';
+  const deployment = (name: string, replicas: number, annotations = {}) =>
+    put(`deployment-${name}.json`, {
+      selected,
+      metadata: { name, annotations },
+      spec: { replicas, selector: { matchLabels: { name } } },
+    });
+  const recover = (...more: string[]) => runTradewind(folder, ['recover', '--topology', 'kubernetes', ...more]);
+  const changes = () =>
+    calls().flatMap((call) => {
+      if (call.includes('create')) return 'Job';
+      return call.includes('patch') ? `${call.at(-5)} ${/"replicas":(\d+)/.exec(call.join())?.[1]}` : [];
+    });
+  deployment('orders', 3);
+  deployment('rooms', 0, { 'tradewind.dev/replicas-before-recover': '2' });
+  put('play.json', { lines: [], code: 3, codes: { '--services-stopped': 1 } });
+  expect((await recover('--dry-run')).code).toBe(3);
+  expect((await recover()).code).toBe(1);
+  expect(changes()).toEqual(['Job', 'Job', 'orders 0', 'rooms 0', 'Job', 'orders 3', 'rooms 2']);
+}, 60_000);
 
 test('the admin port of each pod is reached by itself, and let go of', async () => {
   put('job-any.json', {}); // The fake kubectl has a pod for as long as there is a Job.

@@ -19,7 +19,7 @@ const readModelOperations = portOperations(ORDER_HISTORY, {
 });
 const generationsOperations = portOperations(ORDER_HISTORY, {
   reading: ['loadState', 'list', 'claim'],
-  changing: ['saveState', 'dropRetired'],
+  changing: ['saveState', 'dropRetired', 'clear'],
 });
 const candidateOperations = portOperations(ORDER_HISTORY, {
   reading: ['positions', 'compare'],

@@ -1,0 +1,55 @@
+import type { StoredPositions } from '@tradewind/declaration/part.ts';
+import type { ServicePorts } from '@tradewind/declaration/runtime/create-service.ts';
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import type { EventStore } from '@tradewind/event-store/port.ts';
+import type { ParkingLot } from '@tradewind/log/parking/port.ts';
+import type { Log } from '@tradewind/log/port.ts';
+import { topicOf } from '@tradewind/messages/names.ts';
+import { endsOf } from '../log/pages.ts';
+
+/** A consumer group of the system, with the ports of its service. */
+export interface GroupConsumer {
+  service: string;
+  group: string;
+  topics: string[];
+  log: Log;
+  store: EventStore | undefined;
+  lot: ParkingLot | undefined;
+  /** Set if the consumer keeps its positions with its rows, as a view does. Otherwise its group's offsets count. */
+  positions: StoredPositions | undefined;
+  /**
+   * Whether a message that caused an event of the service is known to have been handled by this group, and no part
+   * says so itself. That holds for a hand-written consumer that is the only one of its service with group offsets.
+   */
+  ownsCauses: boolean;
+}
+
+/** Lists the consumer groups of a service. A group reads the topics of the part that declares it. */
+export function consumersOf(
+  { name: service, contract, parts, needs }: DeclaredService,
+  { log, store, lot }: ServicePorts,
+  stored: StoredPositions[],
+): GroupConsumer[] {
+  if (!log) return [];
+  const byOffsets = needs.groups.filter(({ name }) => !stored.some(({ group }) => group === name));
+  return parts.flatMap((part) => {
+    const { groups = [], reads = needs.reads } = part.needs?.(contract) ?? {};
+    const topics = [...new Set(reads.map((event) => topicOf(event.service)))];
+    return groups.map(({ name: group, parks }) => {
+      const positions = stored.find((each) => each.group === group);
+      const ownsCauses = part.kind === 'custom' && !positions && byOffsets.length === 1;
+      return { service, group, topics, log, store, lot: parks ? lot : undefined, positions, ownsCauses };
+    });
+  });
+}
+
+/** Whether a consumer stands beyond the end of a partition, and so has read records that the log no longer has. */
+export async function isAhead({ group, log, positions }: GroupConsumer): Promise<boolean> {
+  if (!positions) return (await log.lag(group)).some(({ committed, next }) => committed > next);
+  const stored = await positions.list();
+  for (const [topic, own] of Map.groupBy(stored, (each) => each.topic)) {
+    const ends = new Map((await endsOf(log, topic)).map(({ partition, next }) => [partition, next]));
+    if (own.some(({ partition, next }) => next > (ends.get(partition) ?? 0))) return true;
+  }
+  return false;
+}

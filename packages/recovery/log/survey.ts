@@ -1,0 +1,147 @@
+import { readRefillMark } from '@tradewind/declaration/feed/refill-mark.ts';
+import type { Outbox } from '@tradewind/event-store/outbox.ts';
+import type { EventStore } from '@tradewind/event-store/port.ts';
+import { partitionForKey } from '@tradewind/log/partition.ts';
+import type { Log, LogRecord, PartitionEnds } from '@tradewind/log/port.ts';
+import { PARTITIONS, topicOf } from '@tradewind/messages/names.ts';
+import { extendRun, PartitionDamage, type LoggedRun } from './damage.ts';
+import { endsOf, lastPosition, partitionPages, storePages, type StoredEvent, type Watch } from './pages.ts';
+
+/** The most streams that one pass keeps in memory, about 80 MB. A store with more is compared in several passes. */
+const MAX_STREAMS = 500_000;
+const PAGE_SIZE = 5_000;
+
+/** A service's store, and the log that has its topic. */
+export interface Publisher {
+  service: string;
+  store: EventStore & Outbox;
+  log: Log;
+}
+
+/** How a topic compares with its store. */
+export interface TopicSurvey {
+  /** Whether the topic exists. */
+  exists: boolean;
+  /** Whether a refill has begun, and has not ended. */
+  unfinished: boolean;
+  /** The number of partitions over which the relay spreads its keys. */
+  partitions: number;
+  /** The partitions that lack published events. */
+  damaged: PartitionDamage[];
+  /** The position and the time of the newest event that the relay has published; 0 if there is none. */
+  newest: { position: number; time: number };
+}
+
+/** Whether the offsets that consumers have in a topic may mean nothing any more. */
+export function needsRefill({ damaged, unfinished }: TopicSurvey): boolean {
+  return damaged.length > 0 || unfinished;
+}
+
+/**
+ * Looks for the published events of a store that its topic lacks. It reads all of both, and is safe beside a running
+ * service: the store's end is read first, then the outbox, then the log, so no event is between two of them.
+ */
+export async function surveyTopic(publisher: Publisher, watch: Watch, maxStreams = MAX_STREAMS): Promise<TopicSurvey> {
+  const { service, store, log } = publisher;
+  const topic = topicOf(service);
+  const until = await lastPosition(store);
+  const { length: actual } = await endsOf(log, topic);
+  const mark = await readRefillMark(store);
+  const partitions = until > 0 ? await store.pinPartitions(actual || PARTITIONS) : actual || PARTITIONS;
+  const comparison: Comparison = {
+    until,
+    partitions,
+    emptied: mark?.emptied ?? [],
+    damages: new Map(),
+    newest: { position: 0, time: 0 },
+  };
+  const passes = until <= maxStreams ? 1 : Math.ceil((await countStreams(store, watch)) / maxStreams);
+  for (let pass = 0; pass < passes; pass += 1)
+    await compareStreams(
+      publisher,
+      comparison,
+      (stream) => passes === 1 || partitionForKey(stream, passes) === pass,
+      watch,
+    );
+  const { damages, newest } = comparison;
+  const damaged = [...damages.values()].filter(({ missing }) => missing > 0).sort((a, b) => a.partition - b.partition);
+  return { exists: actual > 0, unfinished: mark?.done === false, partitions, damaged, newest };
+}
+
+/** What the passes of a survey share. */
+interface Comparison extends Pick<TopicSurvey, 'partitions' | 'newest'> {
+  /** The position of the last event that is compared. */
+  until: number;
+  emptied: number[];
+  damages: Map<number, PartitionDamage>;
+}
+
+async function compareStreams(
+  publisher: Publisher,
+  { until, partitions, emptied, damages, newest }: Comparison,
+  isMine: (stream: string) => boolean,
+  watch: Watch,
+): Promise<void> {
+  const { service, store, log } = publisher;
+  const topic = topicOf(service);
+  const waiting = await readWaiting(store, isMine);
+  const runs = await readRuns(publisher, await endsOf(log, topic), isMine, watch);
+  // This is read last, since retention may delete records while the log is read.
+  const retained = await readRetention(log, topic, emptied);
+  const judge = ({ position, event }: StoredEvent) => {
+    const partition = partitionForKey(event.partitionkey, partitions);
+    const damage = damages.get(partition) ?? new PartitionDamage(partition, retained.get(partition));
+    const waits = Number(event.streamversion) >= (waiting.get(event.subject) ?? Infinity);
+    damages.set(partition, damage);
+    damage.see(position, event, runs.get(event.subject), waits);
+    if (!waits && position > newest.position) Object.assign(newest, { position, time: Date.parse(event.time) });
+  };
+  for await (const page of storePages(store, { until }, watch))
+    page.filter(({ event }) => isMine(event.subject)).forEach(judge);
+}
+
+async function countStreams(store: EventStore, { signal }: Watch): Promise<number> {
+  let count = 0;
+  for (let after: string | undefined = ''; after !== undefined; signal?.throwIfAborted()) {
+    const page: { stream: string }[] = await store.listStreams('', after, PAGE_SIZE);
+    count += page.length;
+    after = page.at(-1)?.stream;
+  }
+  return count;
+}
+
+/** Reads the first version of each stream that waits in the outbox. */
+async function readWaiting(outbox: Outbox, isMine: (stream: string) => boolean): Promise<Map<string, number>> {
+  const waiting = new Map<string, number>();
+  for (let rows = await outbox.scan('log', 0, PAGE_SIZE); rows.length > 0;) {
+    for (const { subject, streamversion = 0 } of rows.map(({ envelope }) => envelope))
+      if (isMine(subject) && !waiting.has(subject)) waiting.set(subject, streamversion);
+    rows = rows.length < PAGE_SIZE ? [] : await outbox.scan('log', rows.at(-1)?.id ?? 0, PAGE_SIZE);
+  }
+  return waiting;
+}
+
+async function readRuns(
+  { service, log }: Publisher,
+  ends: PartitionEnds[],
+  isMine: (stream: string) => boolean,
+  watch: Watch,
+): Promise<Map<string, LoggedRun>> {
+  const runs = new Map<string, LoggedRun>();
+  const add = ({ envelope }: LogRecord) => {
+    const { subject, streamversion } = envelope;
+    if (streamversion !== undefined && isMine(subject)) runs.set(subject, extendRun(runs.get(subject), streamversion));
+  };
+  for (const each of ends)
+    for await (const page of partitionPages(log, topicOf(service), each, watch)) page.forEach(add);
+  return runs;
+}
+
+/** Reads when the first record was appended, for each partition of which retention has deleted earlier ones. */
+async function readRetention(log: Log, topic: string, emptied: number[]): Promise<Map<number, number>> {
+  const since = new Map<number, number>();
+  for (const { partition, first } of await endsOf(log, topic))
+    if (first > 0 && !emptied.includes(partition))
+      since.set(partition, (await log.read(topic, partition, first, 1))[0]?.at ?? Infinity);
+  return since;
+}

@@ -1,0 +1,87 @@
+import type { DatabaseReport } from '../report.ts';
+import type { ConsumerReport, SystemReport, TopicReport } from './report.ts';
+
+/** The most sagas, and the most losses, that the text names. */
+const MAX_NAMED = 20;
+
+/** Whether a recovery leaves something for a person: a loss, or a service that stays held. */
+export function needsPerson({ counts, databases }: SystemReport): boolean {
+  return counts.losses > 0 || databases.some(({ state }) => state === 'held');
+}
+
+/** Formats a report as lines for a terminal. */
+export function formatReport(report: SystemReport): string[] {
+  const { dryRun, needed, counts, losses, sagas } = report;
+  const lost = losses.map(({ service, subject, detail }) => `${service}, ${subject}: ${detail}`);
+  const repaired = sagas.map(
+    ({ service, saga, id, action }) => `${service}.${saga} ${id}: ${action.replace('-', ' ')}`,
+  );
+  const changed = report.databases.filter(({ state }) => state !== 'current');
+  return [
+    ...(needed ? [] : ['Nothing to recover: the databases, the log and the consumers agree. Nothing was changed.']),
+    ...(needed && dryRun ? ['A dry run; nothing was changed. `tradewind recover` would do this:'] : []),
+    ...section('Databases', [
+      ...changed.map(describeDatabase),
+      ...report.rebuilt.map(({ service, what, count }) => `${service}: ${number(count)} ${what} made again`),
+    ]),
+    ...section(
+      'Log',
+      report.topics.map((each) => describeTopic(each, dryRun)),
+    ),
+    ...section('Consumers', report.consumers.map(describeConsumer)),
+    ...section('Sagas', firstOf(repaired, counts.compensated + counts.continued + counts['asked-again'])),
+    ...section('Lost, or for a person to settle', [
+      ...firstOf(lost, counts.losses),
+      ...changed.flatMap(describeUnknown),
+    ]),
+    ...section('Notes', notesOf(report)),
+    ...(needed && !dryRun ? ['Next: `tradewind ledger check --wait 60s`.'] : []),
+  ];
+}
+
+function notesOf({ notes, complete, held, databases, dryRun }: SystemReport): string[] {
+  const stillHeld = databases.filter(({ state }) => state === 'held').map(({ service }) => service);
+  const released = held.filter((service) => !stillHeld.includes(service));
+  return [
+    ...notes,
+    ...(complete ? [] : ['So much is missing that the figures of a dry run are lower bounds.']),
+    ...(released.length > 0 ? [`${dryRun ? 'Would take' : 'Taking'} writes again: ${released.join(', ')}.`] : []),
+    ...stillHeld.map((service) => `${service} takes no write until you run \`tradewind recover --accept-loss\`.`),
+  ];
+}
+
+function describeDatabase({ service, since, recovered: { events, answers } }: DatabaseReport): string {
+  const was = since === undefined ? 'it had none' : `its newest was of ${since}`;
+  return `${service}: ${number(events)} events and ${number(answers)} idempotency keys from the log; ${was}`;
+}
+
+function describeUnknown({ service, knownUntil }: DatabaseReport): string[] {
+  return knownUntil === undefined
+    ? []
+    : [`${service}: a write after ${knownUntil} that was never published has left no trace`];
+}
+
+function describeTopic({ topic, missing, published, replaced }: TopicReport, dryRun: boolean): string {
+  return [
+    `${topic}: ${number(missing)} events were missing`,
+    ...(dryRun ? [] : [`${number(published)} records published`]),
+    ...(replaced.length > 0 ? [`written to since the loss, so filled anew: partition ${replaced.join(', ')}`] : []),
+  ].join('; ');
+}
+
+function describeConsumer({ group, action, since }: ConsumerReport): string {
+  return action === 'rebuilt' ? `${group}: is built again from the whole log` : `${group}: reads again from ${since}`;
+}
+
+function firstOf(lines: string[], all: number): string[] {
+  const shown = lines.slice(0, MAX_NAMED);
+  return all > shown.length ? [...shown, `and ${number(all - shown.length)} more; --json names up to 1,000`] : shown;
+}
+
+function section(title: string, lines: string[]): string[] {
+  return lines.length > 0 ? [title, ...lines.map((line) => `  ${line}`)] : [];
+}
+
+function number(value: number): string {
+  return value.toLocaleString('en');
+}

@@ -1,0 +1,32 @@
+import type { ServicePorts } from '@tradewind/declaration/runtime/create-service.ts';
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import type { PartsOf } from '@tradewind/event-store/relay/publish.ts';
+import { consumersOf, type GroupConsumer } from '../consumers/consumer.ts';
+import type { Publisher } from '../log/survey.ts';
+import type { RecoveryOptions } from '../options.ts';
+import { Run } from '../run.ts';
+
+/** The stores and the consumer groups of a system. */
+export interface Members {
+  publishers: (Publisher & { partsOf: PartsOf | undefined })[];
+  consumers: GroupConsumer[];
+  /** Returns the same ports at each call for a service. */
+  portsOf(service: DeclaredService): ServicePorts;
+}
+
+/** Creates the parts of each service without starting them, to learn how they derive events and keep positions. */
+export function openMembers(options: RecoveryOptions): Members {
+  const { services } = new Run({ ...options, dryRun: false });
+  const portsOf = (wanted: DeclaredService) =>
+    services.find(({ declared }) => declared === wanted)?.ports ?? options.portsOf(wanted);
+  const members: Members = { publishers: [], consumers: [], portsOf };
+  for (const { name: service, declared, ports, parts } of services) {
+    const { store, log } = ports;
+    const created = [...parts.values()];
+    const partsOf = created.find((part) => part?.derivedEvents)?.derivedEvents;
+    if (store && log) members.publishers.push({ service, store, log, partsOf });
+    const stored = created.flatMap((part) => part?.positions ?? []);
+    members.consumers.push(...consumersOf(declared, ports, stored));
+  }
+  return members;
+}

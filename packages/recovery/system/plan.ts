@@ -1,0 +1,88 @@
+import type { Mismatch } from '@tradewind/event-store/continuity/compare.ts';
+import { topicOf } from '@tradewind/messages/names.ts';
+import type { GroupConsumer } from '../consumers/consumer.ts';
+import { INBOX_COVERS_MS, MAX_LAG_MS, type Rewind } from '../consumers/rewind.ts';
+import { needsRefill, type TopicSurvey } from '../log/survey.ts';
+import type { DatabaseReport } from '../report.ts';
+import type { ConsumerReport, TopicReport } from './report.ts';
+
+/** What a look at a system has found. */
+export interface Findings {
+  now: number;
+  databases: DatabaseReport[];
+  /** The survey of each service's topic, by the name of the service. */
+  topics: Map<string, TopicSurvey>;
+  /** Why services have stopped taking writes, by their names. */
+  held: Map<string, Mismatch['type']>;
+  /** The groups that stand beyond the end of a partition. */
+  ahead: string[];
+  /** The services whose consumers a person wants to go back. */
+  asked: readonly string[];
+}
+
+/** What is to happen to one consumer group. */
+export interface ConsumerPlan {
+  consumer: GroupConsumer;
+  /** Whether the consumer forgets all, because its stored positions mean nothing. */
+  rebuilds: boolean;
+  /** Where its group goes in each topic, if it keeps no positions of its own. */
+  rewinds: Rewind[];
+  /** The refilled topics that it reads. */
+  refilled: string[];
+}
+
+/** Decides what happens to each consumer. Those that need nothing are left out. */
+export function planConsumers(consumers: GroupConsumer[], findings: Findings): ConsumerPlan[] {
+  const lost = new Map(
+    [...findings.topics]
+      .filter(([, survey]) => needsRefill(survey))
+      .map(([name, { newest }]) => [topicOf(name), newest.time]),
+  );
+  return consumers.flatMap((consumer): ConsumerPlan[] => {
+    const refilled = consumer.topics.filter((topic) => lost.has(topic));
+    const isAstray = findings.ahead.includes(consumer.group) || findings.asked.includes(consumer.service);
+    // Stored positions go back with their database, so they need nothing when only that was put back.
+    if (consumer.positions)
+      return isAstray || refilled.length > 0 ? [{ consumer, rebuilds: true, rewinds: [], refilled }] : [];
+    const covered = findings.now - INBOX_COVERS_MS;
+    const own = Math.min(isAstray ? covered : Infinity, restoredSince(consumer.service, findings));
+    const rewinds = consumer.topics.flatMap((topic) => {
+      const newest = lost.get(topic);
+      const since = newest === undefined ? own : Math.min(own, covered, newest - MAX_LAG_MS);
+      return since < Infinity ? [{ topic, since: Math.max(0, since), refilled: newest !== undefined }] : [];
+    });
+    return rewinds.length > 0 ? [{ consumer, rebuilds: false, rewinds, refilled }] : [];
+  });
+}
+
+/** Returns the time from which a service may have forgotten what it has read; `Infinity` unless its database went back. */
+function restoredSince(service: string, { databases, held }: Findings): number {
+  const database = databases.find((each) => each.service === service);
+  if (!database || (database.state === 'current' && held.get(service) !== 'store-behind-log')) return Infinity;
+  return database.since === undefined ? 0 : Date.parse(database.since) - MAX_LAG_MS;
+}
+
+export function toConsumerReport({ consumer: { group }, rebuilds, rewinds }: ConsumerPlan): ConsumerReport {
+  if (rebuilds) return { group, action: 'rebuilt' };
+  return { group, action: 'rewound', since: new Date(Math.min(...rewinds.map(({ since }) => since))).toISOString() };
+}
+
+/** Lists the topics that need work. @param published the number of records that each service's topic got. */
+export function toTopicReports({ topics }: Findings, published = new Map<string, number>()): TopicReport[] {
+  return [...topics]
+    .filter(([, survey]) => needsRefill(survey) || !survey.exists)
+    .map(([service, { damaged }]) => ({
+      topic: topicOf(service),
+      missing: damaged.reduce((sum, { missing }) => sum + missing, 0),
+      published: published.get(service) ?? 0,
+      replaced: damaged.filter((each) => each.mustBeReplaced).map(({ partition }) => partition),
+    }));
+}
+
+/** Says what a refilled log means for those that recovery cannot reach. */
+export function notesOf({ topics }: Findings): string[] {
+  if (![...topics.values()].some(needsRefill)) return [];
+  return [
+    'Offsets in a refilled topic have changed. Listeners must read it from its beginning, and skip the ids that they know; cursors of the log over HTTP get 410.',
+  ];
+}

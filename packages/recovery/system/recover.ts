@@ -1,0 +1,165 @@
+import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
+import { beginRecovery, endRecovery, findMismatch } from '@tradewind/event-store/continuity/recovery.ts';
+import { topicOf } from '@tradewind/messages/names.ts';
+import { isAhead } from '../consumers/consumer.ts';
+import { clearParked, relocateParked } from '../consumers/parked.ts';
+import { restoreInbox, rewindGroup } from '../consumers/rewind.ts';
+import { recoverDatabases } from '../databases.ts';
+import { beginRefill, endRefill, fillTopic } from '../log/fill.ts';
+import type { Watch } from '../log/pages.ts';
+import { needsRefill, surveyTopic, type Publisher, type TopicSurvey } from '../log/survey.ts';
+import type { RecoveryOptions, RecoveryProgress } from '../options.ts';
+import type { RecoveryReport } from '../report.ts';
+import { openMembers, type Members } from './members.ts';
+import { notesOf, planConsumers, toConsumerReport, toTopicReports, type ConsumerPlan, type Findings } from './plan.ts';
+import type { SystemReport } from './report.ts';
+
+export interface SystemRecoveryOptions extends Omit<RecoveryOptions, 'onProgress' | 'isAlone'> {
+  /** Services whose consumers go back, and whose views are rebuilt, even if nothing shows that they must. */
+  rewind?: readonly string[] | undefined;
+  /**
+   * Called once there is work to do, before anything is written. When it resolves, no service may run until the
+   * recovery has ended. Without it, none may run from the start.
+   */
+  stopServices?: (() => Promise<void>) | undefined;
+  /** Called before the first change. */
+  onRepair?: (() => void) | undefined;
+  onProgress?: ((progress: SystemProgress) => void) | undefined;
+}
+
+export interface SystemProgress extends Omit<RecoveryProgress, 'phase'> {
+  /** `survey`: the store is compared with its topic. `fill`: the topic is filled. `rewind`: consumers get their places. */
+  phase: RecoveryProgress['phase'] | 'survey' | 'fill' | 'rewind';
+}
+
+/**
+ * Brings the databases of a system up to date from its log, the log from the databases, and the consumers to where they
+ * skip nothing. It first only looks, and changes nothing if all is well. After an interruption it can be run again.
+ */
+export async function recoverSystem(options: SystemRecoveryOptions): Promise<SystemReport> {
+  const recovery = new SystemRecovery(options);
+  const { findings, databases } = await recovery.look();
+  const planned = recovery.report(findings, databases);
+  if (options.dryRun || !planned.needed) return planned;
+  await options.stopServices?.();
+  options.onRepair?.();
+  return recovery.repair(findings);
+}
+
+class SystemRecovery {
+  readonly #options: SystemRecoveryOptions;
+  readonly #members: Members;
+  readonly #clock: ServiceRuntime['clock'];
+
+  constructor(options: SystemRecoveryOptions) {
+    this.#members = openMembers(options);
+    this.#options = { ...options, portsOf: this.#members.portsOf };
+    this.#clock = options.runtime.clock;
+  }
+
+  async look(): Promise<{ findings: Findings; databases: RecoveryReport }> {
+    const { publishers, consumers } = this.#members;
+    const isAlone = !this.#options.dryRun && !this.#options.stopServices;
+    const databases = await recoverDatabases({ ...this.#options, dryRun: true, isAlone });
+    const topics = await this.#survey(publishers);
+    const held: Findings['held'] = new Map();
+    for (const each of publishers) {
+      const mismatch = await findMismatch(each);
+      if (mismatch) held.set(each.service, mismatch.type);
+      // The log has lost records, if only duplicates, so the offsets after them are used twice.
+      if (mismatch?.type === 'log-behind-store') Object.assign(topics.get(each.service) ?? {}, { unfinished: true });
+    }
+    const ahead: string[] = [];
+    for (const each of consumers) if (await isAhead(each)) ahead.push(each.group);
+    const { rewind: asked = [] } = this.#options;
+    return {
+      databases,
+      findings: { now: this.#clock.now(), databases: databases.databases, topics, held, ahead, asked },
+    };
+  }
+
+  report(findings: Findings, databases: RecoveryReport, published?: Map<string, number>): SystemReport {
+    const held = [...findings.held.keys()];
+    const topics = toTopicReports(findings, published);
+    const consumers = planConsumers(this.#members.consumers, findings).map(toConsumerReport);
+    const needed = databases.needed || topics.length + consumers.length + held.length > 0;
+    const dryRun = this.#options.dryRun ?? false;
+    return { ...databases, dryRun, needed, topics, consumers, held, notes: notesOf(findings) };
+  }
+
+  /**
+   * Each step comes before the one that removes the sign that it is needed, so a later run finds whatever is left. The
+   * services that it concerns take no write until the last step, even if they are started.
+   */
+  async repair(found: Findings): Promise<SystemReport> {
+    const { publishers, consumers } = this.#members;
+    for (const { service, log } of publishers) {
+      const { exists, partitions } = found.topics.get(service) ?? {};
+      if (exists === false && partitions)
+        await log.ensureTopics([{ name: topicOf(service), partitions, acceptExisting: true }]);
+    }
+    await this.#hold(found);
+    for (const plan of planConsumers(consumers, { ...found, topics: new Map() })) await this.#place(plan);
+    const databases = await recoverDatabases({ ...this.#options, dryRun: false });
+    // The topic of a held database has events that no store has. It stays as it is, since a newer backup may turn up.
+    const isHeld = (name: string) =>
+      databases.databases.some(({ service, state }) => service === name && state === 'held');
+    const free = publishers.filter(({ service }) => !isHeld(service));
+    const topics = await this.#survey(free);
+    const findings = { ...found, topics };
+    await this.#hold(findings);
+    const published = await this.#fill(topics);
+    for (const plan of planConsumers(consumers, findings)) if (plan.refilled.length > 0) await this.#place(plan);
+    for (const each of free) await endRefill(each, this.#clock.now());
+    for (const each of free) await endRecovery(each);
+    return { ...this.report(findings, databases, published), needed: true };
+  }
+
+  async #survey(publishers: Publisher[]): Promise<Map<string, TopicSurvey>> {
+    const surveys = new Map<string, TopicSurvey>();
+    for (const each of publishers)
+      surveys.set(each.service, await surveyTopic(each, this.#watch('survey', each.service)));
+    return surveys;
+  }
+
+  /** Marks the stores of the services that the repair concerns. */
+  async #hold(findings: Findings): Promise<void> {
+    const concerned = new Set([
+      ...findings.databases.filter(({ state }) => state !== 'current').map(({ service }) => service),
+      ...planConsumers(this.#members.consumers, findings).map(({ consumer }) => consumer.service),
+    ]);
+    for (const each of this.#members.publishers) {
+      const survey = findings.topics.get(each.service);
+      const isRefilled = survey !== undefined && needsRefill(survey);
+      if (isRefilled) await beginRefill(each, this.#clock.now());
+      if (isRefilled || concerned.has(each.service)) await beginRecovery(each.store);
+    }
+  }
+
+  async #fill(surveys: Map<string, TopicSurvey>): Promise<Map<string, number>> {
+    const published = new Map<string, number>();
+    for (const each of this.#members.publishers) {
+      const survey = surveys.get(each.service);
+      if (survey && needsRefill(survey))
+        published.set(each.service, await fillTopic(each, survey, this.#watch('fill', each.service)));
+    }
+    return published;
+  }
+
+  async #place({ consumer, rebuilds, rewinds, refilled }: ConsumerPlan): Promise<void> {
+    const watch = this.#watch('rewind', consumer.service);
+    if (rebuilds) await clearParked(consumer);
+    // A consumer that was ahead may have dropped records whose offsets will be used again.
+    for (const topic of rebuilds ? consumer.topics : refilled) await relocateParked(consumer, topic, watch);
+    if (rebuilds) await consumer.positions?.forget();
+    const since = Math.min(...rewinds.map((each) => each.since));
+    if (refilled.length === 0) await restoreInbox(consumer, since, watch);
+    for (const rewind of rewinds) await rewindGroup(consumer, rewind, { ...watch, clock: this.#clock });
+  }
+
+  #watch(phase: SystemProgress['phase'], service: string): Watch {
+    const { signal, onProgress } = this.#options;
+    let done = 0;
+    return { signal, onPage: (size) => onProgress?.({ phase, service, done: (done += size) }) };
+  }
+}

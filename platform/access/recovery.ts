@@ -1,0 +1,107 @@
+import { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
+import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
+import { systemLogger } from '@tradewind/chassis/system/logger.ts';
+import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
+import { accessOf, taskTopologyOf } from '@tradewind/declaration/access.ts';
+import { defaultsOf, readSettings, type ServicePorts } from '@tradewind/declaration/runtime/create-service.ts';
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import type { System } from '@tradewind/declaration/system.ts';
+import { recoverSystem, type SystemRecoveryOptions } from '@tradewind/recovery/system/recover.ts';
+import type { SystemReport } from '@tradewind/recovery/system/report.ts';
+import { openStorage } from '@tradewind/service-runner/open-storage.ts';
+import { ServiceResources } from '@tradewind/service-runner/resources.ts';
+import { Registry } from 'prom-client';
+import { openBrokers, requireDatabaseUrl, type BrokerConnections } from './brokers.ts';
+import type { ConnectionInfo } from './connection-info.ts';
+import { databasesOf } from './databases.ts';
+import type { Environment } from './local-config.ts';
+
+/** The key of the advisory lock that a recovery holds in a system's first database. The number is arbitrary. */
+export const RECOVERY_LOCK = 1_702_260_401;
+
+/** How to connect with the rights of a service. Its `operator` may also write and truncate every topic. */
+export type OwnerAccess = (service: string) => ConnectionInfo;
+
+export type RecoveryRequest = Omit<SystemRecoveryOptions, 'system' | 'runtime' | 'portsOf' | 'settingsOf'> & {
+  /** The environment with the settings of the services. */
+  env: Environment;
+};
+
+/**
+ * Recovers a platform through connections of its own.
+ * @throws Error in one line if another recovery runs
+ */
+export async function recoverPlatform(
+  system: System,
+  accessAs: OwnerAccess,
+  { env, ...request }: RecoveryRequest,
+): Promise<SystemReport> {
+  const runtime = { clock, random, logger: systemLogger({ level: 'silent' }) };
+  const noRetry = { ...runtime, until: 0, signal: AbortSignal.abort() };
+  const resources = new ServiceResources('recover', { ...runtime, metrics: new Registry() }, noRetry);
+  const settingsOf = (declared: DeclaredService) => readGivenSettings(declared, env);
+  try {
+    const [first] = databasesOf(system);
+    if (first && !request.dryRun) {
+      const url = requireDatabaseUrl(accessAs(first.owner).databases, first.name);
+      if (!(await resources.openDatabase(url, tryLock)).isLocked)
+        throw new Error('another `tradewind recover` is running on this platform; wait until it has ended');
+    }
+    const brokersOf = shareBrokers(system, accessAs, resources);
+    const ports = new Map<DeclaredService, ServicePorts>();
+    for (const declared of system.services) {
+      const access = accessOf(declared);
+      const { databases } = accessAs(declared.name);
+      const url = (variable: string) => requireDatabaseUrl(databases, access.databases[variable] ?? variable);
+      const own = new ServiceResources(declared.name, { ...runtime, metrics: new Registry() }, noRetry);
+      await resources.open(declared.name, () => Promise.resolve(own));
+      // A port without a database leads to the world outside, which a recovery leaves alone.
+      const stored = { ...declared, ports: declared.ports.filter(({ database }) => database) };
+      const storage = await openStorage(stored, { url, settings: settingsOf(declared), embedded: true }, own);
+      const { log, tasks } = await brokersOf(declared);
+      ports.set(declared, { ...storage, wakeup: own.wakeup, log: access.log && log, tasks: access.tasks && tasks });
+    }
+    const portsOf = (declared: DeclaredService) => ports.get(declared) ?? { wakeup: resources.wakeup };
+    const options = { ...request, system, runtime, portsOf, settingsOf };
+    const { stopServices, dryRun } = request;
+    if (!stopServices && !dryRun) await declareQueues(ports);
+    return await recoverSystem(
+      stopServices ? { ...options, stopServices: () => stopServices().then(() => declareQueues(ports)) } : options,
+    );
+  } finally {
+    await resources.close();
+  }
+}
+
+/** Gives a work queue that was lost its queues back. A client of RabbitMQ also counts only those that it has declared. */
+async function declareQueues(ports: Map<DeclaredService, ServicePorts>): Promise<void> {
+  for (const [declared, { tasks }] of ports) await tasks?.declare(taskTopologyOf(declared));
+}
+
+/** Reads the settings that are given. A required one may be missing, since it is for a port that is not opened. */
+function readGivenSettings(declared: DeclaredService, env: Environment) {
+  const settings = Object.fromEntries(Object.entries(declared.settings).filter(([name]) => env[name]));
+  return { ...defaultsOf(declared), ...readSettings({ ...declared, settings }, env) };
+}
+
+/** Opens the brokers once for each user. A service without a user of the work queue gets the connections of another. */
+function shareBrokers({ services }: System, accessAs: OwnerAccess, resources: ServiceResources) {
+  const opened = new Map<string, BrokerConnections>();
+  return async (declared: DeclaredService): Promise<BrokerConnections> => {
+    const { name } = [declared, ...services].find((each) => accessOf(each).tasks) ?? declared;
+    const reach = accessAs(name);
+    const user = reach.topology === 'embedded' ? '' : name;
+    const brokers = opened.get(user) ?? (await resources.open('the brokers', () => openBrokers(reach)));
+    opened.set(user, brokers);
+    return brokers;
+  };
+}
+
+/** Takes the lock on a connection of its own, so that it ends with this process. */
+async function tryLock(url: string): Promise<{ isLocked: boolean; close(): Promise<void> }> {
+  const client = new PostgresClient({ url, queryTimeoutMs: 10_000 });
+  client.on('error', () => undefined);
+  await client.connect();
+  const { rows } = await client.query<{ locked: boolean }>(`select pg_try_advisory_lock(${RECOVERY_LOCK}) as locked`);
+  return { isLocked: rows[0]?.locked === true, close: () => client.end() };
+}

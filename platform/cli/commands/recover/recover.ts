@@ -1,0 +1,120 @@
+import { escapeControls } from '@tradewind/access/escape-controls.ts';
+import type { System } from '@tradewind/declaration/system.ts';
+import { createProgress } from '@tradewind/client/progress.ts';
+import { formatReport, needsPerson } from '@tradewind/recovery/system/format.ts';
+import type { SystemProgress } from '@tradewind/recovery/system/recover.ts';
+import type { Command } from 'commander';
+import { addCommand } from '../../command-help.ts';
+import { formatNumber } from '../../number-format.ts';
+import {
+  firstLine,
+  INTERRUPTED,
+  UncertainOutcome,
+  UserError,
+  writeResult,
+  type CommandContext,
+} from '../../terminal.ts';
+import { NOT_DONE, recoverInCluster } from './in-cluster.ts';
+import { findSite, ServicesRun, type Site } from './site.ts';
+
+interface Options {
+  dryRun?: true;
+  acceptLoss?: true;
+  rewind?: string[];
+  servicesStopped?: true;
+  json?: true;
+}
+
+const PHASES: Record<SystemProgress['phase'], string> = {
+  events: 'comparing the log with the database',
+  sagas: 'comparing the sagas with their effects',
+  survey: 'comparing the database with the log',
+  fill: 'filling the log',
+  rewind: 'finding the places of its consumers',
+};
+
+/** `tradewind recover`: repairs a platform after a database or the log was put back or lost. */
+export function recover(program: Command, context: CommandContext): void {
+  addCommand(program, 'recover [file]', {
+    summary: 'repair the platform after a database or the log was put back or lost',
+    description:
+      'Brings each database up to date from the log, fills a lost log from the databases, and sends consumers back. It first only looks, and changes nothing if all is well. ' +
+      'Otherwise it stops all services, repairs, and starts them again. It also works on the data folder of a stopped platform; the file then declares its system, as for `start`.',
+    examples: ['recover --dry-run', 'recover', 'recover --rewind orders'],
+    exits: {
+      0: 'there was nothing to recover, or all is recovered',
+      1: 'all that can be is recovered, but something is lost or needs a person',
+      [NOT_DONE]:
+        'there is something to recover, and nothing changed: a dry run, or the services must be stopped first',
+      4: 'it failed midway; run it again, and it goes on',
+      [INTERRUPTED]: 'Ctrl-C ended it; run it again, and it goes on',
+    },
+  })
+    .option('--dry-run', 'only say what it would do; the services go on')
+    .option('--accept-loss', 'let a service go on although the log no longer has events that its database lacks')
+    .option('--rewind <service...>', 'send the consumers of these services back and rebuild their views, in any case')
+    .option('--services-stopped', 'with --topology environment, where this command cannot stop them: no service runs')
+    .action(async (file: string | undefined, options: Options, command: Command) => {
+      const site = await findSite(command, context, { file, servicesStopped: options.servicesStopped });
+      if ('cluster' in site) return recoverInCluster(site.cluster, options, context);
+      try {
+        requireServices(site.system, options.rewind);
+        await recoverAt(site, options, context);
+      } finally {
+        await site.close();
+      }
+    });
+}
+
+function requireServices({ services }: System, names: string[] = []): void {
+  const readers = services.filter(({ needs }) => needs.groups.length > 0).map(({ name }) => name);
+  const stray = names.find((name) => !readers.includes(name));
+  if (stray !== undefined)
+    throw new UserError(
+      `--rewind: ${stray} is no service that reads the log; those are: ${readers.join(', ') || 'none'}`,
+    );
+}
+
+async function recoverAt(
+  site: Site,
+  { json, dryRun, acceptLoss, rewind }: Options,
+  context: CommandContext,
+): Promise<void> {
+  // This module is slow to load, so it is imported lazily to keep `--help` fast.
+  const { recoverPlatform } = await import('@tradewind/access/recovery.ts');
+  const signal = context.interrupted();
+  const shown = createProgress(context.screen);
+  const { services } = site;
+  const progress = { isPaused: false, hasBegun: false };
+  const stopServices = async () => {
+    progress.isPaused = true;
+    await services?.pause();
+    shown.say('The services are stopped until the recovery ends.');
+  };
+  try {
+    const report = await recoverPlatform(site.system, site.access, {
+      dryRun,
+      acceptLoss,
+      rewind,
+      signal,
+      env: context.env,
+      stopServices: services && stopServices,
+      onRepair: () => (progress.hasBegun = true),
+      onProgress: ({ service, phase, done }) => shown.show(`${service}: ${PHASES[phase]}, ${formatNumber(done)} read`),
+    }).finally(() => shown.end());
+    writeResult(context, json, report, () => formatReport(report).map(escapeControls).join('\n'));
+    context.exit(dryRun && report.needed ? NOT_DONE : Number(needsPerson(report)));
+  } catch (error) {
+    if (signal.aborted) return context.exit(INTERRUPTED);
+    throw explain(error, progress.hasBegun);
+  } finally {
+    if (progress.isPaused) await services?.resume();
+  }
+}
+
+function explain(error: unknown, hasBegun: boolean): unknown {
+  if (error instanceof ServicesRun) return new UncertainOutcome(error.message, NOT_DONE);
+  return hasBegun
+    ? new UncertainOutcome(`the recovery is not whole: ${firstLine(error)}; run it again, and it goes on`)
+    : error;
+}

@@ -1,0 +1,90 @@
+import { existsSync } from 'node:fs';
+import path from 'node:path';
+import { lockDataFolder, systemOf } from '@tradewind/access/data-folder.ts';
+import { requestPauses, type Pausable } from '@tradewind/access/pause.ts';
+import type { OwnerAccess } from '@tradewind/access/recovery.ts';
+import type { System } from '@tradewind/declaration/system.ts';
+import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
+import type { Command } from 'commander';
+import { dataFolder, readLocalPlatform, type LocalPlatform } from '../../local-platform.ts';
+import { chooseSystemFile, loadSystemAt, loadSystemOf } from '../../system-file.ts';
+import { resolveTarget } from '../../target.ts';
+import { UserError, type CommandContext } from '../../terminal.ts';
+
+/** A platform that this process can recover. */
+export interface Site {
+  system: System;
+  access: OwnerAccess;
+  /** Stops and starts its services; undefined if none runs. */
+  services?: Pausable | undefined;
+  close(): Promise<void>;
+}
+
+/** There is something to recover, and this process cannot stop the services. */
+export class ServicesRun extends Error {
+  override readonly name = 'ServicesRun';
+}
+
+const nothing = () => Promise.resolve();
+
+/**
+ * Finds the platform that the options name. Unlike other commands, this one also takes a data folder on which none runs.
+ * @throws UserError
+ */
+export async function findSite(
+  command: Command,
+  context: CommandContext,
+  { file, servicesStopped }: { file: string | undefined; servicesStopped: true | undefined },
+): Promise<Site | { cluster: Cluster }> {
+  const { data, topology = context.env.TOPOLOGY || 'embedded' } = command.optsWithGlobals<Record<string, string>>();
+  if (['embedded', 'compose'].includes(topology) && !readLocalPlatform(data, context.env))
+    return openStopped(dataFolder(data, context.env), { file, topology }, context);
+  const place = resolveTarget(command, context);
+  if (file !== undefined) throw new UserError('a running platform says which system it has: leave the file out');
+  if (place.type === 'kubernetes') return place;
+  const system = await loadSystemOf(place, context);
+  if (place.type === 'folder') return openRunning(system, place.platform, context);
+  const { readOwnerAccess } = await import('@tradewind/kubernetes/connection-info.ts');
+  const { databasesOf } = await import('@tradewind/access/databases.ts');
+  const refuse = () =>
+    Promise.reject(new ServicesRun('there is something to recover: stop all services, then add --services-stopped'));
+  const services = servicesStopped ? undefined : { pause: refuse, resume: nothing };
+  return { system, access: readOwnerAccess(databasesOf(system), context.env), services, close: nothing };
+}
+
+async function openRunning(system: System, platform: LocalPlatform, context: CommandContext): Promise<Site> {
+  const services = requestPauses(platform.folder, platform.pid, context.interrupted());
+  if (platform.topology === 'embedded') return { system, access: () => platform, services, close: nothing };
+  const { announcedPorts, composeOwnerAccess } = await import('@tradewind/compose/servers/owner-access.ts');
+  const access = composeOwnerAccess(system, platform.folder, announcedPorts(platform));
+  return { system, access, services, close: nothing };
+}
+
+/** Locks a data folder, so that no platform starts on it meanwhile. An embedded one gets its PostgreSQL started. */
+async function openStopped(
+  folder: string,
+  { file, topology }: { file: string | undefined; topology: string },
+  { edition, env, err }: CommandContext,
+): Promise<Site> {
+  if (systemOf(folder) === undefined)
+    throw new UserError(`${folder} has no data of a platform; name its folder with --data`);
+  const system = await loadSystemAt(chooseSystemFile(file) ?? edition.system.file, edition);
+  const isCompose = existsSync(path.join(folder, 'compose'));
+  if (isCompose && (topology === 'compose' || !existsSync(path.join(folder, 'postgres')))) {
+    const { composeOwnerAccess } = await import('@tradewind/compose/servers/owner-access.ts');
+    const { composeConfig } = await import('@tradewind/compose/config.ts');
+    const access = composeOwnerAccess(system, folder, composeConfig(system, env).ports);
+    const { release } = lockDataFolder(folder, system.name);
+    return { system, access, close: async () => release() };
+  }
+  const { openHost } = await import('@tradewind/embedded/host.ts');
+  const { embeddedDatabasesOf } = await import('@tradewind/access/databases.ts');
+  const host = await openHost({ data: folder, system: system.name, port: 0, say: err });
+  try {
+    const databases = await host.openDatabases(embeddedDatabasesOf(system));
+    return { system, access: () => ({ topology: 'embedded', databases }), close: () => host.close() };
+  } catch (error) {
+    await host.close();
+    throw error;
+  }
+}

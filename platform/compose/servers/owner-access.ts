@@ -1,0 +1,37 @@
+import path from 'node:path';
+import type { ConnectionInfo } from '@tradewind/access/connection-info.ts';
+import { databasesOf } from '@tradewind/access/databases.ts';
+import type { OwnerAccess } from '@tradewind/access/recovery.ts';
+import type { System } from '@tradewind/declaration/system.ts';
+import { createServerAccess } from './access.ts';
+import { openPasswords } from './accounts.ts';
+import type { ServerPorts } from './docker.ts';
+
+/**
+ * Connects as each service, and to Kafka as its administrator. The passwords are in a folder that only the owner of the
+ * data folder can read; the console and the other commands never get them.
+ */
+export function composeOwnerAccess(system: System, dataFolder: string, ports: ServerPorts): OwnerAccess {
+  const folder = path.join(dataFolder, 'compose');
+  const generated = { passwords: openPasswords(folder, []), caFile: path.join(folder, 'ca.pem') };
+  const { database, brokers } = createServerAccess(generated, ports);
+  const databases = Object.fromEntries(databasesOf(system).map(({ name, owner }) => [name, database(name, owner)]));
+  return (service) => {
+    const operator = { kafka: brokers('admin').kafka, rabbitmq: { ...brokers(service).rabbitmq, management: '' } };
+    return { topology: 'compose', databases, operator, ledger: operator };
+  };
+}
+
+/** Reads the ports of the servers from what a running platform has announced. */
+export function announcedPorts({
+  databases,
+  operator,
+}: Exclude<ConnectionInfo, { topology: 'embedded' }>): ServerPorts {
+  const portOf = (url = '') => Number(URL.parse(url)?.port);
+  return {
+    postgres: portOf(Object.values(databases)[0]),
+    kafka: portOf(`kafka://${operator.kafka.brokers[0]}`),
+    rabbitmq: portOf(operator.rabbitmq.url),
+    management: portOf(operator.rabbitmq.management),
+  };
+}

@@ -1,0 +1,24 @@
+import { grantPauses } from '@tradewind/access/pause.ts';
+import type { RunningServices } from '@tradewind/access/platform.ts';
+import { startInOneProcess, type OneProcessOptions } from './one-process.ts';
+
+/**
+ * Starts a system in this process, and grants the pauses that a command asks for. A pause stops the gateway too, and all
+ * start again on the ports that they had.
+ */
+export async function startPausable(options: OneProcessOptions, say: (line: string) => void): Promise<RunningServices> {
+  let running = await startInOneProcess(options);
+  const { origin, admin } = running;
+  const portOf = (url = '') => Number(new URL(url).port);
+  const ports = { port: portOf(origin), adminPort: portOf(admin.platform) };
+  const resume = async () => void (running = await startInOneProcess({ ...options, ...ports }));
+  const pauses = grantPauses(options.folder, { pause: () => running.stop(), resume }, say);
+  return {
+    origin,
+    admin,
+    token: (subject) => running.token(subject),
+    status: () => running.status(),
+    checkLedger: (...all) => running.checkLedger(...all),
+    stop: () => pauses.stop().then(() => running.stop()),
+  };
+}

@@ -1,0 +1,265 @@
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { part } from '@tradewind/declaration/parts/custom.ts';
+import { service, type DeclaredService } from '@tradewind/declaration/service.ts';
+import { storeErrors } from '@tradewind/event-store/port.ts';
+import { broken, InnTestBed } from '@tradewind/ledger/contract/inn-test-bed.ts';
+import { rooms, roomService, services } from '@tradewind/ledger/contract/inn.ts';
+import { DurableLog } from '@tradewind/log/memory/durable.ts';
+import { memoryLog } from '@tradewind/log/memory/log.ts';
+import type { Log, LogRecord } from '@tradewind/log/port.ts';
+import { contract } from '@tradewind/messages/contract.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { lastPosition } from '@tradewind/recovery/log/pages.ts';
+import { surveyTopic } from '@tradewind/recovery/log/survey.ts';
+import { formatReport } from '@tradewind/recovery/system/format.ts';
+import { recoverSystem, type SystemRecoveryOptions } from '@tradewind/recovery/system/recover.ts';
+import { pino } from 'pino';
+import { Registry } from 'prom-client';
+
+const ROOMS = 'tradewind.rooms';
+const DAY_MS = 24 * 3_600_000;
+let bed: InnTestBed;
+let log: Log;
+
+beforeEach(() => {
+  bed = new InnTestBed();
+  log = memoryLog({ clock: bed.clock, durable: bed.memory.log });
+});
+afterEach(() => bed.stop());
+
+const runtimeOf = () => ({
+  clock: bed.clock,
+  random: bed.random,
+  logger: pino({ level: 'silent' }),
+  metrics: new Registry(),
+});
+const portsOf = (declared: DeclaredService) => bed.memory.portsOf(declared, runtimeOf());
+const recover = (options: Partial<SystemRecoveryOptions> = {}) =>
+  recoverSystem({ system: bed.system, runtime: runtimeOf(), portsOf, stopServices: () => bed.stop(), ...options });
+const book = async (...ids: string[]) => {
+  for (const id of ids) await bed.book(id, id.startsWith('haunted') ? 'haunted' : `room-${id.at(-1)}`);
+  await bed.settle();
+};
+const recordsOf = async (topic: string): Promise<LogRecord[]> =>
+  (await Promise.all((await log.ends(topic)).map(({ partition }) => log.read(topic, partition, 0, 10_000)))).flat();
+const idsOf = async (topic: string) => (await recordsOf(topic)).map(({ envelope }) => envelope.id);
+
+/** Loses the log with its groups. With `anew`, empty topics take the place of the lost ones. */
+async function loseLog({ anew = true } = {}): Promise<void> {
+  const names = [...bed.memory.log.topics.keys()];
+  Object.assign(bed.memory.log, new DurableLog());
+  if (anew) await log.ensureTopics(names.map((name) => ({ name, partitions: 4 })));
+}
+
+/** Starts the inn again, has it take a booking, and asks the ledger. */
+async function expectWhole(): Promise<void> {
+  await bed.open();
+  await bed.book('later', 'attic');
+  expect(broken(await bed.settle())).toEqual({});
+  expect(bed.happened('bookings').at(-1)).toBe('confirmed');
+  expect(await recover()).toMatchObject({ needed: false });
+}
+
+describe('an inn with bookings', () => {
+  beforeEach(async () => {
+    await bed.open();
+    await book('a1', 'b1', 'poor2', 'c2', 'd3', 'e4', 'f5');
+  });
+
+  test('is left alone while all is well, and so are the events that wait for the relay', async () => {
+    const { store } = bed.replica('rooms').ports;
+    const stopServices = () => Promise.reject(new Error('nothing must be stopped'));
+    expect(formatReport(await recover({ stopServices }))).toEqual([expect.stringContaining('Nothing to recover')]);
+    await bed.stop();
+    const [last] = bed.stored('rooms').slice(-1) as [Envelope];
+    await store?.append([{ stream: last.subject, expected: 'any', events: [{ ...last, id: 'waits' }] }]);
+    const survey = await surveyTopic({ service: 'rooms', store: store!, log }, {}, 2);
+    expect(survey.damaged).toEqual([]);
+    expect(await lastPosition(store!)).toBe(bed.memory.of('rooms').store.events.at(-1)?.position);
+  });
+
+  test('gets a lost log back as it was, and no saga acts twice; a dry run only says so', async () => {
+    await bed.stop();
+    const [ids, stored] = [await idsOf(ROOMS), bed.stored('bookings').length];
+    await loseLog({ anew: false });
+    const dry = await recover({ dryRun: true });
+    expect(dry.topics).toContainEqual({ topic: ROOMS, missing: ids.length, published: 0, replaced: [] });
+    expect(dry.consumers).toContainEqual({ group: 'desk.view.latest.v1', action: 'rebuilt' });
+    expect(bed.memory.log.topics.size).toBe(0);
+    expect((await recover()).topics).toContainEqual({
+      topic: ROOMS,
+      missing: ids.length,
+      published: ids.length,
+      replaced: [],
+    });
+    expect(await idsOf(ROOMS)).toEqual(ids);
+    await bed.open();
+    await bed.settle();
+    expect(bed.stored('bookings')).toHaveLength(stored);
+    await bed.stop();
+    await expectWhole();
+  });
+
+  test('has its streams in order again if the new log was written to, wherever the recovery is interrupted', async () => {
+    await bed.stop();
+    const ids = await idsOf(ROOMS);
+    const latest = bed.stored('rooms').slice(-3);
+    for (let pages = 0, done = false; !done; pages += 3) {
+      await loseLog();
+      await log.publish(
+        ROOMS,
+        latest.map((envelope) => ({ key: envelope.partitionkey, envelope })),
+      );
+      const interruption = new AbortController();
+      let left = pages;
+      const onProgress = ({ phase }: { phase: string }) =>
+        ['fill', 'rewind'].includes(phase) && left-- === 0 && interruption.abort();
+      done = await recover({ signal: interruption.signal, onProgress }).then(Boolean, () => false);
+      await recover();
+      expect(await idsOf(ROOMS)).toEqual(ids);
+    }
+    await expectWhole();
+  });
+
+  test('gets only the end of a log that was put back, and refuses the cursors of before', async () => {
+    const read = (query = '') => bed.request(bed.replica('rooms'), `GET /log/rooms?limit=1${query}`);
+    const { nextCursor } = (await read()).body;
+    await bed.stop();
+    const ids = await idsOf(ROOMS);
+    const cut = bed.memory.log.topic(ROOMS).partitions.filter(({ records }) => records.length > 1);
+    for (const { records } of cut) records.pop();
+    expect((await recover()).topics).toEqual([
+      { topic: ROOMS, missing: cut.length, published: cut.length, replaced: [] },
+    ]);
+    expect(await idsOf(ROOMS)).toEqual(ids);
+    await expectWhole();
+    expect(await read(`&cursor=${String(nextCursor)}`)).toMatchObject({ status: 410, body: { code: 'cursor-gone' } });
+    expect((await read(`&cursor=${String((await read()).body.nextCursor)}`)).status).toBe(200);
+  });
+
+  test('does not take retention for a loss, but still finds a loss behind it', async () => {
+    await bed.stop();
+    await bed.clock.sleep(DAY_MS);
+    for (const { partition, next } of await log.ends(ROOMS)) await log.truncate(ROOMS, partition, next);
+    expect(await recover()).toMatchObject({ needed: false });
+    await bed.open();
+    for (let times = 0; times < 2; times += 1) await bed.clean('room-1').then(() => bed.clock.sleep(2_000));
+    await bed.stop();
+    expect(await recover()).toMatchObject({ needed: false });
+    bed.memory.log
+      .topic(ROOMS)
+      .partitions.find(({ records }) => records.length > 0)
+      ?.records.pop();
+    expect((await recover()).topics).toEqual([{ topic: ROOMS, missing: 1, published: 1, replaced: [] }]);
+  });
+
+  test('keeps a dropped record dropped at its new offset, and skips no other for it', async () => {
+    const group = 'desk.view.latest.v1';
+    const { lot } = bed.replica('desk').ports;
+    const duplicates = bed.stored('rooms').map((envelope) => ({ key: envelope.partitionkey, envelope }));
+    await log.publish(ROOMS, duplicates);
+    await bed.book('haunted', 'haunted');
+    await bed.clock.until(async () => (await lot!.standing(group)).records > 0);
+    const [parked] = await lot!.list(group, { limit: 1 });
+    await lot!.drop(group, parked!.id, { by: 'olga', reason: 'haunted', at: 0 });
+    await bed.clock.sleep(2_000);
+    await bed.stop();
+    await loseLog();
+    await recover();
+    const { partition, offset } = (await recordsOf(ROOMS)).find(({ envelope }) => envelope.id === parked!.envelope.id)!;
+    expect(offset).not.toBe(parked!.offset);
+    expect(await lot!.aside(group)).toMatchObject([{ partition, offset, state: 'dropped' }]);
+  });
+
+  test('rebuilds a view that is ahead of the log, and moves no other consumer', async () => {
+    await bed.stop();
+    const billing = (await recordsOf('tradewind.billing')).at(-1)!;
+    await log.publish('tradewind.billing', [billing]);
+    await bed.open(services.slice(-1));
+    await bed.clock.sleep(2_000);
+    await bed.stop();
+    bed.memory.log.partition(billing).records.pop();
+    expect((await recover()).consumers).toEqual([{ group: 'desk.view.latest.v1', action: 'rebuilt' }]);
+    await expectWhole();
+  });
+});
+
+describe('a hand-written consumer that counts cleanings by its inbox', () => {
+  const tally = contract('tally');
+  const counter = service(tally, [
+    part({
+      store: true,
+      reads: [rooms.Cleaned],
+      groups: [{ name: 'tally' }],
+      create: ({ store, log: own, runtime }) => ({
+        derivedEvents: ({ envelope }) => [
+          { ...envelope, streamversion: undefined, id: `${envelope.id}-1`, type: 'echo.v1' },
+        ],
+        async start() {
+          const count = ({ envelope }: LogRecord) => {
+            const time = new Date(runtime.clock.now()).toISOString();
+            const event = {
+              ...envelope,
+              id: runtime.random.id(),
+              source: '/tradewind/tally',
+              partitionkey: 'all',
+              causationid: envelope.id,
+              time,
+            };
+            return store
+              .append([{ stream: 'count', expected: 'any', events: [event] }], {
+                inbox: { consumer: 'tally', messageId: envelope.id },
+              })
+              .catch((error: unknown) => (storeErrors.is(error, 'already-handled') ? [] : Promise.reject(error)));
+          };
+          return [
+            await own.subscribe(
+              { group: 'tally', topics: [ROOMS] },
+              async (batch) => void (await Promise.all(batch.map(count))),
+            ),
+          ];
+        },
+      }),
+    }),
+  ]);
+  const system = { services: [roomService, counter] };
+  const run = async (cleanings: number) => {
+    await bed.open(system.services);
+    for (let n = 0; n < cleanings; n += 1) await bed.clean('room-1');
+    await bed.clock.sleep(3_000);
+    await bed.stop();
+  };
+
+  test.each([2, 30])(
+    'counts none twice after a lost log, %d days after the last, with pruned inbox rows',
+    async (days) => {
+      await run(2);
+      await bed.clock.sleep(10 * DAY_MS);
+      await run(3);
+      await bed.clock.sleep(days * DAY_MS);
+      await portsOf(counter).store?.prune({ inbox: bed.clock.now() - 7 * DAY_MS, answers: 0 });
+      const published = await idsOf('tradewind.tally');
+      await loseLog();
+      await recover({ system });
+      expect(await idsOf('tradewind.tally')).toEqual(published);
+      await run(1);
+      expect(bed.stored('tally')).toHaveLength(6);
+    },
+  );
+
+  test('misses none when its database goes back and its offsets do not', async () => {
+    await run(2);
+    const { store } = bed.memory.of('tally');
+    const saved = structuredClone({ ...store });
+    await run(1);
+    // The last two counts were never published, so the log cannot give them back.
+    const published = bed.memory.log.topic('tradewind.tally').partitions.map(({ records }) => records.length);
+    await run(2);
+    bed.memory.log.topic('tradewind.tally').partitions.forEach(({ records }, at) => records.splice(published[at] ?? 0));
+    Object.assign(store, saved);
+    expect((await recover({ system })).consumers).toMatchObject([{ group: 'tally', action: 'rewound' }]);
+    await run(0);
+    expect(new Set(bed.stored('tally').map(({ causationid }) => causationid)).size).toBe(5);
+    expect(bed.stored('tally')).toHaveLength(5);
+  });
+});
