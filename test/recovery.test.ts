@@ -242,9 +242,10 @@ describe('the shop', () => {
     bed.withholds = of('orders');
     await bed.place('lost', { mug: 1 });
     await bed.clock.until(() => bed.stored('orders').filter(is('ended')).length === 2);
+    await bed.clock.sleep(100);
     await putBack();
     const report = await bed.recover();
-    expect([repairs(report), losses(report)]).toEqual([[], ['not-undone saga-lost']]);
+    expect([repairs(report), losses(report)]).toEqual([[], ['not-undone saga-lost', 'outside order-lost']]);
   });
 
   test.each([
@@ -359,16 +360,19 @@ describe('the shop', () => {
 
   const seeds = Array.from({ length: Number(process.env['RECOVERY_SEEDS'] ?? 6) }, (_, n) => n + 1);
   test.each(seeds)(
-    'seed %i: any databases go back to any moment, the recovery dies at any write, and the ledger holds',
+    'seed %i: any databases go back to any moment, the recovery dies at any write, and only what it names breaks the ledger',
     async (seed) => {
       const random = seededRandom(seed);
       const below = (limit: number) => Math.floor(random.next() * limit);
       await open();
       const chosen = STORES.filter((_, at) => at === seed % STORES.length || below(3) === 0);
       const saveAt = chosen.map(() => below(12));
+      const unpublishedFrom = 6 + below(8);
+      const cut = chosen.filter(() => below(3) > 0);
       const putBack: (() => Promise<void>)[] = [];
       for (let n = 0; n < 12; n += 1) {
         putBack.push(...chosen.filter((_, at) => saveAt[at] === n).map((name) => bed.save(name)));
+        if (n === unpublishedFrom) bed.withholds = (event) => cut.some((name) => of(name)(event));
         await bed.place(`o${n}`, { tea: 1 + below(3) }, below(3) === 0 ? 'card-declined' : 'card-ok');
         await bed.clock.sleep(below(12));
         if (below(5) === 0) await bed.call(`POST /orders/o${n}/cancel`);
@@ -377,8 +381,11 @@ describe('the shop', () => {
 
       for (let writes = below(4); await bed.crashAfter(writes);) writes += 1 + below(3);
       const report = await bed.recover();
-      expect(report.losses.filter(({ kind }) => kind !== 'saga')).toEqual([]);
-      expect(await bed.settle()).toEqual({});
+      const named = report.losses.filter(({ kind }) => kind !== 'saga');
+      for (const loss of named) expect(loss.detail).toMatch(/it had been confirmed|The customer was told/);
+      await bed.settle();
+      const broken = (await bed.ledger()).invariants.flatMap(({ breaches }) => breaches.first);
+      expect(broken.filter(({ subject }) => !named.some((loss) => loss.subject.endsWith(subject.replace('order-', '-'))))).toEqual([]);
     },
   );
 });

@@ -1,5 +1,6 @@
 import { BloomFilter } from '@tradewind/chassis/bloom-filter.ts';
 import { decodeEvent, decodeEventName } from '@tradewind/contracts/codec.ts';
+import { streamName } from '@tradewind/contracts/ids.ts';
 import type { Review } from '@tradewind/declaration/recovery.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { Notification } from './domain/notification.ts';
@@ -9,31 +10,38 @@ import type { NotificationCursor, NotificationModel } from './model/port.ts';
 const PAGE = 1_000;
 
 /**
- * Stores the notifications that the events of orders call for, and the model lacks since its database went back. They
- * are not sent again. One whose message still waits in a queue is sent when that is handled.
+ * Compares the notifications with the events of orders. Those that the model lacks, since its database went back, are
+ * stored and not sent again; one whose message still waits in a queue is sent when that is handled. Those whose event is
+ * lost are reported: they may be the only trace of their order.
  */
 export async function rebuildLost(model: NotificationModel, review: Review): Promise<void> {
-  const stored = await readStored(model);
+  const [stored, due] = [new BloomFilter(), new BloomFilter()];
+  for await (const each of listAll(model)) stored.add(keyOf(each));
   let count = 0;
-  for await (const page of review.events('orders')) {
-    const lost = page
-      .flatMap((event) => notificationOf(event) ?? [])
-      .filter((each) => each.at < review.settledBefore && !stored.has(keyOf(each)));
-    if (!review.dryRun) for (const each of lost) await model.keep(each);
-    count += lost.length;
-  }
+  for await (const page of review.events('orders'))
+    for (const each of page.flatMap((event) => notificationOf(event) ?? [])) {
+      due.add(keyOf(each));
+      if (each.at >= review.settledBefore || stored.has(keyOf(each))) continue;
+      if (!review.dryRun) await model.keep(each);
+      count += 1;
+    }
   review.rebuilt('notifications', count);
+  await reportUntrue(model, due, review);
 }
 
-async function readStored(model: NotificationModel): Promise<BloomFilter> {
-  const stored = new BloomFilter();
+async function reportUntrue(model: NotificationModel, due: BloomFilter, review: Review): Promise<void> {
+  for await (const each of listAll(model))
+    if (each.at <= review.settledBefore && !due.has(keyOf(each)))
+      review.disagrees(streamName.order(each.orderId), `The customer was told ${each.kind}, but that event is lost.`);
+}
+
+async function* listAll(model: NotificationModel): AsyncIterable<Notification> {
   let cursor: NotificationCursor | undefined;
   do {
     const { notifications, next } = await model.list({}, cursor, PAGE);
-    for (const each of notifications) stored.add(keyOf(each));
+    yield* notifications;
     cursor = next;
   } while (cursor);
-  return stored;
 }
 
 function keyOf({ orderId, kind }: Notification): string {
