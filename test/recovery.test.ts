@@ -385,7 +385,9 @@ describe('the shop', () => {
       for (const loss of named) expect(loss.detail).toMatch(/it had been confirmed|The customer was told/);
       await bed.settle();
       const broken = (await bed.ledger()).invariants.flatMap(({ breaches }) => breaches.first);
-      expect(broken.filter(({ subject }) => !named.some((loss) => loss.subject.endsWith(subject.replace('order-', '-'))))).toEqual([]);
+      expect(
+        broken.filter(({ subject }) => !named.some((loss) => loss.subject.endsWith(subject.replace('order-', '-')))),
+      ).toEqual([]);
     },
   );
 });

@@ -61,7 +61,8 @@ export class DatabaseRecovery {
       this.#run.options.onProgress?.({ phase: 'events', service: name, done, total });
       this.complete = !this.#run.dryRun || this.recovered.events < DRY_RUN_EVENTS;
     } while (this.complete && partitions.some(({ hasMore, events }) => hasMore || events.length > 0));
-    await this.#nameLosses(partitions);
+    this.#nameLosses();
+    await this.#holdIfCut(partitions);
   }
 
   /** Notes that the recovery is whole, unless the database is held. */
@@ -175,12 +176,17 @@ export class DatabaseRecovery {
     this.#damaged.set(subject, { ...first, to: Math.max(first.to, version) });
   }
 
-  async #nameLosses(partitions: PartitionReader[]): Promise<void> {
-    const { acceptedUntil = -Infinity, debts = {} } = this.#stored.mark;
+  #nameLosses(): void {
+    const { debts = {} } = this.#stored.mark;
     for (const [stream, damage] of this.#damaged) this.#lose(damage.why, stream, describeDamage(damage));
     if (this.complete)
       for (const [name, debt] of Object.entries(debts))
         this.#lose('overdrawn', name, `Its events give ${describeDebt(debt)}, which the level cannot show.`);
+  }
+
+  /** Holds a database that lacks events which the log has dropped, unless a person accepts that. */
+  async #holdIfCut(partitions: PartitionReader[]): Promise<void> {
+    const { acceptedUntil = -Infinity } = this.#stored.mark;
     const hasGap = [...this.#damaged.values()].some(({ why, time }) => why === 'gap' && time > acceptedUntil);
     const isCut = (hasGap || this.begunAt !== undefined) && (await this.#nameCuts(partitions, acceptedUntil));
     if (!hasGap && !isCut) return;

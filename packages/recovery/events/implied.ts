@@ -1,6 +1,7 @@
 import type { EventCause, Implied } from '@tradewind/declaration/recovery.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
-import { parseCommandId } from '@tradewind/sagas/runtime/commands.ts';
+import type { SagaDefinition } from '@tradewind/sagas/definition.ts';
+import { parseCommandId, toCommandId, type CommandName } from '@tradewind/sagas/runtime/commands.ts';
 import { qualifiedName } from '@tradewind/sagas/needs.ts';
 import { isSaga } from '@tradewind/sagas/saga.ts';
 import type { OpenService, Run } from '../run.ts';
@@ -13,14 +14,8 @@ export function askParts(run: Run, { hooks, name }: OpenService): (event: Envelo
   function causeOf({ causationid: commandId, keydigest }: Envelope): EventCause {
     if (keydigest !== undefined) return {};
     const named = parseCommandId(commandId);
-    const steps = named && stepsOf.get(named.saga);
-    const step = named && steps?.get(named.step);
-    const undone = step?.kind === 'command' ? steps?.get(step.undoes ?? '') : undefined;
-    if (!named || undone?.kind !== 'command') return { commandId };
-    return {
-      commandId,
-      undoes: { id: `${named.saga}:${undone.name}:0:${named.id}`, type: undone.send.definition.type },
-    };
+    const undoes = named && findUndone(named, stepsOf.get(named.saga));
+    return { commandId, ...(undoes && { undoes }) };
   }
 
   return (event) => {
@@ -32,6 +27,13 @@ export function askParts(run: Run, { hooks, name }: OpenService): (event: Envelo
       throw new Error(`a part of ${name} cannot say what ${place} implies: ${String(cause)}`, { cause });
     }
   };
+}
+
+function findUndone({ saga, step, id }: CommandName, steps: SagaDefinition['steps'] = new Map()): EventCause['undoes'] {
+  const compensation = steps.get(step);
+  const undone = compensation?.kind === 'command' ? steps.get(compensation.undoes ?? '') : undefined;
+  if (undone?.kind !== 'command') return undefined;
+  return { id: toCommandId({ saga, step: undone.name, resumed: 0, id }), type: undone.send.definition.type };
 }
 
 export function mergeImplied(all: Implied[]): Required<Implied> {

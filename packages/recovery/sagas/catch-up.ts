@@ -13,15 +13,19 @@ import type { Evidence, Trace } from './trace.ts';
 export async function catchUp(kind: SagaKind, saga: LoadedSaga, evidence: Evidence, asksAgain: boolean): Promise<void> {
   const { id, stream, version } = saga;
   const { change, steps } = await replay(kind, saga, evidence);
-  if (!change && !asksAgain) return;
-  const after = change?.after.state ?? saga.state;
-  const commands = findUnsent(kind, id, after, evidence);
+  const after = (change?.after ?? saga).state;
   if (asksAgain) await doubtUnanswered(kind, id, after, evidence.traces);
-  if (!change && commands.length === 0) return;
-  const { write = { stream, expected: version, events: [] }, ofSubject = [], tasks = [], timers } = change ?? {};
-  const ofOthers = tasks.filter((task) => !isStepOf(kind, task));
-  await kind.append([write, ...ofSubject], { timers, tasks: [...commands.map(({ task }) => task), ...ofOthers] });
-  kind.repaired(id, change ? 'continued' : 'asked-again', change ? steps : commands.map(({ step }) => step));
+  const unsent = findUnsent(kind, id, after, evidence);
+  const commands = unsent.map(({ task }) => task);
+  if (change) {
+    // The transitions have also made the commands of steps that are answered already.
+    const tasks = [...commands, ...change.tasks.filter((task) => !isStepOf(kind, task))];
+    await kind.append([change.write, ...change.ofSubject], { timers: change.timers, tasks });
+    kind.repaired(id, 'continued', steps);
+  } else if (asksAgain && commands.length > 0) {
+    await kind.append([{ stream, expected: version, events: [] }], { tasks: commands });
+    kind.repaired(id, 'asked-again', unsent.map(({ step }) => step));
+  }
 }
 
 async function replay(kind: SagaKind, saga: LoadedSaga, { traces, trigger }: Evidence) {

@@ -141,7 +141,7 @@ export class Reconciliation {
     for (const name of new Set([service.name, ...definition.triggers.map(({ event }) => event.service)]))
       for await (const page of this.#run.events(name)) {
         await investigation.noteTriggers(page, from);
-        if (name === service.name) for (const event of page) this.#check(investigation, event, startedAt);
+        if (name === service.name) page.forEach((event) => this.#check(investigation, event, startedAt));
       }
   }
 
@@ -152,6 +152,11 @@ export class Reconciliation {
     if (id === undefined || (time >= startedAt && this.#run.dryRun)) return;
     if (envelope.streamversion === 1 && envelope.causationid === RECOVERY && time >= this.#times.begunAt)
       kind.lost(id, 'saga', LOST_DETAIL);
+    this.#checkAnswer(investigation, id, envelope);
+  }
+
+  #checkAnswer(investigation: Investigation, id: string, envelope: Envelope): void {
+    const { kind } = investigation;
     const step = kind.stepDoneIn(envelope);
     if (!step || !this.#run.storeOf(step.send.service) || investigation.hasAnswer(id, step.name)) return;
     investigation.cases.get(id)?.lostSteps.push(step.name);

@@ -24,6 +24,10 @@ interface Address {
 /** Matches a command id. The saga's id comes last, since only it may contain a colon. */
 const COMMAND_ID = /^([a-z0-9-]+\.[a-z0-9-]+):([a-z0-9-]+):(\d+):(.+)$/s;
 
+export function toCommandId({ saga, step, resumed, id }: CommandName): string {
+  return `${saga}:${step}:${resumed}:${id}`;
+}
+
 export function parseCommandId(commandId: string): CommandName | undefined {
   const [, saga, step, resumed, id] = COMMAND_ID.exec(commandId) ?? [];
   return saga && step && id ? { saga, step, resumed: Number(resumed), id } : undefined;
@@ -100,7 +104,7 @@ export class SagaCommands {
     const formatted = this.#definition.format?.command(step, this.inputOf(saga) as never, resumed);
     if (formatted) return formatted;
     const subject = `${this.#definition.name}-${id}`;
-    return { id: `${qualifiedName(this.#definition)}:${step}:${resumed}:${id}`, subject, isOwn: true };
+    return { id: toCommandId({ saga: qualifiedName(this.#definition), step, resumed, id }), subject, isOwn: true };
   }
 
   #answersOf({ done }: Underway): Record<string, unknown> {
