@@ -24,7 +24,11 @@ export async function catchUp(kind: SagaKind, saga: LoadedSaga, evidence: Eviden
     kind.repaired(id, 'continued', steps);
   } else if (asksAgain && commands.length > 0) {
     await kind.append([{ stream, expected: version, events: [] }], { tasks: commands });
-    kind.repaired(id, 'asked-again', unsent.map(({ step }) => step));
+    kind.repaired(
+      id,
+      'asked-again',
+      unsent.map(({ step }) => step),
+    );
   }
 }
 
