@@ -57,6 +57,32 @@ describeWith('helm', () => {
     }
   });
 
+  test('the database of personal keys exists only where names are sealed, and only customers may read a key', () => {
+    const sqlOf = (manifests: Manifest[]) => findManifest(manifests, 'ConfigMap', 'postgres').data?.['databases.sql'];
+    expect(sqlOf(renderManifests())).not.toContain('personal_keys');
+    const manifests = renderManifests([], '--values', path.join(root, 'k8s/values/sealed-names.yaml'));
+    expect(sqlOf(manifests)?.match(/^grant .*personal_keys.*/gm)).toEqual([
+      'grant connect on database personal_keys to ledger;',
+      'grant personal_keys to customers;',
+    ]);
+    expect(findManifest(manifests, 'Secret', 'customers-credentials').stringData?.['PERSONAL_KEYS_URL']).toMatch(
+      /^postgres:\/\/customers:.*\/personal_keys\?/,
+    );
+  });
+
+  test("the pods that may reach CloudNativePG's cluster of keys are those that it admits", () => {
+    const files = ['cloudnative-pg', 'sealed-names-cloudnative-pg'].map((name) =>
+      path.join(root, `k8s/values/${name}.yaml`),
+    );
+    const reaching = renderManifests([], ...files.flatMap((file) => ['--values', file]))
+      .filter(({ kind, spec }) => kind === 'NetworkPolicy' && JSON.stringify(spec).includes('personal-keys'))
+      .map(({ metadata }) => metadata.name);
+    expect(reaching.toSorted()).toEqual(['console', 'customers', 'ledger']);
+    expect(JSON.stringify(readManifests('personal-keys/cluster.yaml'))).toContain(
+      '"values":["customers","ledger","console"]',
+    );
+  });
+
   test('each of a list of hosts gets the port', () => {
     const manifests = renderManifests([], '--set', 'postgres.enabled=false,global.postgres.host=one\\, two');
     expect(findManifest(manifests, 'Secret', 'orders-credentials').stringData?.['DATABASE_URL']).toContain(

@@ -4,4 +4,6 @@ export interface Random {
   next(): number;
   /** Returns a new UUID. Later ids sort after earlier ones, if the adapter supports it. */
   id(): string;
+  /** Returns bytes for a key or a nonce, which in a real topology nobody can predict. Only sealing needs it. */
+  bytes?(count: number): Uint8Array;
 }

@@ -8,6 +8,8 @@ import type { PartsOf } from '@tradewind/event-store/relay/publish.ts';
 import type { ParkingLot } from '@tradewind/log/parking/port.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import type { CommandType, Contract, EventType } from '@tradewind/messages/contract.ts';
+import type { PersonalField } from '@tradewind/messages/personal.ts';
+import type { Personal } from '@tradewind/privacy/personal-data.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
 import type { z } from 'zod';
 import type { PartOutline } from './outline-types.ts';
@@ -44,6 +46,12 @@ export interface Needs {
    * The part's consumer groups, each named `SERVICE` or `SERVICE.SUFFIX`. With `parks`, the service gets a parking lot.
    */
   groups?: readonly { name: string; parks?: boolean }[];
+  /** Set if the part uses no personal field of the events that it reads, so that its service needs no keys for them. */
+  leavesSealed?: boolean;
+  /** The input of a saga, which the events of the part's streams embed. Its personal fields are sealed there. */
+  input?: EventType;
+  /** The personal fields of the rows that the part keeps. */
+  personalRows?: readonly PersonalField[];
   /** Services that the part calls over HTTP. With `optional`, a process also starts without their addresses. */
   calls?: readonly { service: string; optional?: boolean }[];
 }
@@ -122,6 +130,8 @@ export interface PartContext {
   readonly lot: ParkingLot;
   /** The client for calling other services. It is undefined only if all `calls` are optional and have no address. */
   readonly http: HttpClient | undefined;
+  /** Seals and opens personal data by hand; undefined if the service has no personal field. */
+  readonly personal?: Personal | undefined;
   /** All parts of the service, for a part that serves others. */
   readonly parts: readonly Part[];
   /** Returns the value of another part, such as a port's adapter or the values of settings. */

@@ -3,13 +3,19 @@ import { pruningConfig } from '@tradewind/event-store/pruning.ts';
 import { nameOf, type Contract } from '@tradewind/messages/contract.ts';
 import { findRepeated, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { commandExchange } from '@tradewind/messages/names.ts';
+import { SubjectErased } from '@tradewind/privacy/erasure-journal.ts';
+import { personalSettings } from '@tradewind/privacy/personal-data.ts';
+import { PersonalMessages } from '@tradewind/privacy/personal-messages.ts';
 import type { z } from 'zod';
 import type { Needs, Part, Port } from './part.ts';
 import { isPort } from './parts/port.ts';
 import { isSettings } from './parts/settings.ts';
 
 /** The needs of all parts of a service, merged without duplicates. */
-export type ServiceNeeds = Required<Omit<Needs, 'storeMigration' | 'streams'>> & Pick<Needs, 'storeMigration'>;
+export type ServiceNeeds = Required<
+  Omit<Needs, 'storeMigration' | 'streams' | 'leavesSealed' | 'input' | 'personalRows'>
+> &
+  Pick<Needs, 'storeMigration'>;
 
 export interface ServiceOptions {
   /** The path parameter, such as `bookingId`, whose value is logged as a request's `correlation_id`. */
@@ -27,6 +33,8 @@ export interface DeclaredService extends ServiceOptions {
   readonly ports: readonly Port[];
   /** The schemas of the environment variables that the service's parts declare. */
   readonly settings: z.ZodRawShape;
+  /** Where the personal values are in what the service stores, sends and reads; absent if there are none. */
+  readonly personal?: PersonalMessages;
 }
 
 type Unsent<C extends Contract, P extends Part> = Exclude<keyof C['events'], NonNullable<P['emits']>>;
@@ -51,7 +59,8 @@ export function service<C extends Contract, P extends Part>(
   const ofParts = parts.map((each) => each.needs?.(contract) ?? {});
   checkHandlers(contract, ofParts);
   checkStreams(name, ofParts);
-  const needs = mergeNeeds(contract, ofParts);
+  const personal = findPersonal(contract, ofParts);
+  const needs = mergeNeeds(contract, personal ? [...ofParts, erasureNeeds(contract, ofParts)] : ofParts);
   const foreign = needs.groups.find((group) => group.name !== name && !group.name.startsWith(`${name}.`));
   if (foreign) refuseDeclaration(`the consumer group ${foreign.name} of ${name} must start with "${name}."`);
   const stray = needs.queues.find((queue) => !queue.name.startsWith(`${name}.`));
@@ -60,9 +69,36 @@ export function service<C extends Contract, P extends Part>(
   const settings = Object.assign(
     {},
     needs.store && { ...pruningConfig, ...continuityConfig },
+    personal && personalSettings(personal),
     ...shapes,
   ) as z.ZodRawShape;
-  return { ...options, kind: 'service', name, contract, parts, needs, ports: parts.filter(isPort), settings };
+  return {
+    ...options,
+    kind: 'service',
+    name,
+    contract,
+    parts,
+    needs,
+    ports: parts.filter(isPort),
+    settings,
+    ...(personal && { personal }),
+  };
+}
+
+function findPersonal({ commands, events }: Contract, ofParts: Needs[]): PersonalMessages | undefined {
+  const opening = ofParts.map((needs) => (needs.leavesSealed ? { ...needs, reads: [] } : needs));
+  const { handles, sends, publishes, reads } = mergeNeeds({ events }, opening);
+  const personal = new PersonalMessages({
+    messages: [...Object.values(commands), ...Object.values(events), ...handles, ...sends, ...publishes, ...reads],
+    inputs: ofParts.flatMap(({ streams, input }) => (streams && input ? [{ streams, input }] : [])),
+    rows: ofParts.flatMap(({ personalRows = [] }) => personalRows),
+  });
+  return personal.fields.length > 0 ? personal : undefined;
+}
+
+/** A service with personal data records erasures as events, if it has a store. */
+function erasureNeeds(contract: Contract, ofParts: Needs[]): Needs {
+  return mergeNeeds(contract, ofParts).store ? { publishes: [SubjectErased] } : {};
 }
 
 function withUsedParts(name: string, listed: readonly Part[]): Part[] {
@@ -104,7 +140,7 @@ export function hasOwnQueue({ exchange }: { exchange: { name: string } }): boole
   return exchange.name === commandExchange.name;
 }
 
-function mergeNeeds({ events }: Contract, ofParts: Needs[]): ServiceNeeds {
+function mergeNeeds({ events }: Pick<Contract, 'events'>, ofParts: Needs[]): ServiceNeeds {
   const all = <T>(of: (needs: Needs) => readonly T[] | undefined, key: (each: T) => string): T[] => [
     ...new Map(ofParts.flatMap((needs) => of(needs) ?? []).map((each) => [key(each), each])).values(),
   ];

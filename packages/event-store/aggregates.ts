@@ -11,6 +11,8 @@ export interface VersionedState<State> {
   stream: string;
   version: Version;
   state: State;
+  /** The store's epoch when the state was loaded, unless that was the first. A state of an earlier one is not cached. */
+  epoch?: number;
 }
 
 interface AggregatesOptions<State, Event> {
@@ -133,7 +135,8 @@ export class Aggregates<State, Event> {
   /** Like `cacheAppended`, for a caller that already has the new state. */
   cacheCommitted(before: VersionedState<State>, { stream, version, state }: VersionedState<State>): void {
     const { store, snapshotSchema: schema, snapshotEvery = 200 } = this.#options;
-    this.#remember({ stream, version, state });
+    if (!this.#isCurrent(before)) return;
+    this.#remember({ stream, version, state, ...this.#stamp() });
     if (Math.floor(version / snapshotEvery) > Math.floor(before.version / snapshotEvery))
       store.saveSnapshot(stream, { version, schema, state }).catch(() => undefined);
   }
@@ -146,7 +149,16 @@ export class Aggregates<State, Event> {
   }
 
   #initial(stream: string): VersionedState<State> {
-    return { stream, version: 0, state: this.#options.decider.initial };
+    return { stream, version: 0, state: this.#options.decider.initial, ...this.#stamp() };
+  }
+
+  #stamp(): Pick<VersionedState<State>, 'epoch'> | undefined {
+    const epoch = this.#options.store.epoch?.();
+    return epoch ? { epoch } : undefined;
+  }
+
+  #isCurrent({ epoch = 0 }: VersionedState<State>): boolean {
+    return epoch === (this.#options.store.epoch?.() ?? 0);
   }
 
   #wanted(stream: string, known: VersionedState<State> | undefined): StreamRead {
@@ -168,6 +180,7 @@ export class Aggregates<State, Event> {
         loaded.events.map((each) => decode(each)),
         start,
       ),
+      ...this.#stamp(),
     };
     this.#remember(after);
     return after;

@@ -11,6 +11,7 @@ import { defaultSummary } from './format.ts';
 import { gatherStore, gatherTopic, type Listener } from './gather.ts';
 import { acknowledged } from './general/acknowledged.ts';
 import { LogHoldsEvents } from './general/log-holds-events.ts';
+import { personalKeysExist } from './general/personal-keys.ts';
 import { Sagas } from './general/sagas/sagas.ts';
 import { Streams } from './general/streams.ts';
 import { viewsEqualFold } from './general/views/views.ts';
@@ -67,7 +68,7 @@ export async function check(system: System, sources: LedgerSources, options: Che
   const log = new LogHoldsEvents(streams, context);
   const declared = audits.map((each, index) => ({ ...each, run: each.begin(contextOf(`invariant ${index + 1}`)) }));
   const judgesIds = !declared.some(({ run }) => run.on?.acknowledged);
-  const general: AuditRun[] = [log, acknowledged(streams, context, judgesIds), sagas, viewsEqualFold(context)];
+  const general: AuditRun[] = [log, acknowledged(streams, context, judgesIds), sagas, viewsEqualFold(context), personalKeysExist(context)];
   const listeners = listenersOf([streams, ...general], declared);
   const gathering = { sources, listeners, last, next, responsesSince: continuedSince };
 

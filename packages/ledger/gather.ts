@@ -90,12 +90,12 @@ function createDispatcher(listeners: Listener[]): (seen: Observation) => void {
   };
 }
 
-function createDecode({ contract }: DeclaredService): (envelope: Envelope) => Named | undefined {
+function createDecode({ contract, personal }: DeclaredService): (envelope: Envelope) => Named | undefined {
   const decoder = new Decoder(Object.values(contract.events));
   return (envelope) => {
     if (!decoder.find(envelope)) return undefined;
     try {
-      return decoder.decode(envelope);
+      return decoder.decode(personal?.blank(envelope) ?? envelope);
     } catch (error) {
       if (error instanceof CodedError) return undefined;
       throw error;

@@ -16,6 +16,7 @@ export function sagaNeeds(definition: SagaDefinition, { service }: Contract): Ne
   return {
     store: true,
     streams: name,
+    input: definition.input,
     groups: [{ name: qualifiedName(definition), parks: true }],
     publishes: Object.values(engine.events),
     sends: commands.map(({ send }) => send),

@@ -6,6 +6,8 @@ import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { openPostgresEventStore } from '@tradewind/event-store/postgres/store.ts';
 import { openPostgresParkingLot } from '@tradewind/log/parking/postgres/lot.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
+import { isFolder, openKeyStore } from '@tradewind/privacy/keys/open.ts';
+import { KEYS_VARIABLE } from '@tradewind/privacy/keys/port.ts';
 import type { ServiceResources } from './resources.ts';
 
 export interface StorageOptions {
@@ -17,14 +19,14 @@ export interface StorageOptions {
 }
 
 /**
- * Opens a service's own storage in any topology: its event store, its parking lot and its own ports.
+ * Opens a service's own storage in any topology: its event store, its parking lot, personal keys and its own ports.
  * @throws CodedError `server-refused` · `server-unreachable`, or what an adapter throws
  */
 export async function openStorage(
   declared: DeclaredService,
   { url, settings, embedded = false }: StorageOptions,
   resources: ServiceResources,
-): Promise<Pick<ServicePorts, 'store' | 'lot' | 'adapters' | 'continuity' | 'restorable'>> {
+): Promise<Pick<ServicePorts, 'store' | 'lot' | 'keys' | 'adapters' | 'continuity' | 'restorable'>> {
   const { name, needs } = declared;
   const { wakeup, watch, runtime } = resources;
   const openStore = (own: string) =>
@@ -54,5 +56,12 @@ export async function openStorage(
     ? await resources.openDatabase(url('DATABASE_URL'), (own) => openPostgresParkingLot({ url: own, watch }))
     : undefined;
   const adapters = await openOwnPorts(declared, settings, openPort);
-  return { store: opened, continuity: opened?.continuity, restorable: true, lot, adapters };
+  const keys = await openKeys(settings[KEYS_VARIABLE], resources);
+  return { store: opened, continuity: opened?.continuity, restorable: true, lot, keys, adapters };
+}
+
+async function openKeys(url: unknown, resources: ServiceResources): Promise<ServicePorts['keys']> {
+  if (typeof url !== 'string') return undefined;
+  const open = () => openKeyStore(url, resources.watch);
+  return isFolder(url) ? resources.open('the folder of personal keys', open) : resources.openDatabase(url, open);
 }

@@ -1,4 +1,5 @@
 import { checkName, findRepeated, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { personalFieldsOf } from '@tradewind/messages/personal.ts';
 import { z } from 'zod';
 import type { AnyDefinition } from './definition.ts';
 import { RESERVED_FIELDS } from './reading/routes.ts';
@@ -39,6 +40,8 @@ function findFaultOfRow({ row }: AnyDefinition): string | undefined {
 function findFaultOfBy({ row, by = [] }: AnyDefinition): string | undefined {
   const stray = by.find((field) => !Object.hasOwn(row.shape, field));
   if (stray !== undefined) return `has ${stray} in "by", which is no field of its row`;
+  const sealed = personalFieldsOf('a view', row).find(({ name }) => by.includes(name));
+  if (sealed) return `cannot have ${sealed.name} in "by": a personal field is sealed, and has no index`;
   const reserved = by.find((field) => RESERVED_FIELDS.includes(field));
   if (reserved) return `cannot have ${reserved} in "by", which is a parameter of every list: rename the field`;
   const repeated = findRepeated(by);

@@ -60,7 +60,11 @@ export function view(name: string, definition: AnyDefinition): View {
     by,
     fold,
     uses: [viewSettings, viewStore, viewMetrics],
-    needs: ({ service }) => ({ reads: fold.events, groups: [{ name: groupOf(service, declared), parks: true }] }),
+    needs: ({ service }) => ({
+      reads: fold.events,
+      personalRows: fold.personal,
+      groups: [{ name: groupOf(service, declared), parks: true }],
+    }),
     outline: ({ service }) => viewOutline(service, declared),
     create: (context) => createView(declared, context),
     get: (route) => readRoute(declared, route),
@@ -85,6 +89,7 @@ function createView(declared: View, context: PartContext): CreatedPart<ViewReade
     catalogues: new Catalogues(store, declared),
     parking: new Parking({ lot, group, key: parkingKey, ...runtime }),
     turns: new KeyedQueue(),
+    personal: declared.fold.personal.length > 0 ? context.personal : undefined,
     onFolded(folded) {
       metrics.folded(name, folded);
       for (const { key: stream } of folded.streams) arrivals.notify(stream);

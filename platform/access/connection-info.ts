@@ -2,6 +2,8 @@
 export type ConnectionInfo = ServerAddresses & {
   /** The file with the breaches of the ledger that people have acknowledged. */
   acknowledgementsFile?: string;
+  /** The URL of the store of personal keys, for a system that has personal data. */
+  personalKeys?: string | undefined;
 };
 
 type ServerAddresses =

@@ -2,6 +2,7 @@ import type { System } from '@tradewind/declaration/system.ts';
 import { requireDatabaseUrl, openBrokers } from './brokers.ts';
 import type { ConnectionInfo } from './connection-info.ts';
 import { createLedgerChecks, type LedgerChecks } from './ledger-check.ts';
+import { withKeyStore } from './personal-keys.ts';
 
 /** The ledger of a platform that runs in another process. */
 export interface LedgerConnection extends LedgerChecks {
@@ -14,7 +15,7 @@ export async function openLedger(system: System, reach: ConnectionInfo): Promise
   return {
     ...createLedgerChecks(
       system,
-      (name) => requireDatabaseUrl(reach.databases, name),
+      (name) => requireDatabaseUrl(withKeyStore(reach), name),
       brokers,
       reach.acknowledgementsFile,
     ),

@@ -22,4 +22,6 @@ export interface Platform {
 export interface RunningServices extends Omit<Platform, 'folder'> {
   /** Origin of each process's admin port. */
   admin: Record<string, string>;
+  /** The URL of the store of personal keys. */
+  personalKeys: string;
 }

@@ -14,6 +14,7 @@ import { ledger } from './commands/ledger/ledger.ts';
 import { logLevel } from './commands/log-level.ts';
 import { newProject } from './commands/new.ts';
 import { parked } from './commands/parked.ts';
+import { personalData } from './commands/personal-data/personal-data.ts';
 import { projections } from './commands/projections/projections.ts';
 import { recover } from './commands/recover/recover.ts';
 import { routes } from './commands/routes.ts';
@@ -50,6 +51,7 @@ const commands: ((program: Command, context: CommandContext, extension: Extensio
   backup,
   restore,
   recover,
+  personalData,
   contracts,
   logLevel,
   token,

@@ -22,12 +22,14 @@ export interface SystemNames {
 }
 
 export function namesOf({ services, routes }: Pick<Manifest, 'services' | 'routes'>): SystemNames {
-  const { isGenerated, ...parts } = partsIn(routes);
+  const { isGenerated, sagas, views, groups } = partsIn(routes);
   return {
     services: services.map(({ name }) => name),
     publishers: services.filter(({ store }) => store).map(({ name }) => name),
     queues: services.flatMap(({ queues }) => queues),
-    ...parts,
+    sagas,
+    views,
+    groups,
     routes: routes.filter((route) => !isGenerated(route)),
   };
 }
@@ -39,12 +41,14 @@ export function partsIn(routes: readonly RouteName[]) {
   const sagas = find('POST', /^\/sagas\/([^/{]+)\/\{id\}\/resume$/);
   const views = find('DELETE', /^\/views\/([^/{]+)\/retired$/);
   const groups = find('POST', /^\/parked\/([^/{]+)\/redrive$/);
+  const personal = find('POST', /^\/personal-data\/([^/{]+)\/erasures$/);
   const roots = [
+    ...personal.map((name) => `/personal-data/${name}/`),
     ...find('GET', /^(\/log\/[^/{]+)$/).map((path) => `${path}/`),
     ...sagas.map((name) => `/sagas/${name}/`),
     ...views.map((name) => `/views/${name}/`),
     ...groups.map((name) => `/parked/${name}/`),
   ];
   const isGenerated = ({ path }: RouteName): boolean => roots.some((root) => `${path}/`.startsWith(root));
-  return { sagas, views, groups, isGenerated };
+  return { sagas, views, groups, personal, isGenerated };
 }

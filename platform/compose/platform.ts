@@ -139,6 +139,7 @@ async function start({
     counts: system.counts,
     gateway: fleet.origin,
     admin: fleet.admin,
+    personalKeys: fleet.personalKeys,
   });
   return {
     ...fleet,

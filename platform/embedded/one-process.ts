@@ -4,6 +4,7 @@ import { ACKNOWLEDGEMENTS_FILE } from '@tradewind/access/data-folder.ts';
 import { createLedgerChecks, toLedgerReport } from '@tradewind/access/ledger-check.ts';
 import { recordVerdicts } from '@tradewind/access/ledger-metrics.ts';
 import type { Environment } from '@tradewind/access/local-config.ts';
+import { localKeysUrl, withKeyStore } from '@tradewind/access/personal-keys.ts';
 import type { RunningServices } from '@tradewind/access/platform.ts';
 import { readStatus } from '@tradewind/access/read-status.ts';
 import { writeScrapeTargets } from '@tradewind/access/scrape-targets.ts';
@@ -94,7 +95,8 @@ async function start(
 ): Promise<Omit<RunningServices, 'stop'>> {
   const manifest = manifestOf(system);
   const admission = readConfig(z.object(admissionConfig), env);
-  const url = (name: string) => requireDatabaseUrl(databases, name);
+  const personalKeys = localKeysUrl(folder, env);
+  const url = (name: string) => requireDatabaseUrl(withKeyStore({ databases, personalKeys }), name);
   const logger = systemLogger({
     level: logLevel,
     file: path.join(folder, 'platform.log'),
@@ -119,7 +121,7 @@ async function start(
     tracer: tracers.of(name),
   });
   const brokers = await openSharedBrokers(url('brokers'), logger, closing);
-  const composer = new ServiceComposer({ ...brokers, databases, env });
+  const composer = new ServiceComposer({ ...brokers, databases, env: { ...env, PERSONAL_KEYS_URL: personalKeys } });
   closing.push(() => composer.close());
   const [services, issuer, files] = await Promise.all([
     allEnded(system.services.map((each) => composer.compose(each, runtimeOf(each.name)))),
@@ -172,6 +174,7 @@ async function start(
   return {
     origin: origin(),
     admin: { platform: admin.url },
+    personalKeys,
     token: (subject) => issuer.issue(subject),
     status,
     checkLedger,

@@ -35,7 +35,7 @@ export async function startServices({
 /** Builds the announcement that tells the command line how to reach the services of this process. */
 export function toAnnouncement(
   { file, name, counts, services }: LoadedSystem,
-  { origin, admin }: RunningServices,
+  { origin, admin, personalKeys }: RunningServices,
   databases: Record<string, string>,
 ): Announcement {
   return {
@@ -48,5 +48,6 @@ export function toAnnouncement(
     gateway: origin,
     admin,
     databases,
+    personalKeys,
   };
 }

@@ -47,6 +47,7 @@ export function readConnectionInfo(databases: { name: string }[], env: NodeJS.Pr
   const access = toBrokerCredentials(readConfig(brokers, env));
   return {
     topology: 'environment',
+    ...(env['PERSONAL_KEYS_URL'] && { personalKeys: env['PERSONAL_KEYS_URL'] }),
     operator: access,
     ledger: access,
     acknowledgementsFile: readAcknowledgementsFile(env),

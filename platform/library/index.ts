@@ -11,6 +11,7 @@ export {
   type EventType,
 } from '@tradewind/messages/contract.ts';
 export { versions } from '@tradewind/messages/versions.ts';
+export { personal } from '@tradewind/messages/personal.ts';
 export { id } from '@tradewind/messages/id.ts';
 export { money, type Money } from '@tradewind/messages/money.ts';
 export type { Duration } from '@tradewind/messages/duration.ts';

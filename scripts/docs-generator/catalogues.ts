@@ -12,6 +12,7 @@ import { parkingErrors } from '@tradewind/log/parking/port.ts';
 import { logErrors } from '@tradewind/log/port.ts';
 import { readModelErrors } from '@tradewind/order-history/read-model/errors.ts';
 import { providerErrors } from '@tradewind/payments/provider/port.ts';
+import { privacyErrors } from '@tradewind/privacy/errors.ts';
 import { policyErrors } from '@tradewind/resilience/errors.ts';
 import { sagaErrors } from '@tradewind/sagas/errors.ts';
 import { startupErrors } from '@tradewind/service-runner/errors.ts';
@@ -47,6 +48,7 @@ export const catalogues: ErrorCatalogue<string>[] = [
   configErrors,
   ledgerErrors,
   viewErrors,
+  privacyErrors,
   rebuildErrors,
   readModelErrors,
   providerErrors,

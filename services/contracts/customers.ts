@@ -2,9 +2,12 @@ import { z } from 'zod';
 import { contract } from '@tradewind/messages/contract.ts';
 import { customerId, orderId, refundId } from './ids.ts';
 import { money } from '@tradewind/messages/money.ts';
+import { personal } from '@tradewind/messages/personal.ts';
 
 const credit = z.strictObject({ orderId, customerId, amount: money });
 const forOrder = z.strictObject({ customerId, orderId, amount: money });
+
+const name = personal(z.string().min(1).max(200), { subject: 'customerId', setting: 'SEAL_NAMES' });
 
 const forRefund = forOrder.extend({ refundId });
 
@@ -18,7 +21,7 @@ export const customers = contract('customers', {
   events: {
     CustomerRegistered: {
       type: 'tradewind.customer.registered',
-      schema: z.strictObject({ customerId, name: z.string().min(1).max(200), creditLimit: money }),
+      schema: z.strictObject({ customerId, name, creditLimit: money }),
       summary: 'A customer exists, with a credit limit.',
     },
     RevolvingCreditGranted: {

@@ -6,13 +6,22 @@ import { handler } from '@tradewind/declaration/parts/handler.ts';
 import { service } from '@tradewind/declaration/service.ts';
 import { Customers } from './customers.ts';
 import { customerRoutes } from './http/customer-routes.ts';
+import { Names } from './http/names.ts';
 import { problems } from './http/problems.ts';
 
 const accounts = part({
   uses: [switches],
-  create({ store, runtime, use }) {
+  create({ store: opening, personal, runtime, use }) {
+    // A name stays sealed in the customer's state, so that an order never waits for a key. Only routes open it.
+    const store = personal?.leaveSealed(opening) ?? opening;
     const all = new Customers(store, runtime);
-    const routes = customerRoutes({ customers: all, store, switched: use(switches), ...runtime });
+    const routes = customerRoutes({
+      customers: all,
+      store,
+      names: new Names(personal),
+      switched: use(switches),
+      ...runtime,
+    });
     return { value: all, routes, problems };
   },
 });

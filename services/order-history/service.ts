@@ -43,6 +43,7 @@ const historySettings = settings({
 const projection = part({
   uses: [readModel, historySettings],
   reads: Object.values(events),
+  leavesSealed: true,
   groups: [{ name: HISTORY_GROUP, parks: true }],
   create({ log, lot, runtime, use }) {
     const model = use(readModel);

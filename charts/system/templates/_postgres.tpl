@@ -16,6 +16,17 @@ local   all postgres     peer
 {{ toJson $roles }}
 {{- end }}
 
+{{/* Roles whose `databases` name the store of personal keys, as a JSON list. */}}
+{{- define "platform.keyHolders" -}}
+{{- $roles := list -}}
+{{- range $name, $scope := .Subcharts -}}
+{{- if and $scope.Values.databases (not $scope.Values.users.postgres) (has "personal_keys" (values $scope.Values.databases)) -}}
+{{- $roles = append $roles (include "service.name" $scope | replace "-" "_") -}}
+{{- end -}}
+{{- end -}}
+{{ toJson $roles }}
+{{- end }}
+
 {{/* Those passwords as they are, or will be: what the pod is rolled for. */}}
 {{- define "platform.rolePasswords" -}}
 {{- $passwords := dict "postgres" (include "service.password" (list . "postgres-admin" "password")) -}}
@@ -58,6 +69,16 @@ revoke connect, temporary on database postgres, template1 from public;
 select 'create database {{ $name }} owner {{ include "platform.identifier" $owner }}' where not exists (select from pg_database where datname = '{{ $database }}') \gexec
 revoke connect, temporary on database {{ $name }} from public;
 grant connect on database {{ $name }} to {{ $access.reader }};
+{{- end }}
+{{- with without (include "platform.keyHolders" . | fromJsonArray) $access.reader }}
+select 'create role personal_keys' where not exists (select from pg_roles where rolname = 'personal_keys') \gexec
+select 'create database personal_keys owner personal_keys' where not exists (select from pg_database where datname = 'personal_keys') \gexec
+revoke connect, temporary on database personal_keys from public;
+grant connect on database personal_keys to {{ $access.reader }};
+select format('revoke personal_keys from %s', member::regrole) from pg_auth_members where roleid = 'personal_keys'::regrole \gexec
+{{- range . }}
+grant personal_keys to {{ include "platform.identifier" . }};
+{{- end }}
 {{- end }}
 {{- end }}
 

@@ -12,6 +12,7 @@ export function seededRandom(seed: number | string): Random {
   return {
     // Two random words give 53 bits, the precision of a double.
     next: () => ((word() >>> 5) * 2 ** 26 + (word() >>> 6)) / 2 ** 53,
+    bytes: (count) => Uint8Array.from({ length: count }, word),
     id() {
       made += 1;
       const [count, a, b, c] = [made.toString(16).padStart(12, '0'), hex(), hex(), hex()];

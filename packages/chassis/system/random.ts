@@ -1,4 +1,4 @@
-import { randomFillSync } from 'node:crypto';
+import { randomBytes, randomFillSync } from 'node:crypto';
 import type { Random } from '../random.ts';
 
 const DIGITS = Buffer.from('0123456789abcdef');
@@ -9,7 +9,11 @@ const POOL_BYTES = 8192;
 const BYTES_PER_ID = 10;
 
 /** The system's randomness. Ids are UUIDs of version 7, and each one sorts after all earlier ones of the process. */
-export const systemRandom: Random = { next: () => Math.random(), id: uuidV7Source(() => Date.now()) };
+export const systemRandom: Random = {
+  next: () => Math.random(),
+  id: uuidV7Source(() => Date.now()),
+  bytes: (count) => randomBytes(count),
+};
 
 /**
  * Creates a source of UUIDs of version 7 (RFC 9562): 48 bits of time, a 12-bit counter with a random start in each

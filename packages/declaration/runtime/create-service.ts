@@ -14,6 +14,8 @@ import type { Log } from '@tradewind/log/port.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { readDuration } from '@tradewind/messages/duration.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
+import type { KeyStore } from '@tradewind/privacy/keys/port.ts';
+import { createPersonalData } from '@tradewind/privacy/personal-data.ts';
 import { registerQueueMetrics } from '@tradewind/tasks/metrics.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
 import { z } from 'zod';
@@ -39,6 +41,8 @@ export interface ServicePorts {
   tasks?: Tasks | undefined;
   /** The parking lot for records that cannot be handled. It is stored in the service's own database. */
   lot?: ParkingLot | undefined;
+  /** The keys of the system's people, for a service with personal data. */
+  keys?: KeyStore | undefined;
   http?: HttpClient | undefined;
   wakeup: Wakeup;
   /** The adapter of each of the service's own ports. */
@@ -150,11 +154,13 @@ export function defaultsOf({ settings }: DeclaredService): SettingValues {
 /** Creates the parts of a service, in the order of `declared.parts`, and starts none. */
 export function createParts(
   declared: DeclaredService,
-  ports: ServicePorts,
+  unsealed: ServicePorts,
   runtime: ServiceRuntime,
   settings: SettingValues,
 ): CreatedPart[] {
-  const { name, contract, parts, needs } = declared;
+  const { name, contract, parts, needs, personal: messages } = declared;
+  const sealing = messages && createPersonalData({ contract, messages, ports: unsealed, runtime, settings });
+  const ports = { ...unsealed, ...sealing?.ports };
   const created = new Map<Part, CreatedPart>();
   const given = <T>(port: T | undefined, what: string): T =>
     port ?? refuseDeclaration(`a part of ${name} uses ${what}, which none of its parts declares`);
@@ -169,6 +175,7 @@ export function createParts(
     runtime,
     parts,
     http: ports.http,
+    personal: sealing?.personal,
     get store() {
       return given(store, 'the event store (store)');
     },
@@ -188,5 +195,5 @@ export function createParts(
   };
   for (const part of parts) created.set(part, part.create(context));
   for (const each of created.values()) append = each.aroundAppend?.(append) ?? append;
-  return [...created.values()];
+  return [...(sealing ? [sealing.part] : []), ...created.values()];
 }

@@ -7,6 +7,7 @@ import { DurableLog } from '@tradewind/log/memory/durable.ts';
 import { memoryLog } from '@tradewind/log/memory/log.ts';
 import { DurableParkingLot, memoryParkingLot } from '@tradewind/log/parking/memory/lot.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
+import { memoryKeyStore } from '@tradewind/privacy/keys/memory/store.ts';
 import { DurableTasks } from '@tradewind/tasks/memory/durable.ts';
 import { memoryTasks } from '@tradewind/tasks/memory/tasks.ts';
 import { accessOf, hasParkingLot } from '../access.ts';
@@ -26,6 +27,7 @@ interface ServiceMemory {
 export class SystemMemory {
   readonly log = new DurableLog();
   readonly tasks = new DurableTasks();
+  readonly keys = memoryKeyStore();
   readonly wakeup = localWakeup();
   readonly #services = new Map<string, ServiceMemory>();
 
@@ -67,6 +69,7 @@ export class SystemMemory {
       log: log && memoryLog({ clock, wakeup, durable: this.log }),
       tasks: tasks && memoryTasks({ clock, random, wakeup, durable: this.tasks }),
       lot: hasParkingLot(declared) ? memoryParkingLot({ clock, durable: kept.lot }) : undefined,
+      keys: declared.personal && this.keys,
       adapters: simulateOwnPorts(declared, { runtime, settings: values, durable: kept.ports }),
     };
   }

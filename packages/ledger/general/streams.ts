@@ -2,6 +2,7 @@ import { CommandAnswered } from '@tradewind/declaration/commands/engine-events.t
 import { Decoder, parseWireType } from '@tradewind/messages/codec.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { SubjectErased } from '@tradewind/privacy/erasure-journal.ts';
 import { engine } from '@tradewind/sagas/domain/events.ts';
 import type { AuditContext, Handlers } from '../audit.ts';
 import { hashOf } from '../hash.ts';
@@ -98,7 +99,7 @@ export class Streams {
   }
 }
 
-const engineEvents = new Decoder<EventType>([CommandAnswered, ...Object.values(engine.events)]);
+const engineEvents = new Decoder<EventType>([CommandAnswered, SubjectErased, ...Object.values(engine.events)]);
 
 /** Whether the runtime stores this event itself, so that no contract lists it. */
 function isOfEngine(envelope: Envelope): boolean {

@@ -51,6 +51,7 @@ export function composeProcess(simulation: Simulation, process: SimulatedProcess
     log: access.log && faultyLog(simulation, process, name),
     tasks: access.tasks && tasks,
     http: access.calls.length > 0 ? http : undefined,
+    keys: declared.personal && simulation.durable.keys,
     adapters: ownAdapters(simulation, process, declared, runtime),
   };
   const service = createService(declared, ports, runtime, simulation.settingsOf(name));

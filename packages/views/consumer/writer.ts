@@ -1,10 +1,12 @@
 import type { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
+import type { Personal } from '@tradewind/privacy/personal-data.ts';
 import type { View } from '../declared-view.ts';
 import { viewErrors } from '../errors.ts';
 import { foldIntents, intentOf, type Folded, type Intent } from '../fold/changes.ts';
 import { termsOf } from '../fold/terms.ts';
 import { partitionName, type Changes, type Position, type Target, type ViewStore } from '../store/port.ts';
+import { foldSealed } from './fold-sealed.ts';
 
 /** The most attempts to commit a batch whose rows other processes keep changing. */
 const MAX_ATTEMPTS = 20;
@@ -17,6 +19,8 @@ export interface WriterParts {
   store: Pick<ViewStore, 'load' | 'commit' | 'positions'>;
   /** Batches that touch the same row take turns, so that only other processes cause conflicts. */
   turns: KeyedQueue;
+  /** Seals and opens rows, if they have personal fields. */
+  personal?: Pick<Personal, 'rows'> | undefined;
   /** Called after each commit of records. */
   onFolded: ((folded: Folded) => void) | undefined;
 }
@@ -50,12 +54,13 @@ export class GenerationWriter {
    * @param leavesOut chooses records that only move the position.
    */
   write(records: LogRecord[], leavesOut?: (record: LogRecord) => boolean): Promise<Pick<Folded, 'count' | 'error'>> {
-    const { view, store, turns } = this.#parts;
+    const { view, store, turns, personal } = this.#parts;
     const intents = records.map((record) => (leavesOut?.(record) ? undefined : intentOf(view.fold, record)));
     const wanted = namesOf(intents);
     return turns.run(wanted.keys, async () => {
       for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
-        const folded = foldIntents(intents, await store.load(this.#target.generation, wanted));
+        const stored = await store.load(this.#target.generation, wanted);
+        const folded = personal ? await foldSealed(intents, stored, view.fold, personal) : foldIntents(intents, stored);
         if (folded.count === 0) return folded;
         const reached = records.slice(0, folded.count).map((record) => ({ ...record, next: record.offset + 1 }));
         if (!(await this.#commit(reached, folded))) continue;

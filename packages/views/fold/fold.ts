@@ -1,39 +1,16 @@
 import { errorStack } from '@tradewind/chassis/error-message.ts';
 import { handledEvents } from '@tradewind/declaration/handled-events.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
-import type { EventType } from '@tradewind/messages/contract.ts';
-import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { messageErrors } from '@tradewind/messages/errors.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import { formatPrincipal } from '@tradewind/messages/principal.ts';
 import { z } from 'zod';
 import type { AnyDefinition } from '../definition.ts';
 import { viewErrors } from '../errors.ts';
+import { withPersonalData, type PlainFold } from './personal.ts';
+import type { Fold, Step } from './step.ts';
 
-/** The pure core of a view. It does not recognise a repeated event: `foldRecords` does. */
-export interface Fold {
-  /** The events that have a handler. */
-  readonly events: readonly EventType[];
-  /** The topics that carry the view's events. */
-  readonly topics: readonly string[];
-  /**
-   * Returns an event's effect on the view, after upcasting.
-   * @returns undefined if the view skips the event
-   * @throws CodedError `view-key-invalid` · `view-fold-failed` · `message-from-the-future`
-   */
-  stepOf(envelope: Envelope): Step | undefined;
-}
-
-/** The effect of one event on one row. */
-export interface Step {
-  key: string;
-  /**
-   * Returns the row after the event. Rows are JSON text, so that a handler cannot change one in place. `undefined`
-   * stands for no row.
-   * @throws CodedError `view-fold-failed` · `view-row-invalid`
-   */
-  apply(row: string | undefined): string | undefined;
-}
+export type { Fold, Step };
 
 /** The longest row key. It must fit into an entry of a PostgreSQL index, and into a URL. */
 export const MAX_KEY_LENGTH = 256;
@@ -42,7 +19,11 @@ export const MAX_KEY_LENGTH = 256;
  * Compiles a view's definition into its fold.
  * @throws CodedError `declaration-invalid`
  */
-export function createFold(view: string, { from, row: schema, key, on }: AnyDefinition): Fold {
+export function createFold(view: string, definition: AnyDefinition): Fold {
+  return withPersonalData(view, definition.row, createPlainFold(view, definition));
+}
+
+function createPlainFold(view: string, { from, row: schema, key, on }: AnyDefinition): PlainFold {
   const handled = handledEvents(`the view ${view}`, from, on).map((each) => ({
     ...each,
     type: each.event.type,

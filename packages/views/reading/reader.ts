@@ -107,9 +107,19 @@ export class Reader implements ViewReader {
   async #read({ version }: Source, query: RowQuery): Promise<StoredRow[]> {
     const { view, store } = this.#running;
     const found = await store.read({ view: view.name, version }, query);
-    if (found) return found;
+    if (found) return this.#opened(found);
     this.#built = false;
     throw viewErrors.error('view-rebuilding');
+  }
+
+  async #opened(found: StoredRow[]): Promise<StoredRow[]> {
+    const { view, personal } = this.#running;
+    const rows = await personal?.rows(
+      'open',
+      view.fold.personal,
+      found.map(({ row }) => row),
+    );
+    return rows ? found.map(({ key, row }, at) => ({ key, row: rows[at] ?? row })) : found;
   }
 
   #fitted(row: AnyRow, { version }: Source): AnyRow {

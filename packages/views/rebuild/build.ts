@@ -94,7 +94,7 @@ export class Build {
 
   /** Compares the candidate with a snapshot of the live generation, whose consumers go on meanwhile. */
   async #compare(writer: GenerationWriter, names: { live: string; candidate: string }): Promise<Comparison> {
-    const { store } = this.#running;
+    const { store, view } = this.#running;
     const live = await store.snapshot(names.live);
     try {
       await this.#replay(writer, live.positions);
@@ -102,7 +102,7 @@ export class Build {
       try {
         // A builder that has lost its claim may have moved the candidate further.
         if (candidate.positions.some((each) => each.next !== writer.positionOf(each))) throw new BuildInterrupted();
-        return await compareRows(live.rows(), candidate.rows(), () => this.#renewIfDue());
+        return await compareRows(live.rows(), candidate.rows(), () => this.#renewIfDue(), view.fold.blank);
       } finally {
         await candidate.close();
       }

@@ -18,17 +18,20 @@ const MAX_EXAMPLES = 5;
 /**
  * Compares rows as they are stored. Both sides come in the order of their keys, so neither is kept in memory.
  * @param onRow awaited for each key; a rejection ends the comparison.
+ * @param blank takes the personal values out of a row. Sealed ones differ each time that they are written.
  */
 export async function compareRows(
   live: AsyncIterable<StoredRow>,
   candidate: AsyncIterable<StoredRow>,
   onRow: () => Promise<void>,
+  blank = (row: string) => row,
 ): Promise<Comparison> {
   const result: Comparison = { equal: true, live: 0, candidate: 0, differing: 0, examples: [] };
   for await (const { key, left, right } of joinByKey(live, candidate)) {
     if (left !== undefined) result.live += 1;
     if (right !== undefined) result.candidate += 1;
-    if (!isSameRow(left, right) && (result.differing += 1) <= MAX_EXAMPLES) result.examples.push(key);
+    if (!isSameRow(left && blank(left), right && blank(right)) && (result.differing += 1) <= MAX_EXAMPLES)
+      result.examples.push(key);
     await onRow();
   }
   return { ...result, equal: result.differing === 0 };

@@ -15,6 +15,8 @@ interface Options {
 }
 
 const INTERRUPTED_MEANING = 'Ctrl-C ended it, and nothing changed';
+const NEEDS_KEYS =
+  'A backup has no personal keys. Those of the data folder stay as they are; if it lacks them, run `tradewind personal-data restore-keys`.';
 
 /** `tradewind backup`: copies the data of an embedded platform into a new folder. */
 export function backup(program: Command, context: CommandContext): void {
@@ -28,7 +30,12 @@ export function backup(program: Command, context: CommandContext): void {
     withProgress(folder, command, context, async (options) => {
       const { backUp } = await import('@tradewind/embedded/backup/back-up.ts');
       const made = await backUp(options);
-      const text = `${options.backup} has ${made.system} as of ${made.takenAt} (${megabytes(made.bytes)} MB).`;
+      const text = [
+        `${options.backup} has ${made.system} as of ${made.takenAt} (${megabytes(made.bytes)} MB).`,
+        ...(made.needsKeys
+          ? ['It has no personal keys: now save those by `tradewind personal-data backup-keys`.']
+          : []),
+      ].join('\n');
       return () => writeResult(context, json, { folder: options.backup, ...made }, () => text);
     }),
   );
@@ -51,6 +58,7 @@ export function restore(program: Command, context: CommandContext): void {
         const lines = [
           `${options.data} has ${made.system} as of ${made.takenAt}.`,
           ...(made.replaced ? [`Its former data is in ${made.replaced}; remove that when you no longer need it.`] : []),
+          ...(made.needsKeys ? [NEEDS_KEYS] : []),
         ];
         return () => writeResult(context, json, { folder: options.data, ...made }, () => lines.join('\n'));
       }),

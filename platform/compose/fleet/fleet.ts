@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { localKeysUrl } from '@tradewind/access/personal-keys.ts';
 import { serveAdmin } from '@tradewind/chassis/http/express/admin.ts';
 import { listen } from '@tradewind/chassis/http/express/listen.ts';
 import { openLocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
@@ -68,6 +69,7 @@ export interface Fleet extends Required<RunningServices> {
 export async function startFleet(options: FleetOptions): Promise<Fleet> {
   const { system, folder, reach } = options;
   const manifest = manifestOf(system);
+  const personalKeys = localKeysUrl(folder, options.env);
   const closing: (() => Promise<void>)[] = [];
   const stop = async (): Promise<void> => {
     for (const close of closing.splice(0).reverse()) await close();
@@ -76,6 +78,7 @@ export async function startFleet(options: FleetOptions): Promise<Fleet> {
     const issuer = await openLocalIssuer({ folder, ...tokenIdentity, clock });
     const ledger = await openLedger(system, {
       ...reach,
+      personalKeys,
       acknowledgementsFile: path.join(folder, ACKNOWLEDGEMENTS_FILE),
     });
     closing.push(() => ledger.close());
@@ -140,6 +143,7 @@ export async function startFleet(options: FleetOptions): Promise<Fleet> {
     );
     return {
       origin,
+      personalKeys,
       services,
       admin: Object.fromEntries(services.map(({ name, admin }) => [name, admin])),
       stop,
@@ -201,7 +205,7 @@ async function createProcesses(
           logLevel,
           secret,
           system,
-          env,
+          env: { ...env, PERSONAL_KEYS_URL: localKeysUrl(folder, env) },
           gatewayHolder,
           ...places,
         }),

@@ -1,7 +1,9 @@
 import { databasesOf } from '@tradewind/access/databases.ts';
 import { tokenIdentity } from '@tradewind/access/token-identity.ts';
 import type { ServiceManifest } from '@tradewind/declaration/manifest.ts';
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import { databaseVariable, rabbitmqVariable } from '@tradewind/kubernetes/connection-info.ts';
+import { KEYS_VARIABLE, PERSONAL_KEYS } from '@tradewind/privacy/keys/port.ts';
 import { pathInProject, type Project } from '../project.ts';
 import { workloadsOf, type Workload } from '../workloads.ts';
 
@@ -46,8 +48,9 @@ function gatewayValues(project: Project): Values {
   };
 }
 
-function serviceValues(project: Project, { name, databases, log, tasks, calls }: ServiceManifest): Values {
+function serviceValues(project: Project, { name, databases: own, log, tasks, calls }: ServiceManifest): Values {
   const { system, declared, imagePerService } = project;
+  const databases = { ...own, ...keyStoreOf(system.services.filter((each) => each.name === name)) };
   const file = pathInProject(project, system.serviceFiles.get(name) ?? system.file);
   const run = (verb: string) => (imagePerService ? {} : { args: [POD, verb, file, name] });
   const callers = declared.services.filter((each) => each.calls.includes(name)).map((each) => each.name);
@@ -62,12 +65,27 @@ function serviceValues(project: Project, { name, databases, log, tasks, calls }:
   };
 }
 
+/** Returns the database of personal keys, if one of these services seals something without a setting. */
+function keyStoreOf(services: readonly DeclaredService[]): Record<string, string> {
+  const seals = services.some(({ personal }) => personal?.fields.some(({ setting }) => setting === undefined));
+  return seals ? { [KEYS_VARIABLE]: PERSONAL_KEYS } : {};
+}
+
+/** Gives the Job `recover` the key store as a service has it, since it makes a saga's commands of its sealed input. */
+function keySecretOf(services: readonly DeclaredService[]): Values {
+  const holder = services.find((each) => KEYS_VARIABLE in keyStoreOf([each]));
+  return holder ? { [KEYS_VARIABLE]: { secret: `${holder.name}-credentials`, key: KEYS_VARIABLE } } : {};
+}
+
 /** Builds the values of the console and the Jobs, which read from all servers. */
 function toolValues({ system, declared }: Project): Record<string, Values> {
   const management = { RABBITMQ_MANAGEMENT_URL: 'https://rabbitmq:15671' };
   const toRabbitmq = { podSelector: { matchLabels: { 'app.kubernetes.io/name': 'rabbitmq' } } };
   const reader = {
-    databases: Object.fromEntries(databasesOf(system).map(({ name }) => [databaseVariable(name), name])),
+    databases: {
+      ...Object.fromEntries(databasesOf(system).map(({ name }) => [databaseVariable(name), name])),
+      ...keyStoreOf(system.services),
+    },
     kafka: true,
     rabbitmq: true,
     scratch: true,
@@ -109,7 +127,7 @@ function toolValues({ system, declared }: Project): Record<string, Values> {
       databases: reader.databases,
       kafka: true,
       rabbitmq: true,
-      secrets: Object.fromEntries(declared.services.flatMap(secretsOf)),
+      secrets: { ...Object.fromEntries(declared.services.flatMap(secretsOf)), ...keySecretOf(system.services) },
       settings: { TOPOLOGY: 'environment', ...management },
       resources: { limits: { memory: '1Gi' } },
     },

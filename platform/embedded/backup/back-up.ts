@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, readdir, rm, rmdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { lockDataFolder, readAnnouncement, systemOf } from '@tradewind/access/data-folder.ts';
+import { KEYS_FOLDER } from '@tradewind/access/personal-keys.ts';
 import { errorReason } from '@tradewind/host/error-text.ts';
 import { isProcessAlive } from '@tradewind/host/process-alive.ts';
 import { takeBaseBackup } from '../postgres/base-backup.ts';
@@ -89,6 +90,7 @@ async function write(url: string, system: string, options: BackupOptions): Promi
   await writer.sync();
   const { folders, files } = writer;
   const contents: Contents = { format: 1, system, takenAt: moment.toISOString(), folders, files };
+  if (existsSync(path.join(data, KEYS_FOLDER))) contents.needsKeys = true;
   await writeFile(path.join(backup, CONTENTS_FILE), `${JSON.stringify(contents)}\n`, { flush: true });
   await syncPath(backup);
   return contents;

@@ -17,6 +17,8 @@ const contentsSchema = z.object({
   system: z.string().min(1),
   /** The moment that the databases show. */
   takenAt: z.iso.datetime(),
+  /** Set if the data folder had personal keys, which are not in the backup. */
+  needsKeys: z.literal(true).optional(),
   /** Listed because some ways of moving a backup leave out empty folders. */
   folders: z.array(name),
   files: z.array(z.object({ name, bytes: z.int(), sha256: z.string() })),
@@ -29,10 +31,11 @@ export interface BackupSummary {
   system: string;
   takenAt: string;
   bytes: number;
+  needsKeys?: true;
 }
 
-export function summarise({ system, takenAt, files }: Contents): BackupSummary {
-  return { system, takenAt, bytes: files.reduce((sum, { bytes }) => sum + bytes, 0) };
+export function summarise({ system, takenAt, files, needsKeys }: Contents): BackupSummary {
+  return { system, takenAt, bytes: files.reduce((sum, { bytes }) => sum + bytes, 0), ...(needsKeys && { needsKeys }) };
 }
 
 /**

@@ -20,11 +20,13 @@ import { z } from 'zod';
 import type { Customers, LoadedCustomer } from '../customers.ts';
 import { customer, type CustomerCommand } from '../domain/customer.ts';
 import { listRoute } from './list-route.ts';
+import type { Names } from './names.ts';
 import { customerSchema, toCustomerBody } from './views.ts';
 
 interface Parts {
   customers: Customers;
   store: EventStore;
+  names: Names;
   clock: Clock;
   random: Random;
   switched: Switches;
@@ -51,7 +53,7 @@ export function customerRoutes(parts: Parts): Route[] {
   return [register(parts), get(parts), changeLimit(parts), listRoute(parts)];
 }
 
-function register({ customers, store, clock, random, switched }: Parts): Route {
+function register({ customers, store, names, clock, random, switched }: Parts): Route {
   const answers = new IdempotentResponses(store);
   return defineRoute({
     method: 'POST',
@@ -72,13 +74,14 @@ function register({ customers, store, clock, random, switched }: Parts): Route {
         const id = body.customerId ?? random.id();
         const after = await changeCustomer(
           customers,
-          { type: 'RegisterCustomer', data: { ...body, customerId: id } },
+          { type: 'RegisterCustomer', data: await names.seal({ ...body, customerId: id }) },
           request,
           (state) => ({ response: keep(toCreated(id, state)) }),
         );
         return toCreated(id, after);
       };
-      return answers.respondOnce(requireIdempotencyKey(request), clock.now(), work, remakeCreated);
+      const response = await answers.respondOnce(requireIdempotencyKey(request), clock.now(), work, remakeCreated);
+      return { ...response, body: await names.open(response.body) };
     },
   });
 }
@@ -96,7 +99,7 @@ function remakeCreated({ events: [first], ...place }: RecoveredRequest): RouteRe
   return toCreated(event.data.customerId, { ...place, state: customer.evolve(customer.initial, event) });
 }
 
-function get({ customers }: Parts): Route {
+function get({ customers, names }: Parts): Route {
   return defineRoute({
     method: 'GET',
     path: '/customers/{customerId}',
@@ -110,13 +113,13 @@ function get({ customers }: Parts): Route {
     problems: ['customer-unknown'],
     async handle({ params: { customerId }, caller }) {
       assertMayRead(customerId, caller);
-      const body = toCustomerBody(customerId, await customers.load(customerId));
+      const body = await names.open(toCustomerBody(customerId, await customers.load(customerId)));
       return { status: 200, headers: { etag: `"${body.version}"` }, body };
     },
   });
 }
 
-function changeLimit({ customers, switched }: Parts): Route {
+function changeLimit({ customers, names, switched }: Parts): Route {
   return defineRoute({
     method: 'PUT',
     path: '/customers/{customerId}/credit-limit',
@@ -140,7 +143,7 @@ function changeLimit({ customers, switched }: Parts): Route {
         { type: 'ChangeCreditLimit', data: { customerId, creditLimit } },
         request,
       );
-      return { status: 200, body: toCustomerBody(customerId, after) };
+      return { status: 200, body: await names.open(toCustomerBody(customerId, after)) };
     },
   });
 }

@@ -6,6 +6,7 @@ import type { EventStore } from '@tradewind/event-store/port.ts';
 import { id } from '@tradewind/messages/id.ts';
 import { z } from 'zod';
 import type { Customers } from '../customers.ts';
+import type { Names } from './names.ts';
 import { customerSchema, toCustomerBody } from './views.ts';
 
 const PREFIX = streamName.customer('');
@@ -23,7 +24,15 @@ const pageSchema = z
   })
   .meta({ id: 'CustomerPage' });
 
-export function listRoute({ customers, store }: { customers: Customers; store: EventStore }): Route {
+export function listRoute({
+  customers,
+  store,
+  names,
+}: {
+  customers: Customers;
+  store: EventStore;
+  names: Names;
+}): Route {
   return defineRoute({
     method: 'GET',
     path: '/customers',
@@ -39,9 +48,10 @@ export function listRoute({ customers, store }: { customers: Customers; store: E
       const after = streamName.customer(cursor === undefined ? '' : customerCursor.decode(cursor));
       const ids = (await store.listStreams(PREFIX, after, limit)).map(({ stream }) => stream.slice(PREFIX.length));
       // An order of an unknown customer leaves a stream that has only its rejection.
-      const items = (await customers.loadAll(ids)).flatMap((each) =>
+      const sealed = (await customers.loadAll(ids)).flatMap((each) =>
         each.state.status === 'absent' ? [] : [toCustomerBody(each.stream.slice(PREFIX.length), each)],
       );
+      const items = await names.openAll(sealed);
       const last = ids[limit - 1];
       return { status: 200, body: { items, ...(last !== undefined && { nextCursor: customerCursor.encode(last) }) } };
     },

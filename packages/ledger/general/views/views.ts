@@ -112,7 +112,7 @@ class ViewCheck {
     this.#versions.clear();
     const isBuilt = await this.#inSnapshot(async (snapshot) => {
       for await (const { key, row } of snapshot.rows())
-        this.#rows.set(key, { round: this.#round, stored: row, folded: null });
+        this.#rows.set(key, { round: this.#round, stored: this.#view.fold.blank(row), folded: null });
       return true;
     });
     if (!isBuilt) return undefined;
@@ -141,7 +141,7 @@ class ViewCheck {
       });
       for await (const keys of dueKeys(this.#rows, KEYS_A_QUERY))
         for await (const { key, row } of snapshot.rows(keys))
-          this.#rows.set(key, { ...this.#inThisRound(this.#rows.get(key)), stored: row });
+          this.#rows.set(key, { ...this.#inThisRound(this.#rows.get(key)), stored: this.#view.fold.blank(row) });
       return true;
     });
     const breaches = this.#context.breaches();
@@ -159,7 +159,7 @@ class ViewCheck {
   #fold(key: string, { envelope }: LogRecord, standing: Standing): void {
     const row = this.#inThisRound(this.#rows.get(key));
     if (standing === 'folded')
-      row.folded = foldStep(this.#view.fold, envelope, row.folded, (error) => {
+      row.folded = foldStep(this.#view.fold.blind, envelope, row.folded, (error) => {
         row.failure = describeFailure(envelope, error);
       });
     else row[standing] = true;
@@ -178,7 +178,7 @@ class ViewCheck {
   #judge(events: RowEvents, breaches: Breaches): Promise<Counts> {
     return this.#rows.review((state, key) => {
       const row = this.#inThisRound(state);
-      const verdict = differs(row) ? explainRow(this.#view.fold, events.of(key), row.stored, row.start) : 'possible';
+      const verdict = differs(row) ? explainRow(this.#view.fold.blind, events.of(key), row.stored, row.start) : 'possible';
       if (verdict === 'impossible') breaches.add(`${this.#service}.${this.#view.name} ${key}`.trim(), describe(row));
       if (row.lags || row.parked) return { counts: { inFlight: 1 }, open: true };
       return { counts: verdict === 'unknown' ? {} : { judged: 1 }, open: false };
@@ -229,7 +229,7 @@ class ViewCheck {
     for await (const page of this.#pages(from))
       for (const record of page) {
         const standing = this.#standingOf(record, parkedKeys);
-        const intent = standing && intentOf(this.#view.fold, record);
+        const intent = standing && intentOf(this.#view.fold.blind, record);
         if (!intent || intent.version <= (versions.get(intent.stream) ?? 0)) continue;
         if (standing === 'folded') versions.set(intent.stream, intent.version);
         if (intent.step) show(intent.step.key, record, standing);

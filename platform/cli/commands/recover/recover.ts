@@ -97,7 +97,7 @@ async function recoverAt(
       acceptLoss,
       rewind,
       signal,
-      env: context.env,
+      env: { PERSONAL_KEYS_URL: site.personalKeys, ...context.env },
       stopServices: services && stopServices,
       onRepair: () => (progress.hasBegun = true),
       onProgress: ({ service, phase, done }) => shown.show(`${service}: ${PHASES[phase]}, ${formatNumber(done)} read`),

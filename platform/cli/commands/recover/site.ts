@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { lockDataFolder, systemOf } from '@tradewind/access/data-folder.ts';
 import { requestPauses, type Pausable } from '@tradewind/access/pause.ts';
+import { localKeysUrl } from '@tradewind/access/personal-keys.ts';
 import type { OwnerAccess } from '@tradewind/access/recovery.ts';
 import type { System } from '@tradewind/declaration/system.ts';
 import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
@@ -15,6 +16,8 @@ import { UserError, type CommandContext } from '../../terminal.ts';
 export interface Site {
   system: System;
   access: OwnerAccess;
+  /** The URL of the personal keys of a platform on this machine. */
+  personalKeys?: string | undefined;
   /** Stops and starts its services; undefined if none runs. */
   services?: Pausable | undefined;
   close(): Promise<void>;
@@ -37,13 +40,15 @@ export async function findSite(
   { file, servicesStopped }: { file: string | undefined; servicesStopped: true | undefined },
 ): Promise<Site | { cluster: Cluster }> {
   const { data, topology = context.env.TOPOLOGY || 'embedded' } = command.optsWithGlobals<Record<string, string>>();
-  if (['embedded', 'compose'].includes(topology) && !readLocalPlatform(data, context.env))
-    return openStopped(dataFolder(data, context.env), { file, topology }, context);
+  if (['embedded', 'compose'].includes(topology) && !readLocalPlatform(data, context.env)) {
+    const folder = dataFolder(data, context.env);
+    return { ...(await openStopped(folder, { file, topology }, context)), personalKeys: localKeysUrl(folder, context.env) };
+  }
   const place = resolveTarget(command, context);
   if (file !== undefined) throw new UserError('a running platform says which system it has: leave the file out');
   if (place.type === 'kubernetes') return place;
   const system = await loadSystemOf(place, context);
-  if (place.type === 'folder') return openRunning(system, place.platform, context);
+  if (place.type === 'folder') return { ...(await openRunning(system, place.platform, context)), personalKeys: place.platform.personalKeys };
   const { readOwnerAccess } = await import('@tradewind/kubernetes/connection-info.ts');
   const { databasesOf } = await import('@tradewind/access/databases.ts');
   const refuse = () =>

@@ -1,0 +1,28 @@
+# Values of charts/platform that seal customers' names, with the keys in k8s/cloudnative-pg/personal-keys.
+# They go with cloudnative-pg.yaml: docs/personal-data.md.
+customers:
+  settings: { SEAL_NAMES: "true" }
+  env:
+    - { name: KEYS_PASSWORD, valueFrom: { secretKeyRef: { name: personal-keys-app, key: password } } }
+    - name: PERSONAL_KEYS_URL
+      value: postgres://personal_keys:$(KEYS_PASSWORD)@personal-keys-rw:5432/personal_keys?sslmode=verify-full&sslrootcert=/etc/tradewind/personal-keys.crt
+  files: &authority
+    personal-keys.crt: { secret: personal-keys-ca, key: ca.crt }
+  network:
+    egress:
+      - &keys
+        to: [{ podSelector: { matchLabels: { cnpg.io/cluster: personal-keys } } }]
+        ports: [{ port: 5432, protocol: TCP }]
+ledger: &reader
+  env:
+    - { name: KEYS_PASSWORD, valueFrom: { secretKeyRef: { name: ledger-postgres-role, key: password } } }
+    - name: PERSONAL_KEYS_URL
+      value: postgres://ledger:$(KEYS_PASSWORD)@personal-keys-rw:5432/personal_keys?sslmode=verify-full&sslrootcert=/etc/tradewind/personal-keys.crt
+  files: *authority
+  network:
+    egress:
+      - *keys
+      # A list replaces the chart's own, which has this rule.
+      - to: [{ podSelector: { matchLabels: { app.kubernetes.io/name: rabbitmq } } }]
+        ports: [{ port: 15671, protocol: TCP }]
+console: *reader

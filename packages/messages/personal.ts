@@ -1,0 +1,167 @@
+import type { z } from 'zod';
+import { refuseDeclaration } from './declaration-error.ts';
+
+/** What code sees in the place of an erased value, unless its field names another placeholder. */
+export const ERASED = '[erased]';
+
+export interface PersonalOptions<Value = unknown> {
+  /** The field that holds the person's id: one of the same object, or else of the nearest object around it. */
+  subject: string;
+  /** What code sees after an erasure. It must fit the schema. Default: `'[erased]'`. */
+  erased?: Value;
+  /** An environment variable, such as `SEAL_NAMES`. New values are then sealed only while it is `true`. */
+  setting?: string;
+}
+
+/** A personal field of a message or a row. */
+export interface PersonalField extends PersonalOptions {
+  /** The keys that lead to the field. `null` stands for each item of a list or a record. */
+  path: (string | null)[];
+  /** How many of those keys lead to the object that has the subject. */
+  subjectDepth: number;
+  /** The path as a text, such as `guests.*.name`. */
+  name: string;
+}
+
+/** One value of a personal field, sealed or not. */
+export interface PersonalValue {
+  field: PersonalField;
+  subject: string;
+  value: unknown;
+}
+
+/** Returns what is to stand in the place of a personal value. */
+export type Replace = (found: PersonalValue) => unknown;
+
+/**
+ * Marks a field as personal data, which is stored and sent only sealed with its subject's key. The schema accepts the
+ * same values as before, and has the same type.
+ * @throws CodedError `declaration-invalid`
+ */
+export function personal<Schema extends z.ZodType>(schema: Schema, options: PersonalOptions<z.output<Schema>>): Schema {
+  if (typeof schema?.safeParse !== 'function' || typeof options?.subject !== 'string')
+    refuseDeclaration("personal needs a schema and a subject, as in personal(z.string(), { subject: 'guestId' })");
+  const { subject, erased = ERASED, setting } = options;
+  checkPlaceholder(`a personal field of ${subject}`, schema, erased);
+  if (setting !== undefined && !/^[A-Z][A-Z0-9_]*$/.test(setting))
+    refuseDeclaration(`${JSON.stringify(setting)} cannot name a setting: use capitals, digits and underscores`);
+  const mark: PersonalOptions = { subject, erased, ...(setting !== undefined && { setting }) };
+  // The mark is in the definition, which zod copies to the schemas that are derived from this one.
+  const marked = Object.defineProperties({ personal: mark }, Object.getOwnPropertyDescriptors(schema.def));
+  return schema.clone(marked as never, { parent: true });
+}
+
+/** A placeholder must be valid, since sagas and aggregates go on making messages of it. */
+function checkPlaceholder(field: string, schema: z.ZodType, erased: unknown): void {
+  if (!schema.safeParse(erased).success)
+    refuseDeclaration(
+      `the placeholder ${JSON.stringify(erased)} does not fit ${field}: give one that does as "erased"`,
+    );
+}
+
+/** The parts of zod's definitions that lead to other schemas. */
+interface Definition {
+  personal?: PersonalOptions;
+  shape?: Record<string, z.ZodType>;
+  options?: z.ZodType[];
+  items?: z.ZodType[];
+  getter?: () => z.ZodType;
+}
+
+/** The keys of a definition whose schemas describe the same value, and those that describe each of its items. */
+const SAME_VALUE = ['innerType', 'in', 'out', 'left', 'right'];
+const EACH_ITEM = ['element', 'valueType', 'rest', 'catchall'];
+/** Schemas that are nested deeper than this are taken for recursive ones. */
+const MAX_NESTING = 64;
+
+/** A schema on the way to a field, with the key by which it was reached. */
+interface Step {
+  schema: z.ZodType;
+  path: PersonalField['path'];
+}
+
+/**
+ * Lists the personal fields of a schema.
+ * @param owner what the schema describes, for error messages.
+ * @throws CodedError `declaration-invalid`
+ */
+export function personalFieldsOf(owner: string, schema: z.ZodType): PersonalField[] {
+  const fields = new Map<string, PersonalField>();
+  const recursive: string[] = [];
+  const visit = (step: Step, around: Step[]): void => {
+    const mark = (step.schema.def as Definition).personal;
+    const again = around.find((each) => each.schema === step.schema);
+    if (mark) fields.set(nameOf(step.path), toField(owner, mark, step, around));
+    else if (again || around.length > MAX_NESTING) recursive.push(nameOf((again ?? step).path));
+    else for (const next of stepsFrom(step)) visit(next, [...around, step]);
+  };
+  visit({ schema, path: [] }, []);
+  const endless = [...fields.keys()].find((name) => recursive.some((at) => at === '' || name.startsWith(`${at}.`)));
+  if (endless)
+    refuseDeclaration(`${owner} has the personal field ${endless} in a recursive schema: mark it as a whole`);
+  return [...fields.values()];
+}
+
+function stepsFrom({ schema, path }: Step): Step[] {
+  const { shape = {}, options = [], items = [], getter } = schema.def as Definition;
+  const under = (keys: string[]) => keys.flatMap((key): z.ZodType[] => Object(schema.def)[key] ?? []);
+  return [
+    ...[...under(SAME_VALUE), ...options, ...(getter ? [getter()] : [])].map((each) => ({ schema: each, path })),
+    ...under(EACH_ITEM).map((each) => ({ schema: each, path: [...path, null] })),
+    ...[...Object.entries(shape), ...Object.entries(items)].map(([key, each]) => ({
+      schema: each,
+      path: [...path, key],
+    })),
+  ];
+}
+
+function toField(owner: string, mark: PersonalOptions, { schema: own, path }: Step, around: Step[]): PersonalField {
+  const name = nameOf(path);
+  checkPlaceholder(`the personal field ${name} of ${owner}`, own, mark.erased);
+  const subjectIn = ({ schema }: Step) => (schema.def as Definition).shape?.[mark.subject];
+  const holder = around.findLast(subjectIn);
+  const subject = holder && subjectIn(holder);
+  const refuse = (fault: string) =>
+    refuseDeclaration(`the personal field ${name} of ${owner} has the subject ${mark.subject}, which ${fault}`);
+  if (!holder || !subject) return refuse('is no field beside it or around it');
+  if ((subject.def as Definition).personal) refuse('is personal itself: use an id that says nothing about the person');
+  if ([undefined, null].some((absent) => subject.safeParse(absent).success)) refuse('must be required');
+  return { ...mark, path, subjectDepth: holder.path.length, name };
+}
+
+function nameOf(path: PersonalField['path']): string {
+  return path.map((key) => key ?? '*').join('.');
+}
+
+/** Replaces each personal value in some data. It copies only what changes. Absent values and `null` stay. */
+export function replacePersonal<Data>(fields: readonly PersonalField[], data: Data, replace: Replace): Data {
+  return fields.reduce((each, field) => replaceField(field, each, replace) as Data, data);
+}
+
+function replaceField(field: PersonalField, data: unknown, replace: Replace): unknown {
+  const descend = (value: unknown, depth: number, above: unknown): unknown => {
+    if (value === undefined || value === null) return value;
+    if (depth === field.path.length)
+      return isSubject(above) ? replace({ field, subject: String(above), value }) : value;
+    if (typeof value !== 'object') return value;
+    const subject: unknown = depth === field.subjectDepth ? Object(value)[field.subject] : above;
+    const key = field.path[depth];
+    return mapEntries(value, (at, inner) => (key === null || key === at ? descend(inner, depth + 1, subject) : inner));
+  };
+  return descend(data, 0, undefined);
+}
+
+/** Maps the values of an object or a list. @returns the same object if no value has changed */
+export function mapEntries<Value extends object>(value: Value, map: (key: string, inner: unknown) => unknown): Value {
+  const before = Object.entries(value);
+  const after = before.map(([key, inner]) => [key, map(key, inner)] as const);
+  if (after.every(([, inner], at) => inner === before[at]?.[1])) return value;
+  return (Array.isArray(value) ? after.map(([, inner]) => inner) : Object.fromEntries(after)) as Value;
+}
+
+function isSubject(value: unknown): value is string | number {
+  return typeof value === 'string' || typeof value === 'number';
+}
+
+/** Replaces a personal value by its placeholder. */
+export const blank: Replace = ({ field }) => field.erased;

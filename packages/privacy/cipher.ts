@@ -1,0 +1,76 @@
+import { createCipheriv, createDecipheriv, createHash, hkdfSync } from 'node:crypto';
+import { privacyErrors } from './errors.ts';
+
+const CIPHER = 'aes-256-gcm';
+export const SECRET_BYTES = 32;
+export const NONCE_BYTES = 12;
+const TAG_BYTES = 16;
+
+/** Names one key of a person. */
+export interface KeyName {
+  subject: string;
+  key: string;
+}
+
+/** What stands in the place of a personal value. `$sealed` is the nonce, the ciphertext and the tag, in base64url. */
+export interface Sealed extends KeyName {
+  $sealed: string;
+}
+
+/** A value that may hold data of several people. It opens only while all their keys exist. */
+export interface SealedBox {
+  $sealed: string;
+  keys: KeyName[];
+}
+
+export function isSealed(value: unknown): value is Sealed {
+  const { $sealed, key } = Object(value) as Partial<Sealed>;
+  return typeof $sealed === 'string' && typeof key === 'string';
+}
+
+export function isSealedBox(value: unknown): value is SealedBox {
+  const { $sealed, keys } = Object(value) as Partial<SealedBox>;
+  return typeof $sealed === 'string' && Array.isArray(keys);
+}
+
+/** Returns the public name of a secret. A person has several keys if two processes made one at the same time. */
+export function keyIdOf(secret: string): string {
+  return createHash('sha256').update(secret).digest('base64url').slice(0, 8);
+}
+
+/** Derives the key of a box from the secrets of all its people. */
+export function joinSecrets(secrets: string[]): string {
+  const material = createHash('sha512').update(secrets.join(' ')).digest();
+  return Buffer.from(hkdfSync('sha256', material, '', 'tradewind box', SECRET_BYTES)).toString('base64url');
+}
+
+/**
+ * Encrypts a JSON value.
+ * @param place says where the value belongs. It is authenticated, so the result opens nowhere else.
+ */
+export function encrypt(value: unknown, secret: string, place: string[], nonce: Uint8Array): string {
+  const cipher = createCipheriv(CIPHER, Buffer.from(secret, 'base64url'), nonce).setAAD(toBytes(place));
+  return Buffer.concat([nonce, cipher.update(toBytes(value)), cipher.final(), cipher.getAuthTag()]).toString(
+    'base64url',
+  );
+}
+
+/** Reverses `encrypt`. @throws CodedError `sealed-value-invalid` */
+export function decrypt(text: string, secret: string, place: string[]): unknown {
+  const bytes = Buffer.from(text, 'base64url');
+  try {
+    const nonce = bytes.subarray(0, NONCE_BYTES);
+    const cipher = createDecipheriv(CIPHER, Buffer.from(secret, 'base64url'), nonce, { authTagLength: TAG_BYTES });
+    cipher.setAAD(toBytes(place)).setAuthTag(bytes.subarray(-TAG_BYTES));
+    const clear = Buffer.concat([cipher.update(bytes.subarray(NONCE_BYTES, -TAG_BYTES)), cipher.final()]);
+    return JSON.parse(clear.toString());
+  } catch (cause) {
+    throw privacyErrors.error('sealed-value-invalid', `the sealed value at ${place.join(' ')} does not open`, {
+      cause,
+    });
+  }
+}
+
+function toBytes(value: unknown): Buffer {
+  return Buffer.from(JSON.stringify(value));
+}

@@ -1,0 +1,21 @@
+import type { ProblemKinds } from '@tradewind/chassis/http/problem.ts';
+import { errorCatalogue } from '@tradewind/messages/errors.ts';
+
+export const privacyErrors = errorCatalogue('privacy', {
+  'keys-unavailable': { title: 'The store of personal keys does not answer', canRetry: true },
+  'personal-key-unavailable': { title: "A person's key is missing, though the person was not erased", canRetry: true },
+  'sealed-value-invalid': { title: 'A sealed value was changed, or moved to another field or person', canRetry: false },
+});
+
+export const privacyProblems: ProblemKinds = {
+  'personal-key-unavailable': {
+    status: 503,
+    title: "A person's key is missing",
+    help: 'The log of the service and `tradewind ledger check` name the person. Restore the backup of the keys.',
+  },
+  'sealing-off': {
+    status: 409,
+    title: 'Nothing of this person is sealed',
+    help: 'Sealing is switched off, so there is no key to destroy. See docs/personal-data.md.',
+  },
+};

@@ -1,0 +1,222 @@
+import { actAs } from '@tradewind/chassis/acting.ts';
+import { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
+import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
+import { SYSTEM } from '@tradewind/messages/principal.ts';
+import { keyIdOf, SECRET_BYTES, type KeyName } from './cipher.ts';
+import type { ErasureJournal } from './erasure-journal.ts';
+import { privacyErrors } from './errors.ts';
+import type { Erasure, KeyStore } from './keys/port.ts';
+
+/** How often a process that holds keys asks for erasures. */
+const LOOK_EVERY_MS = 2_000;
+/** A process uses keys, and what it has opened with them, for at most this long after it last asked. */
+export const FORGOTTEN_WITHIN_MS = 5_000;
+const MAX_CACHED_PEOPLE = 50_000;
+
+/** A person's secrets by the ids of their keys. */
+export type Secrets = ReadonlyMap<string, string> | 'erased';
+
+/**
+ * The keys of one process. It caches them, and keeps the erasures of the key store and of the service's journal equal.
+ * It does no I/O before its first use.
+ */
+export class Keyring {
+  readonly #store: KeyStore;
+  readonly #journal: ErasureJournal | undefined;
+  readonly #runtime: ServiceRuntime;
+  readonly #cache = new Map<string, Secrets>();
+  readonly #erased = new Map<string, Erasure | undefined>();
+  readonly #turns = new KeyedQueue();
+  readonly #stopping = new AbortController();
+  #started = false;
+  #epoch = 0;
+  /** When the last successful look for erasures began, in monotonic milliseconds; undefined once that is too long ago. */
+  #lookedAt: number | undefined;
+  /** What both sides had when they were last found equal. */
+  #agreed: { count: number; recorded: Erasure[] | undefined } | undefined;
+  #looking: Promise<void> | undefined;
+  #watching: Promise<void> | undefined;
+
+  constructor(store: KeyStore, journal: ErasureJournal | undefined, runtime: ServiceRuntime) {
+    this.#store = store;
+    this.#journal = journal;
+    this.#runtime = runtime;
+  }
+
+  /** Returns a number that changes whenever values that were opened before may no longer be used. */
+  epoch(): number {
+    if (this.#lookedAt !== undefined && this.#runtime.clock.elapsed() - this.#lookedAt > FORGOTTEN_WITHIN_MS) {
+      this.#lookedAt = undefined;
+      this.forget();
+    }
+    return this.#epoch;
+  }
+
+  /** Drops all keys, and begins a new epoch. */
+  forget(): void {
+    this.#cache.clear();
+    this.#epoch += 1;
+  }
+
+  /**
+   * Gets the keys that sealed values name.
+   * @throws CodedError `personal-key-unavailable` · `keys-unavailable`
+   */
+  async toOpen(names: KeyName[]): Promise<Map<string, Secrets>> {
+    const lacks = (found: Map<string, Secrets>, { subject, key }: KeyName) => {
+      const secrets = found.get(subject);
+      return secrets !== 'erased' && !secrets?.has(key);
+    };
+    const found = await this.#cached(names.map(({ subject }) => subject));
+    await this.#fetch(
+      names.flatMap((name) => (lacks(found, name) ? [name.subject] : [])),
+      found,
+    );
+    const missing = names.find((name) => lacks(found, name));
+    if (!missing) return found;
+    const { subject, key } = missing;
+    const detail = `the key ${key} of ${subject} is missing, and ${subject} was not erased: restore the backup of the keys`;
+    this.#runtime.logger.error({ code: 'personal-key-unavailable', subject, key }, detail);
+    throw privacyErrors.error('personal-key-unavailable', detail);
+  }
+
+  /** Gets the keys of people, and makes those that do not exist. @throws CodedError `keys-unavailable` */
+  async toSeal(subjects: string[]): Promise<Map<string, Secrets>> {
+    const found = await this.#cached(subjects);
+    const lacking = () => [...new Set(subjects)].filter((subject) => !found.has(subject));
+    await this.#fetch(lacking(), found);
+    const made = lacking().map((subject) => ({
+      subject,
+      secret: this.randomBytes(SECRET_BYTES).toString('base64url'),
+    }));
+    if (made.length > 0) await this.#store.add(made);
+    // The new keys are read back, since an erasure may have come first.
+    await this.#fetch(lacking(), found);
+    if (lacking().length > 0) throw privacyErrors.error('keys-unavailable', 'the key store has lost a new key');
+    return found;
+  }
+
+  randomBytes(count: number): Buffer {
+    const bytes = this.#runtime.random.bytes?.(count);
+    if (!bytes) throw new Error('personal data can be sealed only with a source of randomness that has bytes()');
+    return Buffer.from(bytes);
+  }
+
+  /** Tells whether a person has a key, has none, or is erased. */
+  async stateOf(subject: string): Promise<'live' | 'none' | Erasure> {
+    await this.#look();
+    return this.#erased.get(subject) ?? ((await this.#store.find([subject])).has(subject) ? 'live' : 'none');
+  }
+
+  /** Destroys a person's key, and records that on both sides. @returns the first erasure of that person */
+  async erase(erasure: Erasure): Promise<Erasure> {
+    await this.#store.erase([erasure]);
+    await this.#look({ mustRecord: true });
+    return this.#erased.get(erasure.subject) ?? erasure;
+  }
+
+  /**
+   * Lets the keyring work in the background, and write to the journal. A tool that only reads never calls this.
+   * @param atOnce whether it looks for erasures before its first use.
+   */
+  start(atOnce: boolean): void {
+    this.#started = true;
+    if (atOnce) this.#watch();
+  }
+
+  /** Begins to look for erasures regularly. */
+  #watch(): void {
+    if (!this.#started || this.#watching) return;
+    const { clock, logger } = this.#runtime;
+    const { signal } = this.#stopping;
+    const loop = async () => {
+      while (!signal.aborted) {
+        await this.#sharedLook().catch((err: unknown) => logger.warn({ err }, 'erasures cannot be looked up'));
+        this.epoch();
+        await clock.sleep(LOOK_EVERY_MS, signal);
+      }
+    };
+    // A request may be the first to need a key, and the loop must not act for its caller.
+    this.#watching = actAs(SYSTEM, loop);
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping.abort();
+    await this.#watching;
+  }
+
+  async #cached(subjects: string[]): Promise<Map<string, Secrets>> {
+    this.#watch();
+    this.epoch();
+    if (this.#lookedAt === undefined) await this.#sharedLook();
+    const found = new Map<string, Secrets>();
+    for (const subject of subjects) {
+      const known = this.#erased.has(subject) ? 'erased' : this.#cache.get(subject);
+      if (known) found.set(subject, known);
+    }
+    return found;
+  }
+
+  /** Reads the keys of people from the store into `found`, and caches them. */
+  async #fetch(subjects: string[], found: Map<string, Secrets>): Promise<void> {
+    if (subjects.length === 0) return;
+    for (const [subject, stored] of await this.#store.find([...new Set(subjects)])) {
+      if (stored === 'erased') this.#learn(subject, undefined);
+      const isErased = stored === 'erased' || this.#erased.has(subject);
+      const secrets = isErased ? 'erased' : new Map(stored.map((secret) => [keyIdOf(secret), secret]));
+      if (this.#cache.size >= MAX_CACHED_PEOPLE) this.#cache.clear();
+      this.#cache.set(subject, secrets);
+      found.set(subject, secrets);
+    }
+  }
+
+  #learn(subject: string, erasure: Erasure | undefined): void {
+    if (!this.#erased.has(subject)) this.forget();
+    this.#erased.set(subject, this.#erased.get(subject) ?? erasure);
+  }
+
+  #sharedLook(): Promise<void> {
+    return (this.#looking ??= this.#look().finally(() => (this.#looking = undefined)));
+  }
+
+  /**
+   * Learns of new erasures, and tells each side those that only the other has.
+   * @param mustRecord whether it is an error that the journal takes no write. Otherwise the next look tries again.
+   */
+  #look({ mustRecord = false } = {}): Promise<void> {
+    return this.#turns.run(['look'], async () => {
+      const began = this.#runtime.clock.elapsed();
+      const [count, recorded] = await Promise.all([this.#store.countErasures(), this.#journal?.read()]);
+      const isAgreed = this.#agreed?.count === count && this.#agreed.recorded === recorded;
+      const unrecorded = isAgreed ? [] : await this.#destroyErased(recorded ?? []);
+      this.#lookedAt = began;
+      try {
+        if (this.#started) await this.#journal?.record(unrecorded);
+        this.#agreed = { count, recorded };
+      } catch (error) {
+        if (mustRecord) throw error;
+      }
+    });
+  }
+
+  /**
+   * Destroys the keys that a restore of the key store has brought back.
+   * @returns the erasures that the journal lacks
+   */
+  async #destroyErased(recorded: Erasure[]): Promise<Erasure[]> {
+    const kept = await this.#store.erasures();
+    for (const erasure of [...recorded, ...kept]) this.#learn(erasure.subject, erasure);
+    const known = [...this.#erased.values()].flatMap((erasure) => erasure ?? []);
+    const forgotten = without(known, kept);
+    if (forgotten.length > 0) {
+      await this.#store.erase(forgotten);
+      this.#runtime.logger.warn({ people: forgotten.length }, 'the key store had lost erasures, which are repeated');
+    }
+    return without(known, recorded);
+  }
+}
+
+function without(all: Erasure[], others: Erasure[]): Erasure[] {
+  const subjects = new Set(others.map(({ subject }) => subject));
+  return all.filter(({ subject }) => !subjects.has(subject));
+}

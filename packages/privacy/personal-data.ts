@@ -1,0 +1,131 @@
+import { configErrors } from '@tradewind/chassis/config.ts';
+import type { ServiceRuntime, Stoppable } from '@tradewind/chassis/service.ts';
+import type { EventStore } from '@tradewind/event-store/port.ts';
+import type { ParkingLot } from '@tradewind/log/parking/port.ts';
+import type { Log } from '@tradewind/log/port.ts';
+import { wireType, type WireMessage } from '@tradewind/messages/codec.ts';
+import type { Contract, EventType } from '@tradewind/messages/contract.ts';
+import { replacePersonal, type PersonalField } from '@tradewind/messages/personal.ts';
+import type { Tasks } from '@tradewind/tasks/port.ts';
+import { z } from 'zod';
+import { ErasureJournal } from './erasure-journal.ts';
+import { privacyErrors, privacyProblems } from './errors.ts';
+import { Keyring } from './keyring.ts';
+import { memoryKeyStore } from './keys/memory/store.ts';
+import { KEYS_VARIABLE, type KeyStore } from './keys/port.ts';
+import type { PersonalMessages } from './personal-messages.ts';
+import { SealedBrokers } from './ports/brokers.ts';
+import { sealedStore } from './ports/store.ts';
+import { personalDataRoutes } from './routes.ts';
+import { Sealer } from './sealer.ts';
+
+/** The ports in which personal data may come to rest, and the key store. */
+interface Ports {
+  store?: EventStore | undefined;
+  log?: Log | undefined;
+  tasks?: Tasks | undefined;
+  lot?: ParkingLot | undefined;
+  keys?: KeyStore | undefined;
+}
+
+type Described<Data> = Pick<EventType, 'definition'> & ((data: Data) => unknown);
+
+/** What the parts of a service get to seal and open data themselves. Each method throws as `Sealer` does. */
+export interface Personal {
+  /** Seals the personal fields in the data of a message. They keep their types, but are opaque until opened. */
+  seal<Data>(message: Described<never>, data: Data): Promise<Data>;
+  /** Opens values that have the personal fields of a message and their subjects, with one look at the key store at most. */
+  open<Data>(message: Described<never>, all: Data[]): Promise<Data[]>;
+  /** Opens messages as they are stored or sent. */
+  openAll<Message extends WireMessage>(messages: Message[]): Promise<Message[]>;
+  /** Returns the service's store with reads that open only stored responses, so that a load never waits for a key. */
+  leaveSealed(store: EventStore): EventStore;
+  /** Seals or opens rows that are JSON texts with these personal fields. */
+  rows(verb: 'seal' | 'open', fields: readonly PersonalField[], rows: string[]): Promise<string[]>;
+}
+
+/** Returns the environment variables of a service with these personal fields. */
+export function personalSettings({ fields }: PersonalMessages): z.ZodRawShape {
+  const onOrOff = z.enum(['true', 'false']).default('false');
+  const switches = [...Map.groupBy(fields, ({ setting }) => setting)].flatMap(([setting, own]) => {
+    const names = [...new Set(own.map(({ name, subject }) => `\`${name}\` of \`${subject}\``))].join(', ');
+    const about = `Seals new values of ${names}, so that [a person can be erased](personal-data.md#switching-it-on)`;
+    return setting === undefined ? [] : [[setting, onOrOff.describe(about)] as const];
+  });
+  return {
+    [KEYS_VARIABLE]: z
+      .string()
+      .regex(/^(file:\/\/\/|postgres(ql)?:\/\/)/, 'must be a file:/// or a postgres:// URL')
+      .optional()
+      .describe(
+        'The [store of personal keys](personal-data.md#keys): a `postgres://` or `file:///` URL. On one machine it is a folder in the data folder',
+      ),
+    ...Object.fromEntries(switches),
+  };
+}
+
+interface PersonalDataOptions {
+  contract: Contract;
+  messages: PersonalMessages;
+  ports: Ports;
+  runtime: ServiceRuntime;
+  settings: Record<string, unknown>;
+}
+
+/**
+ * Sets up sealing for one process of a service. It does no I/O.
+ * @returns the decorated `ports` and `personal` for the service's parts, and a `part` with the operators' routes
+ */
+export function createPersonalData({ contract, messages, ports, runtime, settings }: PersonalDataOptions) {
+  const { store, log, tasks, lot, keys } = ports;
+  const seals = ({ setting }: PersonalField) => setting === undefined || settings[setting] === 'true';
+  const isOn = messages.fields.some(seals);
+  const journal = store && new ErasureJournal(store, contract.service, runtime);
+  const keyring = new Keyring(keys ?? absentKeyStore(), journal, runtime);
+  const sealer = new Sealer(keyring, seals);
+  const brokers = new SealedBrokers(messages, sealer);
+  return {
+    ports: {
+      store: store && sealedStore(store, messages, sealer),
+      log: log && brokers.log(log),
+      tasks: tasks && brokers.tasks(tasks),
+      lot: lot && brokers.lot(lot),
+    },
+    personal: createPersonal(messages, sealer, store),
+    part: {
+      routes: personalDataRoutes({ contract, store, messages, sealer, hasKeys: keys !== undefined, runtime }),
+      problems: privacyProblems,
+      start(): Stoppable[] {
+        if (isOn && !keys)
+          throw configErrors.error(
+            'config-invalid',
+            `${KEYS_VARIABLE}: ${contract.service} seals personal data, and needs it`,
+          );
+        keyring.start(isOn);
+        return [keyring];
+      },
+    },
+  };
+}
+
+function createPersonal(messages: PersonalMessages, sealer: Sealer, raw: EventStore | undefined): Personal {
+  return {
+    seal: ({ definition }, data) =>
+      sealer.seal((replace) => messages.replace({ type: wireType(definition), data }, replace).data),
+    open: ({ definition }, all) =>
+      sealer.open((replace) => all.map((data) => messages.replace({ type: wireType(definition), data }, replace).data)),
+    openAll: (all) => sealer.open((replace) => all.map((message) => messages.replace(message, replace))),
+    leaveSealed: (store) => (raw ? { ...raw, append: store.append, findResponse: store.findResponse } : store),
+    async rows(verb, fields, rows) {
+      const parsed = rows.map((row): unknown => JSON.parse(row));
+      const after = await sealer[verb]((replace) => parsed.map((row) => replacePersonal(fields, row, replace)));
+      return after.map((row) => JSON.stringify(row));
+    },
+  };
+}
+
+/** Stands for the key store of a service that has none, and yet meets a sealed value. */
+function absentKeyStore(): KeyStore {
+  const detail = `a value is sealed, and ${KEYS_VARIABLE} is not set`;
+  return { ...memoryKeyStore(), find: () => Promise.reject(privacyErrors.error('keys-unavailable', detail)) };
+}

@@ -1,0 +1,150 @@
+import { Problem } from '@tradewind/chassis/http/problem.ts';
+import type {
+  AppendEffects,
+  EventStore,
+  LoadedStream,
+  Snapshot,
+  StoredResponse,
+  StreamRead,
+  StreamWrite,
+} from '@tradewind/event-store/port.ts';
+import type { Replace } from '@tradewind/messages/personal.ts';
+import { isSealed, isSealedBox } from '../cipher.ts';
+import { valuesOf, type PersonalMessages } from '../personal-messages.ts';
+import type { Sealer } from '../sealer.ts';
+
+/** The levels with this prefix are the runtime's receipts, which embed commands and their answers. */
+const RECEIPTS = 'receipt:';
+
+interface Append {
+  writes: StreamWrite[];
+  effects: AppendEffects | undefined;
+}
+
+/** Decorates an event store, so that it holds personal values only sealed, and its callers see them in clear. */
+export function sealedStore(store: EventStore, messages: PersonalMessages, sealer: Sealer): EventStore {
+  const snapshots = new SealedSnapshots(store, messages, sealer);
+  const openLevels = <Level extends { name: string; data?: unknown }>(levels: Level[]) =>
+    sealer.open((replace) => levels.map((level) => inLevel(messages, level, replace)));
+  const appendSealed = async (append: Append, subjects: string[]) => {
+    const { writes, effects } = await sealer.seal((replace) => inAppend(messages, append, replace));
+    const response = effects?.response && (await sealResponse(effects.response, subjects, sealer));
+    return store.append(writes, response ? { ...effects, response } : effects);
+  };
+  return {
+    ...store,
+    epoch: () => sealer.keyring.epoch() + (store.epoch?.() ?? 0),
+    append(writes, effects) {
+      const subjects = valuesOf((replace) => inAppend(messages, { writes, effects }, replace)).flatMap(
+        ({ field, subject, value }) => (sealer.seals(field) || isSealed(value) ? [subject] : []),
+      );
+      return subjects.length > 0 ? appendSealed({ writes, effects }, subjects) : store.append(writes, effects);
+    },
+    async load(wanted) {
+      const loaded = await Promise.all((await store.load(wanted)).map((each) => snapshots.open(each)));
+      return sealer.open((replace) =>
+        loaded.map((each) => ({ ...each, events: each.events.map((event) => messages.replace(event, replace)) })),
+      );
+    },
+    saveSnapshot: (stream, snapshot) => snapshots.save(stream, snapshot),
+    findLevels: async (names) => openLevels(await store.findLevels(names)),
+    listLevels: async (...page) => openLevels(await store.listLevels(...page)),
+    findResponse: async (scope, key) => openResponse(await store.findResponse(scope, key), sealer),
+    async readAll(after, limit) {
+      const page = await store.readAll(after, limit);
+      return sealer.open((replace) => page.map((each) => ({ ...each, event: messages.replace(each.event, replace) })));
+    },
+  };
+}
+
+function inAppend(messages: PersonalMessages, { writes, effects }: Append, replace: Replace): Append {
+  const { tasks, levels } = effects ?? {};
+  return {
+    writes: writes.map((write) => ({
+      ...write,
+      events: write.events.map((event) => messages.replace(event, replace, write.stream)),
+    })),
+    effects: effects && {
+      ...effects,
+      ...(tasks && { tasks: tasks.map((task) => ({ ...task, envelope: messages.replace(task.envelope, replace) })) }),
+      ...(levels && { levels: levels.map((level) => inLevel(messages, level, replace)) }),
+    },
+  };
+}
+
+function inLevel<Level extends { name: string; data?: unknown }>(
+  messages: PersonalMessages,
+  level: Level,
+  replace: Replace,
+): Level {
+  const data = level.name.startsWith(RECEIPTS) ? messages.replaceEmbedded(level.data, replace) : level.data;
+  return data === level.data ? level : { ...level, data };
+}
+
+/**
+ * Seals a response with the keys of the people in its commit. The fingerprint is sealed too, since a hash of the
+ * request would confirm a guess. The write token `after` stays readable for the ledger.
+ */
+async function sealResponse(response: StoredResponse, subjects: string[], sealer: Sealer): Promise<StoredResponse> {
+  const { scope, fingerprint, body } = response;
+  const { after } = Object(body) as { after?: unknown };
+  const box = await sealer.sealBox({ fingerprint, body }, subjects, ['response', scope]);
+  return {
+    ...response,
+    fingerprint: 'sealed',
+    clearFingerprint: fingerprint,
+    body: { ...box, ...(typeof after === 'string' && { after }) },
+  };
+}
+
+async function openResponse(stored: StoredResponse | undefined, sealer: Sealer): Promise<StoredResponse | undefined> {
+  if (stored?.fingerprint !== 'sealed' || !isSealedBox(stored.body)) return stored;
+  const opened = await sealer.openBox(stored.body, ['response', stored.scope]);
+  if (opened === undefined)
+    throw new Problem(
+      'idempotency-key-reused',
+      "This Idempotency-Key was answered, and the answer erased with a person's data.",
+    );
+  return { ...stored, ...opened };
+}
+
+/** Seals each snapshot with the keys of all people in its stream. After an erasure, the stream is folded anew. */
+class SealedSnapshots {
+  readonly #store: EventStore;
+  readonly #messages: PersonalMessages;
+  readonly #sealer: Sealer;
+
+  constructor(store: EventStore, messages: PersonalMessages, sealer: Sealer) {
+    this.#store = store;
+    this.#messages = messages;
+    this.#sealer = sealer;
+  }
+
+  async save(stream: string, snapshot: Snapshot): Promise<void> {
+    const { keyring } = this.#sealer;
+    const epoch = keyring.epoch();
+    const { snapshot: last, events } = await this.#load({ stream, snapshotSchema: snapshot.schema });
+    const names = [
+      ...(isSealedBox(last?.state) ? last.state.keys : []),
+      ...events.flatMap((event) => this.#messages.keysIn(event)),
+    ];
+    const found = names.length > 0 ? [...(await keyring.toOpen(names))] : [];
+    // The state may hold data of a person whose erasure this process has only just learned of.
+    if (keyring.epoch() !== epoch) return;
+    const live = found.flatMap(([subject, secrets]) => (secrets === 'erased' ? [] : [subject]));
+    const state = live.length > 0 ? await this.#sealer.sealBox(snapshot.state, live, [stream]) : snapshot.state;
+    await this.#store.saveSnapshot(stream, { ...snapshot, state });
+  }
+
+  async open(loaded: LoadedStream): Promise<LoadedStream> {
+    const { stream, snapshot } = loaded;
+    if (!isSealedBox(snapshot?.state)) return loaded;
+    const state = await this.#sealer.openBox(snapshot.state, [stream]);
+    return state === undefined ? this.#load({ stream, after: 0 }) : { ...loaded, snapshot: { ...snapshot, state } };
+  }
+
+  async #load(wanted: StreamRead): Promise<LoadedStream> {
+    const [loaded = { stream: wanted.stream, version: 0, events: [] }] = await this.#store.load([wanted]);
+    return loaded;
+  }
+}

@@ -1,0 +1,156 @@
+import { isDeepStrictEqual } from 'node:util';
+import { encodeCaller } from '@tradewind/chassis/http/caller.ts';
+import { Problem } from '@tradewind/chassis/http/problem.ts';
+import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
+import { traceFields } from '@tradewind/chassis/log-fields.ts';
+import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
+import type { EventStore } from '@tradewind/event-store/port.ts';
+import { Decoder } from '@tradewind/messages/codec.ts';
+import type { Contract } from '@tradewind/messages/contract.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { pascalCase } from '@tradewind/messages/names.ts';
+import { z } from 'zod';
+import { isSealed } from './cipher.ts';
+import { erasureSchema } from './erasure-journal.ts';
+import { privacyErrors } from './errors.ts';
+import { mentions } from './mentions.ts';
+import { valuesOf, type PersonalMessages } from './personal-messages.ts';
+import type { Sealer } from './sealer.ts';
+
+/** One request reads the store in this many pages at most, and no further page once it has found enough events. */
+const SCAN = { pages: 5, pageSize: 1_000, enough: 100 };
+
+export interface RouteParts {
+  contract: Contract;
+  /** The service's event store without decoration, if it has one. */
+  store: EventStore | undefined;
+  messages: PersonalMessages;
+  sealer: Sealer;
+  /** Whether the service has a key store. */
+  hasKeys: boolean;
+  runtime: ServiceRuntime;
+}
+
+const subject = z.string().min(1).max(256).meta({ description: 'The id of the person.' });
+const foundSchema = z.strictObject({
+  event: z.looseObject({ id: z.string(), type: z.string(), data: z.unknown() }),
+  personal: z
+    .array(z.strictObject({ field: z.string(), kept: z.enum(['sealed', 'clear']), value: z.unknown() }))
+    .meta({ description: "The person's values that are not erased. One whose key is missing stays sealed." }),
+});
+const pageSchema = z.strictObject({
+  key: z.enum(['live', 'none', 'erased']),
+  erasure: erasureSchema.optional(),
+  found: z.array(foundSchema),
+  read: z.int().meta({ description: 'How many events were searched for this page.' }),
+  next: z.int().optional().meta({ description: '`after` for the next page; absent on the last.' }),
+});
+
+export type FoundEvent = Omit<z.infer<typeof foundSchema>, 'event'> & { event: Envelope };
+export type FoundPage = Omit<z.infer<typeof pageSchema>, 'found'> & { found: FoundEvent[] };
+
+/** Creates the operators' routes that find a person's events in a service, and erase the person. */
+export function personalDataRoutes(parts: RouteParts): Route[] {
+  return [findRoute(parts), eraseRoute(parts)];
+}
+
+const shared = { tag: 'Personal data', audience: 'public' as const, roles: ['operator' as const] };
+
+function findRoute(parts: RouteParts): Route {
+  const { service } = parts.contract;
+  return defineRoute({
+    ...shared,
+    method: 'GET',
+    path: `/personal-data/${service}/events`,
+    operationId: `findPersonalDataIn${pascalCase(service)}`,
+    summary: `The events of ${service} that name a person, opened. A page may be empty, and yet not the last.`,
+    priority: -1,
+    query: z.strictObject({ subject, after: z.coerce.number().int().min(0).default(0) }),
+    responses: { 200: { description: 'One page.', schema: pageSchema } },
+    problems: [],
+    async handle({ query }) {
+      const state = await keyStateOf(parts, query.subject);
+      const { events, ...rest } = await scan(parts, query);
+      const found = await Promise.all(events.map((event) => describe(parts, event, query.subject)));
+      const key = typeof state === 'string' ? { key: state } : { key: 'erased' as const, erasure: state };
+      return { status: 200, body: { ...key, found, ...rest } };
+    },
+  });
+}
+
+function eraseRoute(parts: RouteParts): Route {
+  const { contract, messages, sealer, runtime } = parts;
+  return defineRoute({
+    ...shared,
+    method: 'POST',
+    path: `/personal-data/${contract.service}/erasures`,
+    operationId: `erasePersonIn${pascalCase(contract.service)}`,
+    summary:
+      "Destroy a person's key, for all services and for ever. A repeated request answers with the first erasure.",
+    body: z.strictObject({ subject }),
+    responses: { 200: { description: 'The key is destroyed.', schema: erasureSchema } },
+    problems: ['sealing-off'],
+    async handle({ body, caller, traceparent }) {
+      if (!messages.fields.some(sealer.seals) && (await keyStateOf(parts, body.subject)) === 'none')
+        throw new Problem('sealing-off', `${contract.service} seals nothing, and this person has no key.`);
+      const asked = { ...body, by: encodeCaller(caller) ?? 'anonymous' };
+      const erasure = await sealer.keyring.erase({ ...asked, at: new Date(runtime.clock.now()).toISOString() });
+      runtime.logger.warn({ ...asked, ...traceFields(traceparent) }, 'a person was erased');
+      return { status: 200, body: erasure };
+    },
+  });
+}
+
+async function keyStateOf({ hasKeys, sealer }: RouteParts, person: string) {
+  return hasKeys ? sealer.keyring.stateOf(person) : 'none';
+}
+
+async function scan({ store, messages }: RouteParts, { subject: person, after }: { subject: string; after: number }) {
+  const concerns = (event: Envelope) =>
+    mentions(event.data, person) ||
+    valuesOf((replace) => messages.replace(event, replace)).some((found) => found.subject === person);
+  const events: Envelope[] = [];
+  let [next, read] = [after, 0];
+  for (let pages = 0; pages < SCAN.pages && events.length < SCAN.enough; pages += 1) {
+    const page = (await store?.readAll(next, SCAN.pageSize)) ?? [];
+    if (page.length === 0) return { events, read };
+    events.push(...page.map(({ event }) => event).filter(concerns));
+    [next, read] = [page.at(-1)?.position ?? next, read + page.length];
+  }
+  return { events, read, next };
+}
+
+/** Opens an event for one person. The values of other people become their placeholders. */
+async function describe(parts: RouteParts, stored: Envelope, person: string): Promise<FoundEvent> {
+  const { messages, sealer } = parts;
+  const own = messages.replace(stored, ({ field, subject: of, value }) => (of === person ? value : field.erased));
+  const event = await sealer
+    .open((replace) => messages.replace(own, replace))
+    .catch((error: unknown) => {
+      // A value that does not open must not keep an operator from erasing its person.
+      if (privacyErrors.is(error, 'personal-key-unavailable') || privacyErrors.is(error, 'sealed-value-invalid'))
+        return own;
+      throw error;
+    });
+  const valuesIn = (message: Envelope) => valuesOf((replace) => messages.replace(message, replace));
+  const before = valuesIn(own);
+  const values = before.length > 0 ? valuesIn(event) : valuesIn(upcast(parts, own));
+  const personal = values.flatMap(({ field, subject: of, value }, at) =>
+    of !== person || isDeepStrictEqual(value, field.erased)
+      ? []
+      : [{ field: field.name, kept: isSealed(before[at]?.value) ? ('sealed' as const) : ('clear' as const), value }],
+  );
+  return { event, personal };
+}
+
+/** Brings an event to its current version, whose marks show what an earlier version has in clear. */
+function upcast({ contract }: RouteParts, event: Envelope): Envelope {
+  const decoder = new Decoder(Object.values(contract.events));
+  const known = decoder.find(event)?.definition;
+  if (!known) return event;
+  try {
+    return { ...event, type: `${known.type}.v${known.version}`, data: decoder.decode(event).data };
+  } catch {
+    return event;
+  }
+}

@@ -1,0 +1,34 @@
+import type { EventType } from '@tradewind/messages/contract.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import type { PersonalField } from '@tradewind/messages/personal.ts';
+
+/** The pure core of a view. It does not recognise a repeated event: `foldRecords` does. */
+export interface Fold {
+  /** The events that have a handler. */
+  readonly events: readonly EventType[];
+  /** The topics that carry the view's events. */
+  readonly topics: readonly string[];
+  /**
+   * Returns an event's effect on the view, after upcasting.
+   * @returns undefined if the view skips the event
+   * @throws CodedError `view-key-invalid` · `view-fold-failed` · `message-from-the-future`
+   */
+  stepOf(envelope: Envelope): Step | undefined;
+  /** The personal fields of a row. */
+  readonly personal: readonly PersonalField[];
+  /** Returns a row with the placeholder in the place of each personal value, sealed or not. */
+  blank(row: string): string;
+  /** The same fold as if everybody were erased. It takes events as they are stored, and needs no key. */
+  readonly blind: Fold;
+}
+
+/** The effect of one event on one row. */
+export interface Step {
+  key: string;
+  /**
+   * Returns the row after the event. Rows are JSON text, so that a handler cannot change one in place. `undefined`
+   * stands for no row.
+   * @throws CodedError `view-fold-failed` · `view-row-invalid`
+   */
+  apply(row: string | undefined): string | undefined;
+}

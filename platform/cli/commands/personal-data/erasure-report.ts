@@ -1,0 +1,100 @@
+import { topicOf } from '@tradewind/messages/names.ts';
+import type { Erasure } from '@tradewind/privacy/keys/port.ts';
+import { textsIn } from '@tradewind/privacy/mentions.ts';
+import type { FoundEvent } from '@tradewind/privacy/routes.ts';
+import { formatCount } from '../../number-format.ts';
+import { formatTable } from '../../table.ts';
+import type { Holding } from './search.ts';
+
+/** A shorter text occurs in other words by chance, so only a field that equals it counts as a copy. */
+const MIN_PART_LENGTH = 5;
+
+/** An event with personal data that no key protects. */
+interface Remnant {
+  service: string;
+  topic: string;
+  stream: string;
+  version: number | undefined;
+  type: string;
+  /** The marked fields that were written in clear. */
+  fields: string[];
+  /** Whether a field without a mark has the text of a personal value. */
+  copied: boolean;
+}
+
+export interface ErasureReport {
+  subject: string;
+  dryRun: boolean;
+  /** Absent in a dry run before the first erasure, and where nothing is sealed. */
+  erasure?: Erasure;
+  /** The number of events whose sealed values could be read before this run. */
+  sealedEvents: number;
+  notErased: Remnant[];
+  outOfReach: string[];
+}
+
+const OUT_OF_REACH = [
+  'backups of the keys from before the erasure: take a new one, and delete them',
+  'what listeners, workers and exports have copied elsewhere',
+  'the id itself, and every field that is not marked as personal',
+];
+
+/** Works out what the destruction of a person's key reaches, and what it does not. */
+export function assess(subject: string, holdings: Holding[]): Omit<ErasureReport, 'dryRun' | 'erasure'> {
+  const all = holdings.flatMap(({ service, found }) => found.map((each) => ({ service, ...each })));
+  const texts = new Set(all.flatMap(({ personal }) => personal.flatMap(({ value }) => textsIn(value))));
+  texts.delete(subject);
+  const notErased = all.flatMap(({ service, event, personal }) => {
+    const fields = personal.flatMap(({ field, kept }) => (kept === 'clear' ? [field] : []));
+    const copied = hasCopy({ event, personal }, [...texts]);
+    const { subject: stream, streamversion: version, type } = event;
+    return fields.length > 0 || copied
+      ? [{ service, topic: topicOf(service), stream, version, type, fields, copied }]
+      : [];
+  });
+  const sealedEvents = all.filter(({ personal }) => personal.some(({ kept }) => kept === 'sealed')).length;
+  return { subject, sealedEvents, notErased, outOfReach: OUT_OF_REACH };
+}
+
+/** Whether an event has personal texts more often than its marked fields account for. */
+function hasCopy({ event, personal }: FoundEvent, texts: string[]): boolean {
+  const isPersonal = (text: string) =>
+    texts.some((each) => (each.length < MIN_PART_LENGTH ? text === each : text.includes(each)));
+  const count = (value: unknown) => textsIn(value).filter(isPersonal).length;
+  return count(event.data) > count(personal.map(({ value }) => value));
+}
+
+export function formatReport(report: ErasureReport): string {
+  const { notErased, outOfReach } = report;
+  const rows = notErased.map(({ service, topic, stream, version, type, fields, copied }) => [
+    service,
+    topic,
+    `${stream} #${version}`,
+    type,
+    [
+      ...fields.map((field) => `${field} is in clear`),
+      ...(copied ? ['an unmarked field has a personal text'] : []),
+    ].join(', '),
+  ]);
+  const remnants = [
+    'NOT erased, since no key protects it. It stays in these events, in the snapshots, stored answers and rows that were made of them, and in backups of the data:',
+    formatTable(['DATABASE OF', 'TOPIC', 'EVENT', 'TYPE', 'WHY'], rows),
+  ];
+  return [
+    headline(report),
+    ...(rows.length > 0 ? remnants : []),
+    'No erasure reaches:',
+    ...outOfReach.map((each) => `  - ${each}`),
+  ].join('\n');
+}
+
+function headline({ subject, dryRun, erasure, sealedEvents }: ErasureReport): string {
+  const sealed = `sealed values of ${formatCount(sealedEvents, 'event')}, and all their copies,`;
+  if (erasure) {
+    const now = sealedEvents > 0 ? ` The ${sealed} can no longer be read; every process forgets them within 5 s.` : '';
+    return `${subject} was erased at ${erasure.at} by ${erasure.by}.${now}`;
+  }
+  return dryRun
+    ? `Dry run: nothing changed. An erasure of ${subject} would make the ${sealed} unreadable for ever.`
+    : `Nothing was erased: sealing is off, and ${subject} has no key.`;
+}

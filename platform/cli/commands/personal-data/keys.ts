@@ -1,0 +1,90 @@
+import { existsSync } from 'node:fs';
+import path from 'node:path';
+import { systemOf } from '@tradewind/access/data-folder.ts';
+import { KEYS_FOLDER, localKeysUrl } from '@tradewind/access/personal-keys.ts';
+import { createProgress } from '@tradewind/client/progress.ts';
+import { errorReason } from '@tradewind/host/error-text.ts';
+import { KEYS_VARIABLE, type KeyStore } from '@tradewind/privacy/keys/port.ts';
+import type { Command } from 'commander';
+import { addCommand } from '../../command-help.ts';
+import { dataFolder } from '../../local-platform.ts';
+import { formatCount } from '../../number-format.ts';
+import { UserError, writeResult, type CommandContext } from '../../terminal.ts';
+
+const WHICH_STORE = `The store is the one of the data folder, or the one that ${KEYS_VARIABLE} names. The platform may run, or be stopped.`;
+
+const loadBackup = () => import('@tradewind/privacy/keys/system/backup.ts');
+
+export function backupKeys(parent: Command, context: CommandContext): void {
+  addCommand(parent, 'backup-keys <file>', {
+    summary: 'save the personal keys, which no backup of the data has',
+    description: `Writes all keys and erasures into a new file. It opens all personal data, so keep it apart from the data. ${WHICH_STORE}`,
+    examples: ['personal-data backup-keys keys-monday.jsonl'],
+    exits: { 0: 'the file is whole and on the disk' },
+  }).action(async (given: string, { json }: { json?: true }, command: Command) => {
+    const file = path.resolve(given);
+    if (existsSync(file)) throw new UserError(`${file} exists already; name a new file`);
+    if (!existsSync(path.dirname(file))) throw new UserError(`there is no folder ${path.dirname(file)}`);
+    const { backUpKeys } = await loadBackup();
+    const counts = await withKeyStore(command, context, 'read', (store, show) => backUpKeys(store, file, show));
+    writeResult(context, json, { file, ...counts }, () => `${file} has ${formatCounts(counts)}.`);
+  });
+}
+
+export function restoreKeys(parent: Command, context: CommandContext): void {
+  addCommand(parent, 'restore-keys <file>', {
+    summary: 'add the keys of a backup that the store lacks',
+    description: `Checks the file, then adds its keys and erasures. No live key is removed, and none of an erased person is added. ${WHICH_STORE}`,
+    examples: ['personal-data restore-keys keys-monday.jsonl --data ./restored'],
+    exits: { 0: 'the store has the keys of the backup' },
+  }).action(async (given: string, { json }: { json?: true }, command: Command) => {
+    const file = path.resolve(given);
+    if (!existsSync(file)) throw new UserError(`there is no file ${file}`);
+    const { restoreKeys: restore } = await loadBackup();
+    const counts = await withKeyStore(command, context, 'write', (store, show) => restore(store, file, show));
+    const lines = [
+      `Read ${formatCounts(counts)}; ${formatCount(counts.leftOut, 'key')} of erased people left out.`,
+      'Services repeat later erasures from their own records when they run. `tradewind ledger check` then names each person whose key is missing.',
+    ];
+    writeResult(context, json, { file, ...counts }, () => lines.join('\n'));
+  });
+}
+
+function formatCounts({ keys, erased }: { keys: number; erased: number }): string {
+  return `${formatCount(keys, 'key')} and ${formatCount(erased, 'erasure')}`;
+}
+
+/** Opens the key store itself: no route of the gateway hands out keys. */
+async function withKeyStore<Result>(
+  command: Command,
+  context: CommandContext,
+  purpose: 'read' | 'write',
+  work: (store: KeyStore, onProgress: (keys: number) => void) => Promise<Result>,
+): Promise<Result> {
+  const url = context.env[KEYS_VARIABLE] || findLocalKeys(command, context, purpose);
+  const { openKeyStore } = await import('@tradewind/privacy/keys/open.ts');
+  const store = await openKeyStore(url).catch((error: unknown) => {
+    throw new UserError(`the key store that ${KEYS_VARIABLE} names cannot be opened: ${errorReason(error)}`);
+  });
+  const shown = createProgress(context.screen);
+  try {
+    return await work(store, (keys) => shown.show(formatCount(keys, 'key')));
+  } finally {
+    shown.end();
+    await store.close();
+  }
+}
+
+function findLocalKeys(command: Command, { env }: CommandContext, purpose: 'read' | 'write'): string {
+  const { data, topology = env.TOPOLOGY || 'embedded' } = command.optsWithGlobals<{
+    data?: string;
+    topology?: string;
+  }>();
+  if (!['embedded', 'compose'].includes(topology))
+    throw new UserError(`for a cluster, set ${KEYS_VARIABLE} to its key store; docs/personal-data.md says how`);
+  const folder = dataFolder(data, env);
+  if (systemOf(folder) === undefined) throw new UserError(`${folder} is no data folder; name one with --data`);
+  if (purpose === 'read' && !existsSync(path.join(folder, KEYS_FOLDER)))
+    throw new UserError(`${folder} has no personal keys`);
+  return localKeysUrl(folder);
+}

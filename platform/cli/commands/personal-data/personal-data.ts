@@ -1,0 +1,130 @@
+import { createProgress } from '@tradewind/client/progress.ts';
+import type { Erasure } from '@tradewind/privacy/keys/port.ts';
+import type { Command } from 'commander';
+import { Refused, withApi, type OperatorApi } from '../../api.ts';
+import { addCommand, addCommandGroup } from '../../command-help.ts';
+import { formatNumber } from '../../number-format.ts';
+import { UserError, writeResult, type CommandContext } from '../../terminal.ts';
+import { assess, formatReport, type ErasureReport } from './erasure-report.ts';
+import { backupKeys, restoreKeys } from './keys.ts';
+import { PersonSearch, type Holding } from './search.ts';
+
+/** `tradewind personal-data`: exports and erases a person, and saves and restores the keys. */
+export function personalData(program: Command, context: CommandContext): void {
+  const parent = addCommandGroup(program, 'personal-data', {
+    summary: 'export or erase a person, and back up the keys of personal data',
+    examples: [
+      'personal-data export c-17 >c-17.json',
+      'personal-data erase c-17 --dry-run',
+      'personal-data backup-keys keys-monday.jsonl',
+    ],
+  });
+  for (const add of [exportPerson, erasePerson, backupKeys, restoreKeys]) add(parent, context);
+}
+
+function exportPerson(parent: Command, context: CommandContext): void {
+  addCommand(parent, 'export <id>', {
+    summary: 'print all that is held about a person, as JSON',
+    description:
+      "Prints each event and each row of a view in which some field has the person's id, with the sealed values opened. It reads all events and rows, so its time grows with the data.",
+    examples: ['personal-data export c-17 >c-17.json'],
+    exits: { 0: 'the export was printed, even if it is empty' },
+  }).action((subject: string, _: unknown, command: Command) =>
+    withApi(command, context, async (api) => {
+      const held = await withSearch(api, subject, context, async (search) => {
+        const { personal, others, views } = await search.places();
+        const holdings = await inTurn(personal, (service) => search.inStore(service));
+        const events = [
+          ...holdings.map(({ service, found }) => [service, found.map(({ event }) => event)] as const),
+          ...(await inTurn(others, async (service) => [service, await search.inTopic(service)] as const)),
+        ];
+        const rows = await inTurn(views, async (view) => [view, await search.inView(view)] as const);
+        return { erasure: erasureIn(holdings), events: withoutEmpty(events), views: withoutEmpty(rows) };
+      });
+      writeResult(context, true, { subject, exportedAt: new Date().toISOString(), ...held }, () => '');
+    }),
+  );
+}
+
+function erasePerson(parent: Command, context: CommandContext): void {
+  addCommand(parent, 'erase <id>', {
+    summary: "destroy a person's key, so that the sealed data can never be read again",
+    description:
+      "Destroys a person's key for ever, records who did it, and lists what is not erased by that. It can be repeated. The id stays erased: what is written for it later is dropped.",
+    examples: ['personal-data erase c-17 --dry-run', 'personal-data erase c-17 --confirm c-17'],
+    exits: {
+      0: 'all marked fields of the person are erased; with --dry-run, they would be',
+      1: 'some personal data is in clear, and stays; the report says where',
+    },
+    changes: true,
+  })
+    .option('--dry-run', 'say what would be erased and what would stay, and change nothing')
+    .option('--confirm <id>', 'the same id again: an erasure cannot be undone')
+    .action((subject: string, options: { dryRun?: true; confirm?: string; json?: true }, command: Command) => {
+      const { dryRun = false, confirm, json } = options;
+      if (!dryRun && confirm !== subject)
+        throw new UserError(
+          'an erasure cannot be undone: see what it does with --dry-run, then give the same id again as --confirm',
+        );
+      return withApi(command, context, async (api) => {
+        const holdings = await findHoldings(api, subject, context);
+        const erasure = dryRun ? erasureIn(holdings) : await erase(api, subject, holdings);
+        const report: ErasureReport = { ...assess(subject, holdings), dryRun, ...(erasure && { erasure }) };
+        writeResult(context, json, report, () => formatReport(report));
+        if (report.notErased.length > 0) context.exit(1);
+      });
+    });
+}
+
+/** @throws UserError if nothing names the person, so that a mistyped id is not erased for ever. */
+async function findHoldings(api: OperatorApi, subject: string, context: CommandContext): Promise<Holding[]> {
+  const holdings = await withSearch(api, subject, context, async (search) =>
+    inTurn((await search.places()).personal, (service) => search.inStore(service)),
+  );
+  if (holdings.length === 0)
+    throw new UserError('no field of this system is marked as personal; docs/personal-data.md says how to mark one');
+  if (holdings.every(({ key, found }) => key === 'none' && found.length === 0))
+    throw new UserError(`there is no key and no personal data of ${JSON.stringify(subject)}`);
+  return holdings;
+}
+
+/** Asks every service, so that each has recorded the erasure and dropped its caches when the command ends. */
+async function erase(api: OperatorApi, subject: string, holdings: Holding[]): Promise<Erasure | undefined> {
+  const answers = await inTurn(holdings, ({ service }) =>
+    api
+      .request<Erasure>({ method: 'POST', path: `/personal-data/${service}/erasures`, body: { subject } })
+      .catch((error: unknown) => {
+        if (!(error instanceof Refused && error.code === 'sealing-off')) throw error;
+        return undefined;
+      }),
+  );
+  return answers.find(Boolean);
+}
+
+function withSearch<Result>(
+  api: OperatorApi,
+  subject: string,
+  { screen }: CommandContext,
+  work: (search: PersonSearch) => Promise<Result>,
+): Promise<Result> {
+  if (subject === '') throw new UserError("name the person's id");
+  const shown = createProgress(screen);
+  const search = new PersonSearch(api, subject, (where, read) =>
+    shown.show(`${where}: ${formatNumber(read)} searched`),
+  );
+  return work(search).finally(() => shown.end());
+}
+
+async function inTurn<Item, Result>(items: Item[], work: (item: Item) => Promise<Result>): Promise<Result[]> {
+  const results: Result[] = [];
+  for (const item of items) results.push(await work(item));
+  return results;
+}
+
+function erasureIn(holdings: Holding[]): Erasure | undefined {
+  return holdings.find(({ erasure }) => erasure)?.erasure;
+}
+
+function withoutEmpty(lists: (readonly [string, unknown[]])[]): Record<string, unknown[]> {
+  return Object.fromEntries(lists.filter(([, found]) => found.length > 0));
+}
