@@ -63,6 +63,7 @@ describeWith('chromium', () => {
   test('a booking is made by keyboard in the form of its route, and followed to its steps, trace, row and rate', () =>
     onConsole('#/routes', async (page) => {
       expect(await page.getByRole('link', { name: /parked\// }).count()).toBe(0);
+      await page.getByRole('textbox', { name: 'Acting as' }).fill('bo');
       await page.getByRole('link', { name: 'POST /bookings', exact: true }).press('Enter');
       for (const [field, text] of Object.entries({ bookingId: 'b1', roomId: '101', card: 'visa' })) {
         await panel(page, 'POST /bookings').waitFor();
@@ -73,6 +74,7 @@ describeWith('chromium', () => {
       await tabTo(page, 'link', 'booking b1');
       await page.keyboard.press('Enter');
       await panel(page, 'Events').getByText('hold · answered by Held').waitFor();
+      await panel(page, 'Events').getByText('(operator:bo)').first().waitFor();
       await panel(page, 'Events').getByText('Confirmed', { exact: true }).waitFor();
       await panel(page, 'Trace').getByText('process rooms.hold').waitFor();
       await page.getByRole('link', { name: 'Views' }).click();

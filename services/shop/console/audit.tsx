@@ -39,7 +39,7 @@ export function Audit({ orderId, version }: { orderId: string; version: string |
             <li key={`${entry.stream}@${entry.version}`} class="entry">
               <time dateTime={entry.time}>{formatExactTime(entry.time)}</time>
               <span>
-                <strong>{entry.event}</strong> {entry.summary} <span class="quiet">by {entry.actor}</span>
+                <strong>{entry.event}</strong> {entry.summary} <span class="quiet">({entry.actor})</span>
               </span>
             </li>
           ))}

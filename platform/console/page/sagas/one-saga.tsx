@@ -117,7 +117,7 @@ function Events({ events }: { events: SagaStory['events'] }) {
                 <time dateTime={event.time}>{formatExactTime(event.time)}</time>
                 <span>
                   <strong>{event.name}</strong> <span class="quiet">{describeEvent(event, system)}</span>{' '}
-                  <span class="quiet">by {event.by}</span>
+                  <span class="quiet">({event.by})</span>
                 </span>
               </summary>
               <Json value={event.data} />
