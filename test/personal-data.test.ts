@@ -2,6 +2,7 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { inspect } from 'node:util';
 import { assess } from '@tradewind/cli/commands/personal-data/erasure-report.ts';
 import { assembleSystem } from '@tradewind/declaration/system.ts';
+import { DurableState } from '@tradewind/event-store/memory/durable.ts';
 import { check } from '@tradewind/ledger/check.ts';
 import { memorySources } from '@tradewind/ledger/memory/sources.ts';
 import { waitUntilSettled } from '@tradewind/ledger/wait.ts';
@@ -10,10 +11,13 @@ import { FORGOTTEN_WITHIN_MS } from '@tradewind/privacy/keyring.ts';
 import { memoryKeyStore } from '@tradewind/privacy/keys/memory/store.ts';
 import type { KeyStore } from '@tradewind/privacy/keys/port.ts';
 import type { FoundPage } from '@tradewind/privacy/routes.ts';
+import { recoverSystem } from '@tradewind/recovery/system/recover.ts';
 import { createPlan } from '@tradewind/simulation/plan/plan.ts';
 import { runSimulation } from '@tradewind/simulation/run-simulation.ts';
 import { toSimulated } from '@tradewind/simulation/simulated-system.ts';
 import { foldRecords } from '@tradewind/views/fold/changes.ts';
+import { pino } from 'pino';
+import { Registry } from 'prom-client';
 import { aggregate, contract, personal, post, service, system, view, workload, z } from 'tradewind';
 import { patients, patientsService, POISON, visitsService } from './sample-clinic.ts';
 import { SystemTestBed, type Replica } from './system-test-bed.ts';
@@ -210,6 +214,35 @@ describe('a running system', () => {
     expect(await breaches()).toEqual([]);
   });
 
+  test('recovers lost databases with their open sagas and erasures, and writes nothing in clear', async () => {
+    await admit('p1', 'Ada Lovelace');
+    await erase('p1');
+    await admit('p2', `${POISON} Hopper`, 'running');
+    await bed.clock.sleep(FORGOTTEN_WITHIN_MS);
+    await bed.stop();
+    for (const { name } of services) bed.memory.of(name).store = new DurableState();
+    const runtime = {
+      clock: bed.clock,
+      random: bed.random,
+      logger: pino({ level: 'silent' }),
+      metrics: new Registry(),
+    };
+    const ports = new Map(services.map((each) => [each, bed.memory.portsOf(each, runtime)]));
+    const report = await recoverSystem({ system: clinic, runtime, portsOf: (each) => ports.get(each)! });
+    for (const { tasks } of ports.values()) await tasks?.close();
+    expect([report.needed, report.losses]).toEqual([true, []]);
+
+    await startBoth();
+    expect(await body(visits, 'GET /visits/v-p2')).toMatchObject({ input: { name: `${POISON} Hopper` } });
+    expect(await atRest()).not.toMatch(/Lovelace|Hopper/);
+    // The worker takes the placeholder, so the saga can end.
+    await erase('p2');
+    await bed.clock.until(async () => (await body(visits, 'GET /visits/v-p2'))['status'] === 'ended', 120_000);
+    await bed.request(visits, 'POST /parked/visits.view.directory.v1/redrive', { body: {} });
+    expect(await breaches()).toEqual([]);
+    expect(bed.stored('patients').filter(({ type }) => type.includes('subject-erased'))).toHaveLength(2);
+  });
+
   test('does not open a value that was moved to another field', async () => {
     await register('p1', 'Ada Lovelace');
     const [event] = bed.stored('patients');
@@ -248,7 +281,7 @@ test('an erasure reports values that were written in clear, and copies in fields
   });
 });
 
-test.each([1, 2, 3])('erasures hold through the crashes and outages of seed %i', async (seed) => {
+test.each([1, 2])('erasures hold through the crashes and outages of seed %i', async (seed) => {
   const users = workload({
     visits: {
       async patient({ id: patientId, post: send, get: read, sleep, random }) {

@@ -68,7 +68,13 @@ export async function check(system: System, sources: LedgerSources, options: Che
   const log = new LogHoldsEvents(streams, context);
   const declared = audits.map((each, index) => ({ ...each, run: each.begin(contextOf(`invariant ${index + 1}`)) }));
   const judgesIds = !declared.some(({ run }) => run.on?.acknowledged);
-  const general: AuditRun[] = [log, acknowledged(streams, context, judgesIds), sagas, viewsEqualFold(context), personalKeysExist(context)];
+  const general: AuditRun[] = [
+    log,
+    acknowledged(streams, context, judgesIds),
+    sagas,
+    viewsEqualFold(context),
+    personalKeysExist(context),
+  ];
   const listeners = listenersOf([streams, ...general], declared);
   const gathering = { sources, listeners, last, next, responsesSince: continuedSince };
 

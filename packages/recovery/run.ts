@@ -83,7 +83,12 @@ function openService(declared: DeclaredService, options: RecoveryOptions): OpenS
   const http = createInProcessHttpClient(() => undefined, clock);
   const unused = new SystemMemory().portsOf(declared, runtime, { http, settings });
   const adapters = new Map([...(unused.adapters ?? []), ...(given.adapters ?? [])]);
-  const created = createParts(declared, attributePorts({ ...unused, store: ports.store, adapters }), runtime, settings);
+  const created = createParts(
+    declared,
+    attributePorts({ ...unused, store: ports.store, keys: ports.keys, adapters }),
+    runtime,
+    settings,
+  );
   return {
     name: declared.name,
     declared,

@@ -195,5 +195,5 @@ export function createParts(
   };
   for (const part of parts) created.set(part, part.create(context));
   for (const each of created.values()) append = each.aroundAppend?.(append) ?? append;
-  return [...(sealing ? [sealing.part] : []), ...created.values()];
+  return [...created.values(), ...(sealing ? [sealing.part] : [])];
 }

@@ -17,7 +17,8 @@ export function personalKeysExist(context: AuditContext): AuditRun {
   return {
     on: {
       event({ service, envelope }) {
-        for (const name of byService.get(service)?.keysIn(envelope) ?? []) needed.set(`${name.key} ${name.subject}`, name);
+        for (const name of byService.get(service)?.keysIn(envelope) ?? [])
+          needed.set(`${name.key} ${name.subject}`, name);
       },
     },
     async findings() {

@@ -219,7 +219,8 @@ test('after a restore of older data and older keys, recover brings the erasure b
   expect(await json('personal-data', 'restore-keys', path.join(root, 'older-keys'))).toMatchObject({ leftOut: 1 });
   expect(await breaches()).toEqual(['personal-keys-exist late']);
   await json('personal-data', 'restore-keys', path.join(root, 'newer-keys'));
-  expect(await nameOf('late')).toBe(NAMES.late);
+  const limit = 'creditLimit:={"amount":500000,"currency":"EUR"}';
+  expect((await json('call', 'PUT', '/customers/late/credit-limit', limit)).body.name).toBe(NAMES.late);
   expect(await breaches()).toEqual([]);
   expect(await search()).toEqual(onlyTheClearName);
 });

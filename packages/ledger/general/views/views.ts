@@ -178,7 +178,9 @@ class ViewCheck {
   #judge(events: RowEvents, breaches: Breaches): Promise<Counts> {
     return this.#rows.review((state, key) => {
       const row = this.#inThisRound(state);
-      const verdict = differs(row) ? explainRow(this.#view.fold.blind, events.of(key), row.stored, row.start) : 'possible';
+      const verdict = differs(row)
+        ? explainRow(this.#view.fold.blind, events.of(key), row.stored, row.start)
+        : 'possible';
       if (verdict === 'impossible') breaches.add(`${this.#service}.${this.#view.name} ${key}`.trim(), describe(row));
       if (row.lags || row.parked) return { counts: { inFlight: 1 }, open: true };
       return { counts: verdict === 'unknown' ? {} : { judged: 1 }, open: false };

@@ -42,13 +42,17 @@ export async function findSite(
   const { data, topology = context.env.TOPOLOGY || 'embedded' } = command.optsWithGlobals<Record<string, string>>();
   if (['embedded', 'compose'].includes(topology) && !readLocalPlatform(data, context.env)) {
     const folder = dataFolder(data, context.env);
-    return { ...(await openStopped(folder, { file, topology }, context)), personalKeys: localKeysUrl(folder, context.env) };
+    return {
+      ...(await openStopped(folder, { file, topology }, context)),
+      personalKeys: localKeysUrl(folder, context.env),
+    };
   }
   const place = resolveTarget(command, context);
   if (file !== undefined) throw new UserError('a running platform says which system it has: leave the file out');
   if (place.type === 'kubernetes') return place;
   const system = await loadSystemOf(place, context);
-  if (place.type === 'folder') return { ...(await openRunning(system, place.platform, context)), personalKeys: place.platform.personalKeys };
+  if (place.type === 'folder')
+    return { ...(await openRunning(system, place.platform, context)), personalKeys: place.platform.personalKeys };
   const { readOwnerAccess } = await import('@tradewind/kubernetes/connection-info.ts');
   const { databasesOf } = await import('@tradewind/access/databases.ts');
   const refuse = () =>
