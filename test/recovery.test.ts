@@ -11,6 +11,7 @@ import { DurableState } from '@tradewind/event-store/memory/durable.ts';
 import { logErrors, type Log } from '@tradewind/log/port.ts';
 import { contract } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { personal } from '@tradewind/messages/personal.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import { notificationModel } from '@tradewind/notifications/service.ts';
 import { provider } from '@tradewind/payments/service.ts';
@@ -393,7 +394,7 @@ describe('the shop', () => {
 });
 
 describe('a declared system', () => {
-  const stay = z.object({ bookingId: z.string(), roomId: z.string(), card: z.string() });
+  const stay = z.object({ bookingId: z.string(), roomId: z.string(), card: z.string(), guest: personal(z.string(), { subject: 'bookingId' }) });
   const hold = stay.omit({ card: true });
   const rooms = contract('rooms', {
     commands: { Hold: hold, Release: hold },
@@ -441,7 +442,7 @@ describe('a declared system', () => {
     charges.clear();
   }
   const book = (bookingId: string, roomId = '1') =>
-    bed.call('POST /bookings', { bookingId, roomId, card: 'visa' }, { key: bookingId });
+    bed.call('POST /bookings', { bookingId, roomId, card: 'visa', guest: 'Ada' }, { key: bookingId });
   const happened = (name: string, id: string) =>
     bed
       .stored(name)
@@ -494,6 +495,7 @@ describe('a declared system', () => {
       ['cancelled', 'refunded'],
     ]);
     expect(charges.size).toBe(0);
+    expect(JSON.stringify(bed.stored('bookings'))).not.toContain('Ada');
   });
 
   test('a charge whose commit was lost is refunded if its saga is cancelled', async () => {

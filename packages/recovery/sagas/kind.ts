@@ -69,9 +69,9 @@ export class SagaKind {
     return named && source === sourceOf(named.step.send.service) ? named : undefined;
   }
 
-  /** Returns the messages as the service's own code gets them. */
+  /** Opens the personal fields of messages, as the service's own code gets them. */
   async open(envelopes: Envelope[]): Promise<Envelope[]> {
-    return envelopes;
+    return (await this.parts.context.personal?.openAll(envelopes)) ?? envelopes;
   }
 
   /** Returns what an event shows of sagas of this kind. */

@@ -22,7 +22,7 @@ import { SagaTimers, type TimerSettings } from './saga-timers.ts';
 import { toFailedSaga, type FailedSaga, type TimerData } from './timer.ts';
 
 interface SagasOptions extends TimerSettings, Pick<ChangeParts, 'subject' | 'count'> {
-  context: Pick<PartContext, 'contract' | 'runtime' | 'store'>;
+  context: Pick<PartContext, 'contract' | 'runtime' | 'store' | 'personal'>;
   /**
    * Returns the plan for a new saga.
    * @throws CodedError `saga-not-deployed`
