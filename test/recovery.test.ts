@@ -154,6 +154,9 @@ const losses = (report: RecoveryReport) => report.losses.map(({ kind, subject })
 const repairs = (report: RecoveryReport) =>
   report.sagas.map(({ action, id, steps }) => [action, id, ...steps].join(' '));
 
+/** A value is sealed anew for each place where it is stored. */
+const withoutCiphertexts = (data: unknown) => JSON.stringify(data).replaceAll(/"\$sealed":"[^"]*"/g, '');
+
 let bed: RestoreTestBed;
 afterEach(() => bed.stop());
 
@@ -394,7 +397,12 @@ describe('the shop', () => {
 });
 
 describe('a declared system', () => {
-  const stay = z.object({ bookingId: z.string(), roomId: z.string(), card: z.string(), guest: personal(z.string(), { subject: 'bookingId' }) });
+  const stay = z.object({
+    bookingId: z.string(),
+    roomId: z.string(),
+    card: z.string(),
+    guest: personal(z.string(), { subject: 'bookingId' }),
+  });
   const hold = stay.omit({ card: true });
   const rooms = contract('rooms', {
     commands: { Hold: hold, Release: hold },
@@ -452,7 +460,7 @@ describe('a declared system', () => {
   const levelsOf = (name: string) =>
     [...bed.memory.of(name).store.levels]
       .filter(([level]) => level.startsWith('receipt:'))
-      .map(([level, { data }]) => [level, data]);
+      .map(([level, { data }]) => [level, withoutCiphertexts(data)]);
 
   test('receipts come back, so that a compensation still undoes its step, and a retry books once', async () => {
     await open('1h');
