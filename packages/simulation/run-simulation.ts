@@ -7,9 +7,9 @@ import { pendingWork } from './checks/pending-work.ts';
 import { Clients } from './client/clients.ts';
 import { Operators } from './client/operators.ts';
 import type { Driver } from './driver.ts';
-import { injectFault } from './faults/inject-fault.ts';
+import { injectFault, type FaultContext } from './faults/inject-fault.ts';
 import { lastFaultEndsAt } from './plan/faults.ts';
-import { createPlan, type Plan } from './plan/plan.ts';
+import { createPlan, createRestorePlan, type Plan } from './plan/plan.ts';
 import { Drain, LIVENESS_TIMEOUT_MS, runUntil, timeLimit } from './runtime/drain.ts';
 import type { DriverRun } from './runtime/driver-run.ts';
 import { Simulation } from './runtime/simulation.ts';
@@ -21,6 +21,7 @@ import type { SimulatedSystem } from './simulated-system.ts';
 
 /** A fault that waits for a port call stays armed for this long after the last step. */
 const AFTER_LAST_STEP_MS = 500;
+const RECOVERED_WITHIN_MS = 180_000;
 
 /** Builds the scenario that simulates a whole system with its users. */
 export function platformScenario(system: SimulatedSystem): Scenario<Plan> {
@@ -30,6 +31,11 @@ export function platformScenario(system: SimulatedSystem): Scenario<Plan> {
     shrinkRest: (plan, trial, breach) => shrinkFurther(plan, trial, breach, system.targets.ports),
     describe: ({ replicas }) => `replicas ${JSON.stringify(replicas)}`,
   };
+}
+
+/** Builds the scenario in which databases are put back or the log is lost, and an operator recovers them. */
+export function restoresScenario(system: SimulatedSystem): Scenario<Plan> {
+  return { ...platformScenario(system), createPlan: (seed) => createRestorePlan(seed, system) };
 }
 
 /** Plays a plan to its end. An error of the simulation itself is reported as a breach too. */
@@ -61,7 +67,7 @@ async function runPlan(simulation: Simulation, driver: Driver): Promise<SeedOutc
   for (const replica of simulation.replicas) supervisor.start(replica);
   const failed = await setUp(simulation, driven, clients);
   if (failed) return { ...resultSoFar(simulation), breaches: [failed] };
-  await playFaults(simulation, driven, { supervisor, operators });
+  await playFaults(simulation, driven, { supervisor, operators, clients });
   const calmAt = clock.now();
   const drain = new Drain(simulation, clients, operators);
   const left = await drain.run();
@@ -72,7 +78,12 @@ async function runPlan(simulation: Simulation, driver: Driver): Promise<SeedOutc
   return {
     ...result,
     breaches,
-    counts: { ...driven.counts?.(), ...result.counts, 'duplicates in the log': ledger.duplicatesDelivered },
+    counts: {
+      ...driven.counts?.(),
+      ...result.counts,
+      'duplicates in the log': ledger.duplicatesDelivered,
+      ...(simulation.plan.restorable && simulation.restores.counts),
+    },
     simulatedMs: result.simulatedMs - drain.jumpedMs,
     drainedMs,
     seen: { ...Object.fromEntries(clients.gateway.answers), ...countEvents(simulation) },
@@ -98,7 +109,7 @@ async function setUp(simulation: Simulation, driven: DriverRun, clients: Clients
 async function playFaults(
   simulation: Simulation,
   driven: DriverRun,
-  means: { supervisor: Supervisor; operators: Operators },
+  means: Omit<FaultContext, 'simulation'>,
 ): Promise<void> {
   const { plan, scheduler } = simulation;
   for (const step of plan.steps) scheduler.after(step.at * 1_000, () => driven.perform(step));
@@ -111,6 +122,12 @@ async function playFaults(
   );
   simulation.trace.note(faultSource, 'none any more');
   simulation.activeFaults.clear();
+  const { restores, breaches } = simulation;
+  if (
+    restores.open > 0 &&
+    !(await runUntil(simulation, () => restores.open === 0, timeLimit(simulation, RECOVERED_WITHIN_MS)))
+  )
+    breaches.push(notAtRest('the-recovery-works', ['the recovery does not end within three minutes']));
 }
 
 /**

@@ -46,5 +46,5 @@ export interface Scenario<P extends SeedPlan = SeedPlan> {
   describe(plan: P): string;
 }
 
-export const scenarioNames = ['platform', 'calls'] as const;
+export const scenarioNames = ['platform', 'calls', 'restores'] as const;
 export type ScenarioName = (typeof scenarioNames)[number];

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { createProgress } from '@tradewind/client/progress.ts';
+import type { ScenarioName } from '@tradewind/simulation/scenario.ts';
 import type { Patch } from './mutants/mutant.ts';
 import { runCommand } from './run-command.ts';
 
@@ -15,10 +16,10 @@ const TELLS_ALL = process.env['STORIES'] === '1';
 const CHARGE = 'const accepted = await use(bank).charge({ key, bookingId, card });';
 const PAYS_ONCE = 'a guest pays once for a confirmed booking, and for no other';
 
-async function simulateHotel(patches: Patch[], count: number) {
+async function simulateHotel(patches: Patch[], count: number, scenario: ScenarioName = 'platform') {
   const { report, lines } = await runCommand({
     file: path.join(ROOT, 'examples/hotel/system.ts'),
-    scenarios: ['platform'],
+    scenarios: [scenario],
     patches,
     seeds: { from: 1, count },
     threads: 1,
@@ -177,3 +178,8 @@ test('an Express router is no use of the real world, and answers a path that it 
   expect(holds).toBe(true);
   expect(Object.keys(seen)).toEqual(expect.arrayContaining(['GET /own/{path+} 200', 'GET /own/{path+} 404']));
 }, 120_000);
+
+test('the hotel holds when its databases go back or its log is lost, and an operator recovers them', async () => {
+  const { holds, lines } = await simulateHotel([], 6, 'restores');
+  expect({ holds, verdict: lines.at(-1) }).toEqual({ holds: true, verdict: '6 seeds, no breach' });
+});

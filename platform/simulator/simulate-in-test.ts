@@ -9,6 +9,8 @@ export interface SimulateInTestOptions {
   from?: number;
   /** Plays this seed only, such as one that once had a breach. */
   seed?: number;
+  /** Puts databases back or loses the log in each seed, and runs the recovery. */
+  restores?: boolean;
 }
 
 export interface SimulatedInTest {
@@ -31,7 +33,14 @@ export function simulate(file: string | URL, options: SimulateInTestOptions = {}
   const flags = (['seeds', 'from', 'seed'] as const).flatMap((name) =>
     options[name] === undefined ? [] : [`--${name}=${options[name]}`],
   );
-  const args = ['simulate', '--json', ...flags, '--', path.relative('.', system) || '.'];
+  const args = [
+    'simulate',
+    '--json',
+    ...flags,
+    ...(options.restores ? ['--restores'] : []),
+    '--',
+    path.relative('.', system) || '.',
+  ];
   // A test runner's flags, such as those for coverage or its own loaders, are not passed to the child process.
   const env = { ...process.env, NODE_OPTIONS: undefined, NODE_TEST_CONTEXT: undefined };
   return new Promise((resolve, reject) => {

@@ -14,6 +14,8 @@ export interface Checkpoint {
   /** The database that was compared, as `DatabaseIdentity` names it. */
   identity?: string | undefined;
   run?: string | undefined;
+  /** When a service last found that this database had replaced another one, in epoch milliseconds. */
+  replacedAt?: number | undefined;
   /** Set while `tradewind recover` has begun and not ended. */
   recovering?: true;
 }

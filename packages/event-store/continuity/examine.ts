@@ -32,6 +32,7 @@ export interface Examination extends Agreed {
 }
 
 interface Knowledge {
+  now: number;
   agreed: Agreed;
   /** Whether to compare thoroughly even if the database is the one that agreed. */
   isWary: boolean;
@@ -70,7 +71,8 @@ export async function examine(ports: ExaminedPorts, knowledge: Knowledge): Promi
     return { run, revision: stored.revision, change, finding: withoutLog(error, isSame) };
   }
   if (comparison.type !== 'agreement') return { run, revision: stored.revision, change, finding: comparison };
-  const revision = await save(store, stored, { marks: comparison.marks, identity, run });
+  const replacedAt = isReplacement(change) ? knowledge.now : stored.checkpoint.replacedAt;
+  const revision = await save(store, stored, { marks: comparison.marks, identity, run, replacedAt });
   return { run, revision, change, finding: { type: 'agreement' } };
 }
 
@@ -81,6 +83,10 @@ export async function examine(ports: ExaminedPorts, knowledge: Knowledge): Promi
 export async function isSameDatabase(continuity: Continuity): Promise<boolean> {
   const database = await continuity.identify();
   return !database.isBlank && isProvenBy((await readCheckpoint(continuity.bind(database.run))).checkpoint, database);
+}
+
+export function isReplacement(change: Examination['change']): boolean {
+  return change === 'replaced' || change === 'went-back';
 }
 
 function isProvenBy(checkpoint: Checkpoint, { identity }: DatabaseIdentity): boolean {

@@ -110,7 +110,7 @@ export class ContinuityGuard {
     const beganAt = clock.elapsed();
     const { inFlight: publishing, marks: published } = this.publications;
     const isWary = this.#waryUntil !== undefined;
-    const checking = examine(this.#ports, { agreed: this.#agreed, isWary, publishing, published })
+    const checking = examine(this.#ports, { now: clock.now(), agreed: this.#agreed, isWary, publishing, published })
       .catch((err: unknown) => void logger.debug({ err }, 'the database cannot be compared with the log yet'))
       .then((examination) => {
         if (this.#checking !== checking) return;

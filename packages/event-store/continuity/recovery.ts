@@ -12,6 +12,11 @@ export async function findMismatch(both: Both): Promise<Mismatch | undefined> {
   return comparison.type === 'agreement' ? undefined : comparison;
 }
 
+/** Returns when the service last went on with a database that had replaced another, if it ever has. */
+export async function findReplacement(store: Store): Promise<number | undefined> {
+  return (await readCheckpoint(store)).checkpoint.replacedAt;
+}
+
 /** Makes the service hold still until `endRecovery`, so that it does not serve from a database that is half recovered. */
 export function beginRecovery(store: Store): Promise<void> {
   return change(store, (checkpoint) => ({ ...checkpoint, recovering: true }));
@@ -20,7 +25,7 @@ export function beginRecovery(store: Store): Promise<void> {
 /** Lets the service serve again. It accepts the log as it is now, even with events that the store could not take back. */
 export async function endRecovery(both: Both): Promise<void> {
   const marks = await markEnds(both);
-  await change(both.store, () => ({ marks }));
+  await change(both.store, ({ replacedAt }) => ({ marks, replacedAt }));
 }
 
 async function change(store: Store, next: (checkpoint: Checkpoint) => Checkpoint): Promise<void> {

@@ -1,6 +1,6 @@
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import { Gauge, type Registry } from 'prom-client';
-import type { Examination } from './examine.ts';
+import { isReplacement, type Examination } from './examine.ts';
 import type { Finding } from './finding.ts';
 
 const GAUGES: { name: string; help: string; types: Finding['type'][] }[] = [
@@ -48,7 +48,7 @@ export function logExamination(logger: Logger, before: Finding | undefined, { fi
     const [level, message] = LINES[finding.type];
     logger[level]('detail' in finding ? { detail: finding.detail } : {}, message);
   }
-  if (finding.type === 'agreement' && (change === 'replaced' || change === 'went-back'))
+  if (finding.type === 'agreement' && isReplacement(change))
     logger.warn(
       {},
       'the database was replaced, and has all that the log has; if it may lack its last commits, run tradewind recover',

@@ -40,10 +40,14 @@ export class PartitionReader {
     this.events.push(...page.map(({ envelope }) => envelope).filter((event) => isEventOf(this.#service, event)));
   }
 
-  /** Returns when the oldest record that the partition still has was appended; undefined if it has none. */
+  /**
+   * Returns the time of the oldest record that the partition still has; undefined if it has none. In a partition that was
+   * filled again, an event is much older than its record.
+   */
   async beginsAt(): Promise<number | undefined> {
     const { first, next } = this.ends;
-    return first < next ? (await this.#read(first, 1))[0]?.at : undefined;
+    const [record] = first < next ? await this.#read(first, 1) : [];
+    return record && Math.min(record.at, Date.parse(record.envelope.time) || Infinity);
   }
 
   #read(from: number, limit: number): Promise<LogRecord[]> {

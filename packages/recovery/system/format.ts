@@ -39,11 +39,15 @@ export function formatReport(report: SystemReport): string[] {
   ];
 }
 
-function notesOf({ notes, complete, held, databases, dryRun }: SystemReport): string[] {
+function notesOf({ notes, complete, held, replaced, databases, dryRun }: SystemReport): string[] {
   const stillHeld = databases.filter(({ state }) => state === 'held').map(({ service }) => service);
   const released = held.filter((service) => !stillHeld.includes(service));
   return [
     ...notes,
+    ...replaced.map(
+      ({ service, at }) =>
+        `The database of ${service} was last replaced at ${at}. If that lost writes which were not published yet, they have left no trace.`,
+    ),
     ...(complete ? [] : ['So much is missing that the figures of a dry run are lower bounds.']),
     ...(released.length > 0 ? [`${dryRun ? 'Would take' : 'Taking'} writes again: ${released.join(', ')}.`] : []),
     ...stillHeld.map((service) => `${service} takes no write until you run \`tradewind recover --accept-loss\`.`),

@@ -4,7 +4,7 @@ import type { GroupConsumer } from '../consumers/consumer.ts';
 import { INBOX_COVERS_MS, MAX_LAG_MS, type Rewind } from '../consumers/rewind.ts';
 import { needsRefill, type TopicSurvey } from '../log/survey.ts';
 import type { DatabaseReport } from '../report.ts';
-import type { ConsumerReport, TopicReport } from './report.ts';
+import type { ConsumerReport, SystemReport, TopicReport } from './report.ts';
 
 /** What a look at a system has found. */
 export interface Findings {
@@ -14,6 +14,7 @@ export interface Findings {
   topics: Map<string, TopicSurvey>;
   /** Why services have stopped taking writes, by their names. */
   held: Map<string, Mismatch['type']>;
+  replaced: SystemReport['replaced'];
   /** The groups that stand beyond the end of a partition. */
   ahead: string[];
   /** The services whose consumers a person wants to go back. */

@@ -1,5 +1,10 @@
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
-import { beginRecovery, endRecovery, findMismatch } from '@tradewind/event-store/continuity/recovery.ts';
+import {
+  beginRecovery,
+  endRecovery,
+  findMismatch,
+  findReplacement,
+} from '@tradewind/event-store/continuity/recovery.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import { isAhead } from '../consumers/consumer.ts';
 import { clearParked, relocateParked } from '../consumers/parked.ts';
@@ -63,7 +68,10 @@ class SystemRecovery {
     const databases = await recoverDatabases({ ...this.#options, dryRun: true, isAlone });
     const topics = await this.#survey(publishers);
     const held: Findings['held'] = new Map();
+    const replaced: Findings['replaced'] = [];
     for (const each of publishers) {
+      const at = await findReplacement(each.store);
+      if (at !== undefined) replaced.push({ service: each.service, at: new Date(at).toISOString() });
       const mismatch = await findMismatch(each);
       if (mismatch) held.set(each.service, mismatch.type);
       // The log has lost records, if only duplicates, so the offsets after them are used twice.
@@ -74,7 +82,7 @@ class SystemRecovery {
     const { rewind: asked = [] } = this.#options;
     return {
       databases,
-      findings: { now: this.#clock.now(), databases: databases.databases, topics, held, ahead, asked },
+      findings: { now: this.#clock.now(), databases: databases.databases, topics, held, replaced, ahead, asked },
     };
   }
 
@@ -84,7 +92,16 @@ class SystemRecovery {
     const consumers = planConsumers(this.#members.consumers, findings).map(toConsumerReport);
     const needed = databases.needed || topics.length + consumers.length + held.length > 0;
     const dryRun = this.#options.dryRun ?? false;
-    return { ...databases, dryRun, needed, topics, consumers, held, notes: notesOf(findings) };
+    return {
+      ...databases,
+      dryRun,
+      needed,
+      topics,
+      consumers,
+      held,
+      replaced: findings.replaced,
+      notes: notesOf(findings),
+    };
   }
 
   /**

@@ -7,6 +7,8 @@ export interface SystemReport extends RecoveryReport {
   consumers: ConsumerReport[];
   /** The services that had stopped taking writes. */
   held: string[];
+  /** The services that went on after their database was replaced, since it had all that the log has, and when. */
+  replaced: { service: string; at: string }[];
   /** What a person should know besides, in sentences. */
   notes: string[];
 }

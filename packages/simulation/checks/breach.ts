@@ -12,4 +12,6 @@ export interface Breach {
    * them.
    */
   needsWorkload?: true;
+  /** Set if it says that an answer to a client was untrue. A restore that has lost the answer's commit excuses that. */
+  ofAnswer?: true;
 }

@@ -2,6 +2,7 @@ import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { check } from '@tradewind/ledger/check.ts';
 import { memorySources } from '@tradewind/ledger/memory/sources.ts';
 import { decodeTask } from '@tradewind/tasks/message.ts';
+import { checkLosses, isExcused } from '../restores/verdict.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 import type { Breach } from './breach.ts';
 import { checkViewOrder } from './view-order.ts';
@@ -17,7 +18,8 @@ export async function findBreaches(
   restless: Breach | undefined,
 ): Promise<{ breaches: Breach[]; ledger: CheckResult }> {
   const { system, durable, clock, driven } = simulation;
-  const acknowledged = driven?.acknowledged;
+  const lost = new Set(simulation.restores.vanished.map(({ event }) => event.correlationid));
+  const acknowledged = driven?.acknowledged && new Set([...driven.acknowledged].filter((id) => !lost.has(id)));
   const ledger = await check(system, memorySources(system, durable, clock), {
     now: Infinity,
     acknowledged: acknowledged && (() => acknowledged),
@@ -27,12 +29,13 @@ export async function findBreaches(
   const atRest = restless && isReported(restless) ? [restless] : await checked();
   const breaches = [
     ...simulation.breaches,
+    ...checkLosses(simulation),
     ...checkDeadLetters(simulation),
     ...ledgerBreaches(ledger),
     ...checkViewOrder(simulation),
     ...atRest,
   ];
-  return { breaches: breaches.filter(isReported), ledger };
+  return { breaches: breaches.filter((breach) => isReported(breach) && !isExcused(simulation, breach)), ledger };
 }
 
 function ledgerBreaches({ invariants }: CheckResult): Breach[] {

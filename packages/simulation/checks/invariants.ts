@@ -11,6 +11,12 @@ const INVARIANTS: Record<string, string> = {
   'only-poison-is-parked': 'each event can be handled by those who read it',
   'views-ignore-the-order-of-keys': 'a view gives the same row in each order of events that have different keys',
   'comes-to-rest': 'once the faults are over, all work ends',
+  'the-recovery-works': 'the recovery comes to its end',
+  'no-write-behind-the-log': 'a service whose database is behind its log takes no write',
+  'published-events-come-back': 'the recovery brings back each event that the log has',
+  'losses-are-named': 'the recovery names what nobody has any more',
+  'handled-stays-handled': 'a message whose events came back is known as handled',
+  'a-retry-acts-once': 'a request that is sent again after a restore has no second effect',
 };
 
 /** Returns the sentence that states the broken invariant. */

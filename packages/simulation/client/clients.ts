@@ -65,14 +65,15 @@ export class Clients {
     return false;
   }
 
-  expectStatus({ status, text }: GatewayReply, wanted: number[], what: string): void {
-    if (!wanted.includes(status))
+  /** A request whose stored answer a restore has lost counts as answered with 200. */
+  expectStatus({ status, text, body }: GatewayReply, wanted: number[], what: string): void {
+    if (!wanted.includes(body['code'] === 'request-already-done' ? 200 : status))
       this.report({ invariant: 'expected-answers', subject: what, detail: `${status}: ${text.slice(0, 300)}` });
   }
 
   report(breach: Breach): void {
     const { invariant, subject, detail } = breach;
-    this.#simulation.breaches.push(breach);
+    this.#simulation.breaches.push(this.#simulation.plan.restorable ? { ...breach, ofAnswer: true } : breach);
     this.#simulation.trace.note(clientSource, `breaks ${invariant}`, () => `${subject}: ${detail}`);
   }
 }

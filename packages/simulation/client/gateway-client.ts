@@ -34,6 +34,8 @@ const RETRYABLE_STATUSES = new Set([429, 503, 504]);
 export class GatewayClient {
   readonly #simulation: Simulation;
   readonly #random;
+  /** The requests with an idempotency key that were answered with a success. */
+  readonly #accepted: GatewayRequest[] = [];
   /** How many requests have no final answer yet. */
   waiting = 0;
   /** Counts the final responses to named clients, by keys such as `POST /rooms/{roomId} 200`. */
@@ -65,15 +67,22 @@ export class GatewayClient {
     this.waiting += 1;
     const reply = await this.#retry(asked).finally(() => (this.waiting -= 1));
     Object.assign(answer, { status: reply.status, code: reply.status >= 400 ? Object(reply.body).code : undefined });
+    if (asked.key !== undefined && reply.status < 300) this.#accepted.push(asked);
     const name = `${method} ${route?.path ?? '(no route)'} ${reply.status}`;
     if (who !== undefined) this.answers.set(name, (this.answers.get(name) ?? 0) + 1);
     return reply;
+  }
+
+  acceptedUnder(key: string): GatewayRequest[] {
+    return this.#accepted.filter((request) => request.key === key);
   }
 
   async #retry(asked: GatewayRequest): Promise<GatewayReply> {
     for (let attempt = 0; ; attempt += 1) {
       const reply = await this.sendOnce(asked);
       if (reply && !RETRYABLE_STATUSES.has(reply.status)) return reply;
+      // A read that waits for a write which a restore has lost would wait for ever.
+      if (reply && asked.method === 'GET' && this.#simulation.restores.concernsVanished(asked.path)) return reply;
       await this.#simulation.clock.sleep(50 + this.#random.next() * Math.min(2_000, 100 * 2 ** attempt));
     }
   }

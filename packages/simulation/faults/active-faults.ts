@@ -10,6 +10,8 @@ export interface ArmedFault {
   calls: number;
   /** The only operation or dependency whose calls count, such as `log.commit` or `port:bank`. By default, all calls count. */
   operation?: string | undefined;
+  /** Whether only calls that have an effect count. */
+  changesOnly?: boolean;
   effect: 'crash-before' | 'crash-after' | 'stalls';
   inject(operation: PortOperation): void;
 }
@@ -121,7 +123,8 @@ export class ActiveFaults {
   /** Counts a call towards every matching armed fault of the machine, and returns a fault that is now due. */
   #takeDueFault(machine: string, operation: PortOperation): ArmedFault | undefined {
     const ahead = this.#armed.get(machine) ?? [];
-    for (const each of ahead) if (counts(each.operation, operation)) each.calls -= 1;
+    for (const each of ahead)
+      if (counts(each.operation, operation) && (operation.changes || !each.changesOnly)) each.calls -= 1;
     const due = ahead.find(({ calls }) => calls <= 0);
     if (due)
       this.#armed.set(

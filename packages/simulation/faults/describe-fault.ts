@@ -88,6 +88,8 @@ function ofLasting(fault: Extract<OfDependency, { ms: number }>): string {
       return `${DEPENDENCIES[fault.target] ?? fault.target.replace(/^(store|model):/, 'the database of ').replace('port:', '')} is down for ${span}`;
     case 'postgres-down':
       return `all databases are down for ${span}`;
+    case 'database-restored':
+      return `the backup of ${fault.services.join(', ')} is put back, ${fault.restart ? 'with a restart' : 'under running processes'}`;
     case 'poison-record':
       return `${fault.group} cannot handle ${fault.as === 'bug' ? 'the events' : fault.as} of ${fault.of} for up to ${span}`;
   }
@@ -101,6 +103,8 @@ function ofInstant(fault: Exclude<OfDependency, { ms: number }>): string {
       return `the consumers of ${fault.group} lose their partitions`;
     case 'rebuild':
       return `an operator ${(fault.how ? REBUILD_ACTIONS[fault.how] : 'rebuilds %').replace('%', fault.path)}`;
+    case 'log-lost':
+      return 'the log loses all its records and positions';
     case 'poison':
       return `a message of an unknown type is in the queue ${fault.queue}`;
     default:

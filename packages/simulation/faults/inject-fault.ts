@@ -1,8 +1,10 @@
 import { queueChannel } from '@tradewind/tasks/topology.ts';
 import { encodeTask } from '@tradewind/tasks/message.ts';
-import type { Fault, ReplicaId, PoisonRecordFault } from '../plan/faults.ts';
+import { isDisaster, type Disaster, type Fault, type ReplicaId, type PoisonRecordFault } from '../plan/faults.ts';
+import type { Clients } from '../client/clients.ts';
 import type { Operators } from '../client/operators.ts';
 import type { Dependency } from '../plan/targets.ts';
+import { injectDisaster } from '../restores/disasters.ts';
 import { faultSource } from '../runtime/trace.ts';
 import { describeFault, describeOperation, type ToldFault } from './describe-fault.ts';
 import { expireGroupLeases, presumeDead } from './presumed-dead.ts';
@@ -15,6 +17,7 @@ export interface FaultContext {
   simulation: Simulation;
   supervisor: Supervisor;
   operators: Operators;
+  clients: Clients;
 }
 
 /** Injects a fault now. A fault with a duration heals by itself. */
@@ -24,6 +27,7 @@ export function injectFault(fault: Fault, means: FaultContext): void {
     faultSource,
     JSON.stringify(fault, (name, value: unknown) => (name === 'at' ? undefined : value)),
   );
+  if (isDisaster(fault)) return injectDisaster(fault, means);
   if (!('calls' in fault) && fault.kind !== 'lost-answers' && fault.kind !== 'poison-record') tell(simulation, fault);
   if ('calls' in fault) armAtPortCall(fault, findReplica(simulation, fault.replica), means);
   else if ('replica' in fault) injectProcessFault(fault, findReplica(simulation, fault.replica), means);
@@ -125,7 +129,7 @@ function redeliverInFlight(replica: Replica, simulation: Simulation, polls: numb
     simulation.scheduler.after(POLL_INTERVAL_US, () => redeliverInFlight(replica, simulation, polls - 1));
 }
 
-type DependencyFault = Exclude<Fault, ProcessFault | PortCallFault>;
+type DependencyFault = Exclude<Fault, ProcessFault | PortCallFault | Disaster>;
 
 function injectDependencyFault(fault: DependencyFault, means: FaultContext): void {
   const { activeFaults, scheduler } = means.simulation;

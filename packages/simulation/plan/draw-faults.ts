@@ -1,11 +1,19 @@
 import type { Random } from '@tradewind/chassis/random.ts';
 import { between, BURSTS_AT_MS, chance, drawInstant, oneOf, weighted } from './draw.ts';
-import type { Fault, FaultKind, PoisonRecordFault, RebuildAction, ReplicaId, UntimedFault } from './faults.ts';
+import type {
+  Disaster,
+  Fault,
+  FaultKind,
+  PoisonRecordFault,
+  RebuildAction,
+  ReplicaId,
+  UntimedFault,
+} from './faults.ts';
 import { GATEWAY, type Dependency, type FaultTargets } from './targets.ts';
 
 /** How many replicas each service has. */
 type Replicas = Record<string, number>;
-type WeightedKind = Exclude<FaultKind, 'poison-record'>;
+type WeightedKind = Exclude<FaultKind, 'poison-record' | Disaster['kind']>;
 
 /** The relative frequency of each kind of fault. Poison records are drawn separately. */
 const FAULT_WEIGHTS: Record<WeightedKind, number> = {

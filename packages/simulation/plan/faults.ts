@@ -55,7 +55,30 @@ export type UntimedFault =
   | { kind: 'rebuild'; path: string; how?: RebuildAction }
   /** A message of an unknown type is in a queue. */
   | { kind: 'poison'; queue: string }
-  | PoisonRecordFault;
+  | PoisonRecordFault
+  | Disaster;
+
+/** A loss of durable data, which does not heal: an operator runs the recovery. Only the scenario `restores` has these. */
+export type Disaster = Recovering &
+  (
+    | { kind: 'log-lost' }
+    /**
+     * A backup of these services' databases is taken, and put back after `ms`. With `restart`, their processes end then.
+     * The restore waits until all their events are published. With `unpublishedMs` it does not, and the log is down for
+     * that long before.
+     */
+    | { kind: 'database-restored'; services: string[]; ms: number; restart: boolean; unpublishedMs?: number }
+  );
+
+export interface Recovering {
+  recoverAfterMs: number;
+  /** The first recovery is killed after its nth write. */
+  interruptedAt?: number;
+}
+
+export function isDisaster(fault: Fault): fault is Fault & Disaster {
+  return fault.kind === 'log-lost' || fault.kind === 'database-restored';
+}
 
 /** A fault with its start time. `at` is in milliseconds after the set-up. */
 export type Fault = { at: number } & UntimedFault;

@@ -1,5 +1,6 @@
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import { drawFaults, drawPoisonRecords, drawPortFaults, drawRebuilds } from './draw-faults.ts';
+import { drawDisasters } from './draw-disasters.ts';
 import { oneOf } from './draw.ts';
 import type { Fault } from './faults.ts';
 import type { FaultTargets } from './targets.ts';
@@ -28,6 +29,8 @@ export interface Plan {
   steps: Step[];
   /** The faults, sorted by time. */
   faults: Fault[];
+  /** Set in the scenario `restores`. Only then do services compare their stores with the log, which takes port calls. */
+  restorable?: true;
   /** The names of requests that shrinking has left out. */
   omitted?: string[];
   /** Set by shrinking, to run the same steps with other latencies. */
@@ -64,4 +67,12 @@ export function createPlan(seed: number, { targets, driver }: { targets: FaultTa
     steps,
     faults: faults.sort((a, b) => a.at - b.at),
   };
+}
+
+/** Creates the plan of a seed in the scenario `restores`: a disaster, and a third of the faults that the seed usually has. */
+export function createRestorePlan(seed: number, system: { targets: FaultTargets; driver: Planner }): Plan {
+  const plan = createPlan(seed, system);
+  const random = seededRandom(`${seed}:disasters`);
+  const faults = [...drawDisasters(random, system.targets), ...plan.faults.filter(() => random.next() < 1 / 3)];
+  return { ...plan, restorable: true, faults: faults.sort((a, b) => a.at - b.at) };
 }

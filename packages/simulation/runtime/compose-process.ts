@@ -19,6 +19,7 @@ import { faultyParkingLot } from '../ports/parking-lot.ts';
 import { faultyStore } from '../ports/store.ts';
 import { faultyTasks } from '../ports/tasks.ts';
 import { plainTextTokens } from '../ports/tokens.ts';
+import { faultyContinuity } from '../restores/restorable-store.ts';
 import type { SimulatedProcess } from './process.ts';
 import type { Simulation } from './simulation.ts';
 import { createTraceLogger } from './trace-logger.ts';
@@ -47,23 +48,36 @@ export function composeProcess(simulation: Simulation, process: SimulatedProcess
   }
   const access = accessOf(declared);
   const ports: ServicePorts = {
-    ...databasePorts(simulation, process, declared),
-    log: access.log && faultyLog(simulation, process, name),
+    ...storagePorts(simulation, process, declared, runtime),
     tasks: access.tasks && tasks,
     http: access.calls.length > 0 ? http : undefined,
-    keys: declared.personal && simulation.durable.keys,
-    adapters: ownAdapters(simulation, process, declared, runtime),
   };
   const service = createService(declared, ports, runtime, simulation.settingsOf(name));
   const handler = verifyCallers(createServiceHandler(service, runtime), { secret: SECRET }, runtime);
   return { service, handler, connection };
 }
 
+/** Creates a process's adapters for all that a service stores: its database, the log, and its own ports. */
+export function storagePorts(
+  simulation: Simulation,
+  process: SimulatedProcess,
+  declared: DeclaredService,
+  runtime: ServiceRuntime,
+): ServicePorts {
+  return {
+    ...databasePorts(simulation, process, declared),
+    keys: declared.personal && simulation.durable.keys,
+    restorable: simulation.plan.restorable === true,
+    log: accessOf(declared).log && faultyLog(simulation, process, declared.name),
+    adapters: ownAdapters(simulation, process, declared, runtime),
+  };
+}
+
 function databasePorts(
   simulation: Simulation,
   process: SimulatedProcess,
   declared: DeclaredService,
-): Pick<ServicePorts, 'store' | 'lot' | 'wakeup'> {
+): Pick<ServicePorts, 'store' | 'continuity' | 'lot' | 'wakeup'> {
   const { name, needs } = declared;
   const clock = process.trueClock;
   const wakeup = simulation.wakeups.forProcess(process);
@@ -73,6 +87,7 @@ function databasePorts(
   return {
     wakeup,
     ...(store && { store: faultyStore(simulation, process, store, name) }),
+    ...(store && simulation.plan.restorable && { continuity: faultyContinuity(simulation, process, store, name) }),
     ...(lot && {
       lot: faultyParkingLot(simulation, process, lot, { service: name, database: databaseOf(name, needs.store) }),
     }),

@@ -11,6 +11,7 @@ import { ActiveFaults } from '../faults/active-faults.ts';
 import type { Fault } from '../plan/faults.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { FaultTargets } from '../plan/targets.ts';
+import { RestoreRecord } from '../restores/restore-record.ts';
 import { createClock } from '../time/process-clock.ts';
 import { Scheduler } from '../time/scheduler.ts';
 import type { DriverOptions, DriverRun } from './driver-run.ts';
@@ -43,6 +44,7 @@ export class Simulation {
   readonly activeFaults: ActiveFaults;
   /** The operations that each fault hit, of the faults that wait for port calls. */
   readonly hits = new Map<Fault, Set<string>>();
+  readonly restores = new RestoreRecord();
   readonly wakeups = new SimulatedWakeups(this.scheduler);
   readonly trace: Trace;
   /** The breaches that were seen during the run, including those without consequences. */

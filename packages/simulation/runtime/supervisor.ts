@@ -1,4 +1,5 @@
 import { withHealth } from '@tradewind/chassis/http/health.ts';
+import { GATEWAY } from '../plan/targets.ts';
 import { composeProcess } from './compose-process.ts';
 import { SimulatedProcess } from './process.ts';
 import type { RunningService, Replica } from './replica.ts';
@@ -8,17 +9,20 @@ import type { Simulation } from './simulation.ts';
 const RESTART_DELAY_MS = 700;
 /** A process that was told to stop is killed after this time. */
 const STOP_TIMEOUT_MS = 15_000;
+const STOP_POLL_MS = 20;
 
 /** Starts the services' processes, and restarts them when they have ended, as Kubernetes does. */
 export class Supervisor {
   readonly #simulation: Simulation;
+  /** The replicas that an operator has stopped, and that are not restarted. */
+  #stopped: Replica[] = [];
 
   constructor(simulation: Simulation) {
     this.#simulation = simulation;
   }
 
   start(replica: Replica): void {
-    if (replica.running) return;
+    if (replica.running || this.#stopped.includes(replica)) return;
     const { trace } = this.#simulation;
     const process = new SimulatedProcess(replica, (replica.runs += 1), this.#simulation);
     const { service, handler, connection } = composeProcess(this.#simulation, process, replica.id.service);
@@ -74,6 +78,20 @@ export class Supervisor {
             this.#end(replica, running, downMs);
           }),
     );
+  }
+
+  /** Stops all processes but the gateway's, and resolves once they have ended. */
+  async stopServices(): Promise<void> {
+    const { replicas, clock } = this.#simulation;
+    this.#stopped = replicas.filter(({ id }) => id.service !== GATEWAY);
+    for (const replica of this.#stopped)
+      if (replica.running?.handler) this.restart(replica, 0);
+      else this.crash(replica, { silent: false, downMs: 0 });
+    while (this.#stopped.some(({ running }) => running)) await clock.sleep(STOP_POLL_MS);
+  }
+
+  startServices(): void {
+    for (const replica of this.#stopped.splice(0)) this.start(replica);
   }
 
   #end(replica: Replica, { process }: RunningService, downMs: number): void {

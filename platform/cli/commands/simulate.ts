@@ -18,6 +18,7 @@ interface Options {
   page?: string;
   threads?: number;
   statistics?: true;
+  restores?: true;
   json?: true;
 }
 
@@ -52,9 +53,10 @@ export function simulate(program: Command, context: CommandContext): void {
         256,
       ),
     )
+    .option('--restores', 'in each seed, put databases back or lose the log, and have an operator run `recover`')
     .option('--statistics', 'count faults by kind, and port calls')
     .action(async (given: string | undefined, options: Options) => {
-      const { seeds: count, from, seed, about, trace, page, statistics, json } = options;
+      const { seeds: count, from, seed, about, trace, page, statistics, restores, json } = options;
       if (seed === undefined && (about ?? trace) !== undefined)
         throw new UserError('--about and --trace go with --seed');
       for (const file of [trace, page]) if (file !== undefined) checkWritable(file);
@@ -62,13 +64,14 @@ export function simulate(program: Command, context: CommandContext): void {
       const { runCommand } = await import('@tradewind/simulator/run-command.ts');
       const { report, lines } = await runCommand({
         file: chooseSystemFile(given) ?? context.edition.system.file,
-        scenarios: ['platform'],
+        scenarios: [restores ? 'restores' : 'platform'],
         seeds: seed === undefined ? { from, count } : { seed, about, trace },
         threads: options.threads ?? Math.min(USUAL_MAX_THREADS, availableParallelism()),
         page,
         statistics,
         progress: createProgress(context.screen),
-        replayCommand: (broken) => `npx tradewind simulate${toArgument(given)} --seed ${broken}`,
+        replayCommand: (broken) =>
+          `npx tradewind simulate${toArgument(given)}${restores ? ' --restores' : ''} --seed ${broken}`,
       });
       writeResult(context, json, report, () => lines.join('\n'));
       context.exit(report.holds ? 0 : 1);

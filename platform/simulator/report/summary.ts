@@ -13,7 +13,7 @@ export class SeedSummary {
   readonly #drained: number[] = [];
   #wallMs = 0;
   #simulatedMs = 0;
-  /** The CPU time that the platform scenario took. */
+  /** The CPU time that the scenarios of the whole system took. */
   #cpuMs = 0;
   #hash = 0;
 
@@ -25,7 +25,7 @@ export class SeedSummary {
     this.seeds += 1;
     for (const { scenario, outcome, cpuMs } of results) {
       const { counts, faults, simulatedMs, drainedMs, hash, seen = {} } = outcome;
-      if (scenario === 'platform') this.#cpuMs += cpuMs;
+      if (scenario !== 'calls') this.#cpuMs += cpuMs;
       for (const [what, count] of Object.entries({ ...counts, [`${scenario} faults`]: sum(Object.values(faults)) }))
         append(this.#counts, what, count);
       for (const [kind, times] of Object.entries(faults)) append(this.#byKind, kind, times);

@@ -17,9 +17,9 @@ export async function loadScenario(name: ScenarioName, file: string): Promise<Lo
     return { name, scenario: (await import('@tradewind/simulation/calls/run-calls.ts')).callsScenario };
   const { loadSystemFile } = await import('@tradewind/access/load-system.ts');
   const { withWorkload } = await import('@tradewind/simulation/system/load.ts');
-  const { platformScenario } = await import('@tradewind/simulation/run-simulation.ts');
+  const { platformScenario, restoresScenario } = await import('@tradewind/simulation/run-simulation.ts');
   const system = await withWorkload(await loadSystemFile(file)).catch((cause: unknown) => {
     throw new Error(describeFault(cause), { cause });
   });
-  return { name, system, scenario: platformScenario(system) };
+  return { name, system, scenario: name === 'restores' ? restoresScenario(system) : platformScenario(system) };
 }

@@ -6,9 +6,10 @@ import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { encodeCommand } from '@tradewind/contracts/codec.ts';
 import { commandQueues, exchanges } from '@tradewind/contracts/topology.ts';
-import { createService } from '@tradewind/declaration/runtime/create-service.ts';
+import { createService, type ServicePorts } from '@tradewind/declaration/runtime/create-service.ts';
 import { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';
 import { openPostgresEventStore } from '@tradewind/event-store/postgres/store.ts';
+import { recoverSystem } from '@tradewind/recovery/system/recover.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
 import pg from 'pg';
 import { pino } from 'pino';
@@ -19,11 +20,13 @@ import inventory from '../service.ts';
 import { migrate } from './migrate.ts';
 
 const BEHIND = 'store-behind-log: run tradewind recover';
+const runtime = { clock, random, logger: pino({ level: 'silent' }), metrics: new Registry() };
 
 let database: Awaited<ReturnType<typeof testDatabase>>;
 let name: string;
 let admin: pg.Client;
 let store: Awaited<ReturnType<typeof openPostgresEventStore>>;
+let ports: ServicePorts;
 let tasks: Tasks;
 let service: Service;
 let handler: Handler;
@@ -34,11 +37,12 @@ beforeEach(async () => {
   name = new URL(database.url).pathname.slice(1);
   admin = new pg.Client({ connectionString: process.env['TRADEWIND_TEST_POSTGRES'] });
   await admin.connect();
-  const runtime = { clock, random, logger: pino({ level: 'silent' }), metrics: new Registry() };
-  const ports = new SystemMemory().portsOf(inventory, runtime);
+  runtime.metrics.clear();
+  const memory = new SystemMemory().portsOf(inventory, runtime);
   const own = { url: database.url, topic: 'tradewind.inventory', name: 'inventory', notify: false };
-  store = await openPostgresEventStore({ ...own, clock, wakeup: ports.wakeup, migrate });
-  service = createService(inventory, { ...ports, store, continuity: store.continuity }, runtime);
+  store = await openPostgresEventStore({ ...own, clock, wakeup: memory.wakeup, migrate });
+  ports = { ...memory, store, continuity: store.continuity };
+  service = createService(inventory, ports, runtime);
   [tasks, handler, orders] = [ports.tasks!, createServiceHandler(service, runtime), 0];
   await service.start();
   await post('/products', { productId: 'tea', name: 'Tea', price: { amount: 250, currency: 'EUR' } });
@@ -48,7 +52,7 @@ beforeEach(async () => {
 afterEach(async () => {
   await service.stop();
   await Promise.all([store.close(), tasks.close()]);
-  for (const copy of ['backup', 'whole']) await admin.query(`drop database if exists ${name}_${copy}`);
+  await admin.query(`drop database if exists ${name}_backup`);
   await Promise.all([admin.end(), database.drop()]);
 });
 
@@ -78,35 +82,39 @@ async function answered(): Promise<boolean> {
 }
 
 /** Copies the database, which cuts its connections. */
-async function copyTo(copy: string): Promise<void> {
+async function backUp(): Promise<void> {
   await admin.query(`alter database ${name} allow_connections false`);
   await admin.query('select pg_terminate_backend(pid, 5000) from pg_stat_activity where datname = $1', [name]);
-  await admin.query(`create database ${name}_${copy} template ${name}`);
+  await admin.query(`create database ${name}_backup template ${name}`);
   await admin.query(`alter database ${name} allow_connections true`);
 }
 
-async function replaceBy(copy: string): Promise<void> {
+async function restore(): Promise<void> {
   await admin.query(`drop database ${name} with (force)`);
-  await admin.query(`alter database ${name}_${copy} rename to ${name}`);
+  await admin.query(`alter database ${name}_backup rename to ${name}`);
 }
 
 const isBehind = async () => (await service.unreadyReasons()).includes(BEHIND);
 
-test('with 10 of 10 units gone and the database put back to when 2 were, no further unit goes', async () => {
+test('with 10 of 10 units gone and the database put back to when 2 were, no further unit goes, also after the recovery', async () => {
   await order(2);
   expect(await answered()).toBe(true);
-  await copyTo('backup');
+  await backUp();
   await order(8);
   expect(await answered()).toBe(true);
-  await copyTo('whole');
 
-  await replaceBy('backup');
+  await restore();
   await order(8);
   await eventually('the refusal', isBehind);
   expect(await post('/products/tea/stock', { quantity: 1 })).toEqual({ status: 503, code: 'store-behind-log' });
   expect(await store.load([{ stream: 'reservation-o-3' }])).toMatchObject([{ version: 0 }]);
 
-  await replaceBy('whole');
+  await recoverSystem({
+    system: { services: [inventory] },
+    runtime,
+    portsOf: () => ports,
+    stopServices: async () => undefined,
+  });
   expect(await answered()).toBe(false);
   expect(await store.findLevels(['product-tea'])).toMatchObject([{ free: 0, held: 10 }]);
 });
@@ -128,6 +136,6 @@ test('a database without tables is behind its log', async () => {
   await order(1);
   await answered();
   await admin.query(`create database ${name}_backup`);
-  await replaceBy('backup');
+  await restore();
   await eventually('the refusal', isBehind);
 });

@@ -22,7 +22,7 @@ try {
   const number = (name: string, fallback: number, low: number) =>
     readWholeNumber(process.env, name, { fallback, low, high: 2 ** 31 });
   const threads = number('THREADS', availableParallelism(), 1);
-  const scenarios = scenarioNames.filter((name) => !SCENARIO || name === SCENARIO);
+  const scenarios = scenarioNames.filter((name) => (SCENARIO ? name === SCENARIO : MUTANTS || name !== 'restores'));
   if (scenarios.length === 0)
     throw new Error(`SCENARIO must be ${scenarioNames.join(' or ')}, not ${JSON.stringify(SCENARIO)}`);
   if (MUTANTS && MUTANTS !== '1') throw new Error(`MUTANTS must be 1, not ${JSON.stringify(MUTANTS)}`);
@@ -59,7 +59,7 @@ try {
         : { from: number('FROM', 1, 0), count: number('SEEDS', 500, 1) },
       statistics: true,
       progress: createProgress(process.stderr),
-      replayCommand: (seed) => `make simulate SEED=${seed}`,
+      replayCommand: (seed) => `make simulate SEED=${seed}${SCENARIO === 'restores' ? ' SCENARIO=restores' : ''}`,
     });
     lines.forEach(say);
     return report.holds;

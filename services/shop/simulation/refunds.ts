@@ -47,7 +47,12 @@ export class SimulatedRefunds {
       .map(({ event }) => decodeEvent<'RefundRequested'>(event).data.refundId);
     const [are, were] = [stored, [...this.accepted.values()]].map((ids) => ids.sort().join(' '));
     if (are !== were)
-      yield { invariant: 'refunds-count-once', subject: 'refunds', detail: `accepted: ${were}; stored: ${are}` };
+      yield {
+        invariant: 'refunds-count-once',
+        subject: 'refunds',
+        detail: `accepted: ${were}; stored: ${are}`,
+        ...(stored.every((id) => [...this.accepted.values()].includes(id)) && { ofAnswer: true }),
+      };
   }
 
   async #ask(orderId: string, name: string, body: object): Promise<GatewayReply> {

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { expect, test } from '@jest/globals';
-import { platformScenario } from '@tradewind/simulation/run-simulation.ts';
+import { platformScenario, restoresScenario } from '@tradewind/simulation/run-simulation.ts';
 import { LIVENESS_TIMEOUT_MS } from '@tradewind/simulation/runtime/drain.ts';
 import type { SeedOutcome } from '@tradewind/simulation/scenario.ts';
 import { toSimulated } from '@tradewind/simulation/simulated-system.ts';
@@ -10,7 +10,8 @@ import { compileCache } from '../../../test/compile-cache.ts';
 import { shop } from '../loaded.ts';
 import driver from './driver.ts';
 
-const { createPlan, run: runSimulation } = platformScenario(toSimulated(shop, driver));
+const simulated = toSimulated(shop, driver);
+const { createPlan, run: runSimulation } = platformScenario(simulated);
 
 const FIXED = [1, 2, 3, 4, 5, 6, 7, 8];
 const OF_THE_DAY = 8;
@@ -31,6 +32,15 @@ test.each([...FIXED, ...daily])('seed %i breaks nothing', async (seed) => {
   expect(result.counts['port calls']).toBeGreaterThanOrEqual(1_000);
   expect(faultsOf(result)).toBeGreaterThanOrEqual(3);
   expect(result.drainedMs).toBeLessThan(LIVENESS_TIMEOUT_MS);
+});
+
+test.each([
+  [25, { 'database-restored': 1 }],
+  [26, { 'database-restored': 1, 'log-lost': 1 }],
+])('seed %i breaks nothing when data goes back and an operator recovers it', async (seed, faults) => {
+  const result = await runSimulation(restoresScenario(simulated).createPlan(seed));
+  expect(result).toMatchObject({ breaches: [], faults });
+  expect(result.counts['events recovered']).toBeGreaterThan(0);
 });
 
 test('a plan has ten faults at least', () => {

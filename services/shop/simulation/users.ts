@@ -239,7 +239,8 @@ export class SimulatedUsers {
       body: { quantity },
     });
     this.#clients.expectStatus(reply, [200, 409], `POST ${path}`);
-    if (reply.status === 200) this.writtenOff.set(productId, (this.writtenOff.get(productId) ?? 0) + quantity);
+    if (reply.status === 200 || reply.body['code'] === 'request-already-done')
+      this.writtenOff.set(productId, (this.writtenOff.get(productId) ?? 0) + quantity);
   }
 
   async #reprice({ productId, price }: Extract<WorkloadStep, { type: 'reprice' }>): Promise<void> {

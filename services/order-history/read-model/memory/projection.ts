@@ -23,10 +23,11 @@ export class MemoryProjection implements Projection {
   readonly positions = new Map<string, Position>();
   /** The number of batches that were written. */
   applyCount = 0;
-  readonly #rows = new Map<string, OrderRecord>();
-  readonly #strands = new Map<string, ProjectedStream>();
-  readonly #audit = new Map<string, AuditChunk[]>();
-  readonly #tally: Tally = {};
+  // These fields have no `#`, so that the simulation's backups see them.
+  private readonly rows = new Map<string, OrderRecord>();
+  private readonly strands = new Map<string, ProjectedStream>();
+  private readonly trails = new Map<string, AuditChunk[]>();
+  private readonly tally: Tally = {};
 
   position(topic: string, partition: number): Promise<number | undefined> {
     return Promise.resolve(this.positions.get(`${topic}/${partition}`)?.next);
@@ -35,7 +36,7 @@ export class MemoryProjection implements Projection {
   projectedStreams(strands: OrderStream[]): Promise<ProjectedStreams> {
     const held = new Map<string, ProjectedStream>();
     for (const key of strands.map(streamKey)) {
-      const strand = this.#strands.get(key);
+      const strand = this.strands.get(key);
       if (strand) held.set(key, strand);
     }
     return Promise.resolve(held);
@@ -56,7 +57,7 @@ export class MemoryProjection implements Projection {
     for (const change of changes.orders) this.#change(change);
     for (const chunk of changes.audit) this.#record(chunk);
     for (const [name, by] of Object.entries(changes.tally) as [keyof Tally, number][])
-      this.#tally[name] = (this.#tally[name] ?? 0) + by;
+      this.tally[name] = (this.tally[name] ?? 0) + by;
     return Promise.resolve();
   }
 
@@ -67,10 +68,10 @@ export class MemoryProjection implements Projection {
 
   /** Returns everything stored for each order, as text that does not depend on how the events were batched. */
   contents(): Map<string, string> {
-    const ids = [...this.#rows.keys(), ...this.#audit.keys()];
+    const ids = [...this.rows.keys(), ...this.trails.keys()];
     return new Map(
       ids.map((id) => {
-        const { order, saga, updatedAt } = this.#rows.get(id) ?? {};
+        const { order, saga, updatedAt } = this.rows.get(id) ?? {};
         return [
           id,
           JSON.stringify([
@@ -89,44 +90,44 @@ export class MemoryProjection implements Projection {
 
   /** Counts the entries of all audit trails. */
   entries(): number {
-    return [...this.#audit.values()].flat().reduce((sum, { entries }) => sum + entries.length, 0);
+    return [...this.trails.values()].flat().reduce((sum, { entries }) => sum + entries.length, 0);
   }
 
   order(orderId: string): OrderView | undefined {
-    const row = this.#rows.get(orderId);
+    const row = this.rows.get(orderId);
     return row && toOrderView(orderId, row);
   }
 
   orders(): OrderView[] {
-    return [...this.#rows].flatMap(([orderId, row]) => toOrderView(orderId, row) ?? []);
+    return [...this.rows].flatMap(([orderId, row]) => toOrderView(orderId, row) ?? []);
   }
 
   audit(orderId: string): AuditChunk[] {
-    return this.#audit.get(orderId) ?? [];
+    return this.trails.get(orderId) ?? [];
   }
 
   counts(): Counts {
     return {
-      orders: readTally(orderStatuses, (status) => this.#tally[`order:${status}`]),
-      sagas: readTally(sagaStates, (state) => this.#tally[`saga:${state}`]),
+      orders: readTally(orderStatuses, (status) => this.tally[`order:${status}`]),
+      sagas: readTally(sagaStates, (state) => this.tally[`saga:${state}`]),
     };
   }
 
   #change({ orderId, order, saga, updatedAt }: OrderChange): void {
-    const row = this.#rows.get(orderId);
-    this.#rows.set(orderId, {
+    const row = this.rows.get(orderId);
+    this.rows.set(orderId, {
       ...row,
       ...(order && { order: { ...row?.order, ...order } }),
       ...(saga && { saga: saga.state }),
       updatedAt: Math.max(updatedAt, row?.updatedAt ?? 0),
     });
-    if (order) this.#strands.set(streamKey({ kind: 'order', orderId }), toProjectedOrder({ ...row?.order, ...order }));
-    if (saga) this.#strands.set(streamKey({ kind: 'saga', orderId }), { version: saga.version, saga: saga.state });
+    if (order) this.strands.set(streamKey({ kind: 'order', orderId }), toProjectedOrder({ ...row?.order, ...order }));
+    if (saga) this.strands.set(streamKey({ kind: 'saga', orderId }), { version: saga.version, saga: saga.state });
   }
 
   #record(chunk: AuditChunk): void {
-    this.#audit.set(chunk.orderId, [...this.audit(chunk.orderId), chunk]);
-    if (chunk.kind !== 'order' && chunk.kind !== 'saga') this.#strands.set(streamKey(chunk), { version: chunk.last });
+    this.trails.set(chunk.orderId, [...this.audit(chunk.orderId), chunk]);
+    if (chunk.kind !== 'order' && chunk.kind !== 'saga') this.strands.set(streamKey(chunk), { version: chunk.last });
   }
 }
 

@@ -7,6 +7,7 @@ import { participantBugs } from './participants.ts';
 import { readingBugs } from './reading.ts';
 import { rebuildBugs } from './rebuild.ts';
 import { requestBugs } from './requests.ts';
+import { restoreBugs } from './restores.ts';
 import { sagaBugs } from './saga.ts';
 import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
 
@@ -22,4 +23,5 @@ export const mutants: Mutant[] = [
   ...parkingBugs,
   ...rebuildBugs,
   ...callBugs,
+  ...restoreBugs,
 ];

@@ -12,15 +12,23 @@ import type { Breach } from '@tradewind/simulation/checks/breach.ts';
  */
 export async function checkAuditTrail(simulation: Simulation, model: ReadModel): Promise<Breach[]> {
   const { orders } = await model.list({}, undefined, 1_000);
-  const trails = await Promise.all(orders.map(({ orderId }) => model.audit(orderId)));
+  const lost = listLostOrders(simulation);
+  const trails = await Promise.all([...orders, ...lost].map(({ orderId }) => model.audit(orderId)));
   const shown = Map.groupBy(
     trails.flat().flatMap(({ entries }) => entries),
     ({ id }) => id,
   );
   return [
     ...checkTrails(simulation, (id) => shown.get(id)?.length ?? 0),
-    ...checkCounts(orders, (await model.counts()).orders),
+    ...checkCounts([...orders, ...lost], (await model.counts()).orders),
   ];
+}
+
+/** Lists the orders that a restore has lost and the recovery has cancelled. They have a trail and are counted, but no list shows them. */
+function listLostOrders({ durable }: Simulation): Pick<OrderView, 'orderId' | 'status'>[] {
+  return [...durable.of('orders').store.streams.values()].flatMap(([first]) =>
+    first && decodeEventName(first) === 'OrderCancelled' ? [{ orderId: first.correlationid, status: 'cancelled' }] : [],
+  );
 }
 
 function* checkTrails({ durable, system }: Simulation, times: (id: string) => number): Iterable<Breach> {
@@ -36,7 +44,10 @@ function* checkTrails({ durable, system }: Simulation, times: (id: string) => nu
         };
 }
 
-function* checkCounts(orders: OrderView[], counted: Record<OrderView['status'], number>): Iterable<Breach> {
+function* checkCounts(
+  orders: Pick<OrderView, 'status'>[],
+  counted: Record<OrderView['status'], number>,
+): Iterable<Breach> {
   for (const status of orderStatuses) {
     const are = orders.filter((order) => order.status === status).length;
     if (counted[status] !== are)

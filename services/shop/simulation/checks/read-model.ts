@@ -20,6 +20,7 @@ export async function checkCancellations(model: ReadModel, { cancelled }: Simula
             {
               invariant: 'cancelled-as-told',
               subject: orderId,
+              ofAnswer: true,
               detail: `the answer was ${answer}, but the order is ${status ?? 'unknown'}`,
             },
           ];

@@ -62,6 +62,7 @@ function* checkProducts(
   { orderId, reason, productIds }: EventOf<'StockRejected'>['data'],
   left: (productId: string) => number,
 ): Iterable<Breach> {
+  if (simulation.restores.concernsVanished(orderId)) return; // The order's lines may be lost.
   const wanted = orderedQuantities(simulation, orderId);
   for (const productId of reason === 'stock-insufficient' ? productIds : [])
     if ((wanted.get(productId) ?? 0) <= left(productId))

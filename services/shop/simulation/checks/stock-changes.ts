@@ -26,6 +26,7 @@ export function* checkStockChanges(
       yield {
         invariant: invariants[type],
         subject: productId,
+        ...(are < were && { ofAnswer: true }),
         detail: `${were} units were confirmed, ${are} are stored`,
       };
   }

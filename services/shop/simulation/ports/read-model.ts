@@ -64,12 +64,14 @@ const restoredCandidates = new WeakSet<object>();
  * start over.
  */
 function withRebuildChecks(
-  { durable: memory, breaches }: Simulation,
+  { durable: memory, breaches, restores }: Simulation,
   durable: DurableReadModel,
   inner: Generations,
 ): Generations {
-  const broken = (invariant: string, detail: string): void =>
-    void breaches.push({ invariant, subject: 'order-history', detail });
+  const broken = (invariant: string, detail: string): void => {
+    // A rebuild may fail while the log or its own database has gone back.
+    if (restores.open === 0) breaches.push({ invariant, subject: 'order-history', detail });
+  };
   const checked = (build: CandidateBuild): CandidateBuild => ({
     ...build,
     async prepare() {

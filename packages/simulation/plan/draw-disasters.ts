@@ -1,0 +1,57 @@
+import type { Random } from '@tradewind/chassis/random.ts';
+import { between, BURSTS_AT_MS, chance, drawInstant, oneOf, weighted } from './draw.ts';
+import type { Disaster, Fault, Recovering } from './faults.ts';
+import type { FaultTargets } from './targets.ts';
+
+/** The relative frequency of what a seed loses. With `both`, the log is lost and filled again before a database goes back. */
+const WEIGHTS = { 'one-store': 50, 'any-database': 10, 'all-databases': 15, log: 15, both: 10 };
+
+/** Draws what a seed of the scenario `restores` loses, and how the operator recovers from it. */
+export function drawDisasters(random: Random, targets: FaultTargets): Fault[] {
+  if (targets.stores.length === 0) return [];
+  const owners = targets.databases.map((database) => database.slice(database.indexOf(':') + 1));
+  const withSagas = targets.services.filter(({ hasSagas }) => hasSagas).map(({ name }) => name);
+  switch (weighted(random, WEIGHTS)) {
+    case 'one-store':
+      return [drawRestore(random, [oneOf(random, [...targets.stores, ...withSagas])])];
+    case 'any-database':
+      return [drawRestore(random, [oneOf(random, owners)])];
+    case 'all-databases':
+      return [drawRestore(random, owners)];
+    case 'log':
+      return [drawLogLoss(random, drawInstant(random) + between(random, 0, 300))];
+    case 'both': {
+      const restore = drawRestore(random, [oneOf(random, targets.stores)]);
+      return [restore, drawLogLoss(random, restore.at + between(random, 0, restore.ms - 1))];
+    }
+  }
+}
+
+function drawRestore(random: Random, services: string[]): Fault & Extract<Disaster, { kind: 'database-restored' }> {
+  const unpublished = chance(random, 0.5) && { unpublishedMs: oneOf(random, [0, 100, 400, 400]) };
+  // Where the log goes down in a burst, commands outlive their sagas.
+  const restoredAt = unpublished
+    ? oneOf(random, BURSTS_AT_MS) + between(random, 20, 100)
+    : drawInstant(random) + between(random, 20, 300);
+  const at = Math.max(0, restoredAt - (chance(random, 0.3) ? between(random, 20, 200) : between(random, 200, 4_000)));
+  return {
+    kind: 'database-restored',
+    at,
+    ms: restoredAt - at,
+    services,
+    restart: chance(random, 0.4),
+    ...unpublished,
+    ...drawRecovering(random),
+  };
+}
+
+function drawLogLoss(random: Random, at: number): Fault {
+  return { kind: 'log-lost', at, ...drawRecovering(random) };
+}
+
+function drawRecovering(random: Random): Recovering {
+  return {
+    recoverAfterMs: chance(random, 0.7) ? between(random, 200, 3_000) : between(random, 3_000, 13_000),
+    ...(chance(random, 0.3) && { interruptedAt: between(random, 1, 25) }),
+  };
+}

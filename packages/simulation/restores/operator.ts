@@ -1,0 +1,122 @@
+import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
+import { isOutage } from '@tradewind/log/parking/redelivery.ts';
+import type { RecoveryOptions } from '@tradewind/recovery/options.ts';
+import { recoverSystem } from '@tradewind/recovery/system/recover.ts';
+import type { SystemReport } from '@tradewind/recovery/system/report.ts';
+import type { MemoryTasks } from '@tradewind/tasks/memory/tasks.ts';
+import { Registry } from 'prom-client';
+import type { Clients } from '../client/clients.ts';
+import type { Recovering } from '../plan/faults.ts';
+import { faultyLog } from '../ports/log.ts';
+import { faultyTasks } from '../ports/tasks.ts';
+import { storagePorts } from '../runtime/compose-process.ts';
+import { SimulatedProcess, type Machine } from '../runtime/process.ts';
+import type { Simulation } from '../runtime/simulation.ts';
+import type { Supervisor } from '../runtime/supervisor.ts';
+import { createTraceLogger } from '../runtime/trace-logger.ts';
+
+export interface OperatorContext {
+  simulation: Simulation;
+  supervisor: Supervisor;
+  clients: Clients;
+}
+
+interface CommandOptions extends Pick<RecoveryOptions, 'dryRun' | 'acceptLoss'> {
+  /** The process is killed after its nth write. */
+  interruptedAt?: number | undefined;
+}
+
+/** After a recovery that did not end, the services run for this long before the operator tries again. */
+const AGAIN_AFTER_MS = 1_000;
+
+/**
+ * Runs `tradewind recover` as docs/recovery.md says: a dry run, then the command until it comes to its end. If that leaves a
+ * service held, the operator accepts the loss.
+ */
+export async function recover({ interruptedAt }: Recovering, context: OperatorContext): Promise<void> {
+  const { simulation, supervisor } = context;
+  const { restores, trace, clock } = simulation;
+  await runCommand(context, { dryRun: true });
+  for (let options: CommandOptions = { interruptedAt }; ;) {
+    trace.tell(() => ({ kind: 'fault', text: 'an operator runs tradewind recover' }));
+    const report = await runCommand(context, options);
+    trace.tell(() => ({ kind: 'fault', text: report ? summarize(report) : 'the recovery is interrupted' }));
+    const isHeld = report?.databases.some(({ state }) => state === 'held');
+    if (isHeld === false) restores.behind.clear();
+    supervisor.startServices();
+    if (isHeld === false) return;
+    options = { acceptLoss: isHeld ?? options.acceptLoss };
+    await clock.sleep(AGAIN_AFTER_MS);
+  }
+}
+
+/** Sends each request again whose stored answer a restore has removed, and whose events the log had. */
+export function retryRequests({ simulation: { restores }, clients }: OperatorContext): void {
+  const recovered = new Set(restores.removed.filter(({ wasPublished }) => wasPublished).map(({ event }) => event.id));
+  const keys = new Set(
+    restores.keyedCommits.filter(({ eventIds: [first = ''] }) => recovered.has(first)).map(({ key }) => key),
+  );
+  for (const key of keys)
+    for (const request of clients.gateway.acceptedUnder(key)) clients.start(() => clients.gateway.send(request));
+}
+
+/**
+ * Runs the recovery as a process that faults can hit.
+ * @returns undefined if it was killed, or an outage ended it
+ */
+async function runCommand({ simulation, supervisor }: OperatorContext, { interruptedAt, ...options }: CommandOptions) {
+  const { system, activeFaults, restores, trace } = simulation;
+  const run = (restores.recoveries += 1);
+  // Each run has a machine of its own, so that a fault that was armed for one does not hit the next.
+  const machine: Machine = { name: `recover-${run}`, index: simulation.replicas.length + run, skewMs: 0, slowness: 1 };
+  const process = new SimulatedProcess(machine, 1, simulation);
+  const { clock, random } = process;
+  const runtime: ServiceRuntime = {
+    clock,
+    random,
+    logger: createTraceLogger(trace, 'recover'),
+    metrics: new Registry(),
+  };
+  const connections: MemoryTasks[] = [];
+  const { promise, resolve, reject } = Promise.withResolvers<SystemReport | undefined>();
+  const interrupt = { effect: 'crash-after', inject: () => resolve(undefined), changesOnly: true } as const;
+  recoverSystem({
+    ...options,
+    system,
+    runtime,
+    settingsOf: ({ name }) => simulation.settingsOf(name),
+    portsOf(declared) {
+      const { tasks, connection } = faultyTasks(simulation, process);
+      connections.push(connection);
+      // The recovery decodes no record, so it reads the log without the poison that stands for a service's old release.
+      return {
+        ...storagePorts(simulation, process, declared, runtime),
+        log: faultyLog(simulation, process, machine.name),
+        tasks,
+      };
+    },
+    async stopServices() {
+      await supervisor.stopServices();
+      if (interruptedAt !== undefined) activeFaults.arm(machine.name, { ...interrupt, calls: interruptedAt });
+    },
+  }).then(resolve, (error: unknown) => (isOutage(error) ? resolve(undefined) : reject(error)));
+  const report = await promise.finally(() => {
+    for (const connection of connections) connection.crash();
+    process.end();
+  });
+  if (report) restores.reports.push(report);
+  return report;
+}
+
+function summarize({ needed, databases, topics, sagas, losses }: SystemReport): string {
+  if (!needed) return 'the recovery finds nothing to do';
+  const done = [
+    ...databases.flatMap(({ service, recovered: { events } }) =>
+      events > 0 ? `${events} events back in ${service}` : [],
+    ),
+    ...topics.map(({ topic, published }) => `${published} records in ${topic}`),
+    ...sagas.map(({ id, action }) => `${id} ${action}`),
+    ...losses.map(({ kind, subject }) => `${subject} reported (${kind})`),
+  ];
+  return `the recovery ends${done.length > 0 ? ': ' : ''}${done.join(', ')}`;
+}

@@ -1,0 +1,56 @@
+import type { Continuity } from '@tradewind/event-store/continuity/port.ts';
+import { memoryContinuity } from '@tradewind/event-store/memory/continuity.ts';
+import type { Outbox } from '@tradewind/event-store/outbox.ts';
+import type { EventStore } from '@tradewind/event-store/port.ts';
+import { faultyStore } from '../ports/store.ts';
+import { createPortCaller } from '../runtime/port-call.ts';
+import { portOperations } from '../runtime/port-operation.ts';
+import type { SimulatedProcess } from '../runtime/process.ts';
+import type { Simulation } from '../runtime/simulation.ts';
+
+type Store = EventStore & Outbox;
+
+/** Creates the port by which a process notices a restore. Its commits are checked, and noted for the verdict. */
+export function faultyContinuity(
+  simulation: Simulation,
+  process: SimulatedProcess,
+  store: Store,
+  service: string,
+): Continuity {
+  const continuity = memoryContinuity(
+    watchCommits(simulation, store, service),
+    simulation.restores.identityOf(service),
+  );
+  const { identify } = portOperations(`store:${service}`, { reading: ['identify'], changing: [] });
+  const callPort = createPortCaller(process);
+  return {
+    identify: () => callPort(identify, () => continuity.identify()),
+    bind: (run) => faultyStore(simulation, process, continuity.bind(run), service),
+  };
+}
+
+function watchCommits({ restores, breaches }: Simulation, store: Store, service: string): Store {
+  return {
+    ...store,
+    async append(writes, effects) {
+      const versions = await store.append(writes, effects);
+      const eventIds = writes.flatMap(({ events }) => events.map(({ id }) => id));
+      if (eventIds.length === 0) return versions;
+      if (restores.behind.has(service))
+        breaches.push({
+          invariant: 'no-write-behind-the-log',
+          subject: writes[0]?.stream ?? service,
+          detail: `${service} stored ${eventIds.length} events before the recovery`,
+        });
+      const { response, inbox } = effects ?? {};
+      if (inbox)
+        restores.handlingCommits.push({
+          service,
+          message: JSON.stringify([inbox.consumer, inbox.messageId]),
+          eventIds,
+        });
+      if (response) restores.keyedCommits.push({ service, scope: response.scope, key: response.key, eventIds });
+      return versions;
+    },
+  };
+}

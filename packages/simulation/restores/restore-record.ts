@@ -1,0 +1,58 @@
+import { MemoryIdentity } from '@tradewind/event-store/memory/continuity.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import type { SystemReport } from '@tradewind/recovery/system/report.ts';
+import { mentions } from './mentions.ts';
+
+/** A commit that stored the answer to a request. */
+export interface KeyedCommit {
+  service: string;
+  scope: string;
+  key: string;
+  eventIds: string[];
+}
+
+/** What a run of the scenario `restores` knows of its losses, and the services do not. */
+export class RestoreRecord {
+  /** The events that restores have taken out of the stores. */
+  readonly removed: { service: string; event: Envelope; wasPublished: boolean }[] = [];
+  /** The services whose stores lack events of the log, until a recovery has ended. */
+  readonly behind = new Set<string>();
+  readonly keyedCommits: KeyedCommit[] = [];
+  /** The commits of events that noted a message as handled. `message` is the key of its inbox row. */
+  readonly handlingCommits: { service: string; message: string; eventIds: string[] }[] = [];
+  /** The reports of the recoveries that came to their end. */
+  readonly reports: SystemReport[] = [];
+  /** How often a recovery was begun. */
+  recoveries = 0;
+  /** The number of disasters that have begun, and are not recovered yet. */
+  open = 0;
+  /** Ends when the latest disaster is recovered. The next one waits for that. */
+  lastRecovery: Promise<void> = Promise.resolve();
+  readonly #identities = new Map<string, MemoryIdentity>();
+
+  /** The statistics of the run, keyed by what they count. */
+  get counts(): Record<string, number> {
+    const done = this.reports.filter(({ dryRun }) => !dryRun);
+    return {
+      'events recovered': this.removed.length - this.vanished.length,
+      'events lost': this.vanished.length,
+      'lost sagas compensated': done.reduce((sum, { counts }) => sum + counts.compensated, 0),
+    };
+  }
+
+  identityOf(service: string): MemoryIdentity {
+    const identity = this.#identities.get(service) ?? new MemoryIdentity();
+    this.#identities.set(service, identity);
+    return identity;
+  }
+
+  /** Whether a text names a saga or aggregate of which an event has vanished. */
+  concernsVanished(text: string): boolean {
+    return this.vanished.some(({ event }) => mentions(text, event.correlationid) || mentions(text, event.partitionkey));
+  }
+
+  /** The events that no store and no log has any more. */
+  get vanished(): { service: string; event: Envelope }[] {
+    return this.removed.filter(({ wasPublished }) => !wasPublished);
+  }
+}

@@ -1,0 +1,71 @@
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import type { Loss } from '@tradewind/recovery/report.ts';
+import type { Breach } from '../checks/breach.ts';
+import type { Simulation } from '../runtime/simulation.ts';
+import { mentions } from './mentions.ts';
+
+/** The kinds of loss that leave something for a person, so that an invariant may be broken for their subject. */
+const LEFT_TO_A_PERSON: Loss['kind'][] = ['not-undone', 'effect', 'outside'];
+
+/** Checks that only events are missing which were never published, that the recovery has said so, and that no retry acted again. */
+export function* checkLosses(simulation: Simulation): Iterable<Breach> {
+  const { durable, restores, system } = simulation;
+  const stored = new Set(
+    system.services.flatMap(({ name }) => durable.of(name).store.events.map(({ event }) => event.id)),
+  );
+  for (const { service, event, wasPublished } of restores.removed) {
+    const { id, subject, streamversion, type } = event;
+    const what = `version ${streamversion} (${type})`;
+    if (wasPublished && !stored.has(id))
+      yield { invariant: 'published-events-come-back', subject, detail: `${what} is not in the store of ${service}` };
+    if (!wasPublished && !isNamed(simulation, service, event))
+      yield {
+        invariant: 'losses-are-named',
+        subject,
+        detail: `${what} of ${event.time} is lost, and the recovery did not say so`,
+      };
+  }
+  yield* checkDuplicates(simulation, stored);
+}
+
+/** A second delivery is rare in a run, so the inbox rows that would stop it are checked themselves. */
+function* checkDuplicates({ durable, restores }: Simulation, stored: Set<string>): Iterable<Breach> {
+  for (const { service, message, eventIds } of restores.handlingCommits)
+    if (eventIds.every((id) => stored.has(id)) && !durable.of(service).store.inbox.has(message))
+      yield {
+        invariant: 'handled-stays-handled',
+        subject: message,
+        detail: `${service} has its events, and would handle it again`,
+      };
+  const lasting = restores.keyedCommits.filter(({ eventIds }) => eventIds.some((id) => stored.has(id)));
+  for (const [key, commits] of Map.groupBy(lasting, ({ service, scope, key }) => `${key} of ${scope} at ${service}`))
+    if (commits.length > 1)
+      yield {
+        invariant: 'a-retry-acts-once',
+        subject: key,
+        detail: `the request had its effect ${commits.length} times`,
+      };
+}
+
+/**
+ * Whether a breach follows from events that nobody has any more. What a client was told of those may be untrue. Any other
+ * invariant must hold, unless the recovery has left its subject to a person.
+ */
+export function isExcused({ restores }: Simulation, { subject, detail, ofAnswer }: Breach): boolean {
+  const text = `${subject} ${detail}`;
+  if (ofAnswer) return restores.concernsVanished(text);
+  const left = restores.reports.flatMap(({ losses }) => losses).filter(({ kind }) => LEFT_TO_A_PERSON.includes(kind));
+  return restores.vanished.some(
+    ({ event: { correlationid: id } }) => mentions(text, id) && left.some((loss) => mentions(loss.subject, id)),
+  );
+}
+
+/** An event is named by its saga or stream, or by a time at which the report says that writes may be lost. */
+function isNamed({ restores, plan }: Simulation, service: string, { time, correlationid }: Envelope): boolean {
+  if (plan.faults.some(({ kind }) => kind === 'clock-jump')) return true; // Times from a wrong clock cannot be compared.
+  return restores.reports.some(({ databases, replaced, losses }) => {
+    const { knownUntil = '' } = databases.find((each) => each.service === service) ?? {};
+    const wasReplacedSince = replaced.some((each) => each.service === service && each.at >= time);
+    return time >= knownUntil || wasReplacedSince || losses.some(({ subject }) => mentions(subject, correlationid));
+  });
+}

@@ -1,0 +1,74 @@
+import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
+
+const scenario = 'restores' as const;
+const check = {
+  file: 'packages/event-store/continuity/examine.ts',
+  find: 'comparison = unsent ?? (await compare(both, stored.checkpoint, thorough));',
+};
+const AGREEMENT = `{ type: 'agreement' as const, marks: stored.checkpoint.marks ?? [] }`;
+const takingBack = {
+  file: 'packages/recovery/events/database.ts',
+  find: '{ events, levels, inbox, responses, timers, tasks }',
+};
+
+/** Planted bugs in the check of a store against its log, and in the recovery. */
+export const restoreBugs: Mutant[] = [
+  {
+    name: 'restore-unchecked-at-start',
+    description: 'a process that starts does not compare its database with the log',
+    scenario,
+    patches: [{ ...check, replace: `if (agreed.revision === 0) comparison = ${AGREEMENT}; else ${check.find}` }],
+  },
+  {
+    name: 'restore-unchecked-at-reconnect',
+    description: 'a running process does not compare a database that has taken the place of its own',
+    scenario,
+    patches: [
+      { ...check, replace: `if (agreed.run && agreed.run !== run) comparison = ${AGREEMENT}; else ${check.find}` },
+    ],
+  },
+  {
+    name: 'restore-without-levels',
+    description: 'a recovery takes events back, but not their changes of levels',
+    scenario,
+    patches: [{ ...takingBack, replace: '{ events, inbox, responses, timers, tasks }' }],
+  },
+  {
+    name: 'restore-without-timers',
+    description: 'a recovery gives the sagas that it takes back no timers',
+    scenario,
+    patches: [{ ...takingBack, replace: '{ events, levels, inbox, responses, tasks }' }],
+  },
+  {
+    name: 'restore-without-inbox',
+    description: 'a recovery does not note which messages were handled',
+    scenario,
+    patches: [{ ...takingBack, replace: '{ events, levels, responses, timers, tasks }' }],
+  },
+  {
+    name: 'restore-without-keys',
+    description: 'a recovery does not note which idempotency keys were used',
+    scenario,
+    patches: [{ ...takingBack, replace: '{ events, levels, inbox, timers, tasks }' }],
+  },
+  {
+    name: 'restore-leaves-orphans',
+    description: 'a recovery does not compensate what the commands of a lost saga have done',
+    scenario,
+    patches: [
+      { file: 'packages/recovery/sagas/reconciliation.ts', find: 'traces.some(wasSent) &&', replace: 'false &&' },
+    ],
+  },
+  {
+    name: 'restore-keeps-old-offsets',
+    description: 'after a lost log is filled again, a read model keeps its positions in the former one',
+    scenario,
+    patches: [
+      {
+        file: 'packages/recovery/system/recover.ts',
+        find: 'if (rebuilds) await consumer.positions?.forget();',
+        replace: '',
+      },
+    ],
+  },
+];
