@@ -263,7 +263,7 @@ const runbooks = readFileSync(path.join(import.meta.dirname, '../../docs/alerts.
 
 test('each command of the platform that a runbook has exists', async () => {
   const commands = new Set(
-    [...runbooks.matchAll(/npx tradewind ((?:[a-z-]+ ?){1,2})/g)].map(([, words = '']) => words),
+    [...runbooks.matchAll(/npx tradewind ((?:[a-z][a-z-]* ?){1,2})/g)].map(([, words = '']) => words),
   );
   expect(commands.size).toBeGreaterThan(8);
   for (const command of commands) {
