@@ -168,7 +168,8 @@ describe('a database that is behind its log', () => {
   test('is noticed behind records that are not its events, which are no reason themselves', async () => {
     const restore = await sellPastBackup();
     const [event] = bed.stored('seats') as [Envelope];
-    const { streamversion: _, ...derived } = { ...event, id: 'derived' };
+    const derived = { ...event, id: 'derived' };
+    delete derived.streamversion;
     const place = { topic: TOPIC, partition: 0, offset: 0, at: 0 };
     const { envelope: unreadable } = unreadableRecord({ ...place, key: 'a', reason: 'no JSON', value: null });
     const others = [derived, unreadable, { ...event, id: 'foreign', source: '/elsewhere' }];

@@ -99,17 +99,20 @@ async function comparePartition(
   { marks }: Checkpoint,
   thorough: boolean,
 ): Promise<Comparison> {
-  const { partition, first, next } = ends;
-  const mark = marks?.find((each) => each.partition === partition);
+  const mark = marks?.find(({ partition }) => partition === ends.partition);
   const lost = mark && (await findLost(both, ends, mark, thorough));
   if (lost) return lost;
-  const floor = Math.max(first, mark ? mark.offset + 1 : 0);
+  const unseen = { ...ends, first: Math.max(ends.first, mark ? mark.offset + 1 : 0) };
   // Without a checkpoint, nothing says where a gap could begin, so a longer tail stands in for the scan.
-  const tail = await readTail(both, { partition, first: floor, next }, marks ? TAIL : PAGE);
-  const between = { partition, first: floor, next: tail[0]?.offset ?? floor };
-  const missing =
-    (await findMissing(both, envelopesOf(tail))) ?? (thorough && marks ? await scan(both, between) : undefined);
-  return missing ?? { type: 'agreement', marks: [...(mark ? [mark] : []), ...tail.map(toMark)].slice(-1) };
+  const tail = await readTail(both, unseen, marks ? TAIL : PAGE);
+  const missing = await findGap(both, unseen, tail, thorough && marks !== undefined);
+  return missing ?? { type: 'agreement', marks: [mark ?? [], tail.map(toMark)].flat().slice(-1) };
+}
+
+/** Looks up the tail of a range, and with `scans` also what comes before it. */
+async function findGap(both: StoreAndLog, range: PartitionEnds, tail: LogRecord[], scans: boolean) {
+  const missing = await findMissing(both, envelopesOf(tail));
+  return missing ?? (scans && tail[0] ? scan(both, { ...range, next: tail[0].offset }) : undefined);
 }
 
 /** Checks that the log still has a marked record. One that retention has removed proves nothing. */

@@ -42,6 +42,14 @@ interface Knowledge {
   published: Mark[];
 }
 
+/** The database that a check has reached. */
+interface FoundDatabase {
+  database: DatabaseIdentity;
+  store: EventStore;
+  stored: StoredCheckpoint;
+  change: Examination['change'];
+}
+
 const BLANK_STORE: StoreAndLog['store'] = { findEventIds: async (places) => places.map(() => undefined) };
 
 /**
@@ -49,31 +57,33 @@ const BLANK_STORE: StoreAndLog['store'] = { findEventIds: async (places) => plac
  * @throws CodedError of the store
  */
 export async function examine(ports: ExaminedPorts, knowledge: Knowledge): Promise<Examination> {
-  const { agreed, isWary, publishing, published } = knowledge;
   const database = await ports.continuity.identify();
   const { run, identity, isBlank } = database;
   const store = ports.continuity.bind(run);
   const stored = isBlank ? NO_CHECKPOINT : await readCheckpoint(store);
-  const change = describeChange(database, stored, agreed);
-  const both = { ...ports, store: isBlank ? BLANK_STORE : store };
-  const thorough = isWary || run !== agreed.run || change !== 'none';
-  let comparison: Comparison;
-  try {
-    // What was published from a former database may have gone back together with it.
-    const lost = await findLostMarks(both, change === 'none' ? published : []);
-    if (lost.length > 0)
-      return { run, revision: stored.revision, change, finding: await noteLost(store, stored, lost) };
-    const unsent = thorough ? await findMissing(both, publishing) : undefined;
-    comparison = unsent ?? (await compare(both, stored.checkpoint, thorough));
-  } catch (error) {
-    if (error instanceof CodedError && error.code in storeErrors.kinds) throw error;
-    const isSame = change !== 'went-back' && (run === agreed.run || isProvenBy(stored.checkpoint, database));
-    return { run, revision: stored.revision, change, finding: withoutLog(error, isSame) };
-  }
-  if (comparison.type !== 'agreement') return { run, revision: stored.revision, change, finding: comparison };
+  const change = describeChange(database, stored, knowledge.agreed);
+  const found = { database, store, stored, change };
+  const result = await compareFound(ports, found, knowledge).catch((error: unknown) =>
+    withoutLog(error, found, knowledge),
+  );
+  if (!('marks' in result)) return { run, revision: stored.revision, change, finding: result };
   const replacedAt = isReplacement(change) ? knowledge.now : stored.checkpoint.replacedAt;
-  const revision = await save(store, stored, { marks: comparison.marks, identity, run, replacedAt });
+  const revision = await save(store, stored, { marks: result.marks, identity, run, replacedAt });
   return { run, revision, change, finding: { type: 'agreement' } };
+}
+
+async function compareFound(
+  ports: ExaminedPorts,
+  { database, store, stored, change }: FoundDatabase,
+  { agreed, isWary, publishing, published }: Knowledge,
+): Promise<Comparison> {
+  const both = { ...ports, store: database.isBlank ? BLANK_STORE : store };
+  // What was published from a former database may have gone back together with it.
+  const lost = await findLostMarks(both, change === 'none' ? published : []);
+  if (lost.length > 0) return noteLost(store, stored, lost);
+  const thorough = isWary || database.run !== agreed.run || change !== 'none';
+  const unsent = thorough ? await findMissing(both, publishing) : undefined;
+  return unsent ?? compare(both, stored.checkpoint, thorough);
 }
 
 /**
@@ -104,15 +114,25 @@ function describeChange(
 }
 
 /** Puts lost records into the checkpoint, so that all processes find them missing, also after a restart. */
-async function noteLost(store: EventStore, { checkpoint, revision }: StoredCheckpoint, lost: Mark[]): Promise<Finding> {
+async function noteLost(
+  store: EventStore,
+  { checkpoint, revision }: StoredCheckpoint,
+  lost: Mark[],
+): Promise<Comparison> {
   const others = (checkpoint.marks ?? []).filter((mark) => !lost.some(({ partition }) => partition === mark.partition));
   await writeCheckpoint(store, { checkpoint: { ...checkpoint, marks: [...others, ...lost] }, revision });
   return { type: 'log-behind-store', detail: `the log no longer has ${lost.map(({ id }) => id).join(', ')}` };
 }
 
-function withoutLog(error: unknown, isSame: boolean): Finding {
+/**
+ * Judges a database when the log cannot be read.
+ * @throws the error if it is the store's
+ */
+function withoutLog(error: unknown, { database, stored, change }: FoundDatabase, { agreed }: Knowledge): Finding {
+  if (error instanceof CodedError && error.code in storeErrors.kinds) throw error;
   const detail = errorMessage(error);
   if (logErrors.is(error, 'log-forbidden')) return { type: 'log-forbidden', detail };
+  const isSame = change !== 'went-back' && (database.run === agreed.run || isProvenBy(stored.checkpoint, database));
   return { type: isSame ? 'same-database' : 'store-unchecked', detail };
 }
 

@@ -68,10 +68,8 @@ class SystemRecovery {
     const databases = await recoverDatabases({ ...this.#options, dryRun: true, isAlone });
     const topics = await this.#survey(publishers);
     const held: Findings['held'] = new Map();
-    const replaced: Findings['replaced'] = [];
+    const replaced = await listReplaced(publishers);
     for (const each of publishers) {
-      const at = await findReplacement(each.store);
-      if (at !== undefined) replaced.push({ service: each.service, at: new Date(at).toISOString() });
       const mismatch = await findMismatch(each);
       if (mismatch) held.set(each.service, mismatch.type);
       // The log has lost records, if only duplicates, so the offsets after them are used twice.
@@ -179,4 +177,13 @@ class SystemRecovery {
     let done = 0;
     return { signal, onPage: (size) => onProgress?.({ phase, service, done: (done += size) }) };
   }
+}
+
+async function listReplaced(publishers: Publisher[]): Promise<Findings['replaced']> {
+  const replaced: Findings['replaced'] = [];
+  for (const { service, store } of publishers) {
+    const at = await findReplacement(store);
+    if (at !== undefined) replaced.push({ service, at: new Date(at).toISOString() });
+  }
+  return replaced;
 }

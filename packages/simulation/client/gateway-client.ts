@@ -34,7 +34,7 @@ const RETRYABLE_STATUSES = new Set([429, 503, 504]);
 export class GatewayClient {
   readonly #simulation: Simulation;
   readonly #random;
-  /** The requests with an idempotency key that were answered with a success. */
+  /** The requests that were answered with a success. */
   readonly #accepted: GatewayRequest[] = [];
   /** How many requests have no final answer yet. */
   waiting = 0;
@@ -67,7 +67,6 @@ export class GatewayClient {
     this.waiting += 1;
     const reply = await this.#retry(asked).finally(() => (this.waiting -= 1));
     Object.assign(answer, { status: reply.status, code: reply.status >= 400 ? Object(reply.body).code : undefined });
-    if (asked.key !== undefined && reply.status < 300) this.#accepted.push(asked);
     const name = `${method} ${route?.path ?? '(no route)'} ${reply.status}`;
     if (who !== undefined) this.answers.set(name, (this.answers.get(name) ?? 0) + 1);
     return reply;
@@ -80,6 +79,7 @@ export class GatewayClient {
   async #retry(asked: GatewayRequest): Promise<GatewayReply> {
     for (let attempt = 0; ; attempt += 1) {
       const reply = await this.sendOnce(asked);
+      if (reply && reply.status < 300) this.#accepted.push(asked);
       if (reply && !RETRYABLE_STATUSES.has(reply.status)) return reply;
       // A read that waits for a write which a restore has lost would wait for ever.
       if (reply && asked.method === 'GET' && this.#simulation.restores.concernsVanished(asked.path)) return reply;

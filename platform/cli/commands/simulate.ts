@@ -57,9 +57,7 @@ export function simulate(program: Command, context: CommandContext): void {
     .option('--statistics', 'count faults by kind, and port calls')
     .action(async (given: string | undefined, options: Options) => {
       const { seeds: count, from, seed, about, trace, page, statistics, restores, json } = options;
-      if (seed === undefined && (about ?? trace) !== undefined)
-        throw new UserError('--about and --trace go with --seed');
-      for (const file of [trace, page]) if (file !== undefined) checkWritable(file);
+      checkOptions(options);
       // This module is slow to load, so it is imported lazily to keep `--help` fast.
       const { runCommand } = await import('@tradewind/simulator/run-command.ts');
       const { report, lines } = await runCommand({
@@ -76,6 +74,12 @@ export function simulate(program: Command, context: CommandContext): void {
       writeResult(context, json, report, () => lines.join('\n'));
       context.exit(report.holds ? 0 : 1);
     });
+}
+
+/** @throws UserError */
+function checkOptions({ seed, about, trace, page }: Options): void {
+  if (seed === undefined && (about ?? trace) !== undefined) throw new UserError('--about and --trace go with --seed');
+  for (const file of [trace, page]) if (file !== undefined) checkWritable(file);
 }
 
 /**

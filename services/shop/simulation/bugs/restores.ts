@@ -3,7 +3,7 @@ import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
 const scenario = 'restores' as const;
 const check = {
   file: 'packages/event-store/continuity/examine.ts',
-  find: 'comparison = unsent ?? (await compare(both, stored.checkpoint, thorough));',
+  find: 'return unsent ?? compare(both, stored.checkpoint, thorough);',
 };
 const AGREEMENT = `{ type: 'agreement' as const, marks: stored.checkpoint.marks ?? [] }`;
 const takingBack = {
@@ -17,14 +17,14 @@ export const restoreBugs: Mutant[] = [
     name: 'restore-unchecked-at-start',
     description: 'a process that starts does not compare its database with the log',
     scenario,
-    patches: [{ ...check, replace: `if (agreed.revision === 0) comparison = ${AGREEMENT}; else ${check.find}` }],
+    patches: [{ ...check, replace: `if (agreed.revision === 0) return ${AGREEMENT}; ${check.find}` }],
   },
   {
     name: 'restore-unchecked-at-reconnect',
     description: 'a running process does not compare a database that has taken the place of its own',
     scenario,
     patches: [
-      { ...check, replace: `if (agreed.run && agreed.run !== run) comparison = ${AGREEMENT}; else ${check.find}` },
+      { ...check, replace: `if (agreed.run && agreed.run !== database.run) return ${AGREEMENT}; ${check.find}` },
     ],
   },
   {
