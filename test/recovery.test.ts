@@ -506,6 +506,24 @@ describe('a declared system', () => {
     expect(JSON.stringify(bed.stored('bookings'))).not.toContain('Ada');
   });
 
+  test('a saga that may have been confirmed in a log that was lost is not undone, also once the log is filled again', async () => {
+    await open();
+    const putBack = bed.save('bookings');
+    await book('gone');
+    await bed.clock.sleep(1_000);
+    const charged = bed.stored('bookings').filter((event) => is('charged')(event) && event.correlationid === 'gone');
+    await putBack();
+    // Only the saga's own events are lost, as if the worker had a service of its own.
+    for (const declared of bed.options().system.services)
+      if (declared.name === 'bookings') await bed.portsOf(declared).store?.takeBack({ events: charged });
+    for (const { records } of bed.memory.log.topic(topicOf('bookings')).partitions) {
+      const refilled = records.splice(0).filter(({ line }) => !line.includes('booking-gone'));
+      records.push(...refilled.map(({ line }) => ({ line, at: bed.clock.now() })));
+    }
+    const report = await recoverDatabases(bed.options());
+    expect([repairs(report), losses(report)]).toEqual([[], ['not-undone booking-gone']]);
+  });
+
   test('a charge whose commit was lost is refunded if its saga is cancelled', async () => {
     await open();
     const putBack = bed.save('bookings');

@@ -45,9 +45,13 @@ export class PartitionReader {
    * filled again, an event is much older than its record.
    */
   async beginsAt(): Promise<number | undefined> {
-    const { first, next } = this.ends;
-    const [record] = first < next ? await this.#read(first, 1) : [];
+    const record = await this.oldest();
     return record && Math.min(record.at, Date.parse(record.envelope.time) || Infinity);
+  }
+
+  async oldest(): Promise<LogRecord | undefined> {
+    const { first, next } = this.ends;
+    return first < next ? (await this.#read(first, 1))[0] : undefined;
   }
 
   #read(from: number, limit: number): Promise<LogRecord[]> {
@@ -66,10 +70,13 @@ export async function openTopic({ name, ports }: OpenService): Promise<Partition
   }
 }
 
-/** Returns the time from which the log has all that a service has published; Infinity if it has nothing. */
+/**
+ * Returns the time from which the log has all that a service has published; Infinity if it has nothing. A log that was
+ * filled again has only what the store had, so the time of the filling counts, and not that of its events.
+ */
 export async function findCompleteFrom(service: OpenService): Promise<number> {
   const partitions = await openTopic(service);
-  const times = await Promise.all(partitions.map((each) => each.beginsAt()));
+  const times = await Promise.all(partitions.map(async (each) => (await each.oldest())?.at));
   const cut = times.filter((_, at) => (partitions[at]?.ends.first ?? 0) > 0);
   return Math.max(Math.min(...times.map((time) => time ?? Infinity)), ...cut.map((time) => time ?? Infinity));
 }
