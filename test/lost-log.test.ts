@@ -184,6 +184,33 @@ describe('an inn with bookings', () => {
   });
 });
 
+test('a long refill goes on where it was interrupted, over the pinned partitions', async () => {
+  await bed.open([roomService]);
+  await bed.clean('room-1');
+  await bed.stop();
+  const { store } = portsOf(roomService);
+  const [sample] = bed.stored('rooms') as [Envelope];
+  for (let n = 0; n < 2_500; n += 1) {
+    const stream = `room-${n % 700}-x`;
+    await store?.append([{ stream, expected: 'any', events: [{ ...sample, id: `e${n}`, partitionkey: stream }] }]);
+  }
+  await bed.open([roomService]);
+  await bed.clock.until(async () => (await store?.backlog('log'))?.rows === 0);
+  await bed.stop();
+  const ids = await idsOf(ROOMS);
+  await loseLog({ anew: false });
+  await log.ensureTopics([{ name: ROOMS, partitions: 9 }]);
+  const system = { services: [roomService] };
+  const interruption = new AbortController();
+  const onProgress = ({ phase }: { phase: string }) => phase === 'fill' && interruption.abort();
+  await expect(recover({ system, signal: interruption.signal, onProgress })).rejects.toThrow();
+  expect((await surveyTopic({ service: 'rooms', store: store!, log }, {}, 200)).damaged).toHaveLength(4);
+  expect((await recover({ system })).topics).toEqual([
+    { topic: ROOMS, missing: 1_501, published: 1_501, replaced: [] },
+  ]);
+  expect(await idsOf(ROOMS)).toEqual(ids);
+});
+
 describe('a hand-written consumer that counts cleanings by its inbox', () => {
   const tally = contract('tally');
   const counter = service(tally, [

@@ -1,4 +1,4 @@
-import { readRefillMark, writeRefillMark } from '@tradewind/declaration/feed/refill-mark.ts';
+import { readRefillMark, writeRefillMark, type RefillMark } from '@tradewind/declaration/feed/refill-mark.ts';
 import type { EventParts } from '@tradewind/event-store/outbox.ts';
 import type { PartsOf } from '@tradewind/event-store/relay/publish.ts';
 import { partitionForKey } from '@tradewind/log/partition.ts';
@@ -24,43 +24,29 @@ export async function endRefill({ store }: Publisher, now: number): Promise<void
 }
 
 /**
- * Publishes what a topic lacks, in the order of the store and as the relay would. A partition that was written to after
- * the loss is emptied first, and gets all of its events. `beginRefill` comes first, and the service must not run meanwhile. After an interruption, a new
- * survey finds the place to go on from.
+ * Publishes what a topic lacks, in the order of the store and as the relay would. `beginRefill` comes first, and the
+ * service must not run meanwhile. After an interruption, a new survey finds the place to go on from.
  * @returns the number of published records
+ * @throws CodedError `topic-differs` if the topic has too few partitions
  */
 export async function fillTopic(
-  { service, store, log, partsOf }: Publisher & { partsOf?: PartsOf | undefined },
-  { damaged, partitions, newest }: TopicSurvey,
+  publisher: Publisher & { partsOf?: PartsOf | undefined },
+  survey: TopicSurvey,
   watch: Watch,
 ): Promise<number> {
+  const { service, store, log, partsOf } = publisher;
+  const { partitions, newest } = survey;
   const topic = topicOf(service);
-  const { length: actual } = await log.ends(topic);
-  if (actual < partitions)
-    throw logErrors.error(
-      'topic-differs',
-      `${topic} has ${actual} partitions, and its keys need ${partitions}: add the others`,
-    );
-  const starts = new Map(damaged.map(({ partition, start }) => [partition, start]));
-  const replaced = damaged.filter((each) => each.mustBeReplaced).map(({ partition }) => partition);
-  const earlier = (await readRefillMark(store)) ?? { at: 0, done: false };
-  // An interrupted publish may have left out derived events of a page whose stored events are all there.
-  const position = Math.min(earlier.position ?? newest.position, ...[...starts.values()].map((start) => start - 1));
-  const mark = { ...earlier, emptied: [...new Set([...(earlier.emptied ?? []), ...replaced])], position };
-  await writeRefillMark(store, mark);
-  for (const { partition, next } of await log.ends(topic))
-    if (replaced.includes(partition)) await log.truncate(topic, partition, next);
-  // The survey does not see derived events, so all of those since the first missing event are published.
-  const isDue = ({ partitionkey, streamversion }: Envelope, place: number) => {
-    const start = starts.get(partitionForKey(partitionkey, partitions));
-    return streamversion === undefined || place >= (start ?? Infinity);
-  };
+  const mark = await prepare(publisher, survey);
+  const isDue = createChoice(survey);
   const parts = await store.defaultParts?.();
   let published = 0;
   let before: StoredEvent[] = [];
-  for await (const page of storePages(store, { after: position, until: newest.position }, watch)) {
-    const waiting = new Set((await store.scan('log', (page[0]?.position ?? 1) - 1, page.length)).map(({ id }) => id));
-    const after = partsOf ? await store.readAll(page.at(-1)?.position ?? 0, LOOK_AHEAD) : [];
+  for await (const page of storePages(store, { after: mark.position, until: newest.position }, watch)) {
+    const positions = page.map(({ position }) => position);
+    const position = Math.max(...positions);
+    const waiting = new Set((await store.scan('log', Math.min(...positions) - 1, page.length)).map(({ id }) => id));
+    const after = partsOf ? await store.readAll(position, LOOK_AHEAD) : [];
     const derive = createDerivation(topic, { partsOf, parts }, [...before, ...page, ...after]);
     const messages = page
       .filter((stored) => !waiting.has(stored.position))
@@ -69,9 +55,40 @@ export async function fillTopic(
     if (messages.length > 0) await log.publish(topic, messages, { partitions });
     published += messages.length;
     before = page;
-    await writeRefillMark(store, { ...mark, position: page.at(-1)?.position ?? position });
+    await writeRefillMark(store, { ...mark, position });
   }
   return published;
+}
+
+/**
+ * Empties the partitions that were written to after the loss, and notes that in the store first.
+ * @returns the mark, with the position after which the fill begins
+ */
+async function prepare(
+  { service, store, log }: Publisher,
+  { damaged, partitions, newest }: TopicSurvey,
+): Promise<Required<RefillMark>> {
+  const topic = topicOf(service);
+  const ends = await log.ends(topic);
+  if (ends.length < partitions) {
+    const detail = `${topic} has ${ends.length} partitions, and its keys need ${partitions}: add the others`;
+    throw logErrors.error('topic-differs', detail);
+  }
+  const replaced = damaged.filter((each) => each.mustBeReplaced).map(({ partition }) => partition);
+  const earlier = { at: 0, done: false, emptied: [], position: newest.position, ...(await readRefillMark(store)) };
+  // An interrupted publish may have left out derived events of a page whose stored events are all there.
+  const position = Math.min(earlier.position, ...damaged.map(({ start }) => start - 1));
+  const mark = { ...earlier, emptied: [...new Set([...earlier.emptied, ...replaced])], position };
+  await writeRefillMark(store, mark);
+  for (const { partition, next } of ends) if (replaced.includes(partition)) await log.truncate(topic, partition, next);
+  return mark;
+}
+
+/** Returns a function that says whether a message is to be published. The survey sees no derived event, so each is. */
+function createChoice({ damaged, partitions }: TopicSurvey): (message: Envelope, position: number) => boolean {
+  const starts = new Map(damaged.map(({ partition, start }) => [partition, start]));
+  return ({ partitionkey, streamversion }, position) =>
+    streamversion === undefined || position >= (starts.get(partitionForKey(partitionkey, partitions)) ?? Infinity);
 }
 
 /**
