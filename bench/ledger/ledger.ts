@@ -1,8 +1,8 @@
-import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { embeddedDatabasesOf } from '@tradewind/access/databases.ts';
-import { startPostgres } from '@tradewind/embedded/postgres/server.ts';
+import { openHost } from '@tradewind/embedded/host.ts';
 import { shop } from '@tradewind/shop/loaded.ts';
 import type { Benchmark } from '../benchmark.ts';
 import { row, type BenchmarkRow } from '../result.ts';
@@ -35,14 +35,14 @@ export const ledger: Benchmark = async ({ short, say }) => {
 };
 
 async function measure(folder: string, { placed, small, large }: Sizes, say: (line: string) => void): Promise<Runs> {
-  const server = await startPostgres({ folder: path.join(folder, 'postgres'), say });
-  const databases = Object.fromEntries(embeddedDatabasesOf(shop).map((name) => [name, server.url(name)]));
-  const announcement = { topology: 'embedded', pid: process.pid, gateway: '', databases };
-  writeFileSync(path.join(folder, 'platform.json'), JSON.stringify(announcement));
-  const orders = new Multiplier((name) => server.url(name));
+  const host = await openHost({ data: folder, system: shop.name, port: 0, say });
+  const databases = await host.openDatabases(embeddedDatabasesOf(shop));
+  host.announce({ topology: 'embedded', pid: process.pid, gateway: '', databases });
+  const server = Number.parseInt(readFileSync(path.join(folder, 'postgres/postmaster.pid'), 'utf8'));
+  const orders = new Multiplier((name) => databases[name] ?? '');
   const state = path.join(folder, 'ledger.state');
   const check = async (...flags: string[]): Promise<CheckRun> => {
-    const run = await runCheck(folder, server.pid, flags);
+    const run = await runCheck(folder, server, flags);
     const { result, code, megabytes, cpuSeconds } = run;
     say(
       `${count(result.orders.placed)} orders, ${result.reading?.kind ?? 'no state'}: ${megabytes.toFixed(0)} MB, ${cpuSeconds.toFixed(1)} s of CPU`,
@@ -61,10 +61,10 @@ async function measure(folder: string, { placed, small, large }: Sizes, say: (li
     await orders.growTo(large + 1, 0);
     const continued = await check('--state', state);
     if (continued.result.reading?.kind !== 'continued') throw new Error('the check did not go on from the last one');
-    await expectDamageFound(orders, () => runCheck(folder, server.pid, ['--state', state]));
+    await expectDamageFound(orders, () => runCheck(folder, server, ['--state', state]));
     return { small: ofSmall, large: ofLarge, saving, continued, stateMegabytes: statSync(state).size / 2 ** 20 };
   } finally {
-    await server.stop();
+    await host.close();
   }
 }
 

@@ -8,6 +8,8 @@ interface Copied {
   /** Expressions by column. `k` is the number of the copy, and `at_ms` its time. */
   changed?: Record<string, string>;
   order?: string;
+  /** The condition of the rows to copy, if not all. */
+  where?: string;
 }
 
 const NOW_MS = 'floor(extract(epoch from now()) * 1000)::bigint';
@@ -19,7 +21,7 @@ const STORE: Copied[] = [
     order: 'position',
   },
   { table: 'answers', renamed: { key: 'text', body: 'json' }, changed: { at: 'at_ms' } },
-  { table: 'levels', renamed: { name: 'text', data: 'json' } },
+  { table: 'levels', renamed: { name: 'text', data: 'json' }, where: `name like '%${COPY_MARK}%'` },
 ];
 const AFTER_STORE = 'update relay_position set position = (select max(position) from events)';
 
@@ -80,7 +82,8 @@ export class Multiplier {
   /** Adds copies until there are so many. @param ageMs how long ago their rows seem to have been written. */
   async growTo(copies: number, ageMs: number): Promise<void> {
     for (const [database, { tables, after = '' }] of Object.entries(DATABASES)) {
-      const statements = ['set synchronous_commit = off'];
+      // As for a replica, no trigger fires: inventory has some that would count the copied events again.
+      const statements = ['set synchronous_commit = off', 'set session_replication_role = replica'];
       for (const copied of tables) {
         const listed = await this.execute(database, `select * from ${copied.table} limit 0`);
         const columns = listed.fields.map(({ name }) => name);
@@ -101,7 +104,7 @@ export class Multiplier {
 }
 
 function copyStatement(
-  { table, renamed, changed = {}, order }: Copied,
+  { table, renamed, changed = {}, order, where = 'true' }: Copied,
   columns: string[],
   k: number,
   ageMs: number,
@@ -111,7 +114,7 @@ function copyStatement(
   const values = columns.map((column) => changed[column] ?? (renamed[column] ? rename(column) : column));
   return `insert into ${table} select ${values.join(', ')}
     from ${originalOf(table)} o, (select ${k} as k, ${NOW_MS} - ${ageMs} as at_ms) copy
-    ${order ? `order by o.${order.replace(', ', ', o.')}` : ''}`;
+    where ${where}     ${order ? `order by o.${order.replace(', ', ', o.')}` : ''}`;
 }
 
 function originalOf(table: string): string {

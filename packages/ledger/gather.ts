@@ -68,7 +68,8 @@ export async function gatherTopic(declared: DeclaredService, gathering: Gatherin
     const first = Math.max(ends.first, (last?.log[name]?.offset ?? -1) + 1);
     for await (const page of readPartition(sources.log, topic, { ...ends, first })) {
       for (const record of page) show({ type: 'record', service, record, event: decode(record.envelope) });
-      if (next && page.length > 0) next.log[name] = toLastRecord(page.at(-1)!);
+      const newest = page.at(-1);
+      if (next && newest) next.log[name] = toLastRecord(newest);
     }
   }
 }

@@ -71,9 +71,17 @@ export function acknowledge(list: Acknowledgement[], breaches: OpenBreach[], sig
  * @throws CodedError `acknowledgement-refused`
  */
 export function withdraw(list: Acknowledgement[], id: number, withdrawn: Signature): Acknowledgement[] {
-  const found = list.find((each) => each.id === id) ?? refuse(`there is no acknowledgement ${id}`);
+  const found = findAcknowledgement(list, id);
   if (found.withdrawn) refuse(`acknowledgement ${id} was withdrawn at ${found.withdrawn.at}`);
   return list.map((each) => (each === found ? { ...each, digests: [], withdrawn } : each));
+}
+
+/**
+ * Returns an acknowledgement; without an id, the newest one.
+ * @throws CodedError `acknowledgement-refused`
+ */
+export function findAcknowledgement(list: Acknowledgement[], id = list.at(-1)?.id): Acknowledgement {
+  return list.find((each) => each.id === id) ?? refuse(`there is no acknowledgement ${id}`);
 }
 
 function refuse(why: string): never {

@@ -34,7 +34,7 @@ export async function begin(
 ): Promise<Beginning> {
   const stamps = (await sources.stamps?.()) ?? {};
   const fresh = { invariants: digestOf(system, audits, code), at: now, fullAt: now, stamps, stores: {}, log: {} };
-  const last = JSON.parse(file.checkpoint() ?? 'null') as Checkpoint | null;
+  const last = readCheckpoint(file);
   const why =
     findUnresumable(audits) ??
     (last && (findChange(last, fresh, fullEveryMs) ?? (await findGoneBack(system, last, sources))));
@@ -45,6 +45,11 @@ export async function begin(
   const [since, lastFull] = [new Date(last.at).toISOString(), new Date(last.fullAt).toISOString()];
   const next = { ...fresh, fullAt: last.fullAt, log: { ...last.log } };
   return { reading: { kind: 'continued', since, lastFull }, last, next };
+}
+
+function readCheckpoint(file: StateFile): Checkpoint | undefined {
+  const text = file.checkpoint();
+  return text === undefined ? undefined : (JSON.parse(text) as Checkpoint);
 }
 
 function digestOf({ name, services }: System, audits: Audit[], code: string | undefined): string {

@@ -3,6 +3,7 @@ import type { DatabaseSync } from 'node:sqlite';
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { ledgerErrors } from '../errors.ts';
 import type { SavedTable, StateFile } from '../tables.ts';
+import { Sums } from '../sums.ts';
 import { CACHE_KIB, COLUMNS, openSqlite, PAGE, pagedRows, sqliteTable } from './sqlite-table.ts';
 
 /** The mark of a ledger's state, and its place in the header of an SQLite file. */
@@ -90,13 +91,12 @@ function stateFile(database: DatabaseSync): StateFile {
   };
 }
 
-/** Each row has the counts of its last verdict, as pairs of an index into the table's sums and a number. */
+/** Each row has the counts of its last verdict, so that the next one can take their place in the sums. */
 function savedTable(database: DatabaseSync, name: string): SavedTable & { saveSums(): void } {
   database.prepare('insert or ignore into kept (name) values (?)').run(name);
   const listed = database.prepare('select id, sums from kept where name = ?').get(name);
   const table = `kept_${Number(listed?.id)}`;
-  const sums = JSON.parse(String(listed?.sums)) as [name: string, sum: number][];
-  const indexes = new Map(sums.map(([each], index) => [each, index]));
+  const sums = new Sums(String(listed?.sums));
   database.exec(`
     create table if not exists ${table} (${COLUMNS}, due integer not null default 1, counts text not null default '[]');
     create index if not exists ${table}_due on ${table} (place) where due = 1`);
@@ -105,13 +105,6 @@ function savedTable(database: DatabaseSync, name: string): SavedTable & { saveSu
     select place, key, state, counts from ${table} indexed by ${table}_due
     where due = 1 and place > ? order by place limit ${PAGE}`);
   const judged = database.prepare(`update ${table} set due = ?, counts = ? where place = ?`);
-  const add = (pairs: [index: number, count: number][], sign: 1 | -1): void => {
-    for (const [index, count] of pairs) sums[index]![1] += sign * count;
-  };
-  const indexOf = (counted: string): number => {
-    if (!indexes.has(counted)) indexes.set(counted, sums.push([counted, 0]) - 1);
-    return indexes.get(counted)!;
-  };
   return {
     ...rows,
     *due() {
@@ -119,20 +112,15 @@ function savedTable(database: DatabaseSync, name: string): SavedTable & { saveSu
         yield {
           key: JSON.parse(String(key)) as string,
           json: String(state),
-          record({ counts, open }) {
-            const pairs = Object.entries(counts).map(([each, count = 0]): [number, number] => [indexOf(each), count]);
-            add(JSON.parse(String(before)) as typeof pairs, -1);
-            add(pairs, 1);
-            judged.run(Number(open), JSON.stringify(pairs), Number(place));
-          },
+          record: ({ counts, open }) => void judged.run(Number(open), sums.replace(String(before), counts), Number(place)),
         };
     },
-    sums: () => Object.fromEntries(sums),
+    sums: () => sums.byName(),
     clear() {
       rows.clear();
-      for (const each of sums) each[1] = 0;
+      sums.clear();
     },
-    saveSums: () => void database.prepare('update kept set sums = ? where name = ?').run(JSON.stringify(sums), name),
+    saveSums: () => void database.prepare('update kept set sums = ? where name = ?').run(sums.toText(), name),
   };
 }
 

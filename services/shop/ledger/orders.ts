@@ -156,9 +156,7 @@ function evolve(order: LedgerOrder, event: DomainEvent): void {
       order.confirmed += 1;
       break;
     case 'OrderCancelled':
-      order.cancelled += 1;
-      order.reason = event.data.reason;
-      if (order.placed === 0 && event.data.detail?.startsWith(LOST)) order.lost = true;
+      cancel(order, event.data);
       break;
     case 'SagaStarted':
       order.sagaStarted += 1;
@@ -173,4 +171,10 @@ function evolve(order: LedgerOrder, event: DomainEvent): void {
       break;
     default:
   }
+}
+
+function cancel(order: LedgerOrder, { reason, detail }: EventOf<'OrderCancelled'>['data']): void {
+  order.cancelled += 1;
+  order.reason = reason;
+  if (order.placed === 0 && detail?.startsWith(LOST)) order.lost = true;
 }

@@ -53,9 +53,10 @@ export function acknowledge(parent: Command, context: CommandContext): void {
       if (!breaches) return;
       if (dryRun || reason === undefined) return context.out(json ? toJsonLines(breaches) : formatList(breaches));
       if (breaches.length === 0) throw new UserError('there is no breach to acknowledge');
-      const { acknowledge: add } = await import('@tradewind/ledger/acknowledgements/list.ts');
+      const { acknowledge: add, findAcknowledgement } = await import('@tradewind/ledger/acknowledgements/list.ts');
       const store = await acknowledgementsOf(place, context);
-      const made = toListed((await store.change((list) => add(list, breaches, sign({ reason, by }, context)))).at(-1)!);
+      const changed = await store.change((list) => add(list, breaches, sign({ reason, by }, context)));
+      const made = toListed(findAcknowledgement(changed));
       const done = `Acknowledgement ${made.id} has ${formatBreaches(breaches.length)}. To undo it: tradewind ledger withdraw ${made.id}`;
       writeResult(context, json, made, () => `${formatList(breaches)}\n\n${done}`);
     });

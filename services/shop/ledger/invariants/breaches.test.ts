@@ -350,8 +350,8 @@ test.each(breaks.map((each, seed) => ({ ...each, seed })))(
     const late = checkAt(SAMPLE_TIME + 3_600_000, run);
     await checkWithState(file, checkAt(SAMPLE_TIME, beginningOf(run, seed)));
     const { found } = await verdictOf(late);
-    // The last check finds nothing new to read.
-    for (const _ of ['next', 'last'])
+    // The second of these checks finds nothing new to read.
+    for (let checks = 0; checks < 2; checks += 1)
       expect(await verdictOf((options) => checkWithState(file, late, options))).toEqual({
         reading: expect.objectContaining({ kind: 'continued' }),
         found,
