@@ -3,10 +3,17 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
-import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import { aggregate } from '@tradewind/declaration/parts/aggregate.ts';
+import { post } from '@tradewind/declaration/routes/post.ts';
+import { service, type DeclaredService } from '@tradewind/declaration/service.ts';
+import { assembleSystem, system } from '@tradewind/declaration/system.ts';
+import { contract } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { personal } from '@tradewind/messages/personal.ts';
 import { viewStore } from '@tradewind/views/store/declared-port.ts';
 import { DurableViews } from '@tradewind/views/store/memory/store.ts';
+import { view } from '@tradewind/views/view.ts';
+import { z } from 'zod';
 import { acknowledge, withdraw, type OpenBreach } from './acknowledgements/list.ts';
 import { audit } from './audit.ts';
 import { Breaches } from './breaches.ts';
@@ -498,6 +505,30 @@ describe('a continued check', () => {
     expect(reading).toMatchObject({ kind: 'continued', since });
     expect(found).toEqual((await verdictOf((options) => bed.check(options))).found);
     await expect(checkWithState(file, () => goOn())).rejects.toMatchObject({ code: 'ledger-state-in-use' });
+  });
+
+  test('keeps no personal value in its file, even one that is stored in clear', async () => {
+    const guest = z.object({ id: z.string(), name: personal(z.string(), { subject: 'id', setting: 'SEAL' }) });
+    const guests = contract('guests', { commands: { Greet: guest }, events: { Greeted: guest } });
+    const declared = service(guests, [
+      aggregate(guests, 'guest', { id: 'id', initial: {}, decide: { Greet: guests.Greeted }, evolve: {} }),
+      view('names', { from: [guests], row: guest, key: 'id', on: { Greeted: (_, given) => given } }),
+      post('/guests', guests.Greet),
+    ]);
+    const named = invariant('guests have names', {
+      from: [guests],
+      key: 'id',
+      initial: '',
+      on: { Greeted: (_, { name }) => name },
+      holds: (name) => name !== '',
+    });
+    bed.system = assembleSystem(system('lobby', { services: [declared], invariants: [named] }), [declared]);
+    await bed.open([declared]);
+    await bed.request(bed.replica('guests'), 'POST /guests', { body: { id: 'guest-1', name: 'Lovelace' } });
+    await bed.settle();
+    expect(JSON.stringify(bed.memory.of('guests').store.events)).toContain('Lovelace');
+    expect(lineOf(await goOn(), 'views-equal-their-fold')).toMatchObject({ holds: true, judged: 1 });
+    expect(['guest-1', 'Lovelace'].map((text) => readFileSync(file).includes(text))).toEqual([true, false]);
   });
 
   test('leaves a file alone that is not its own', async () => {

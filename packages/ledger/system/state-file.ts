@@ -112,7 +112,8 @@ function savedTable(database: DatabaseSync, name: string): SavedTable & { saveSu
         yield {
           key: JSON.parse(String(key)) as string,
           json: String(state),
-          record: ({ counts, open }) => void judged.run(Number(open), sums.replace(String(before), counts), Number(place)),
+          record: ({ counts, open }) =>
+            void judged.run(Number(open), sums.replace(String(before), counts), Number(place)),
         };
     },
     sums: () => sums.byName(),
