@@ -1,6 +1,8 @@
+import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { inspect } from 'node:util';
 import { assess } from '@tradewind/cli/commands/personal-data/erasure-report.ts';
+import { createProgress } from '@tradewind/client/progress.ts';
 import { assembleSystem } from '@tradewind/declaration/system.ts';
 import { DurableState } from '@tradewind/event-store/memory/durable.ts';
 import { check } from '@tradewind/ledger/check.ts';
@@ -15,15 +17,16 @@ import { recoverSystem } from '@tradewind/recovery/system/recover.ts';
 import { createPlan } from '@tradewind/simulation/plan/plan.ts';
 import { runSimulation } from '@tradewind/simulation/run-simulation.ts';
 import { toSimulated } from '@tradewind/simulation/simulated-system.ts';
+import { runCommand } from '@tradewind/simulator/run-command.ts';
 import { foldRecords } from '@tradewind/views/fold/changes.ts';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
-import { aggregate, contract, personal, post, service, system, view, workload, z } from 'tradewind';
-import { patients, patientsService, POISON, visitsService } from './sample-clinic.ts';
+import { aggregate, contract, personal, post, service, view, z } from 'tradewind';
+import declaration, { clinicWorkload, patients, patientsService, POISON, visitsService } from './sample-clinic.ts';
 import { SystemTestBed, type Replica } from './system-test-bed.ts';
 
 const services = [patientsService, visitsService];
-const clinic = assembleSystem(system('clinic', { services }), services);
+const clinic = assembleSystem(declaration, services);
 
 let bed: SystemTestBed;
 let desk: Replica;
@@ -282,22 +285,24 @@ test('an erasure reports values that were written in clear, and copies in fields
 });
 
 test.each([1, 2])('erasures hold through the crashes and outages of seed %i', async (seed) => {
-  const users = workload({
-    visits: {
-      async patient({ id: patientId, post: send, get: read, sleep, random }) {
-        const name = `Name of ${patientId}`;
-        await send('/patients', { patientId, name, mail: 'a@b.example' });
-        await send('/visits', { visitId: patientId, wardId: 'w', patientId, name });
-        const isErased = random.chance(0.5);
-        if (isErased) await send('/personal-data/patients/erasures', { subject: patientId });
-        await sleep(FORGOTTEN_WITHIN_MS + 1);
-        expect((await read(`/patients/${patientId}`)).body.state.name).toBe(isErased ? '[erased]' : name);
-      },
-    },
-  });
-  const simulated = toSimulated(clinic, users);
+  const simulated = toSimulated(clinic, clinicWorkload);
   expect((await runSimulation(createPlan(seed, simulated), simulated)).breaches).toEqual([]);
 });
+
+test('the simulation finds a planted bug: a process that learns of an erasure keeps what it has cached', async () => {
+  const { lines } = await runCommand({
+    file: path.join(import.meta.dirname, 'sample-clinic.ts'),
+    scenarios: ['platform'],
+    patches: [
+      { file: 'packages/privacy/keyring.ts', find: 'if (!this.#erased.has(subject)) this.forget();', replace: '' },
+    ],
+    seeds: { from: 1, count: 5 },
+    threads: 1,
+    progress: createProgress({ write: () => undefined }),
+    replayCommand: (seed) => `replay ${seed}`,
+  });
+  expect(lines.join('\n')).toMatch(/is shown as Name of/);
+}, 120_000);
 
 describe('a declaration', () => {
   const name = personal(z.string(), { subject: 'id' });

@@ -1,4 +1,4 @@
-import { aggregate, contract, get, personal, post, saga, service, view, worker, z } from 'tradewind';
+import { aggregate, contract, get, personal, post, saga, service, system, view, worker, workload, z } from 'tradewind';
 
 // A system for tests, with personal data in each kind of message and part.
 
@@ -76,3 +76,21 @@ export const visitsService = service(visits, [
   get('/visits/{visitId}', visiting),
   get('/directory/{patientId}', directory),
 ]);
+
+export const clinicWorkload = workload({
+  count: 6,
+  visits: {
+    async patient({ id: patientId, post: send, get: read, sleep, random }) {
+      const given = `Name of ${patientId}`;
+      await send('/patients', { patientId, name: given, mail: 'a@b.example' });
+      await send('/visits', { visitId: patientId, wardId: 'w', patientId, name: given });
+      const isErased = random.chance(0.5);
+      if (isErased) await send('/personal-data/patients/erasures', { subject: patientId });
+      await sleep('5001ms');
+      const shown = (await read(`/patients/${patientId}`)).body.state.name;
+      if (shown !== (isErased ? '[erased]' : given)) throw new Error(`${patientId} is shown as ${shown}`);
+    },
+  },
+});
+
+export default system('clinic', { services: [patientsService, visitsService], workload: clinicWorkload });

@@ -65,24 +65,14 @@ export function service<C extends Contract, P extends Part>(
   if (foreign) refuseDeclaration(`the consumer group ${foreign.name} of ${name} must start with "${name}."`);
   const stray = needs.queues.find((queue) => !queue.name.startsWith(`${name}.`));
   if (stray) refuseDeclaration(`the queue ${stray.name} of ${name} must start with "${name}."`);
-  const shapes = parts.filter(isSettings).map(({ shape }) => shape);
-  const settings = Object.assign(
-    {},
-    needs.store && { ...pruningConfig, ...continuityConfig },
-    personal && personalSettings(personal),
-    ...shapes,
-  ) as z.ZodRawShape;
-  return {
-    ...options,
-    kind: 'service',
-    name,
-    contract,
-    parts,
-    needs,
-    ports: parts.filter(isPort),
-    settings,
-    ...(personal && { personal }),
-  };
+  const settings = settingsOf(parts, needs, personal);
+  const ports = parts.filter(isPort);
+  return { ...options, kind: 'service', name, contract, parts, needs, ports, settings, ...(personal && { personal }) };
+}
+
+function settingsOf(parts: Part[], needs: ServiceNeeds, personal: PersonalMessages | undefined): z.ZodRawShape {
+  const ofRuntime = [needs.store && { ...pruningConfig, ...continuityConfig }, personal && personalSettings(personal)];
+  return Object.assign({}, ...ofRuntime, ...parts.filter(isSettings).map(({ shape }) => shape)) as z.ZodRawShape;
 }
 
 function findPersonal({ commands, events }: Contract, ofParts: Needs[]): PersonalMessages | undefined {

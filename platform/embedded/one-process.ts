@@ -106,12 +106,7 @@ async function start(
   const levels = createLogLevels(logger);
   const traces = new TraceStore();
   const registries = new Map([...system.services, { name: 'gateway' }].map(({ name }) => [name, new Registry()]));
-  const tracers = await openTracers(registries, {
-    clock,
-    logger,
-    env,
-    collect: (span) => traces.add(span),
-  });
+  const tracers = await openTracers(registries, { clock, logger, env, collect: (span) => traces.add(span) });
   closing.push(() => tracers.close());
   const runtimeOf = (name: string): ServiceRuntime => ({
     clock,

@@ -15,7 +15,7 @@ import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { readDuration } from '@tradewind/messages/duration.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import type { KeyStore } from '@tradewind/privacy/keys/port.ts';
-import { createPersonalData } from '@tradewind/privacy/personal-data.ts';
+import { createPersonalData, type Personal } from '@tradewind/privacy/personal-data.ts';
 import { registerQueueMetrics } from '@tradewind/tasks/metrics.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
 import { z } from 'zod';
@@ -158,9 +158,8 @@ export function createParts(
   runtime: ServiceRuntime,
   settings: SettingValues,
 ): CreatedPart[] {
-  const { name, contract, parts, needs, personal: messages } = declared;
-  const sealing = messages && createPersonalData({ contract, messages, ports: unsealed, runtime, settings });
-  const ports = { ...unsealed, ...sealing?.ports };
+  const { name, contract, parts, needs } = declared;
+  const { ports, personal, ofSealing } = sealPorts(declared, unsealed, runtime, settings);
   const created = new Map<Part, CreatedPart>();
   const given = <T>(port: T | undefined, what: string): T =>
     port ?? refuseDeclaration(`a part of ${name} uses ${what}, which none of its parts declares`);
@@ -175,7 +174,7 @@ export function createParts(
     runtime,
     parts,
     http: ports.http,
-    personal: sealing?.personal,
+    personal,
     get store() {
       return given(store, 'the event store (store)');
     },
@@ -195,5 +194,21 @@ export function createParts(
   };
   for (const part of parts) created.set(part, part.create(context));
   for (const each of created.values()) append = each.aroundAppend?.(append) ?? append;
-  return [...created.values(), ...(sealing ? [sealing.part] : [])];
+  return [...created.values(), ...ofSealing];
+}
+
+/** Decorates the ports of a service with personal data. `ofSealing` is the part that comes with that. */
+function sealPorts(
+  { contract, personal: messages }: DeclaredService,
+  ports: ServicePorts,
+  runtime: ServiceRuntime,
+  settings: SettingValues,
+): {
+  ports: Omit<ServicePorts, 'store'> & { store?: EventStore | undefined };
+  personal?: Personal;
+  ofSealing: CreatedPart[];
+} {
+  if (!messages) return { ports, ofSealing: [] };
+  const sealing = createPersonalData({ contract, messages, ports, runtime, settings });
+  return { ports: { ...ports, ...sealing.ports }, personal: sealing.personal, ofSealing: [sealing.part] };
 }

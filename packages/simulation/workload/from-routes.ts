@@ -8,7 +8,7 @@ import { examplesOf, isId } from './example.ts';
 import type { PlayedWorkload } from './visits.ts';
 
 /** Matches the routes that the runtime adds. Simulated operators call them as part of the faults. */
-const OF_THE_RUNTIME = /^\/(sagas|views|parked|log)(\/|$)|\/(rebuild|retired)$/;
+const OF_THE_RUNTIME = /^\/(sagas|views|parked|log|personal-data)(\/|$)|\/(rebuild|retired)$/;
 /** The number of different values that each string field takes. */
 const FEW = 3;
 
