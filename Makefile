@@ -18,7 +18,7 @@ export CLUSTER CONTEXT NAMESPACE
 export DOCKER_BUILDKIT := 1
 export LOAD E2E_KEEP E2E_SHORT E2E_LOGS KAFKA_PORT RABBITMQ_PORT RABBITMQ_MANAGEMENT_PORT POSTGRES_PORT
 
-.PHONY: help demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak e2e-failover e2e-own-system e2e-rate simulate packages test test-scenarios release-check test-brokers test-packages test-insights compat compat-surface compat-planted compat-add compat-behaviour compat-rolling lint docs schemas bench figures clean
+.PHONY: help demo start up tour run-operator down cluster addons images sbom install up-compose down-compose demo-crash e2e e2e-soak e2e-failover e2e-restore e2e-own-system e2e-rate simulate packages test test-scenarios release-check test-brokers test-packages test-insights compat compat-surface compat-planted compat-add compat-behaviour compat-rolling lint docs schemas bench figures clean
 
 help: ## print this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-17s %s\n", $$1, $$2 }' Makefile
@@ -159,9 +159,13 @@ e2e-soak: ## faults at random, one after another (needs Docker; FAULTS=n SEED=n 
 	@./scripts/install complete
 	@ONLY=random-faults FAULTS=$(or $(FAULTS),200) npm run --silent test:e2e
 
-e2e-failover: ## replace PostgreSQL's primary by its synchronous standby under load, in eight ways: docs/backups.md (ONLY=list-silent LOAD=n)
+e2e-failover: ## replace PostgreSQL's primary by its standby under load, a synchronous one in eight ways, and one that lags: docs/backups.md (ONLY=list-silent LOAD=n)
 	@./scripts/install complete
 	@$(NODE) e2e/postgres-failover/main.ts
+
+e2e-restore: ## put each database back under load, then all, lose the log, and recover: docs/recovery.md (TOPOLOGY=embedded|compose ONLY=orders,all LOAD=n)
+	@./scripts/install complete
+	@$(NODE) e2e/restore/main.ts
 
 e2e-own-system: ## the hotel from the tarball to a kind cluster that has Strimzi, then faults and changes under load: docs/deploy.md (CLUSTER=name ONLY=pod-killed E2E_KEEP=1)
 	@./scripts/install complete

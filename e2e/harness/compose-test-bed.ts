@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { RetryingClient } from '@tradewind/client/client.ts';
 import { cacheToken } from '@tradewind/client/cache-token.ts';
-import { startCompose, type ComposePlatform } from '@tradewind/compose/platform.ts';
+import { startCompose, type ComposeOptions, type ComposePlatform } from '@tradewind/compose/platform.ts';
 import { findFreeServerPorts } from '@tradewind/compose/servers/free-ports.ts';
 import { registerWorkload } from '@tradewind/shop/demo/register.ts';
 import type { Workload } from '@tradewind/shop/demo/workload.ts';
@@ -32,23 +32,31 @@ export interface ComposeTestBed extends TestBed {
 }
 
 /**
+ * Makes a data folder, and returns the options of a shop with a project and ports of its own.
+ * @param name prefix for containers and data folder.
+ */
+export async function prepareCompose(name: string): Promise<ComposeOptions> {
+  mkdirSync(DATA_ROOT, { recursive: true });
+  return {
+    system: shop,
+    data: mkdtempSync(path.join(DATA_ROOT, `tradewind-e2e-${name}-`)),
+    port: 0,
+    project: `${PROJECTS}${process.pid}-${name}`,
+    ports: await findFreeServerPorts(),
+    logLevel: 'warn',
+    say: () => undefined,
+  };
+}
+
+/**
  * Starts a platform on compose for a test.
  * @param name prefix for containers and data folder.
  * @param seed decides what clients do
  */
 export async function openComposeTestBed(name: string, seed = 1): Promise<ComposeTestBed> {
-  mkdirSync(DATA_ROOT, { recursive: true });
-  const data = mkdtempSync(path.join(DATA_ROOT, `tradewind-e2e-${name}-`));
-  const platform = await startCompose({
-    system: shop,
-    data,
-    port: 0,
-    project: `${PROJECTS}${process.pid}-${name}`,
-    ports: await findFreeServerPorts(),
-    atEnd: 'remove-all',
-    logLevel: 'warn',
-    say: () => undefined,
-  });
+  const options = await prepareCompose(name);
+  const { data } = options;
+  const platform = await startCompose({ ...options, atEnd: 'remove-all' });
   const plan = createLongWorkload(seed);
   const token = cacheToken(() => platform.token({ operator: 'e2e' }));
   const testBed: ComposeTestBed = {

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -6,19 +7,20 @@ import type { RunningServices } from '@tradewind/access/platform.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { startServices } from '@tradewind/embedded/services.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
-import { isProcessAlive } from '@tradewind/host/process-alive.ts';
 import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { formatCheckResult } from '@tradewind/ledger/format.ts';
 import { waitUntilSettled } from '@tradewind/ledger/wait.ts';
 import { shop } from '@tradewind/shop/loaded.ts';
+import { Orders } from '../harness/orders.ts';
 import { openAddress } from './address.ts';
-import { Orders } from './orders.ts';
-import { configure, query, signalAll, startServer, startStandby, type Server } from './servers.ts';
+import { failOverToLaggingStandby } from './lagging.ts';
+import { configure, kill, makeSynchronous, query, signalAll, startServer, startStandby, type Server } from './servers.ts';
 
-// Replaces the primary of a running shop by its synchronous standby, under load: `make e2e-failover`.
+// Replaces the primary of a running shop by its standby, under load: `make e2e-failover`.
 
 const { ONLY: only = '', LOAD: load = '' } = process.env;
 const PER_SECOND = Number(load) || 10;
+const CUSTOMERS = 10;
 const ACCEPTED_WITHIN_MS = 5_000;
 /** The time that a failover manager takes to notice the fault. */
 const PROMOTED_AFTER_MS = 4_000;
@@ -57,8 +59,9 @@ async function runShop(reach: string, faults: string[]): Promise<boolean> {
   const platform = await startServices({ system: shop, folder, databases, port: 0, replicas: {}, env: {}, say });
   let wentWell = true;
   try {
-    const orders = new Orders(platform);
-    await orders.setUp();
+    const orders = new Orders(platform.origin, await platform.token({ operator: 'failover' }));
+    await orders.addProduct('lantern', 1_000_000);
+    for (let n = 0; n < CUSTOMERS; n += 1) await orders.addCustomer(`c-${n}`);
     for (const fault of faults) {
       process.stdout.write(`${reach}-${fault}: `);
       wentWell = report(await failOver(pair, fault, orders), await checkLedger(platform, orders)) && wentWell;
@@ -78,10 +81,6 @@ async function runShop(reach: string, faults: string[]): Promise<boolean> {
   }
 }
 
-function kill(server: Server | undefined): void {
-  if (server && isProcessAlive(server.pid)) signalAll(server, 'SIGKILL');
-}
-
 interface Outcome {
   orders: number;
   /** Time from the promotion to the first accepted order, and to the sending of the last failed attempt. */
@@ -93,8 +92,9 @@ async function failOver(pair: Pair, fault: string, orders: Orders): Promise<Outc
   const { primary: former, sparePort } = pair;
   const standby = await startStandby(former, path.join(former.folder, `../postgres-${sparePort}`), sparePort);
   pair.other = standby;
+  await makeSynchronous(former);
   const before = orders.accepted.size;
-  const endLoad = orders.start(PER_SECOND);
+  const endLoad = orders.start(PER_SECOND, (n) => ({ orderId: randomUUID(), customerId: `c-${n % CUSTOMERS}`, productId: 'lantern', paymentMethod: 'card-ok' }));
   await sleep(3_000);
   await FAULTS[fault]?.(former);
   await sleep(PROMOTED_AFTER_MS);
@@ -130,7 +130,9 @@ function report({ orders, firstAcceptedMs, lastFailedMs }: Outcome, verdict: Che
 const runs = ['list', 'address']
   .map((reach) => ({ reach, faults: Object.keys(FAULTS).filter((fault) => `${reach}-${fault}`.includes(only)) }))
   .filter(({ faults }) => faults.length > 0);
-if (runs.length === 0) console.error(`ONLY must be list, address, or one of ${Object.keys(FAULTS).join(', ')}`);
-let exitCode = runs.length === 0 ? 2 : 0;
+const lagging = 'lagging'.includes(only);
+let exitCode = runs.length > 0 || lagging ? 0 : 2;
+if (exitCode === 2) console.error(`ONLY must be list, address, lagging, or one of ${Object.keys(FAULTS).join(', ')}`);
 for (const { reach, faults } of runs) if (!(await runShop(reach, faults))) exitCode = 1;
+if (lagging && !(await failOverToLaggingStandby(PER_SECOND))) exitCode = 1;
 process.exit(exitCode);

@@ -5,6 +5,7 @@ import { FolderWriter } from '@tradewind/embedded/backup/folder-writer.ts';
 import { takeBaseBackup } from '@tradewind/embedded/postgres/base-backup.ts';
 import { postgresAccount } from '@tradewind/embedded/postgres/binaries.ts';
 import { startPostgres, type PostgresServer } from '@tradewind/embedded/postgres/server.ts';
+import { isProcessAlive } from '@tradewind/host/process-alive.ts';
 import { withClient } from '../../test/running-platform.ts';
 import { waitUntil } from '../../test/wait-until.ts';
 
@@ -16,7 +17,7 @@ export async function startServer(folder: string, port: number): Promise<Server>
   return { ...(await startPostgres({ folder, port, settings, say: () => undefined })), folder };
 }
 
-/** Copies the primary, and returns once the primary acknowledges no commit that the copy lacks. */
+/** Copies the primary, and starts the copy as its asynchronous standby. */
 export async function startStandby(primary: Server, folder: string, port: number): Promise<Server> {
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { mode: 0o700 });
@@ -35,14 +36,17 @@ export async function startStandby(primary: Server, folder: string, port: number
   );
   const account = postgresAccount();
   if (account) await writer.handOver(path.basename(folder), account);
-  const standby = await startServer(folder, port);
+  return startServer(folder, port);
+}
+
+/** Returns once the primary acknowledges no commit that its standby lacks. */
+export async function makeSynchronous(primary: Server): Promise<void> {
   await configure(primary, 'synchronous_standby_names', '*');
   await waitUntil(
     'the standby to be synchronous',
     async () => (await query(primary, `select from pg_stat_replication where sync_state = 'sync'`)) === 1,
     { withinMs: 60_000 },
   );
-  return standby;
 }
 
 export async function configure(server: Server, name: string, value: string): Promise<void> {
@@ -56,6 +60,10 @@ export async function configure(server: Server, name: string, value: string): Pr
  */
 export function query(server: Server, text: string): Promise<number | null> {
   return withClient(server.url('postgres'), async (client) => (await client.query(text)).rowCount);
+}
+
+export function kill(server: Server | undefined): void {
+  if (server && isProcessAlive(server.pid)) signalAll(server, 'SIGKILL');
 }
 
 /** Sends a signal to the server and to each of its processes. */

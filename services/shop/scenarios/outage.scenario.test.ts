@@ -3,6 +3,8 @@ import { chmodSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { drill } from '../../../e2e/restore/drill.ts';
+import { backUpAsTemplates } from '../../../e2e/restore/templates.ts';
 import { RunningPlatform, type Reply } from '../../../test/running-platform.ts';
 
 /** Every request must be answered within this time: the gateway's deadline, and a second to report it. */
@@ -140,3 +142,11 @@ test.each<[string, () => Promise<void>]>([
   },
   90_000,
 );
+
+test('databases that are put back under load take no write, and after `recover` no unit is sold twice', async () => {
+  const lost = ['inventory', 'orders'];
+  const prepare = () => backUpAsTemplates(running.databases, lost);
+  const { problems, recovered } = await drill(running.platform, { name: 'restore', lost, prepare }, 5);
+  expect(problems).toEqual([]);
+  expect(recovered).toBeGreaterThan(0);
+}, 180_000);

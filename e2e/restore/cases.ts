@@ -1,0 +1,54 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { databasesOf } from '@tradewind/access/databases.ts';
+import { shop } from '@tradewind/shop/loaded.ts';
+import { STORES, type Case } from './case.ts';
+import type { ComposeSite } from './compose.ts';
+import type { Site } from './site.ts';
+
+const DATABASES = databasesOf(shop).map(({ name }) => name);
+/** For this long before the restore, orders are acknowledged whose events never reach the log. */
+const LOG_BLOCKED_MS = 1_200;
+
+const commonCases: Case<Site>[] = [
+  ...DATABASES.map((database) => restoring(database, [database])),
+  { name: 'orders-unpublished', lost: ['orders'], losesSagas: true, prepare: backUpUnpublished },
+  { ...restoring('stores-dry-run', STORES), first: 'dry-run' },
+  { ...restoring('stores-interrupted', STORES), first: 'SIGINT' },
+  { ...restoring('stores-killed', STORES), first: 'SIGKILL' },
+  restoring('all', DATABASES),
+  { name: 'all-stopped', lost: DATABASES, prepare: backUpForStop },
+];
+
+export const embeddedCases: Case<Site>[] = [
+  ...commonCases,
+  { name: 'brokers', lost: ['log'], prepare: (site) => site.backUp(['brokers']) },
+];
+
+export const composeCases: Case<ComposeSite>[] = [
+  ...commonCases,
+  { name: 'inventory-in-place', lost: ['inventory'], prepare: (site) => site.backUpForLoadInPlace('inventory') },
+  { name: 'kafka', lost: ['log'], prepare: async (site) => site.loseKafkaVolume },
+];
+
+function restoring(name: string, lost: string[]): Case<Site> {
+  return { name, lost, prepare: (site) => site.backUp(lost) };
+}
+
+/** The last orders send commands but publish no event, so their commands outlive their sagas. */
+async function backUpUnpublished(site: Site): Promise<() => Promise<void>> {
+  const putBack = await site.backUp(['orders']);
+  return async () => {
+    const unblock = await site.blockLog();
+    await sleep(LOG_BLOCKED_MS).then(putBack).finally(unblock);
+  };
+}
+
+/** The databases are put back while no service runs, so the services must notice it at their start. */
+async function backUpForStop(site: Site): Promise<() => Promise<void>> {
+  const putBack = await site.backUp(DATABASES);
+  return async () => {
+    await site.stopServices();
+    await putBack();
+    await site.startServices();
+  };
+}

@@ -1,0 +1,65 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { text } from 'node:stream/consumers';
+import { fileURLToPath } from 'node:url';
+import type { PlatformSummary } from '@tradewind/cli/platform-summary.ts';
+import type { CheckResult } from '@tradewind/ledger/check-result.ts';
+import { runTradewind } from '../../test/run-tradewind.ts';
+
+const TRADEWIND = fileURLToPath(new URL('../../platform/cli/tradewind', import.meta.url));
+const RECOVER_WITHIN_MS = 180_000;
+
+export interface Ended {
+  /** The exit code, or the signal that ended the process. */
+  end: number | NodeJS.Signals;
+  out: string;
+  err: string;
+}
+
+/** The commands that an operator gives. Only `recover` gets a process of its own, which can be sent a signal. */
+export class CommandLine {
+  readonly #folder: string;
+
+  constructor(folder: string) {
+    this.#folder = folder;
+  }
+
+  async token(): Promise<string> {
+    return (await this.#json<{ token: string }>('token', '--role', 'operator')).token;
+  }
+
+  async status(): Promise<PlatformSummary & { code: number }> {
+    const { code, out } = await runTradewind(this.#folder, ['status', '--json']);
+    return { ...(JSON.parse(out || '{}') as PlatformSummary), code };
+  }
+
+  checkLedger(acknowledged: string[]): Promise<CheckResult> {
+    const file = path.join(this.#folder, 'acknowledged.txt');
+    writeFileSync(file, acknowledged.join('\n'));
+    return this.#json('ledger', 'check', '--wait', '90s', '--acknowledged', file);
+  }
+
+  async acknowledge(invariant: string, subjects: string[], reason: string): Promise<void> {
+    await this.#json('ledger', 'acknowledge', invariant, ...subjects, '--reason', reason);
+  }
+
+  recover(...flags: string[]): { ended: Promise<Ended>; kill(signal: NodeJS.Signals): void } {
+    // TOPOLOGY chooses the cases, and the data folder tells the command the same.
+    const env = { ...process.env, TOPOLOGY: '', DATA: this.#folder };
+    const child = spawn(TRADEWIND, ['recover', '--json', ...flags], { env, timeout: RECOVER_WITHIN_MS });
+    const ended = Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]).then(([out, err]) => ({
+      end: child.exitCode ?? child.signalCode!,
+      out,
+      err: err.trim(),
+    }));
+    return { ended, kill: (signal) => void child.kill(signal) };
+  }
+
+  async #json<Result>(...args: string[]): Promise<Result> {
+    const { code, out, err } = await runTradewind(this.#folder, [...args, '--json']);
+    if (out === '') throw new Error(`tradewind ${args.slice(0, 2).join(' ')} ended with ${code}: ${err}`);
+    return JSON.parse(out) as Result;
+  }
+}

@@ -1,0 +1,81 @@
+import { startCompose, type ComposePlatform } from '@tradewind/compose/platform.ts';
+import type { ComposeContainer } from '@tradewind/compose/servers/containers.ts';
+import { composeDown, docker } from '@tradewind/compose/servers/docker.ts';
+import { findFreePorts } from '@tradewind/host/ports.ts';
+import { prepareCompose } from '../harness/compose-test-bed.ts';
+import removeContainersAtExit from '../harness/containers.js';
+import type { Site } from './site.ts';
+
+export interface ComposeSite extends Site {
+  /** As `backUp`, but the copy is loaded into the database that is there, whose connections stay open. */
+  backUpForLoadInPlace(database: string): Promise<() => Promise<void>>;
+  /** Kills Kafka, empties its volume, and starts it again. */
+  loseKafkaVolume(): Promise<void>;
+}
+
+/** Starts the shop on servers in containers, as `make up-compose` does. */
+export async function openComposeSite(): Promise<ComposeSite> {
+  removeContainersAtExit();
+  const [port = 0] = await findFreePorts(1);
+  const options = { ...(await prepareCompose('restore')), port };
+  let running: ComposePlatform | undefined = await startCompose(options);
+  const { folder, containers, project } = running;
+  const [kafka, postgres] = ['kafka', 'postgres'].map((name) => containers.find((each) => each.name === name)!);
+  const site: ComposeSite = {
+    folder,
+    async backUp(databases) {
+      await dump(postgres!, databases);
+      return () => replace(postgres!, databases);
+    },
+    async backUpForLoadInPlace(database) {
+      await dump(postgres!, [database]);
+      return () => run(postgres!, [`pg_restore --clean --single-transaction --dbname ${database} /tmp/${database}.dump`]);
+    },
+    async blockLog() {
+      await kafka!.pause();
+      return () => kafka!.unpause();
+    },
+    loseKafkaVolume: () => emptyVolume(kafka!, '/var/lib/kafka/log'),
+    startServices: async () => void (running = await startCompose(options)),
+    async stopServices() {
+      await running?.stop();
+      running = undefined;
+    },
+    close: () => site.stopServices().finally(() => composeDown(project, { volumes: true })),
+  };
+  return site;
+}
+
+/** Dumps one database after the other, so that each dump shows another moment. */
+function dump(postgres: ComposeContainer, databases: string[]): Promise<void> {
+  return run(
+    postgres,
+    databases.map((name) => `pg_dump --format custom --file /tmp/${name}.dump ${name}`),
+  );
+}
+
+/** Makes the databases anew from their dumps. Their owners cannot log in meanwhile, lest they write to half a database. */
+function replace(postgres: ComposeContainer, databases: string[]): Promise<void> {
+  const names = databases.map((name) => `'${name}'`).join(', ');
+  const setOwners = (right: string) =>
+    `printf '%s\\n' "select format('alter role %s ${right}', datdba::regrole) from pg_database where datname in (${names}) \\\\gexec" | psql --set ON_ERROR_STOP=1`;
+  return run(postgres, [
+    setOwners('nologin'),
+    ...databases.map((name) => `dropdb --force ${name}`),
+    ...databases.map((name) => `pg_restore --create --exit-on-error --dbname postgres /tmp/${name}.dump`),
+    setOwners('login'),
+  ]);
+}
+
+/** Runs shell commands in PostgreSQL's container, as its superuser. */
+async function run(postgres: ComposeContainer, commands: string[]): Promise<void> {
+  const login = 'export PGUSER=postgres PGPASSWORD="$(cat "$POSTGRES_PASSWORD_FILE")"';
+  await postgres.exec('sh', '-ec', [login, ...commands].join('\n'));
+}
+
+async function emptyVolume(container: ComposeContainer, folder: string): Promise<void> {
+  const image = await docker('inspect', '--format', '{{.Image}}', container.id);
+  await container.kill();
+  await docker('run', '--rm', '--network=none', `--volumes-from=${container.id}`, '--entrypoint=rm', image, '-r', folder);
+  await container.start();
+}

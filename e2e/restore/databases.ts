@@ -1,0 +1,35 @@
+import { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
+
+// No route shows that a database was left alone, so these two questions go to PostgreSQL. They only read.
+
+/** Counts the events of a store that were made after a time. */
+export async function countEventsSince(url: string, since: Date): Promise<number> {
+  return (await select(url, `select from events where envelope ->> 'time' > $1`, since.toISOString())).length;
+}
+
+/** Running processes renew their leases all the time, so a digest leaves those times out. */
+const DIGESTS = `select name, (xpath('/row/digest/text()', query_to_xml(format($$
+      select md5(coalesce(string_agg(r::text, '' order by r::text), '')) digest
+        from (select to_jsonb(t) - 'expires_at' - 'beat_at' as r from %s t) as rows$$, name), false, true, '')))[1]::text as digest
+  from (select format('%I.%I', schemaname, tablename) as name from pg_tables
+    where schemaname not in ('pg_catalog', 'information_schema')) as tables`;
+
+/** A digest of the rows of each table, by names such as `orders:public.events`. */
+export type Digests = Map<string, string>;
+
+export async function digestTables(urls: Record<string, string>): Promise<Digests> {
+  const digests = Object.entries(urls).map(async ([database, url]) =>
+    (await select(url, DIGESTS)).map(({ name, digest }) => [`${database}:${name}`, digest!] as const),
+  );
+  return new Map((await Promise.all(digests)).flat());
+}
+
+export function findChangedTables(before: Digests, after: Digests): string[] {
+  return [...new Set([...before.keys(), ...after.keys()])].filter((table) => before.get(table) !== after.get(table));
+}
+
+async function select(url: string, text: string, ...values: string[]): Promise<Record<string, string>[]> {
+  const client = new PostgresClient({ url, queryTimeoutMs: 60_000 });
+  await client.connect();
+  return (await client.query<Record<string, string>>(text, values).finally(() => client.end())).rows;
+}

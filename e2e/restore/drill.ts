@@ -1,0 +1,202 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Announcement } from '@tradewind/access/connection-info.ts';
+import { readAnnouncement } from '@tradewind/access/data-folder.ts';
+import { STATUS_PATH, type ProcessReport } from '@tradewind/chassis/http/status.ts';
+import type { CheckResult } from '@tradewind/ledger/check-result.ts';
+import { formatCheckResult } from '@tradewind/ledger/format.ts';
+import type { SystemReport } from '@tradewind/recovery/system/report.ts';
+import { waitUntil } from '../../test/wait-until.ts';
+import { Orders } from '../harness/orders.ts';
+import { STORES, type Case, type Outcome } from './case.ts';
+import { CommandLine, type Ended } from './command-line.ts';
+import { Customer } from './customer.ts';
+import { countEventsSince, digestTables, findChangedTables } from './databases.ts';
+import { findLost, judge, type Evidence } from './judge.ts';
+
+/** How long the load goes on between the restore and `recover`, at least. In this time a unit would be sold again. */
+const EXPOSED_MS = 1_500;
+const NOTICED_WITHIN_MS = 60_000;
+const CASE_WITHIN_MS = 400_000;
+
+/**
+ * Plays one case on the running shop: backup, more orders, the loss, `recover`, and the checks.
+ * @param perSecond the rate of orders
+ */
+export async function drill<Site extends { folder: string }>(site: Site, played: Case<Site>, perSecond: number): Promise<Outcome> {
+  const { folder } = site;
+  const orders = new Orders(readAnnouncement(folder)!.gateway, await new CommandLine(folder).token());
+  const late = setTimeout(() => orders.close(), CASE_WITHIN_MS);
+  const run = new Drill(folder, played, orders);
+  try {
+    await run.play(() => played.prepare(site), perSecond);
+  } catch (error) {
+    run.outcome.problems.push(error instanceof Error ? error.message : String(error));
+  } finally {
+    clearTimeout(late);
+    orders.close();
+  }
+  return { ...run.outcome, orders: orders.accepted.size };
+}
+
+class Drill {
+  readonly outcome: Omit<Outcome, 'orders'>;
+  readonly #folder: string;
+  readonly #case: Case;
+  readonly #orders: Orders;
+  readonly #customer: Customer;
+  readonly #tradewind: CommandLine;
+  /** The stores that go back. */
+  readonly #behind: string[];
+
+  constructor(folder: string, played: Case, orders: Orders) {
+    this.#folder = folder;
+    this.#case = played;
+    this.#orders = orders;
+    this.#customer = new Customer(orders);
+    this.#tradewind = new CommandLine(folder);
+    this.#behind = STORES.filter((store) => played.lost.includes(store));
+    const figures = { noticedMs: undefined, recovered: 0, compensated: 0, lostForGood: 0, recoverMs: 0 };
+    this.outcome = { name: played.name, ...figures, problems: [] };
+  }
+
+  async play(prepare: () => Promise<() => Promise<void>>, perSecond: number): Promise<void> {
+    const endLoad = await this.#customer.start(perSecond);
+    const lose = await prepare();
+    const backedUpAt = new Date();
+    await this.#customer.buyUp();
+    await lose();
+    const acknowledged = [...this.#orders.accepted.values()];
+    const retrying = this.#customer.retry(acknowledged);
+    retrying.catch(() => undefined); // It is awaited after the recovery.
+    await this.#checkHold(backedUpAt);
+    const report = await this.#recover(backedUpAt);
+    await Promise.all([endLoad(), retrying]);
+    await this.#customer.retry(acknowledged);
+    await this.#checkEnd(report);
+  }
+
+  get #platform(): Announcement {
+    return readAnnouncement(this.#folder)!;
+  }
+
+  #expect(holds: boolean, problem: string): void {
+    if (!holds) this.outcome.problems.push(problem);
+  }
+
+  /** Checks that each service that has lost something is unready with the reason, and writes no event. */
+  async #checkHold(backedUpAt: Date): Promise<void> {
+    const lostAt = performance.now();
+    const isLog = this.#case.lost.includes('log');
+    const [held, reason] = isLog ? [STORES, 'log-behind-store'] : [this.#behind, 'store-behind-log'];
+    if (held.length === 0) return sleep(EXPOSED_MS);
+    const isHeld = () => this.#findHeld(reason).then((found) => held.every((service) => found.includes(service)));
+    await waitUntil(`${held.join(', ')} to be unready with ${reason}`, isHeld, { withinMs: NOTICED_WITHIN_MS }).then(
+      () => (this.outcome.noticedMs = performance.now() - lostAt),
+      (error: Error) => this.outcome.problems.push(error.message),
+    );
+    // What a store takes before it knows of a lost log is safe. What one takes that went back is not.
+    const since = isLog ? new Date() : backedUpAt;
+    await sleep(EXPOSED_MS);
+    const { code, processes = [] } = await this.#tradewind.status();
+    this.#expect(code !== 0 && JSON.stringify(processes).includes(reason), `tradewind status does not show ${reason}.`);
+    for (const service of held) {
+      const written = await countEventsSince(this.#platform.databases[service]!, since);
+      this.#expect(written === 0, `${service} has written ${written} events before the recovery.`);
+    }
+  }
+
+  /** Asks each process which of its services are unready for a reason. */
+  async #findHeld(reason: string): Promise<string[]> {
+    const reports = Object.values(this.#platform.admin ?? {}).map((origin) =>
+      fetch(origin + STATUS_PATH, { signal: AbortSignal.timeout(5_000) })
+        .then(async (answer) => Object.entries(((await answer.json()) as ProcessReport).services))
+        .catch(() => []),
+    );
+    return (await Promise.all(reports))
+      .flat()
+      .filter(([, { ready, missing }]) => !ready && missing.some((each) => each.reason.startsWith(reason)))
+      .map(([service]) => service);
+  }
+
+  async #recover(backedUpAt: Date): Promise<SystemReport> {
+    const { first } = this.#case;
+    const foreseen = first === 'dry-run' ? await this.#dryRun() : undefined;
+    if (first && first !== 'dry-run') await this.#interrupt(first, backedUpAt);
+    const begun = performance.now();
+    const report = readReport(await this.#tradewind.recover().ended, [0, 1]);
+    const recovered = countRecovered(report);
+    Object.assign(this.outcome, { recovered, compensated: report.counts.compensated, recoverMs: performance.now() - begun });
+    const predicted = foreseen ? countRecovered(foreseen) : recovered;
+    this.#expect(predicted === recovered, `The dry run counted ${predicted} events, and the recovery ${recovered}.`);
+    this.#expect(!this.#case.losesSagas || report.counts.compensated > 0, 'No saga was compensated.');
+    return report;
+  }
+
+  /** Checks that a dry run finds work, and changes no row. All stores are held, so the shop itself comes to rest. */
+  async #dryRun(): Promise<SystemReport> {
+    const digest = () => digestTables(this.#platform.databases);
+    let before = await digest();
+    const isAtRest = async () => findChangedTables(before, (before = await sleep(1_000).then(digest))).length === 0;
+    await waitUntil('the databases to come to rest', isAtRest);
+    const report = readReport(await this.#tradewind.recover('--dry-run').ended, [3]);
+    const changed = findChangedTables(before, await digest());
+    this.#expect(changed.length === 0, `The dry run has changed ${changed.join(', ')}.`);
+    this.#expect((await this.#tradewind.status()).code === 1, 'The dry run has ended the hold.');
+    return report;
+  }
+
+  /** Sends `recover` a signal as soon as one store has got events back. */
+  async #interrupt(signal: NodeJS.Signals, backedUpAt: Date): Promise<void> {
+    const running = this.#tradewind.recover();
+    const url = this.#platform.databases[this.#behind[0]!]!;
+    const hasBegun = async () => (await countEventsSince(url, backedUpAt)) > 0;
+    await waitUntil('recover to take events back', hasBegun, { everyMs: 20 }).finally(() => running.kill(signal));
+    const { end, err } = await running.ended;
+    this.#expect(end === (signal === 'SIGINT' ? 130 : signal), `recover ended with ${end} after ${signal}: ${err}`);
+  }
+
+  async #checkEnd(report: SystemReport): Promise<void> {
+    await waitUntil('every service to be ready', async () => (await this.#tradewind.status()).code === 0, { everyMs: 500 });
+    const charges = await this.#acknowledgeLostCharges(await this.#tradewind.checkLedger([]), report);
+    const evidence: Evidence = { ...(await this.#customer.testify()), ...readLosses(report, this.#behind) };
+    const lost = findLost(evidence);
+    this.outcome.lostForGood = lost.length + charges;
+    this.outcome.problems.push(...judge(evidence));
+    const ids = evidence.requests.flatMap(({ orderId, retried }) => [orderId, ...retried]);
+    const verdict = await this.#tradewind.checkLedger(ids.filter((id) => !lost.includes(id)));
+    this.#expect(verdict.holds && verdict.inFlight === 0, `The ledger does not hold:\n${formatCheckResult(verdict)}`);
+  }
+
+  /**
+   * Acknowledges what nothing can give back: charges that the provider's book has lost, if `recover` has named them.
+   * @returns their number
+   */
+  async #acknowledgeLostCharges({ invariants }: CheckResult, { losses }: SystemReport): Promise<number> {
+    const book = invariants.find(({ name }) => name === 'provider-book-agrees');
+    if (!this.#case.lost.includes('provider') || book?.holds !== false) return 0;
+    const named = [...this.#orders.accepted.keys()].filter((orderId) =>
+      losses.some(({ kind, subject }) => kind === 'outside' && subject.endsWith(orderId)),
+    );
+    if (named.length > 0) await this.#tradewind.acknowledge(book.name, named, 'The provider has lost the charge.');
+    return named.length;
+  }
+}
+
+function readReport({ end, out, err }: Ended, expected: Ended['end'][]): SystemReport {
+  if (!expected.includes(end)) throw new Error(`recover ended with ${end}: ${err}`);
+  return JSON.parse(out) as SystemReport;
+}
+
+function countRecovered({ databases, topics }: SystemReport): number {
+  const counts = [...databases.map(({ recovered }) => recovered.events), ...topics.map(({ missing }) => missing)];
+  return counts.reduce((sum, count) => sum + count, 0);
+}
+
+function readLosses({ losses, databases }: SystemReport, behind: string[]): Pick<Evidence, 'namedLost' | 'knownUntil'> {
+  const until = databases.find(({ service }) => service === 'orders' && behind.includes(service))?.knownUntil;
+  const sagas = losses.filter(({ kind }) => kind === 'saga');
+  return {
+    namedLost: new Set(sagas.map(({ subject }) => subject.replace(/^saga-/, ''))),
+    knownUntil: until === undefined ? Infinity : Date.parse(until),
+  };
+}

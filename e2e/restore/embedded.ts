@@ -1,0 +1,51 @@
+import { chmodSync, mkdtempSync } from 'node:fs';
+import { embeddedDatabasesOf } from '@tradewind/access/databases.ts';
+import type { RunningServices } from '@tradewind/access/platform.ts';
+import { openHost } from '@tradewind/embedded/host.ts';
+import { startServices, toAnnouncement } from '@tradewind/embedded/services.ts';
+import { findFreePorts } from '@tradewind/host/ports.ts';
+import { shop } from '@tradewind/shop/loaded.ts';
+import pg from 'pg';
+import type { Site } from './site.ts';
+import { backUpAsTemplates } from './templates.ts';
+
+/** Starts the shop in one process, as `tradewind start` does. */
+export async function openEmbeddedSite(): Promise<Site> {
+  const data = mkdtempSync('/var/tmp/tradewind-restore-');
+  chmodSync(data, 0o755);
+  const [port = 0] = await findFreePorts(1);
+  const say = () => undefined;
+  const host = await openHost({ data, system: shop.name, port, say });
+  const { folder } = host;
+  const databases = await host.openDatabases(embeddedDatabasesOf(shop));
+  let running: RunningServices | undefined;
+  const site: Site = {
+    folder,
+    backUp: (names) => backUpAsTemplates(databases, names),
+    blockLog: () => blockLog(databases.brokers!),
+    async startServices() {
+      running = await startServices({ system: shop, folder, databases, port, say });
+      host.announce(toAnnouncement(shop, running, databases));
+    },
+    async stopServices() {
+      await running?.stop();
+      running = undefined;
+    },
+    close: () => site.stopServices().finally(() => host.close()),
+  };
+  await site.startServices();
+  return site;
+}
+
+/** Locks the log's counters. The publishes that wait for them fail when the lock ends, as after a cut connection. */
+async function blockLog(url: string): Promise<() => Promise<void>> {
+  const client = new pg.Client({ connectionString: url });
+  await client.connect();
+  await client.query('set idle_in_transaction_session_timeout = 0; begin; lock log.partitions in exclusive mode');
+  return async () => {
+    await client.query(
+      'select pg_terminate_backend(pid) from pg_stat_activity where pg_backend_pid() = any (pg_blocking_pids(pid))',
+    );
+    await client.end();
+  };
+}

@@ -1,0 +1,57 @@
+import { rmSync } from 'node:fs';
+import { readWholeNumber } from '@tradewind/host/read-whole-number.ts';
+import type { Case, Outcome } from './case.ts';
+import { composeCases, embeddedCases } from './cases.ts';
+import { openComposeSite } from './compose.ts';
+import { drill } from './drill.ts';
+import { openEmbeddedSite } from './embedded.ts';
+import type { Site } from './site.ts';
+import { formatOutcomes, formatProblems } from './table.ts';
+
+// Puts the databases of a running shop back under load, and recovers them: `make e2e-restore`.
+
+/** Plays the cases that ONLY names, or all, one after the other on one platform. @returns the exit code */
+async function play<S extends Site>(open: () => Promise<S>, cases: Case<S>[]): Promise<number> {
+  const perSecond = readWholeNumber(process.env, 'LOAD', { fallback: 5, low: 1, high: 1_000 });
+  const chosen = choose(cases, process.env.ONLY);
+  const site = await open();
+  const outcomes: Outcome[] = [];
+  try {
+    for (const each of chosen) {
+      process.stdout.write(`${each.name}: `);
+      const outcome = await drill(site, each, perSecond);
+      outcomes.push(outcome);
+      console.log(formatProblems(outcome));
+      if (outcome.problems.length > 0) break; // The damage would fail each later case too.
+    }
+  } finally {
+    await site.close();
+  }
+  console.log(`\n${formatOutcomes(outcomes)}`);
+  const wentWell = outcomes.every(({ problems }) => problems.length === 0);
+  if (wentWell) rmSync(site.folder, { recursive: true });
+  else console.log(`\nThe logs are in ${site.folder}.`);
+  return wentWell ? 0 : 1;
+}
+
+function choose<S>(cases: Case<S>[], only: string | undefined): Case<S>[] {
+  if (!only) return cases;
+  return only.split(',').map((name) => {
+    const found = cases.find((each) => each.name === name);
+    if (found) return found;
+    throw new Error(`ONLY takes ${cases.map((each) => each.name).join(', ')}; not ${JSON.stringify(name)}`);
+  });
+}
+
+async function playTopology(topology: string): Promise<number> {
+  if (topology === 'embedded') return play(openEmbeddedSite, embeddedCases);
+  if (topology === 'compose') return play(openComposeSite, composeCases);
+  throw new Error(`TOPOLOGY must be embedded or compose, not ${JSON.stringify(topology)}`);
+}
+
+process.exit(
+  await playTopology(process.env.TOPOLOGY || 'embedded').catch((error: Error) => {
+    console.error(error.message);
+    return 2;
+  }),
+);

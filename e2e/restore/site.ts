@@ -1,0 +1,13 @@
+/** A running shop, with the means of its administrator. */
+export interface Site {
+  /** The data folder, by which the command line finds the platform. */
+  folder: string;
+  /** Saves databases while the services use them. @returns a function that puts the copies in their place */
+  backUp(databases: string[]): Promise<() => Promise<void>>;
+  /** Keeps the log from taking records. @returns a function that ends this */
+  blockLog(): Promise<() => Promise<void>>;
+  /** Stops the services, and starts them again on the same port. */
+  stopServices(): Promise<void>;
+  startServices(): Promise<void>;
+  close(): Promise<void>;
+}
