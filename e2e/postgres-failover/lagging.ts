@@ -7,7 +7,7 @@ import { findFreePorts } from '@tradewind/host/ports.ts';
 import { shop } from '@tradewind/shop/loaded.ts';
 import { waitUntil } from '../../test/wait-until.ts';
 import { drill } from '../restore/drill.ts';
-import { formatOutcomes, formatProblems } from '../restore/table.ts';
+import { formatOutcomes, formatVerdict, showSteps } from '../restore/table.ts';
 import { configure, kill, query, startServer, startStandby, type Server } from './servers.ts';
 
 /**
@@ -32,14 +32,15 @@ export async function failOverToLaggingStandby(perSecond: number): Promise<boole
   const say = () => undefined;
   const platform = await startServices({ system: shop, folder, databases, port: 0, replicas: {}, env: {}, say });
   announce(toAnnouncement(shop, platform, databases));
-  process.stdout.write('lagging: ');
+  const show = showSteps('lagging');
   const prepare = () => letLag(primary, standby);
-  const outcome = await drill({ folder }, { name: 'lagging', lost, prepare }, perSecond).finally(async () => {
+  const outcome = await drill({ folder }, { name: 'lagging', lost, prepare }, { perSecond, say: show }).finally(async () => {
     await platform.stop();
     [primary, standby, brokers].forEach(kill);
     release();
   });
-  console.log(`${formatProblems(outcome)}\n\n${formatOutcomes([outcome])}`);
+  show(formatVerdict(outcome));
+  console.log(`\n${formatOutcomes([outcome])}`);
   if (outcome.problems.length > 0) console.log(`The logs are in ${folder}.`);
   else rmSync(folder, { recursive: true, maxRetries: 5 });
   return outcome.problems.length === 0;

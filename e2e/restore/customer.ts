@@ -50,6 +50,13 @@ export class Customer {
     );
   }
 
+  /** Resolves when no order in the customer's list has an open saga. */
+  waitUntilSettled(): Promise<void> {
+    const isSettled = async () =>
+      (await this.#orders.list<{ saga?: string }>(`/orders?customerId=${this.#id}`)).every(({ saga }) => saga === 'ended');
+    return waitUntil("the customer's sagas to end", isSettled, { everyMs: 300 });
+  }
+
   async testify(): Promise<Omit<Evidence, 'namedLost' | 'knownUntil'>> {
     const requests = [...this.#orders.accepted.values()].map(({ orderId, productId, at }) => ({
       orderId,

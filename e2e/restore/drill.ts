@@ -18,17 +18,22 @@ const EXPOSED_MS = 1_500;
 const NOTICED_WITHIN_MS = 60_000;
 const CASE_WITHIN_MS = 400_000;
 
+interface DrillOptions {
+  perSecond: number;
+  say?: (step: string) => void;
+}
+
 /**
  * Plays one case on the running shop: backup, more orders, the loss, `recover`, and the checks.
- * @param perSecond the rate of orders
+ * @param options `perSecond`: the rate of orders; `say` is told of each step that has ended
  */
-export async function drill<Site extends { folder: string }>(site: Site, played: Case<Site>, perSecond: number): Promise<Outcome> {
+export async function drill<Site extends { folder: string }>(site: Site, played: Case<Site>, { perSecond, say = () => undefined }: DrillOptions): Promise<Outcome> {
   const { folder } = site;
   const orders = new Orders(readAnnouncement(folder)!.gateway, await new CommandLine(folder).token());
   const late = setTimeout(() => orders.close(), CASE_WITHIN_MS);
   const run = new Drill(folder, played, orders);
   try {
-    await run.play(() => played.prepare(site), perSecond);
+    await run.play(() => played.prepare(site), { perSecond, say });
   } catch (error) {
     run.outcome.problems.push(error instanceof Error ? error.message : String(error));
   } finally {
@@ -59,19 +64,24 @@ class Drill {
     this.outcome = { name: played.name, ...figures, problems: [] };
   }
 
-  async play(prepare: () => Promise<() => Promise<void>>, perSecond: number): Promise<void> {
+  async play(prepare: () => Promise<() => Promise<void>>, { perSecond, say }: Required<DrillOptions>): Promise<void> {
     const endLoad = await this.#customer.start(perSecond);
     const lose = await prepare();
     const backedUpAt = new Date();
+    say('saved');
     await this.#customer.buyUp();
     await lose();
+    say('lost');
     const acknowledged = [...this.#orders.accepted.values()];
     const retrying = this.#customer.retry(acknowledged);
     retrying.catch(() => undefined); // It is awaited after the recovery.
     await this.#checkHold(backedUpAt);
+    say('held');
     const report = await this.#recover(backedUpAt);
+    say('recovered');
     await Promise.all([endLoad(), retrying]);
     await this.#customer.retry(acknowledged);
+    say('served');
     await this.#checkEnd(report);
   }
 
@@ -157,6 +167,7 @@ class Drill {
 
   async #checkEnd(report: SystemReport): Promise<void> {
     await waitUntil('every service to be ready', async () => (await this.#tradewind.status()).code === 0, { everyMs: 500 });
+    await this.#customer.waitUntilSettled();
     const charges = await this.#acknowledgeLostCharges(await this.#tradewind.checkLedger([]), report);
     const evidence: Evidence = { ...(await this.#customer.testify()), ...readLosses(report, this.#behind) };
     const lost = findLost(evidence);

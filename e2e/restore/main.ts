@@ -6,7 +6,7 @@ import { openComposeSite } from './compose.ts';
 import { drill } from './drill.ts';
 import { openEmbeddedSite } from './embedded.ts';
 import type { Site } from './site.ts';
-import { formatOutcomes, formatProblems } from './table.ts';
+import { formatOutcomes, formatVerdict, showSteps } from './table.ts';
 
 // Puts the databases of a running shop back under load, and recovers them: `make e2e-restore`.
 
@@ -18,10 +18,10 @@ async function play<S extends Site>(open: () => Promise<S>, cases: Case<S>[]): P
   const outcomes: Outcome[] = [];
   try {
     for (const each of chosen) {
-      process.stdout.write(`${each.name}: `);
-      const outcome = await drill(site, each, perSecond);
+      const say = showSteps(each.name);
+      const outcome = await drill(site, each, { perSecond, say });
       outcomes.push(outcome);
-      console.log(formatProblems(outcome));
+      say(formatVerdict(outcome));
       if (outcome.problems.length > 0) break; // The damage would fail each later case too.
     }
   } finally {

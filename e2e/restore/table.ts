@@ -11,6 +11,13 @@ export function formatOutcomes(outcomes: Outcome[]): string {
   return formatTable(HEADS, rows);
 }
 
-export function formatProblems({ problems }: Outcome): string {
-  return problems.length === 0 ? 'passed' : ['FAILED', ...problems].join('\n  ');
+export function formatVerdict({ problems }: Outcome): string {
+  return `${problems.length === 0 ? 'passed' : ['FAILED', ...problems].join('\n  ')}\n`;
+}
+
+/** Begins the line of a case. @returns a function that adds a step to it, with the seconds since the beginning */
+export function showSteps(name: string): (step: string) => void {
+  const begun = performance.now();
+  process.stdout.write(`${name}:`);
+  return (step) => void process.stdout.write(`  ${Math.round((performance.now() - begun) / 1_000)} s ${step}`);
 }

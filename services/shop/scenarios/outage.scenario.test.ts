@@ -146,7 +146,7 @@ test.each<[string, () => Promise<void>]>([
 test('databases that are put back under load take no write, and after `recover` no unit is sold twice', async () => {
   const lost = ['inventory', 'orders'];
   const prepare = () => backUpAsTemplates(running.databases, lost);
-  const { problems, recovered } = await drill(running.platform, { name: 'restore', lost, prepare }, 5);
+  const { problems, recovered } = await drill(running.platform, { name: 'restore', lost, prepare }, { perSecond: 5 });
   expect(problems).toEqual([]);
   expect(recovered).toBeGreaterThan(0);
 }, 180_000);
