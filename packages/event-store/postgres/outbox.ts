@@ -137,7 +137,8 @@ export function postgresOutbox(database: Database, topic: string): Outbox {
       const [row] = await database.query<{ partitions: number }>(PIN, [partitions]);
       return row?.partitions ?? partitions;
     },
-    defaultParts: async () => (await database.query<{ parts: EventParts | null }>(DEFAULT_PARTS))[0]?.parts ?? undefined,
+    defaultParts: async () =>
+      (await database.query<{ parts: EventParts | null }>(DEFAULT_PARTS))[0]?.parts ?? undefined,
     async backlog(lane) {
       const [row] = await database.query<{ rows: number; oldest: number }>(BACKLOG[lane]);
       return { rows: row?.rows ?? 0, oldestMs: Math.max(0, row?.oldest ?? 0) };

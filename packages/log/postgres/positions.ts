@@ -69,7 +69,7 @@ export function postgresPositions(
     },
     async truncate(topic, partition, before) {
       const values = [await topics.partitionId({ topic, partition }), before, TRUNCATE_BATCH_SIZE];
-      for (let done = false; !done; ) done = (await database.rows(TRUNCATE, values))[0]?.[0] !== false;
+      for (let done = false; !done;) done = (await database.rows(TRUNCATE, values))[0]?.[0] !== false;
     },
   };
 }

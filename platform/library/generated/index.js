@@ -16,6 +16,7 @@ export const {
   invariant,
   money,
   part,
+  personal,
   port,
   post,
   router,

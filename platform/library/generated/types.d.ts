@@ -5,6 +5,7 @@ declare module 'tradewind' {
   export { z } from 'zod';
   export { contract, type CommandType, type Contract, type DataOf, type EventType, } from 'tradewind/messages/contract.ts';
   export { versions } from 'tradewind/messages/versions.ts';
+  export { personal } from 'tradewind/messages/personal.ts';
   export { id } from 'tradewind/messages/id.ts';
   export { money, type Money } from 'tradewind/messages/money.ts';
   export type { Duration } from 'tradewind/messages/duration.ts';
@@ -30,6 +31,18 @@ declare module 'tradewind' {
   export { audit, type Finding } from 'tradewind/ledger/audit.ts';
   export { Breaches } from 'tradewind/ledger/breaches.ts';
   export type { OwnSource } from 'tradewind/ledger/sources.ts';
+}
+
+declare module 'tradewind/chassis/bloom-filter.ts' {
+  /**
+   * A set of texts in 16 MiB, whatever their number. It never denies a member. It takes another text for a member once in
+   * ten million times with a million members, and once in 7,000 with five million.
+   */
+  export class BloomFilter {
+    #private;
+    add(text: string): void;
+    has(text: string): boolean;
+  }
 }
 
 declare module 'tradewind/chassis/clock.ts' {
@@ -774,6 +787,8 @@ declare module 'tradewind/chassis/random.ts' {
     next(): number;
     /** Returns a new UUID. Later ids sort after earlier ones, if the adapter supports it. */
     id(): string;
+    /** Returns bytes for a key or a nonce, which in a real topology nobody can predict. Only sealing needs it. */
+    bytes?(count: number): Uint8Array;
   }
 }
 
@@ -1102,9 +1117,10 @@ declare module 'tradewind/declaration/commands/guard.ts' {
   import type { StreamWrite } from 'tradewind/event-store/port.ts';
   import type { CommandType, Named } from 'tradewind/messages/contract.ts';
   import type { Refusal } from 'tradewind/messages/decider.ts';
-  import type { Lineage } from 'tradewind/messages/envelope.ts';
+  import type { Envelope, Lineage } from 'tradewind/messages/envelope.ts';
   import type { Consumer } from 'tradewind/tasks/port.ts';
   import type { Part, PartContext } from 'tradewind/declaration/part.ts';
+  import type { DoubtfulCommand, EventCause, Implied } from 'tradewind/declaration/recovery.ts';
   /** Runs the user's code for the commands of one aggregate or worker. */
   export interface Executor {
     /** Whether `execute` has side effects that a rolled-back transaction does not undo. */
@@ -1142,6 +1158,14 @@ declare module 'tradewind/declaration/commands/guard.ts' {
      * @returns a function that starts their consumers
      */
     register(commands: readonly CommandType[], executor: Executor): () => Promise<Consumer[]>;
+    /** Returns the change of a receipt that was committed with a recovered event. */
+    impliedBy(event: Envelope, { commandId, undoes }: EventCause): Implied;
+    /**
+     * Notes that a worker may have run a command whose receipt is lost, so that a compensation is passed on to it. If the
+     * command's data is known, it is run again first.
+     * @returns whether the command is that of a worker, and had no receipt.
+     */
+    doubt({ id, type, message }: DoubtfulCommand): Promise<boolean>;
   }
   /** The guard of a service, which all of its aggregates and workers share. */
   export const guard: Part<Guard, never>;
@@ -1429,9 +1453,12 @@ declare module 'tradewind/declaration/part.ts' {
   import type { ParkingLot } from 'tradewind/log/parking/port.ts';
   import type { Log } from 'tradewind/log/port.ts';
   import type { CommandType, Contract, EventType } from 'tradewind/messages/contract.ts';
+  import type { PersonalField } from 'tradewind/messages/personal.ts';
+  import type { Personal } from 'tradewind/privacy/personal-data.ts';
   import type { Tasks } from 'tradewind/tasks/port.ts';
   import type { z } from 'zod';
   import type { PartOutline } from 'tradewind/declaration/outline-types.ts';
+  import type { PartRecovery } from 'tradewind/declaration/recovery.ts';
   /**
    * The platform resources that a part needs, as data. Topics, queues, databases and permissions are derived from them,
    * and a service gets no port that none of its parts asks for.
@@ -1473,6 +1500,12 @@ declare module 'tradewind/declaration/part.ts' {
       name: string;
       parks?: boolean;
     }[];
+    /** Set if the part uses no personal field of the events that it reads, so that its service needs no keys for them. */
+    leavesSealed?: boolean;
+    /** The input of a saga, which the events of the part's streams embed. Its personal fields are sealed there. */
+    input?: EventType;
+    /** The personal fields of the rows that the part keeps. */
+    personalRows?: readonly PersonalField[];
     /** Services that the part calls over HTTP. With `optional`, a process also starts without their addresses. */
     calls?: readonly {
       service: string;
@@ -1519,6 +1552,8 @@ declare module 'tradewind/declaration/part.ts' {
     derivedEvents?: PartsOf;
     /** For a consumer that stores its positions in the log with its rows: how `tradewind recover` has it start again. */
     positions?: StoredPositions;
+    /** What the part does when databases are brought up to date from the log. */
+    recovery?: PartRecovery;
     /** Wraps the appends of all parts of the service, so that this part can commit something with them. */
     aroundAppend?(append: EventStore['append']): EventStore['append'];
   }
@@ -1552,6 +1587,8 @@ declare module 'tradewind/declaration/part.ts' {
     readonly lot: ParkingLot;
     /** The client for calling other services. It is undefined only if all `calls` are optional and have no address. */
     readonly http: HttpClient | undefined;
+    /** Seals and opens personal data by hand; undefined if the service has no personal field. */
+    readonly personal?: Personal | undefined;
     /** All parts of the service, for a part that serves others. */
     readonly parts: readonly Part[];
     /** Returns the value of another part, such as a port's adapter or the values of settings. */
@@ -1788,6 +1825,70 @@ declare module 'tradewind/declaration/public-route.ts' {
   export function announceRoutes({ name: service, routes }: Pick<Service, 'name' | 'routes'>): Route;
 }
 
+declare module 'tradewind/declaration/recovery.ts' {
+  import type { LevelAmounts, RecoveredBatch } from 'tradewind/event-store/port.ts';
+  import type { WireMessage } from 'tradewind/messages/codec.ts';
+  import type { Envelope } from 'tradewind/messages/envelope.ts';
+  /** The hooks by which a part takes part in a recovery from the log. The part is created for it, but not started. */
+  export interface PartRecovery {
+    /**
+     * Says what the commit of one of the service's events wrote besides events. It is asked about every event that is taken
+     * back, also those of other parts, and perhaps more than once, so it must do no I/O.
+     */
+    implied?(event: Envelope, cause: EventCause): Implied;
+    /**
+     * Learns of a saga's command that has no answer: the service may have handled it, and lost the commit.
+     * @returns whether the command may have had an effect outside that the part did not know of.
+     */
+    doubt?(command: DoubtfulCommand): Promise<boolean>;
+    /** Compares data that the log lacks with the events, once all stores are up to date. It runs in every recovery. */
+    review?(review: Review): Promise<void>;
+  }
+  export interface EventCause {
+    /** The id of the message that caused the event; absent if its idempotency key shows that a request did. */
+    commandId?: string;
+    /** For a compensation, the command that it undoes: its id, and its wire type without the version. */
+    undoes?: {
+      id: string;
+      type: string;
+    };
+  }
+  /** What commits together with a recovered event. Tasks are sent again, so their receivers must recognise them. */
+  export interface Implied extends Partial<Pick<RecoveredBatch, 'inbox' | 'timers' | 'tasks'>> {
+    levels?: ImpliedLevel[];
+  }
+  /** One change of a level: the amounts to add or take, and its new data. It raises the level's revision by one. */
+  export interface ImpliedLevel extends Partial<LevelAmounts> {
+    name: string;
+    /** Returns the level's data from what it was; that is undefined for a level which this change creates. */
+    data?(before: unknown): unknown;
+  }
+  export interface DoubtfulCommand {
+    id: string;
+    /** The command's wire type without the version. */
+    type: string;
+    /** The command, unless its data was lost with its saga. */
+    message?: WireMessage | undefined;
+  }
+  export interface Review {
+    /** Whether the part must only report, and write nothing. */
+    readonly dryRun: boolean;
+    /** Services may still be at work on events after this time, in epoch milliseconds. */
+    readonly settledBefore: number;
+    /** Yields the stored events of a service, oldest first, in pages. It throws once the recovery is interrupted. */
+    events(service: string): AsyncIterable<Envelope[]>;
+    /** Whether `use` gives the real adapter of one of the service's ports. Otherwise it gives a simulated one. */
+    isOpen(port: object): boolean;
+    /**
+     * Reports what the part has made again, or would.
+     * @param what a plural noun, such as `notifications`.
+     */
+    rebuilt(what: string, count: number): void;
+    /** Reports something that a person must settle. `detail` is a sentence without personal data. */
+    disagrees(subject: string, detail: string): void;
+  }
+}
+
 declare module 'tradewind/declaration/routes/keep-refusal.ts' {
   import type { ProblemKinds } from 'tradewind/chassis/http/problem.ts';
   import type { RouteResponse } from 'tradewind/chassis/http/route.ts';
@@ -1909,8 +2010,9 @@ declare module 'tradewind/declaration/runtime/create-service.ts' {
   import type { EventStore } from 'tradewind/event-store/port.ts';
   import type { ParkingLot } from 'tradewind/log/parking/port.ts';
   import type { Log } from 'tradewind/log/port.ts';
+  import type { KeyStore } from 'tradewind/privacy/keys/port.ts';
   import type { Tasks } from 'tradewind/tasks/port.ts';
-  import type { Port } from 'tradewind/declaration/part.ts';
+  import type { CreatedPart, Port } from 'tradewind/declaration/part.ts';
   import type { DeclaredService } from 'tradewind/declaration/service.ts';
   /** The adapters that a topology gives a service. `accessOf` and `needs` say which of them are required. */
   export interface ServicePorts {
@@ -1925,6 +2027,8 @@ declare module 'tradewind/declaration/runtime/create-service.ts' {
     tasks?: Tasks | undefined;
     /** The parking lot for records that cannot be handled. It is stored in the service's own database. */
     lot?: ParkingLot | undefined;
+    /** The keys of the system's people, for a service with personal data. */
+    keys?: KeyStore | undefined;
     http?: HttpClient | undefined;
     wakeup: Wakeup;
     /** The adapter of each of the service's own ports. */
@@ -1944,6 +2048,8 @@ declare module 'tradewind/declaration/runtime/create-service.ts' {
   export function createService(declared: DeclaredService, given: ServicePorts, runtime: ServiceRuntime, settings?: SettingValues): Service;
   /** Returns the values of the settings that have a default. */
   export function defaultsOf({ settings }: DeclaredService): SettingValues;
+  /** Creates the parts of a service, in the order of `declared.parts`, and starts none. */
+  export function createParts(declared: DeclaredService, unsealed: ServicePorts, runtime: ServiceRuntime, settings: SettingValues): CreatedPart[];
 }
 
 declare module 'tradewind/declaration/runtime/memory-ports.ts' {
@@ -1967,6 +2073,7 @@ declare module 'tradewind/declaration/runtime/memory-ports.ts' {
     #private;
     readonly log: DurableLog;
     readonly tasks: DurableTasks;
+    readonly keys: import("tradewind/privacy/keys/port.ts").KeyStore;
     readonly wakeup: import("tradewind/chassis/wakeup.ts").Wakeup;
     of(service: string): ServiceMemory;
     /** Returns the state that a port's simulated adapter gets from `durable`. `create` must build it as the port does. */
@@ -1982,10 +2089,11 @@ declare module 'tradewind/declaration/runtime/memory-ports.ts' {
 
 declare module 'tradewind/declaration/service.ts' {
   import { type Contract } from 'tradewind/messages/contract.ts';
+  import { PersonalMessages } from 'tradewind/privacy/personal-messages.ts';
   import type { z } from 'zod';
   import type { Needs, Part, Port } from 'tradewind/declaration/part.ts';
   /** The needs of all parts of a service, merged without duplicates. */
-  export type ServiceNeeds = Required<Omit<Needs, 'storeMigration' | 'streams'>> & Pick<Needs, 'storeMigration'>;
+  export type ServiceNeeds = Required<Omit<Needs, 'storeMigration' | 'streams' | 'leavesSealed' | 'input' | 'personalRows'>> & Pick<Needs, 'storeMigration'>;
   export interface ServiceOptions {
     /** The path parameter, such as `bookingId`, whose value is logged as a request's `correlation_id`. */
     readonly correlatedBy?: string;
@@ -2001,6 +2109,8 @@ declare module 'tradewind/declaration/service.ts' {
     readonly ports: readonly Port[];
     /** The schemas of the environment variables that the service's parts declare. */
     readonly settings: z.ZodRawShape;
+    /** Where the personal values are in what the service stores, sends and reads; absent if there are none. */
+    readonly personal?: PersonalMessages;
   }
   type Unsent<C extends Contract, P extends Part> = Exclude<keyof C['events'], NonNullable<P['emits']>>;
   type AllEventsSent<C extends Contract, P extends Part> = [Unsent<C, P>] extends [never] ? unknown : {
@@ -2168,6 +2278,8 @@ declare module 'tradewind/event-store/aggregates.ts' {
     stream: string;
     version: Version;
     state: State;
+    /** The store's epoch when the state was loaded, unless that was the first. A state of an earlier one is not cached. */
+    epoch?: number;
   }
   interface AggregatesOptions<State, Event> {
     store: EventStore;
@@ -2283,6 +2395,20 @@ declare module 'tradewind/event-store/idempotent-responses.ts' {
      */
     respondOnce(key: IdempotencyKey, now: number, work: (keep: (response: RouteResponse) => StoredResponse) => Promise<RouteResponse>, remake?: RemakeResponse): Promise<RouteResponse>;
   }
+}
+
+declare module 'tradewind/event-store/memory/continuity.ts' {
+  import type { Continuity, DatabaseIdentity } from 'tradewind/event-store/continuity/port.ts';
+  import type { Outbox } from 'tradewind/event-store/outbox.ts';
+  import { type EventStore } from 'tradewind/event-store/port.ts';
+  /** The identity of a database in memory. A test or the simulation says when it is restarted or replaced. */
+  export class MemoryIdentity {
+    #private;
+    get current(): DatabaseIdentity;
+    restart(): void;
+    replace(): void;
+  }
+  export function memoryContinuity(store: EventStore & Outbox, identity: MemoryIdentity): Continuity;
 }
 
 declare module 'tradewind/event-store/memory/durable.ts' {
@@ -2430,6 +2556,13 @@ declare module 'tradewind/event-store/port.ts' {
     }[]): Promise<(string | undefined)[]>;
     /** Changes whenever what was read from the store may no longer hold, so that a cache of it must be dropped. */
     epoch?(): number;
+    /**
+     * Stores events that the log has and this store had lost, exactly as they were, with what their commits implied: all or
+     * none. The events do not wait in the outbox again.
+     * @throws CodedError `stream-conflict` (an event does not follow its stream's last, or a level has another revision) ·
+     *   `event-invalid` · `store-unavailable`
+     */
+    takeBack(batch: Partial<RecoveredBatch>): Promise<void>;
     /** Saves a snapshot, so that a load need not read all events. Losing or repeating this write does no harm. */
     saveSnapshot(stream: string, snapshot: Snapshot): Promise<void>;
     /** Reads the current levels with these names. Levels that do not exist are left out. */
@@ -2440,6 +2573,8 @@ declare module 'tradewind/event-store/port.ts' {
     findResponse(scope: string, key: string): Promise<StoredResponse | undefined>;
     /** Timers that are due at `now` (epoch ms), earliest first. They stay until an append clears them. */
     dueTimers(now: number, limit: number): Promise<Timer[]>;
+    /** Timers whose ids follow `after`, in the order of ids. */
+    listTimers(after: string, limit: number): Promise<Timer[]>;
     /** Counts all timers by the text that each has at a place of its data. Those without one are left out. */
     countTimers(places: TimerPlaces): Promise<TimerCount[]>;
     /** Moves timers that are due after `latest` to `dueAt`: a clock that was ahead set them too late. */
@@ -2493,6 +2628,23 @@ declare module 'tradewind/event-store/port.ts' {
      * The changes to levels, at most one for each. An append that would take more than there is fails with `level-short`.
      */
     levels?: LevelChange[];
+  }
+  /** What `takeBack` commits. */
+  export interface RecoveredBatch {
+    /** Events with their `subject` and `streamversion`, in the order in which `readAll` is to give them. */
+    events: Envelope[];
+    /** Levels as they are to be, each with the revision that it must have now. */
+    levels: (Level & {
+      expected: Version;
+    })[];
+    /** Inbox rows and responses. One that exists stays as it is. */
+    inbox: NonNullable<AppendEffects['inbox']>[];
+    responses: StoredResponse[];
+    /** Timers to set, at most one for each id. */
+    timers: Timer[];
+    tasks: OutgoingTask[];
+    /** The ids of outbox rows whose tasks must not be sent again. */
+    sentTasks: number[];
   }
   /**
    * A quantity, such as a product's stock, that is updated in the same commit as the events that change it. Many appends
@@ -4051,6 +4203,55 @@ declare module 'tradewind/messages/names.ts' {
   export function pascalCase(name: string): string;
 }
 
+declare module 'tradewind/messages/personal.ts' {
+  import type { z } from 'zod';
+  /** What code sees in the place of an erased value, unless its field names another placeholder. */
+  export const ERASED = "[erased]";
+  export interface PersonalOptions<Value = unknown> {
+    /** The field that holds the person's id: one of the same object, or else of the nearest object around it. */
+    subject: string;
+    /** What code sees after an erasure. It must fit the schema. Default: `'[erased]'`. */
+    erased?: Value;
+    /** An environment variable, such as `SEAL_NAMES`. New values are then sealed only while it is `true`. */
+    setting?: string;
+  }
+  /** A personal field of a message or a row. */
+  export interface PersonalField extends PersonalOptions {
+    /** The keys that lead to the field. `null` stands for each item of a list or a record. */
+    path: (string | null)[];
+    /** How many of those keys lead to the object that has the subject. */
+    subjectDepth: number;
+    /** The path as a text, such as `guests.*.name`. */
+    name: string;
+  }
+  /** One value of a personal field, sealed or not. */
+  export interface PersonalValue {
+    field: PersonalField;
+    subject: string;
+    value: unknown;
+  }
+  /** Returns what is to stand in the place of a personal value. */
+  export type Replace = (found: PersonalValue) => unknown;
+  /**
+   * Marks a field as personal data, which is stored and sent only sealed with its subject's key. The schema accepts the
+   * same values as before, and has the same type.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function personal<Schema extends z.ZodType>(schema: Schema, options: PersonalOptions<z.output<Schema>>): Schema;
+  /**
+   * Lists the personal fields of a schema.
+   * @param owner what the schema describes, for error messages.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function personalFieldsOf(owner: string, schema: z.ZodType): PersonalField[];
+  /** Replaces each personal value in some data. It copies only what changes. Absent values and `null` stay. */
+  export function replacePersonal<Data>(fields: readonly PersonalField[], data: Data, replace: Replace): Data;
+  /** Maps the values of an object or a list. @returns the same object if no value has changed */
+  export function mapEntries<Value extends object>(value: Value, map: (key: string, inner: unknown) => unknown): Value;
+  /** Replaces a personal value by its placeholder. */
+  export const blank: Replace;
+}
+
 declare module 'tradewind/messages/principal.ts' {
   import type { Principal } from 'tradewind/messages/envelope.ts';
   /** The principal of what no request caused: steps of sagas, timers and other background work. */
@@ -4281,6 +4482,7 @@ declare module 'tradewind/platform/cli/system-names.ts' {
     sagas: string[];
     views: string[];
     groups: string[];
+    personal: string[];
     isGenerated: ({ path }: RouteName) => boolean;
   };
   export {};
@@ -4465,6 +4667,8 @@ declare module 'tradewind/platform/simulator/simulate-in-test.ts' {
     from?: number;
     /** Plays this seed only, such as one that once had a breach. */
     seed?: number;
+    /** Puts databases back or loses the log in each seed, and runs the recovery. */
+    restores?: boolean;
   }
   export interface SimulatedInTest {
     /** The number of seeds that were played. */
@@ -4479,6 +4683,301 @@ declare module 'tradewind/platform/simulator/simulate-in-test.ts' {
    * @throws Error whose message is the story of the first breach, or the line that says why no seed could be played
    */
   export function simulate(file: string | URL, options?: SimulateInTestOptions): Promise<SimulatedInTest>;
+}
+
+declare module 'tradewind/privacy/cipher.ts' {
+  export const SECRET_BYTES = 32;
+  export const NONCE_BYTES = 12;
+  /** Names one key of a person. */
+  export interface KeyName {
+    subject: string;
+    key: string;
+  }
+  /** What stands in the place of a personal value. `$sealed` is the nonce, the ciphertext and the tag, in base64url. */
+  export interface Sealed extends KeyName {
+    $sealed: string;
+  }
+  /** A value that may hold data of several people. It opens only while all their keys exist. */
+  export interface SealedBox {
+    $sealed: string;
+    keys: KeyName[];
+  }
+  export function isSealed(value: unknown): value is Sealed;
+  export function isSealedBox(value: unknown): value is SealedBox;
+  /** Returns the public name of a secret. A person has several keys if two processes made one at the same time. */
+  export function keyIdOf(secret: string): string;
+  /** Derives the key of a box from the secrets of all its people. */
+  export function joinSecrets(secrets: string[]): string;
+  /**
+   * Encrypts a JSON value.
+   * @param place says where the value belongs. It is authenticated, so the result opens nowhere else.
+   */
+  export function encrypt(value: unknown, secret: string, place: string[], nonce: Uint8Array): string;
+  /** Reverses `encrypt`. @throws CodedError `sealed-value-invalid` */
+  export function decrypt(text: string, secret: string, place: string[]): unknown;
+}
+
+declare module 'tradewind/privacy/keys/port.ts' {
+  /**
+   * The port to the keys of a system's people, which its services share. An erasure is final: no key of that person is
+   * kept or accepted after it. Every method may throw CodedError `keys-unavailable` (canRetry).
+   */
+  export interface KeyStore extends KeyIds {
+    /** Returns the secrets of each person, or `erased`. People who have neither are left out. */
+    find(subjects: string[]): Promise<Map<string, string[] | 'erased'>>;
+    /** Stores keys durably. It skips those that it has, and those of erased people. */
+    add(keys: PersonalKey[]): Promise<void>;
+    /** Destroys the keys of people, and remembers that. The first erasure of a person stays on record. */
+    erase(erasures: Erasure[]): Promise<void>;
+    erasures(): Promise<Erasure[]>;
+    countErasures(): Promise<number>;
+    /** Reads all keys, a page at a time, for a backup. */
+    all(): AsyncIterable<PersonalKey[]>;
+    close(): Promise<void>;
+  }
+  /** The part of a key store that shows no secret, which is all that the ledger may read. */
+  export interface KeyIds {
+    /** Works like `find`, with the id of each key in the place of its secret. */
+    findIds(subjects: string[]): Promise<Map<string, string[] | 'erased'>>;
+  }
+  export interface PersonalKey {
+    subject: string;
+    /** 256 bits in base64url. */
+    secret: string;
+  }
+  export interface Erasure {
+    subject: string;
+    /** The caller who asked for the erasure. */
+    by: string;
+    /** The time of the erasure, in RFC 3339 format. */
+    at: string;
+  }
+  /** The name of the key store among a system's databases. */
+  export const PERSONAL_KEYS = "personal_keys";
+  /** The environment variable with the key store's URL. */
+  export const KEYS_VARIABLE = "PERSONAL_KEYS_URL";
+}
+
+declare module 'tradewind/privacy/personal-data.ts' {
+  import type { ServiceRuntime, Stoppable } from 'tradewind/chassis/service.ts';
+  import type { EventStore } from 'tradewind/event-store/port.ts';
+  import type { ParkingLot } from 'tradewind/log/parking/port.ts';
+  import type { Log } from 'tradewind/log/port.ts';
+  import { type WireMessage } from 'tradewind/messages/codec.ts';
+  import type { Contract, EventType } from 'tradewind/messages/contract.ts';
+  import { type PersonalField } from 'tradewind/messages/personal.ts';
+  import type { Tasks } from 'tradewind/tasks/port.ts';
+  import { z } from 'zod';
+  import { type KeyStore } from 'tradewind/privacy/keys/port.ts';
+  import type { PersonalMessages } from 'tradewind/privacy/personal-messages.ts';
+  /** The ports in which personal data may come to rest, and the key store. */
+  interface Ports {
+    store?: EventStore | undefined;
+    log?: Log | undefined;
+    tasks?: Tasks | undefined;
+    lot?: ParkingLot | undefined;
+    keys?: KeyStore | undefined;
+  }
+  type Described<Data> = Pick<EventType, 'definition'> & ((data: Data) => unknown);
+  /** What the parts of a service get to seal and open data themselves. Each method throws as `Sealer` does. */
+  export interface Personal {
+    /** Seals the personal fields in the data of a message. They keep their types, but are opaque until opened. */
+    seal<Data>(message: Described<never>, data: Data): Promise<Data>;
+    /** Opens values that have the personal fields of a message and their subjects, with one look at the key store at most. */
+    open<Data>(message: Described<never>, all: Data[]): Promise<Data[]>;
+    /** Opens messages as they are stored or sent. */
+    openAll<Message extends WireMessage>(messages: Message[]): Promise<Message[]>;
+    /** Returns the service's store with reads that open only stored responses, so that a load never waits for a key. */
+    leaveSealed(store: EventStore): EventStore;
+    /** Seals or opens rows that are JSON texts with these personal fields. */
+    rows(verb: 'seal' | 'open', fields: readonly PersonalField[], rows: string[]): Promise<string[]>;
+  }
+  /** Returns the environment variables of a service with these personal fields. */
+  export function personalSettings({ fields }: PersonalMessages): z.ZodRawShape;
+  interface PersonalDataOptions {
+    contract: Contract;
+    messages: PersonalMessages;
+    ports: Ports;
+    runtime: ServiceRuntime;
+    settings: Record<string, unknown>;
+  }
+  /**
+   * Sets up sealing for one process of a service. It does no I/O.
+   * @returns the decorated `ports` and `personal` for the service's parts, and a `part` with the operators' routes
+   */
+  export function createPersonalData({ contract, messages, ports, runtime, settings }: PersonalDataOptions): {
+    ports: {
+      store: EventStore | undefined;
+      log: Log | undefined;
+      tasks: Tasks | undefined;
+      lot: ParkingLot | undefined;
+    };
+    personal: Personal;
+    part: {
+      routes: import("tradewind/chassis/http/route.ts").Route<z.ZodType<unknown, unknown, z.core.$ZodTypeInternals<unknown, unknown>>, z.ZodType<unknown, unknown, z.core.$ZodTypeInternals<unknown, unknown>>, z.ZodType<unknown, unknown, z.core.$ZodTypeInternals<unknown, unknown>>>[];
+      problems: import("tradewind/chassis/http/problem.ts").ProblemKinds;
+      start(): Stoppable[];
+    };
+  };
+  export {};
+}
+
+declare module 'tradewind/privacy/personal-messages.ts' {
+  import type { WireMessage } from 'tradewind/messages/codec.ts';
+  import { type EventType } from 'tradewind/messages/contract.ts';
+  import { type PersonalField, type PersonalValue, type Replace } from 'tradewind/messages/personal.ts';
+  import { type KeyName } from 'tradewind/privacy/cipher.ts';
+  type MessageType = Pick<EventType, 'service' | 'type' | 'definition'>;
+  /** All that a service stores, sends or reads and that a schema describes. */
+  export interface Described {
+    messages: readonly MessageType[];
+    /** The input of each saga, which has the same wire type for all sagas, with the name of the saga's streams. */
+    inputs: readonly {
+      streams: string;
+      input: MessageType;
+    }[];
+    /** The personal fields of the rows of views. */
+    rows: readonly PersonalField[];
+  }
+  /** A traversal of the personal values in some data. It returns the data with each of them replaced. */
+  export type Walk<Data> = (replace: Replace) => Data;
+  /** Knows where the personal values are in the messages of one service. It is pure, and needs no key. */
+  export class PersonalMessages {
+    #private;
+    /** All personal fields of the service. */
+    readonly fields: readonly PersonalField[];
+    /** @throws CodedError `declaration-invalid` */
+    constructor({ messages, inputs, rows }: Described);
+    /**
+     * Replaces the personal values of a message, also of the messages that it embeds.
+     * @param stream the stream of an event that is not stored yet.
+     */
+    replace<Message extends WireMessage>(message: Message, replace: Replace, stream?: string): Message;
+    /** Replaces the personal values of the messages that data of the runtime embeds, such as a receipt. */
+    replaceEmbedded(data: unknown, replace: Replace, stream?: string): unknown;
+    /** Returns a message with the placeholder in the place of each personal value, sealed or not. */
+    blank<Message extends WireMessage>(message: Message): Message;
+    /** Lists the keys that a stored message needs. */
+    keysIn(message: WireMessage): KeyName[];
+  }
+  /** Lists the values that a traversal meets. */
+  export function valuesOf(walk: Walk<unknown>): PersonalValue[];
+  /** Lists the keys of those values that are sealed. */
+  export function keysOf(values: PersonalValue[]): KeyName[];
+  /** Lists the personal fields of each version of a message that has some, by its wire type. */
+  export function fieldsByVersion(message: MessageType): [string, PersonalField[]][];
+  export {};
+}
+
+declare module 'tradewind/recovery/report.ts' {
+  /** What a recovery did, or would do in a dry run. It has names, ids and counts, and no data of any event. */
+  export interface RecoveryReport {
+    dryRun: boolean;
+    /** Whether there was something to repair. Losses alone do not count: no recovery brings them back. */
+    needed: boolean;
+    /** False if a dry run found more missing events than it can hold in memory. Its figures are then lower bounds. */
+    complete: boolean;
+    /** One entry for each service that has an event store. */
+    databases: DatabaseReport[];
+    /** Sagas that were repaired: the first 1,000. `counts` has the number of all. */
+    sagas: SagaRepair[];
+    /** What parts have made again from the events of other services. */
+    rebuilt: Rebuilt[];
+    /** What nobody has any more, or a person must settle: the first 1,000. */
+    losses: Loss[];
+    counts: Record<SagaRepair['action'] | 'losses', number>;
+  }
+  export interface DatabaseReport {
+    service: string;
+    /**
+     * `current`: the database lacked nothing that the log can give. `behind`: it does, and this is a dry run. `held`: it
+     * has all that the log has, but events are lost, and its service takes no write until that is accepted.
+     */
+    state: 'current' | 'behind' | 'recovered' | 'held';
+    /** The time of the newest event that the database had before the recovery began; absent if it had none. */
+    since?: string;
+    /** The time of the newest event that the log has of this service. A later commit that was lost has left no trace. */
+    knownUntil?: string;
+    /** What this run took back. */
+    recovered: {
+      events: number;
+      levels: number;
+      inbox: number;
+      answers: number;
+      tasks: number;
+    };
+    /** Commands that were taken out of the outbox, since they had been answered. */
+    droppedCommands: number;
+  }
+  export interface SagaRepair {
+    service: string;
+    saga: string;
+    id: string;
+    /**
+     * `compensated`: the saga itself was lost, and its effects are undone. `continued`: it got the answers that it had
+     * missed, or the rest of a commit. `asked-again`: a command that had left no trace was sent again.
+     */
+    action: 'compensated' | 'continued' | 'asked-again';
+    steps: string[];
+  }
+  export interface Rebuilt {
+    service: string;
+    /** A plural noun, such as `notifications`. */
+    what: string;
+    count: number;
+  }
+  export interface Loss {
+    /**
+     * - `log-begins-later`: retention has dropped records that are newer than the database.
+     * - `gap`: a stream's later events are in the log, and those before them are nowhere.
+     * - `diverged`: the stream's versions were used twice. The store's events stay, and the log's others are left out.
+     * - `overdrawn`: the events take more from a level than it had.
+     * - `saga`: a saga is lost with its input. Whoever started it may have had an answer.
+     * - `not-undone`: a step of a lost saga was done, and cannot be compensated.
+     * - `effect`: a saga has an answer whose event the participant no longer has.
+     * - `outside`: a system outside disagrees with the events, or could not be asked.
+     */
+    kind: 'log-begins-later' | 'gap' | 'diverged' | 'overdrawn' | 'saga' | 'not-undone' | 'effect' | 'outside';
+    service: string;
+    /** The stream, level, partition or key. */
+    subject: string;
+    /** A sentence for a person. */
+    detail: string;
+  }
+}
+
+declare module 'tradewind/recovery/system/report.ts' {
+  import type { RecoveryReport } from 'tradewind/recovery/report.ts';
+  /** What the recovery of a whole system did, or would do in a dry run: that of its databases, its log and its consumers. */
+  export interface SystemReport extends RecoveryReport {
+    /** The topics that lacked events, or did not exist. */
+    topics: TopicReport[];
+    consumers: ConsumerReport[];
+    /** The services that had stopped taking writes. */
+    held: string[];
+    /** The services that went on after their database was replaced, since it had all that the log has, and when. */
+    replaced: {
+      service: string;
+      at: string;
+    }[];
+    /** What a person should know besides, in sentences. */
+    notes: string[];
+  }
+  export interface TopicReport {
+    topic: string;
+    /** The number of published events that the topic lacked. */
+    missing: number;
+    /** The number of records that this run published. */
+    published: number;
+    /** The partitions that had been written to after the loss, and are emptied and filled whole. */
+    replaced: number[];
+  }
+  export interface ConsumerReport {
+    group: string;
+    /** `rebuilt`: its rows are dropped, and it folds the whole log again. `rewound`: it reads the log again from `since`. */
+    action: 'rewound' | 'rebuilt';
+    since?: string;
+  }
 }
 
 declare module 'tradewind/sagas/definition.ts' {
@@ -4506,6 +5005,8 @@ declare module 'tradewind/sagas/definition.ts' {
     started?(input: unknown): Decided<Named>;
     confirmed?(input: unknown): Decided<Named>;
     cancelled?(input: unknown, why: Cancellation): Decided<Named>;
+    /** The names that fields of the input have in the saga's commands and answers, where those differ. */
+    inputAliases?: Record<string, string | undefined>;
     subject?: Part<SagaSubject>;
     format?: SagaFormat;
     dormant?: Part<boolean>;
@@ -4572,8 +5073,9 @@ declare module 'tradewind/sagas/definition.ts' {
     /**
      * Returns the write and tasks that commit with the saga's outcome. The write expects the loaded version, even if it
      * has no events.
+     * @param lostInput what is known of the input, if the saga was lost with its database, and only its effects were left.
      */
-    conclude(conclusion: Conclusion, lineage: Lineage): {
+    conclude(conclusion: Conclusion, lineage: Lineage, lostInput?: unknown): {
       write: StreamWrite;
       tasks: OutgoingTask[];
       committed(): void;
@@ -4598,6 +5100,12 @@ declare module 'tradewind/sagas/definition.ts' {
     command(step: string, input: never, resumed: number): {
       id: string;
       subject: string;
+    } | undefined;
+    /** The reverse of `command`. Without it, a recovery does not find the effects of such sagas that were lost. */
+    parseCommandId?(commandId: string): {
+      id: string;
+      step: string;
+      resumed: number;
     } | undefined;
     timerId(id: string): string;
   }
@@ -4733,6 +5241,8 @@ declare module 'tradewind/sagas/domain/state.ts' {
     reason: string;
     detail?: string;
   }
+  /** The reason for which a recovery cancels a saga whose events were lost. */
+  export const SAGA_LOST = "saga-lost";
   export interface PendingStep {
     step: string;
     /** How often the step's command has been sent. Each attempt has the same command id. */
@@ -4861,7 +5371,9 @@ declare module 'tradewind/sagas/journal.ts' {
      * @throws CodedError as `Decoder.decode`
      */
     decode(envelope: Pick<Envelope, 'type' | 'data'>): JournalEntry;
-    evolve(state: SagaState, { message, event }: JournalEntry): SagaState;
+    /** Returns the engine's event that an entry stands for; undefined for an announcement. */
+    read({ message, event }: JournalEntry): SagaEvent | undefined;
+    evolve(state: SagaState, entry: JournalEntry): SagaState;
   }
   /** Returns the fold from a saga's stream to its state, for external readers of a store, such as the ledger. */
   export function sagaFold({ definition }: {
@@ -4959,6 +5471,7 @@ declare module 'tradewind/sagas/runtime/commands.ts' {
     saga: string;
     id: string;
   }
+  export function toCommandId({ saga, step, resumed, id }: CommandName): string;
   export function parseCommandId(commandId: string): CommandName | undefined;
   /** Makes the commands of one kind of saga. */
   export class SagaCommands {
@@ -4987,6 +5500,37 @@ declare module 'tradewind/sagas/runtime/commands.ts' {
   }
 }
 
+declare module 'tradewind/sagas/runtime/inputs.ts' {
+  import type { Envelope } from 'tradewind/messages/envelope.ts';
+  import type { SagaDefinition } from 'tradewind/sagas/definition.ts';
+  import type { SagaInput } from 'tradewind/sagas/domain/transition.ts';
+  /** An event translated into an input for one saga. A start has no plan yet: that is chosen when it is handled. */
+  export type Addressed = {
+    id: string;
+    input: SagaInput;
+  } | {
+    start: unknown;
+  };
+  /** Finds out which sagas of one kind an event of the log concerns. */
+  export class SagaInputs {
+    #private;
+    constructor(definition: SagaDefinition);
+    /**
+     * Whether an event may concern these sagas, judged by its type alone, so that other events cost neither decoding nor
+     * a transaction.
+     */
+    concerns(envelope: Envelope): boolean;
+    /** Whether an event of the saga's own service may start it. */
+    isOwnStart({ type }: Pick<Envelope, 'type'>): boolean;
+    /**
+     * Translates an event into inputs for sagas. It is validated only if something is wrong with it, since stored events
+     * are valid.
+     * @throws CodedError `message-invalid`, and as `Decoder.decode`
+     */
+    read(envelope: Envelope): Addressed[];
+  }
+}
+
 declare module 'tradewind/sagas/runtime/saga-timers.ts' {
   import type { Clock } from 'tradewind/chassis/clock.ts';
   import type { AppendEffects } from 'tradewind/event-store/port.ts';
@@ -5008,7 +5552,7 @@ declare module 'tradewind/sagas/runtime/saga-timers.ts' {
   /** Sets and reads the one timer that each saga of a kind has until it ends. */
   export class SagaTimers {
     #private;
-    constructor(definition: SagaDefinition, commands: SagaCommands, clock: Clock, settings: TimerSettings);
+    constructor(definition: SagaDefinition, commands: SagaCommands, clock: Pick<Clock, 'now'>, settings: TimerSettings);
     /** Translates a due timer into an input for a saga in this state. */
     toInput(id: string, saga: SagaState, data: TimerData): SagaInput;
     /** Returns the timers to commit with a transition. */
@@ -5026,11 +5570,13 @@ declare module 'tradewind/sagas/runtime/sagas.ts' {
   import type { SagaDefinition } from 'tradewind/sagas/definition.ts';
   import type { Plan } from 'tradewind/sagas/domain/events.ts';
   import type { SagaState } from 'tradewind/sagas/domain/state.ts';
-  import { type Cause, type ChangeParts } from 'tradewind/sagas/runtime/changes.ts';
+  import { SagaChanges, type Cause, type ChangeParts } from 'tradewind/sagas/runtime/changes.ts';
+  import { SagaCommands } from 'tradewind/sagas/runtime/commands.ts';
+  import { SagaInputs } from 'tradewind/sagas/runtime/inputs.ts';
   import { type TimerSettings } from 'tradewind/sagas/runtime/saga-timers.ts';
   import { type FailedSaga } from 'tradewind/sagas/runtime/timer.ts';
   interface SagasOptions extends TimerSettings, Pick<ChangeParts, 'subject' | 'count'> {
-    context: Pick<PartContext, 'contract' | 'runtime' | 'store'>;
+    context: Pick<PartContext, 'contract' | 'runtime' | 'store' | 'personal'>;
     /**
      * Returns the plan for a new saga.
      * @throws CodedError `saga-not-deployed`
@@ -5052,6 +5598,15 @@ declare module 'tradewind/sagas/runtime/sagas.ts' {
     #private;
     readonly definition: SagaDefinition;
     constructor(definition: SagaDefinition, options: SagasOptions);
+    /** The parts that read and prepare changes without committing them, for a recovery. */
+    get parts(): {
+      context: Pick<PartContext, "contract" | "runtime" | "store" | "personal">;
+      subject: import("tradewind/sagas/definition.ts").SagaSubject | undefined;
+      settings: TimerSettings;
+      commands: SagaCommands;
+      inputs: SagaInputs;
+      changes: SagaChanges;
+    };
     /**
      * Starts a saga, unless one with its id exists.
      * @throws Refusal `id-invalid` · CodedError `message-invalid` · `saga-not-deployed`
@@ -5115,6 +5670,8 @@ declare module 'tradewind/sagas/runtime/timer.ts' {
     parked?: Omit<FailedSaga, 'id'>;
     /** The trace context of the message that set the timer, so that a timeout continues the same trace. */
     traceparent?: string;
+    /** Set while a recovery has taken back events of the saga, and has not yet worked out its timer. */
+    recovered?: true;
   }
   export interface FailedSaga {
     id: string;
@@ -5184,6 +5741,13 @@ declare module 'tradewind/sagas/saga.ts' {
     started?(input: z.output<Schema>): Started;
     confirmed?(input: z.output<Schema>): Confirmed;
     cancelled?(input: z.output<Schema>, why: Cancellation): Cancelled;
+    /**
+     * The names that fields of the input have in the saga's commands and answers, where those differ. A recovery makes the
+     * input of a lost saga from these messages, to compensate its steps.
+     */
+    inputAliases?: {
+      [Field in keyof z.output<Schema>]?: string;
+    };
     subject?: Part<SagaSubject>;
     format?: SagaFormat<EventIn<C>>;
     /** For a saga behind a switch. While this part's value is true, a saga that was never in use does not read the log. */
@@ -5520,6 +6084,8 @@ declare module 'tradewind/simulation/checks/breach.ts' {
      * them.
      */
     needsWorkload?: true;
+    /** Set if it says that an answer to a client was untrue. A restore that has lost the answer's commit excuses that. */
+    ofAnswer?: true;
   }
 }
 
@@ -5551,7 +6117,8 @@ declare module 'tradewind/simulation/client/clients.ts' {
     sleep(ms: number, who?: string): Promise<void>;
     /** Whether shrinking has left out the request with this name, which must be the same in each run of a seed. */
     omits(name: string): boolean;
-    expectStatus({ status, text }: GatewayReply, wanted: number[], what: string): void;
+    /** A request whose stored answer a restore has lost counts as answered with 200. */
+    expectStatus({ status, text, body }: GatewayReply, wanted: number[], what: string): void;
     report(breach: Breach): void;
   }
 }
@@ -5585,6 +6152,7 @@ declare module 'tradewind/simulation/client/gateway-client.ts' {
     constructor(simulation: Simulation);
     /** Sends a request until it gets a final answer, however long that takes. */
     send(asked: GatewayRequest): Promise<GatewayReply>;
+    acceptedUnder(key: string): GatewayRequest[];
     /**
      * Sends a request without retries.
      * @returns undefined when there was no answer.
@@ -5622,6 +6190,8 @@ declare module 'tradewind/simulation/faults/active-faults.ts' {
     calls: number;
     /** The only operation or dependency whose calls count, such as `log.commit` or `port:bank`. By default, all calls count. */
     operation?: string | undefined;
+    /** Whether only calls that have an effect count. */
+    changesOnly?: boolean;
     effect: 'crash-before' | 'crash-after' | 'stalls';
     inject(operation: PortOperation): void;
   }
@@ -5641,7 +6211,7 @@ declare module 'tradewind/simulation/faults/active-faults.ts' {
   export class ActiveFaults {
     #private;
     /** How often each kind of fault took effect. */
-    readonly injected: Map<"crash" | "restart" | "pause" | "presumed-dead" | "slow" | "clock-jump" | "network-cut" | "outage" | "postgres-down" | "lost-answers" | "duplicates" | "reordering" | "partial-publish" | "redelivery" | "relay-moved" | "leases-lost" | "rebuild" | "poison" | "poison-record", number>;
+    readonly injected: Map<"crash" | "restart" | "pause" | "presumed-dead" | "slow" | "clock-jump" | "network-cut" | "outage" | "postgres-down" | "lost-answers" | "duplicates" | "reordering" | "partial-publish" | "redelivery" | "relay-moved" | "leases-lost" | "rebuild" | "poison" | "poison-record" | "log-lost" | "database-restored", number>;
     /** Ids of tasks that no service can handle. */
     readonly poisonTaskIds: Set<string>;
     readonly poisonRecords: PoisonRecords;
@@ -5837,7 +6407,29 @@ declare module 'tradewind/simulation/plan/faults.ts' {
    | {
     kind: 'poison';
     queue: string;
-  } | PoisonRecordFault;
+  } | PoisonRecordFault | Disaster;
+  /** A loss of durable data, which does not heal: an operator runs the recovery. Only the scenario `restores` has these. */
+  export type Disaster = Recovering & ({
+    kind: 'log-lost';
+  }
+  /**
+   * A backup of these services' databases is taken, and put back after `ms`. With `restart`, their processes end then.
+   * The restore waits until all their events are published. With `unpublishedMs` it does not, and the log is down for
+   * that long before.
+   */
+   | {
+    kind: 'database-restored';
+    services: string[];
+    ms: number;
+    restart: boolean;
+    unpublishedMs?: number;
+  });
+  export interface Recovering {
+    recoverAfterMs: number;
+    /** The first recovery is killed after its nth write. */
+    interruptedAt?: number;
+  }
+  export function isDisaster(fault: Fault): fault is Fault & Disaster;
   /** A fault with its start time. `at` is in milliseconds after the set-up. */
   export type Fault = {
     at: number;
@@ -5902,12 +6494,19 @@ declare module 'tradewind/simulation/plan/plan.ts' {
     steps: Step[];
     /** The faults, sorted by time. */
     faults: Fault[];
+    /** Set in the scenario `restores`. Only then do services compare their stores with the log, which takes port calls. */
+    restorable?: true;
     /** The names of requests that shrinking has left out. */
     omitted?: string[];
     /** Set by shrinking, to run the same steps with other latencies. */
     timing?: number;
   }
   export function createPlan(seed: number, { targets, driver }: {
+    targets: FaultTargets;
+    driver: Planner;
+  }): Plan;
+  /** Creates the plan of a seed in the scenario `restores`: a disaster, and a third of the faults that the seed usually has. */
+  export function createRestorePlan(seed: number, system: {
     targets: FaultTargets;
     driver: Planner;
   }): Plan;
@@ -5956,6 +6555,56 @@ declare module 'tradewind/simulation/plan/targets.ts' {
   export function leadsOutside({ database }: Port): boolean;
   export function databaseOf(service: string, hasStore: boolean): Database;
   export {};
+}
+
+declare module 'tradewind/simulation/restores/restore-record.ts' {
+  import { MemoryIdentity } from 'tradewind/event-store/memory/continuity.ts';
+  import type { Envelope } from 'tradewind/messages/envelope.ts';
+  import type { SystemReport } from 'tradewind/recovery/system/report.ts';
+  /** A commit that stored the answer to a request. */
+  export interface KeyedCommit {
+    service: string;
+    scope: string;
+    key: string;
+    eventIds: string[];
+  }
+  /** What a run of the scenario `restores` knows of its losses, and the services do not. */
+  export class RestoreRecord {
+    #private;
+    /** The events that restores have taken out of the stores. */
+    readonly removed: {
+      service: string;
+      event: Envelope;
+      wasPublished: boolean;
+    }[];
+    /** The services whose stores lack events of the log, until a recovery has ended. */
+    readonly behind: Set<string>;
+    readonly keyedCommits: KeyedCommit[];
+    /** The commits of events that noted a message as handled. `message` is the key of its inbox row. */
+    readonly handlingCommits: {
+      service: string;
+      message: string;
+      eventIds: string[];
+    }[];
+    /** The reports of the recoveries that came to their end. */
+    readonly reports: SystemReport[];
+    /** How often a recovery was begun. */
+    recoveries: number;
+    /** The number of disasters that have begun, and are not recovered yet. */
+    open: number;
+    /** Ends when the latest disaster is recovered. The next one waits for that. */
+    lastRecovery: Promise<void>;
+    /** The statistics of the run, keyed by what they count. */
+    get counts(): Record<string, number>;
+    identityOf(service: string): MemoryIdentity;
+    /** Whether a text names a saga or aggregate of which an event has vanished. */
+    concernsVanished(text: string): boolean;
+    /** The events that no store and no log has any more. */
+    get vanished(): {
+      service: string;
+      event: Envelope;
+    }[];
+  }
 }
 
 declare module 'tradewind/simulation/runtime/driver-run.ts' {
@@ -6128,6 +6777,7 @@ declare module 'tradewind/simulation/runtime/simulation.ts' {
   import type { Fault } from 'tradewind/simulation/plan/faults.ts';
   import type { Plan } from 'tradewind/simulation/plan/plan.ts';
   import type { FaultTargets } from 'tradewind/simulation/plan/targets.ts';
+  import { RestoreRecord } from 'tradewind/simulation/restores/restore-record.ts';
   import { Scheduler } from 'tradewind/simulation/time/scheduler.ts';
   import type { DriverOptions, DriverRun } from 'tradewind/simulation/runtime/driver-run.ts';
   import { type SimulatedProcess } from 'tradewind/simulation/runtime/process.ts';
@@ -6156,6 +6806,7 @@ declare module 'tradewind/simulation/runtime/simulation.ts' {
     readonly activeFaults: ActiveFaults;
     /** The operations that each fault hit, of the faults that wait for port calls. */
     readonly hits: Map<Fault, Set<string>>;
+    readonly restores: RestoreRecord;
     readonly wakeups: SimulatedWakeups;
     readonly trace: Trace;
     /** The breaches that were seen during the run, including those without consequences. */
@@ -6930,9 +7581,23 @@ declare module 'tradewind/views/definition.ts' {
 }
 
 declare module 'tradewind/views/fold/fold.ts' {
+  import type { AnyDefinition } from 'tradewind/views/definition.ts';
+  import type { Fold, Step } from 'tradewind/views/fold/step.ts';
+  export type { Fold, Step };
+  /** The longest row key. It must fit into an entry of a PostgreSQL index, and into a URL. */
+  export const MAX_KEY_LENGTH = 256;
+  /**
+   * Compiles a view's definition into its fold.
+   * @throws CodedError `declaration-invalid`
+   */
+  export function createFold(view: string, definition: AnyDefinition): Fold;
+  export function isKey(text: string): boolean;
+}
+
+declare module 'tradewind/views/fold/step.ts' {
   import type { EventType } from 'tradewind/messages/contract.ts';
   import type { Envelope } from 'tradewind/messages/envelope.ts';
-  import type { AnyDefinition } from 'tradewind/views/definition.ts';
+  import type { PersonalField } from 'tradewind/messages/personal.ts';
   /** The pure core of a view. It does not recognise a repeated event: `foldRecords` does. */
   export interface Fold {
     /** The events that have a handler. */
@@ -6945,6 +7610,12 @@ declare module 'tradewind/views/fold/fold.ts' {
      * @throws CodedError `view-key-invalid` · `view-fold-failed` · `message-from-the-future`
      */
     stepOf(envelope: Envelope): Step | undefined;
+    /** The personal fields of a row. */
+    readonly personal: readonly PersonalField[];
+    /** Returns a row with the placeholder in the place of each personal value, sealed or not. */
+    blank(row: string): string;
+    /** The same fold as if everybody were erased. It takes events as they are stored, and needs no key. */
+    readonly blind: Fold;
   }
   /** The effect of one event on one row. */
   export interface Step {
@@ -6956,14 +7627,6 @@ declare module 'tradewind/views/fold/fold.ts' {
      */
     apply(row: string | undefined): string | undefined;
   }
-  /** The longest row key. It must fit into an entry of a PostgreSQL index, and into a URL. */
-  export const MAX_KEY_LENGTH = 256;
-  /**
-   * Compiles a view's definition into its fold.
-   * @throws CodedError `declaration-invalid`
-   */
-  export function createFold(view: string, { from, row: schema, key, on }: AnyDefinition): Fold;
-  export function isKey(text: string): boolean;
 }
 
 declare module 'tradewind/views/rebuild/errors.ts' {

@@ -19,11 +19,9 @@ export const orderSchema = z
       .meta({ description: 'State of the saga behind the order; absent until it starts.' }),
     lines: z.array(z.strictObject({ productId, quantity, unitPrice: money })),
     total: money,
-    reason: cancelReason
-      .optional()
-      .meta({
-        description: "Why it was cancelled. An operator's request is `requested-by-customer` too, with a `detail`.",
-      }),
+    reason: cancelReason.optional().meta({
+      description: "Why it was cancelled. An operator's request is `requested-by-customer` too, with a `detail`.",
+    }),
     detail: z.string().optional(),
     placedAt: instant,
     settledAt: instant.optional().meta({ description: 'When it was confirmed or cancelled.' }),
@@ -52,12 +50,10 @@ export const auditTrailSchema = z
         version: z.int().min(1),
         id: z.string(),
         causation: z.string().meta({ description: 'Id of the message or request that caused it.' }),
-        actor: z
-          .string()
-          .meta({
-            description:
-              'Who caused it: `customer:ID`, `operator:ID`, `service:NAME`, or `unknown`. Customers read `operator:staff` for every operator.',
-          }),
+        actor: z.string().meta({
+          description:
+            'Who caused it: `customer:ID`, `operator:ID`, `service:NAME`, or `unknown`. Customers read `operator:staff` for every operator.',
+        }),
       }),
     ),
   })
