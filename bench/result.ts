@@ -37,6 +37,8 @@ export interface BenchmarkResult {
   /** When the figures were measured, in RFC 3339 format. */
   at: string;
   runs: number;
+  /** One or two sentences that are computed from the figures. docs/monolith-or-services.md shows them beside the claim. */
+  finding?: string;
   rows: BenchmarkRow[];
   headlines?: Headline[];
   /** Sides whose own figures stand in another benchmark: `'ours'`, or names of peers. The page shows only their ratios. */
