@@ -346,6 +346,24 @@ describe('the shop', () => {
     expect(Object.keys(await bed.settle())).toEqual(['provider-book-agrees']);
   });
 
+  test.each(['orders', 'notifications'])('a backlog that %s is working off is nothing to recover', async (late) => {
+    await open();
+    const restart = async (...down: string[]) => {
+      await bed.stop();
+      bed.down = down;
+      await bed.open();
+    };
+    await restart(late === 'orders' ? 'payments' : late);
+    await bed.place('waits', { mug: 1 });
+    await bed.clock.sleep(500);
+    if (late === 'orders') await restart(late);
+    await bed.clock.sleep(6_000);
+    const looking = recoverDatabases(bed.options({ dryRun: true }));
+    await bed.clock.sleep(1_000);
+    await restart();
+    expect(await looking).toMatchObject({ needed: false });
+  });
+
   test('a recovery of many batches that is interrupted keeps the service refused, and the next one goes on', async () => {
     await open();
     const putBack = bed.save('inventory');

@@ -253,6 +253,19 @@ describe('without the log', () => {
   });
 });
 
+test('a topic that the broker does not know holds the service only if that lasts', async () => {
+  await sellAndPublish(1);
+  const { topics } = bed.memory.log;
+  const topic = topics.get(TOPIC)!;
+  topics.delete(TOPIC);
+  await bed.clock.until(async () => (await gauge('store_unchecked')) === 1 || (await reasons()).length > 0, 11_000);
+  expect([(await sell()).status < 300, await reasons()]).toEqual([true, []]);
+  await bed.clock.sleep(7_000);
+  expect(await reasons()).toEqual(LOG_LOST);
+  topics.set(TOPIC, topic);
+  await bed.clock.until(async () => (await reasons()).length === 0);
+});
+
 test.each([
   ['all its records, while the service is idle', 0, () => bed.clock.sleep(11_000)],
   ['all its records, while no process runs', 0, () => restart()],

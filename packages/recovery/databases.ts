@@ -15,8 +15,27 @@ const IN_FLIGHT_MS = 5_000;
  * @throws the signal's reason · CodedError of a port
  */
 export async function recoverDatabases(options: RecoveryOptions): Promise<RecoveryReport> {
+  const { clock } = options.runtime;
+  const startedAt = clock.now();
+  let report = await recoverOnce(options, startedAt);
+  if (!options.dryRun || options.isAlone) return report;
+  // A backlog looks like damage, but running services work it off. So a dry run looks again for as long as it shrinks.
+  for (let before = Infinity, left = countBacklog(report); left > 0 && left < before; left = countBacklog(report)) {
+    before = left;
+    await clock.sleep(IN_FLIGHT_MS, options.signal);
+    report = await recoverOnce(options, startedAt);
+  }
+  return report;
+}
+
+/** Counts the repairs that running services may yet make needless. Beside a database that went back, there are none. */
+function countBacklog({ databases, counts, rebuilt }: RecoveryReport): number {
+  if (counts.compensated > 0 || databases.some(({ state }) => state !== 'current')) return 0;
+  return rebuilt.reduce((sum, { count }) => sum + count, counts.continued + counts['asked-again']);
+}
+
+async function recoverOnce(options: RecoveryOptions, startedAt: number): Promise<RecoveryReport> {
   const run = new Run(options);
-  const startedAt = options.runtime.clock.now();
   const databases = new Map(run.storing.map((service) => [service.name, new DatabaseRecovery(run, service)]));
   const all = [...databases.values()];
   for (const database of all) await database.takeBack();

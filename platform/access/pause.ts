@@ -1,4 +1,4 @@
-import { readFileSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
@@ -34,10 +34,13 @@ export function grantPauses(
     writeFileAtomically(grant, String(pid), 0o644);
     while (!signal.aborted && readPid(folder, REQUEST) === pid) await wait();
     if (signal.aborted) return;
+    removeIfAbandoned(folder);
     await services.resume();
     say('The services run again');
   };
   const run = async () => {
+    // No command can have asked this platform yet, and the pid of an old request may be another process's by now.
+    rmSync(path.join(folder, REQUEST), { force: true });
     for (rmSync(grant, { force: true }); !signal.aborted; await wait()) {
       const pid = readPid(folder, REQUEST);
       if (pid === undefined) continue;
@@ -75,6 +78,12 @@ export function requestPauses(folder: string, platformPid: number, signal: Abort
       if (!signal.aborted) await waitUntil(() => !isGranted(), 'start');
     },
   };
+}
+
+/** Removes the request of a command that has died, since another process may get its pid. */
+function removeIfAbandoned(folder: string): void {
+  const request = path.join(folder, REQUEST);
+  if (existsSync(request) && readPid(folder, REQUEST) === undefined) rmSync(request, { force: true });
 }
 
 /** Reads the pid in a file; undefined if there is no such file, or no such process. */

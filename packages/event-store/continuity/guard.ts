@@ -3,6 +3,7 @@ import type { Outbox } from '../outbox.ts';
 import { storeErrors, type EventStore } from '../port.ts';
 import { examine, type Agreed, type Examination, type ExaminedPorts } from './examine.ts';
 import { decideHold, isMismatch, prevailing, type Finding, type Hold, type OnLogMismatch } from './finding.ts';
+import { withPatience } from './patient-log.ts';
 import { Publications } from './publications.ts';
 import { logExamination, registerFindingMetrics } from './report.ts';
 
@@ -42,7 +43,7 @@ export class ContinuityGuard {
   #isRunning = false;
 
   constructor(ports: ExaminedPorts, runtime: ServiceRuntime, setting: OnLogMismatch) {
-    this.#ports = ports;
+    this.#ports = { ...ports, log: withPatience(ports.log, runtime.clock) };
     this.#runtime = runtime;
     this.#setting = setting;
     registerFindingMetrics(runtime.metrics, () => this.#finding);

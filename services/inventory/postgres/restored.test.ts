@@ -8,6 +8,7 @@ import { encodeCommand } from '@tradewind/contracts/codec.ts';
 import { commandQueues, exchanges } from '@tradewind/contracts/topology.ts';
 import { createService, type ServicePorts } from '@tradewind/declaration/runtime/create-service.ts';
 import { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';
+import { pinEventsTable } from '@tradewind/event-store/postgres/identify.ts';
 import { openPostgresEventStore } from '@tradewind/event-store/postgres/store.ts';
 import { recoverSystem } from '@tradewind/recovery/system/recover.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
@@ -130,6 +131,14 @@ test('a restore that leaves the connections open is noticed by the next append',
     insert into events select * from former where stream not like 'reservation-%'`);
   await inside.end();
   expect(await post('/products/tea/stock', { quantity: 1 })).toEqual({ status: 503, code: 'store-behind-log' });
+});
+
+test('a connection that a pooler has reset, and handed to an earlier release, can append', async () => {
+  const pooled = new pg.Client({ connectionString: database.url });
+  await pooled.connect();
+  await pinEventsTable(pooled);
+  await pooled.query('discard all');
+  await expect(pooled.query(`select begin_append('{}')`).finally(() => pooled.end())).resolves.toBeDefined();
 });
 
 test('a database without tables is behind its log', async () => {
