@@ -14,6 +14,9 @@ const LABELS: Record<Principal['authtype'], string> = {
   unknown: 'unknown',
 };
 
+/** The words with which `formatPrincipal` begins. */
+export const PRINCIPAL_KINDS: readonly string[] = Object.values(LABELS);
+
 /** Reads who caused a message. That is unknown if an earlier release wrote it, or a writer with other kinds of principal. */
 export function principalOf({ authtype, authid }: Partial<Principal>): Principal {
   if (authtype === undefined || !Object.hasOwn(LABELS, authtype)) return UNKNOWN;

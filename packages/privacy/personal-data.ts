@@ -36,7 +36,7 @@ export interface Personal {
   seal<Data>(message: Described<never>, data: Data): Promise<Data>;
   /** Opens values that have the personal fields of a message and their subjects, with one look at the key store at most. */
   open<Data>(message: Described<never>, all: Data[]): Promise<Data[]>;
-  /** Opens messages as they are stored or sent. */
+  /** Decrypts the sealed values of messages that are in their wire format. */
   openAll<Message extends WireMessage>(messages: Message[]): Promise<Message[]>;
   /** Returns the service's store with reads that open only stored responses, so that a load never waits for a key. */
   leaveSealed(store: EventStore): EventStore;

@@ -60,7 +60,7 @@ export class PersonalMessages {
     return after === data ? message : { ...message, data: after };
   }
 
-  /** Replaces the personal values of the messages that data of the runtime embeds, such as a receipt. */
+  /** Finds the messages inside a record of the runtime, such as a receipt, and replaces their personal values. */
   replaceEmbedded(data: unknown, replace: Replace, stream?: string): unknown {
     if (typeof data !== 'object' || data === null) return data;
     if ('type' in data && typeof data.type === 'string' && 'data' in data)

@@ -11,7 +11,7 @@ export interface RecoveryReport {
   sagas: SagaRepair[];
   /** What parts have made again from the events of other services. */
   rebuilt: Rebuilt[];
-  /** What nobody has any more, or a person must settle: the first 1,000. */
+  /** Data that is lost for good, and effects that a person must settle: the first 1,000. */
   losses: Loss[];
   counts: Record<SagaRepair['action'] | 'losses', number>;
 }

@@ -154,6 +154,8 @@ test.each([
   ['projections rebuild order-history', 'it has desk.stays'],
   ['parked show orders.saga 1', 'it has desk.booking, desk.view.stays.v1'],
   ['events tail --topic orders', 'it has desk'],
+  ['events tail --by olga', 'such as operator:olga'],
+  ['personal-data erase g-1 --confirm g-2', 'must repeat the id "g-1"'],
   ['orders list', "unknown command 'orders'"],
 ])('%s is refused in the names of the system', async (line, says) => {
   expect(await tradewind(line)).toMatchObject(refusal(says));

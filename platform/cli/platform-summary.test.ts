@@ -43,6 +43,12 @@ Not ready: payments.`,
   expect(formatPlatformSummary({ services: { orders: 'ready' } }, NOW)).toMatch(/\n\nEvery service is ready\.$/);
 });
 
+test('advice follows the time for which a service has been unready', () => {
+  const missing = [{ reason: 'store-behind-log: run tradewind recover', since: '2026-03-01T02:59:20Z' }];
+  const processes = [{ process: 'platform', service: 'inventory', ...idle, ready: false, missing }];
+  expect(formatPlatformSummary({ processes }, NOW)).toContain('store-behind-log for 40 s: run tradewind recover');
+});
+
 test('a process with several services has a line for each; waiting callers, open breakers and ejected replicas are told', () => {
   const processes: ServiceProcessReport[] = [
     {

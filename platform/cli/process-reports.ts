@@ -61,7 +61,13 @@ function toRow(report: { process: string; service: string } & ServiceReport, now
 
 function formatState({ ready, missing }: ServiceReport, now: number): string {
   if (ready) return 'ready';
-  return missing.map(({ reason, since }) => `${reason} for ${formatAge(now - Date.parse(since))}`).join(', ');
+  return missing.map(({ reason, since }) => formatReason(reason, now - Date.parse(since))).join(', ');
+}
+
+/** A reason may end in advice after a colon. The age then comes before the advice. */
+function formatReason(reason: string, ageMs: number): string {
+  const [code, ...advice] = reason.split(': ');
+  return [`${code} for ${formatAge(ageMs)}`, ...advice].join(': ');
 }
 
 function formatConnections({ connections }: ServiceReport): string {

@@ -179,7 +179,7 @@ export class GuardedService {
       this.guard.session ? handle(input) : this.guard.admit().then(() => handle(input), onRefusal);
   }
 
-  /** Keeps something running while it is wanted. By default a consumer stays through a short check, as through an outage. */
+  /** Pauses and resumes background work as `isWanted` changes. By default only a mismatch pauses it, not a pending check. */
   #follow(running: Reopenable<Stoppable>, isWanted = () => !isMismatch(this.guard.hold)): Stoppable {
     const follow = () => (isWanted() ? running.resume() : running.pause());
     const unwatch = this.guard.watch(follow);

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Mismatch } from './compare.ts';
 
-/** What a look at a store and its log has shown. */
+/** The result of comparing a store with its log. */
 export type Finding =
   | { type: 'agreement' }
   | Mismatch

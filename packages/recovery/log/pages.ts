@@ -5,7 +5,7 @@ const PAGE_SIZE = 1_000;
 
 export type StoredEvent = Awaited<ReturnType<EventStore['readAll']>>[number];
 
-/** What long work needs to be watched and stopped. */
+/** The abort signal and the progress callback of a long read. */
 export interface Watch {
   signal?: AbortSignal | undefined;
   /** Called with the size of each page that was read. */

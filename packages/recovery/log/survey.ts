@@ -68,7 +68,7 @@ export async function surveyTopic(publisher: Publisher, watch: Watch, maxStreams
   return { exists: actual > 0, unfinished: mark?.done === false, partitions, damaged, newest };
 }
 
-/** What the passes of a survey share. */
+/** The state that all passes of one comparison of a store with its topic share. */
 interface Comparison extends Pick<TopicSurvey, 'partitions' | 'newest'> {
   /** The position of the last event that is compared. */
   until: number;

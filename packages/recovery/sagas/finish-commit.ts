@@ -51,7 +51,7 @@ function missingEnd({ journal }: SagaKind, { id, state }: LoadedSaga): JournalEn
   return isDone && outcome ? journal.write(engine.SagaEnded({ outcome }), id) : [];
 }
 
-/** Returns the announcements of the stream's last commit that the stream lacks. */
+/** Returns the contract's events, such as `Confirmed`, that belong to the saga's last commit and that its stream lacks. */
 function missingAnnouncements({ definition, journal, parts }: SagaKind, history: Moment[]): JournalEntry[] {
   const cause = history.at(-1)?.event.causationid;
   // A lost saga has only a part of its input, and has announced what that allows.

@@ -3,7 +3,7 @@ import type { SagaDefinition } from '@tradewind/sagas/definition.ts';
 import { answersTo } from '@tradewind/sagas/needs.ts';
 import { wasSent, type Trace } from './trace.ts';
 
-/** What to do about a saga that its store does not have, and whose commands were sent. */
+/** The plan for a lost saga: one that has sent commands, and is missing from its store. */
 export type LostSagaPlan =
   /** The saga was confirmed, may have been, or undoes nothing. A person must settle its `steps`. */
   | { type: 'report'; why: string; steps: string[] }
@@ -11,7 +11,7 @@ export type LostSagaPlan =
   | { type: 'compensate'; sent: string[]; unseen: string[] };
 
 /**
- * Decides whether the effects of a lost saga are undone. They are, if nobody can have seen the saga confirmed in the log.
+ * Decides whether a lost saga is compensated. If its confirmation may have been published, it is only reported.
  * @param logCompleteFrom the time from which the log has all that the saga's service has published.
  */
 export function planLostSaga({ plan, steps }: SagaDefinition, traces: Trace[], logCompleteFrom: number): LostSagaPlan {

@@ -24,7 +24,7 @@ export interface Evidence {
   lostSteps: string[];
 }
 
-/** Whether the saga itself has sent the command behind a trace. */
+/** Whether a trace is a command of the saga or an answer to one, and not an event that only names the saga. */
 export function wasSent({ commandId }: Trace): boolean {
   return commandId !== undefined;
 }

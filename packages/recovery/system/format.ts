@@ -30,11 +30,8 @@ export function formatReport(report: SystemReport): string[] {
     ),
     ...section('Consumers', report.consumers.map(describeConsumer)),
     ...section('Sagas', firstOf(repaired, counts.compensated + counts.continued + counts['asked-again'])),
-    ...section('Lost, or for a person to settle', [
-      ...firstOf(lost, counts.losses),
-      ...changed.flatMap(describeUnknown),
-    ]),
-    ...section('Notes', notesOf(report)),
+    ...section('Lost, or for a person to settle', firstOf(lost, counts.losses)),
+    ...section('Notes', [...changed.flatMap(describeUnknown), ...notesOf(report)]),
     ...(needed && !dryRun ? ['Next: `tradewind ledger check --wait 60s`.'] : []),
   ];
 }
@@ -46,23 +43,25 @@ function notesOf({ notes, complete, held, replaced, databases, dryRun }: SystemR
     ...notes,
     ...replaced.map(
       ({ service, at }) =>
-        `The database of ${service} was last replaced at ${at}. If that lost writes which were not published yet, they have left no trace.`,
+        `The database of ${service} was last replaced at ${at}. If it had unpublished writes then, they are lost and cannot be listed.`,
     ),
     ...(complete ? [] : ['So much is missing that the figures of a dry run are lower bounds.']),
-    ...(released.length > 0 ? [`${dryRun ? 'Would take' : 'Taking'} writes again: ${released.join(', ')}.`] : []),
+    ...(released.length > 0
+      ? [`These services ${dryRun ? 'would take' : 'take'} writes again: ${released.join(', ')}.`]
+      : []),
     ...stillHeld.map((service) => `${service} takes no write until you run \`tradewind recover --accept-loss\`.`),
   ];
 }
 
 function describeDatabase({ service, since, recovered: { events, answers } }: DatabaseReport): string {
-  const was = since === undefined ? 'it had none' : `its newest was of ${since}`;
+  const was = since === undefined ? 'the database had no event' : `the database had events up to ${since}`;
   return `${service}: ${number(events)} events and ${number(answers)} idempotency keys from the log; ${was}`;
 }
 
 function describeUnknown({ service, knownUntil }: DatabaseReport): string[] {
   return knownUntil === undefined
     ? []
-    : [`${service}: a write after ${knownUntil} that was never published has left no trace`];
+    : [`The log has the writes of ${service} up to ${knownUntil}. Later ones, if any, are lost and cannot be listed.`];
 }
 
 function describeTopic({ topic, missing, published, replaced }: TopicReport, dryRun: boolean): string {

@@ -6,7 +6,7 @@ import { needsRefill, type TopicSurvey } from '../log/survey.ts';
 import type { DatabaseReport } from '../report.ts';
 import type { ConsumerReport, SystemReport, TopicReport } from './report.ts';
 
-/** What a look at a system has found. */
+/** The result of comparing a system's databases with its log. */
 export interface Findings {
   now: number;
   databases: DatabaseReport[];
@@ -24,7 +24,7 @@ export interface Findings {
 /** What is to happen to one consumer group. */
 export interface ConsumerPlan {
   consumer: GroupConsumer;
-  /** Whether the consumer forgets all, because its stored positions mean nothing. */
+  /** Whether the consumer is built again from the start of the log, because its stored offsets are no longer valid. */
   rebuilds: boolean;
   /** Where its group goes in each topic, if it keeps no positions of its own. */
   rewinds: Rewind[];

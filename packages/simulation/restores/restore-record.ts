@@ -11,7 +11,7 @@ export interface KeyedCommit {
   eventIds: string[];
 }
 
-/** What a run of the scenario `restores` knows of its losses, and the services do not. */
+/** Records the data that the scenario `restores` has removed, so that the recovery can be judged against it. */
 export class RestoreRecord {
   /** The events that restores have taken out of the stores. */
   readonly removed: { service: string; event: Envelope; wasPublished: boolean }[] = [];
@@ -26,7 +26,7 @@ export class RestoreRecord {
   recoveries = 0;
   /** The number of disasters that have begun, and are not recovered yet. */
   open = 0;
-  /** Ends when the latest disaster is recovered. The next one waits for that. */
+  /** Resolves when the recovery from the latest restore or lost log has ended. The next such fault waits for it. */
   lastRecovery: Promise<void> = Promise.resolve();
   readonly #identities = new Map<string, MemoryIdentity>();
 

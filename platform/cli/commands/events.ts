@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { escapeControls } from '@tradewind/access/escape-controls.ts';
 import type { Log, LogRecord } from '@tradewind/log/port.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
-import { formatPrincipal } from '@tradewind/messages/principal.ts';
+import { formatPrincipal, PRINCIPAL_KINDS } from '@tradewind/messages/principal.ts';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { withBrokers } from '../brokers.ts';
 import { addCommandGroup, addCommand } from '../command-help.ts';
@@ -77,6 +77,7 @@ function tail(parent: Command, context: CommandContext, filters: readonly EventF
     .option(
       '--by <who>',
       'show only events that this caller caused, such as operator:olga, or any of a kind: operator, customer, system',
+      parseCaller,
     )
     .addOption(
       new Option('-n, --lines <n>', 'number of past events to print')
@@ -171,6 +172,13 @@ function parseCondition(text: string, before: Condition[] = []): Condition[] {
   const [, field, value = ''] = /^([^=]+)=(.*)$/s.exec(text) ?? [];
   if (field === undefined) throw new InvalidArgumentError('Write it as FIELD=VALUE.');
   return [...before, { field, value }];
+}
+
+function parseCaller(text: string): string {
+  if (PRINCIPAL_KINDS.some((kind) => `${text}:`.startsWith(`${kind}:`))) return text;
+  throw new InvalidArgumentError(
+    `Write KIND or KIND:ID, such as operator:olga. The kinds are ${PRINCIPAL_KINDS.join(', ')}.`,
+  );
 }
 
 function createFilter(options: Options, own: readonly EventFilter[]): (record: LogRecord) => boolean {

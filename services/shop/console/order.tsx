@@ -18,7 +18,12 @@ export function OrderState({ order: { status, saga, reason } }: { order: Order }
   return (
     <Badge tone={TONES[status] ?? 'busy'}>
       {status === 'placed' ? (saga ?? status) : status}
-      {reason === undefined ? '' : `: ${reason}`}
+      {reason === undefined ? '' : `: ${nameReason(reason)}`}
     </Badge>
   );
+}
+
+/** An operator's cancellation has the reason `requested-by-customer` too. The order's events say who asked. */
+function nameReason(reason: string): string {
+  return reason === 'requested-by-customer' ? 'on request' : reason;
 }

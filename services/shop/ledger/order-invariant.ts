@@ -6,7 +6,7 @@ export interface OrderInvariant extends Pick<Finding, 'name' | 'says' | 'kind' |
   judge(order: LedgerOrder, report: Report): void;
 }
 
-/** Takes what one invariant finds of one order. */
+/** Collects the counts and breaches of one invariant for one order. */
 export interface Report {
   readonly orderId: string;
   count(what: 'judged' | 'inFlight', times?: number): void;

@@ -60,7 +60,7 @@ async function readHistoryProgress({ orderHistory, orders, context }: Reading): 
   return { positions, parked };
 }
 
-/** Makes the orders due that have new rows, and forgets what the last check saw of all that are due. */
+/** Marks the orders that have new rows to be judged again. The rows of all marked orders are then read anew. */
 async function prepareContinued(
   { orders, orderHistory, notifications, provider }: Reading,
   since: number,

@@ -44,7 +44,7 @@ export function restoreKeys(parent: Command, context: CommandContext): void {
     const counts = await withKeyStore(command, context, 'write', (store, show) => restore(store, file, show));
     const lines = [
       `Read ${formatCounts(counts)}; ${formatCount(counts.leftOut, 'key')} of erased people left out.`,
-      'Services repeat later erasures from their own records when they run. `tradewind ledger check` then names each person whose key is missing.',
+      'Running services apply the erasures that are newer than this file. `tradewind ledger check` names each person whose key is still missing.',
     ];
     writeResult(context, json, { file, ...counts }, () => lines.join('\n'));
   });

@@ -50,7 +50,7 @@ function erasePerson(parent: Command, context: CommandContext): void {
   addCommand(parent, 'erase <id>', {
     summary: "destroy a person's key, so that the sealed data can never be read again",
     description:
-      "Destroys a person's key for ever, records who did it, and lists what is not erased by that. It can be repeated. The id stays erased: what is written for it later is dropped.",
+      "Destroys a person's key for ever, records who did it, and lists what is not erased by that. It can be repeated. The id stays erased: personal values that are written for it later become the placeholder.",
     examples: ['personal-data erase c-17 --dry-run', 'personal-data erase c-17 --confirm c-17'],
     exits: {
       0: 'all marked fields of the person are erased; with --dry-run, they would be',
@@ -62,10 +62,7 @@ function erasePerson(parent: Command, context: CommandContext): void {
     .option('--confirm <id>', 'the same id again: an erasure cannot be undone')
     .action((subject: string, options: { dryRun?: true; confirm?: string; json?: true }, command: Command) => {
       const { dryRun = false, confirm, json } = options;
-      if (!dryRun && confirm !== subject)
-        throw new UserError(
-          'an erasure cannot be undone: see what it does with --dry-run, then give the same id again as --confirm',
-        );
+      if (!dryRun) requireConfirmation(subject, confirm);
       return withApi(command, context, async (api) => {
         const holdings = await findHoldings(api, subject, context);
         const erasure = dryRun ? erasureIn(holdings) : await erase(api, subject, holdings);
@@ -74,6 +71,15 @@ function erasePerson(parent: Command, context: CommandContext): void {
         if (report.notErased.length > 0) context.exit(1);
       });
     });
+}
+
+function requireConfirmation(subject: string, confirm: string | undefined): void {
+  if (confirm === undefined)
+    throw new UserError(
+      'an erasure cannot be undone: see what it does with --dry-run, then give the same id again as --confirm',
+    );
+  if (confirm !== subject)
+    throw new UserError(`--confirm must repeat the id ${JSON.stringify(subject)}; nothing was erased`);
 }
 
 /** @throws UserError if nothing names the person, so that a mistyped id is not erased for ever. */

@@ -38,12 +38,13 @@ export function recover(program: Command, context: CommandContext): void {
   addCommand(program, 'recover [file]', {
     summary: 'repair the platform after a database or the log was put back or lost',
     description:
-      'Brings each database up to date from the log, fills a lost log from the databases, and sends consumers back. It first only looks, and changes nothing if all is well. ' +
-      'Otherwise it stops all services, repairs, and starts them again. It also works on the data folder of a stopped platform; the file then declares its system, as for `start`.',
+      'Brings each database up to date from the log, fills a lost log from the databases, and rewinds consumers. It first compares them, and changes nothing if they agree. ' +
+      'Otherwise it stops all services, repairs, and starts them again. It also works on the data folder of a stopped platform; [file] is then your system.ts, as for `start`.',
     examples: ['recover --dry-run', 'recover', 'recover --rewind orders'],
     exits: {
       0: 'there was nothing to recover, or all is recovered',
-      1: 'all that can be is recovered, but something is lost or needs a person',
+      1: 'nothing more can be recovered, but something is lost or needs a person',
+      2: 'it was refused or failed, and nothing changed; one line says why',
       [NOT_DONE]:
         'there is something to recover, and nothing changed: a dry run, or the services must be stopped first',
       4: 'it failed midway; run it again, and it goes on',
@@ -52,8 +53,11 @@ export function recover(program: Command, context: CommandContext): void {
   })
     .option('--dry-run', 'only say what it would do; the services go on')
     .option('--accept-loss', 'let a service go on although the log no longer has events that its database lacks')
-    .option('--rewind <service...>', 'send the consumers of these services back and rebuild their views, in any case')
-    .option('--services-stopped', 'with --topology environment, where this command cannot stop them: no service runs')
+    .option(
+      '--rewind <service...>',
+      'rewind the consumers of these services and rebuild their views, even if all agrees',
+    )
+    .option('--services-stopped', 'confirm that you have stopped all services; only for --topology environment')
     .action(async (file: string | undefined, options: Options, command: Command) => {
       const site = await findSite(command, context, { file, servicesStopped: options.servicesStopped });
       if ('cluster' in site) return recoverInCluster(site.cluster, options, context);
@@ -105,8 +109,9 @@ async function recoverAt(
     writeResult(context, json, report, () => formatReport(report).map(escapeControls).join('\n'));
     context.exit(dryRun && report.needed ? NOT_DONE : Number(needsPerson(report)));
   } catch (error) {
-    if (signal.aborted) return context.exit(INTERRUPTED);
-    throw explain(error, progress.hasBegun);
+    if (!signal.aborted) throw explain(error, progress.hasBegun);
+    if (progress.hasBegun) context.err('The recovery is not finished. Run it again, and it goes on.');
+    context.exit(INTERRUPTED);
   } finally {
     if (progress.isPaused) await services?.resume();
   }
