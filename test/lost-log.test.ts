@@ -78,6 +78,19 @@ describe('an inn with bookings', () => {
     expect(await lastPosition(store!)).toBe(bed.memory.of('rooms').store.events.at(-1)?.position);
   });
 
+  test('is left alone if the events of a stream have different keys, and gets those back too', async () => {
+    const [last] = bed.stored('rooms').slice(-1) as [Envelope];
+    const events = [...'abcdefgh'].map((key) => ({ ...last, id: key, type: 'note.v1', partitionkey: key }));
+    await bed.replica('rooms').ports.store?.append([{ stream: 'notes', expected: 0, events }]);
+    await bed.clock.until(() => bed.memory.of('rooms').store.waitingEvents().length === 0);
+    const ids = await idsOf(ROOMS);
+    expect(await recover()).toMatchObject({ needed: false });
+    await bed.stop();
+    await loseLog();
+    await recover();
+    expect([await idsOf(ROOMS), (await recover()).needed]).toEqual([ids, false]);
+  });
+
   test('gets a lost log back as it was, and no saga acts twice; a dry run only says so', async () => {
     await bed.stop();
     const [ids, stored] = [await idsOf(ROOMS), bed.stored('bookings').length];

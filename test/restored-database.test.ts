@@ -4,7 +4,7 @@ import { post } from '@tradewind/declaration/routes/post.ts';
 import { get } from '@tradewind/declaration/routes/route.ts';
 import type { SettingValues } from '@tradewind/declaration/runtime/create-service.ts';
 import { service } from '@tradewind/declaration/service.ts';
-import { beginRecovery, endRecovery } from '@tradewind/event-store/continuity/recovery.ts';
+import { beginRecovery, endRecovery, findMismatch } from '@tradewind/event-store/continuity/recovery.ts';
 import { memoryContinuity, MemoryIdentity } from '@tradewind/event-store/memory/continuity.ts';
 import { logErrors, type Log } from '@tradewind/log/port.ts';
 import { unreadableRecord } from '@tradewind/log/unreadable.ts';
@@ -251,6 +251,20 @@ describe('without the log', () => {
     await sellAndPublish(1);
     expect([await reasons(), await gauge('store_unchecked')]).toEqual([[], 1]);
   });
+});
+
+test('a check reads only a few partitions at once, however many there are', async () => {
+  const { store, log } = replica.ports;
+  const reading = { now: 0, most: 0, all: 0 };
+  const ends = async () => Array.from({ length: 256 }, (_, partition) => ({ partition, first: 0, next: 1 }));
+  const read = async () => {
+    Object.assign(reading, { most: Math.max(reading.most, ++reading.now), all: reading.all + 1 });
+    await bed.clock.sleep(1);
+    reading.now -= 1;
+    return [];
+  };
+  await findMismatch({ service: 'seats', store: store!, log: { ...log!, ends, read } });
+  expect(reading).toEqual({ now: 0, most: 4, all: 256 });
 });
 
 test('a topic that the broker does not know holds the service only if that lasts', async () => {

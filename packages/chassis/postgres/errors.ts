@@ -4,6 +4,9 @@ import pg from 'pg';
 /** SQLSTATE classes of permanent errors: data exception, integrity violation, syntax or access rule, program limit. */
 const PERMANENT_ERROR_CLASSES = new Set(['22', '23', '42', '54']);
 
+/** SQLSTATE classes of errors that pass: connection, resources, and a statement that was cancelled or ended. */
+const MOMENTARY_ERROR_CLASSES = new Set(['08', '53', '57']);
+
 /** Returns the code of an error from the server. Do not match its message: the server may translate it. */
 export function sqlstate(error: unknown): string | undefined {
   return error instanceof pg.DatabaseError ? error.code : undefined;
@@ -12,6 +15,12 @@ export function sqlstate(error: unknown): string | undefined {
 /** Whether the server refused the statement itself, so that no retry helps. */
 export function isPermanent(error: unknown): boolean {
   return PERMANENT_ERROR_CLASSES.has(sqlstate(error)?.slice(0, 2) ?? '');
+}
+
+/** Whether the server does not offer a function to this user, rather than failed for the moment. */
+export function isNotOffered(error: unknown): boolean {
+  const code = sqlstate(error);
+  return code !== undefined && !MOMENTARY_ERROR_CLASSES.has(code.slice(0, 2));
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { Connection } from './connection.ts';
-import { sqlstate } from './errors.ts';
+import { isNotOffered } from './errors.ts';
 
 /** A server that is no standby. */
 export interface Primary {
@@ -40,7 +40,7 @@ async function readTimeline(connection: Connection): Promise<number> {
     const { rows } = await connection.query<{ file: string }>('select pg_walfile_name(pg_current_wal_lsn()) as file');
     return Number.parseInt(rows[0]?.file.slice(0, 8) ?? '0', 16);
   } catch (error) {
-    if (sqlstate(error) === undefined) throw error;
+    if (!isNotOffered(error)) throw error;
     return 0; // Some managed servers refuse these functions.
   }
 }

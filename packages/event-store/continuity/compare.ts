@@ -24,6 +24,8 @@ const TAIL = 32;
 const PAGE = 1_000;
 /** The most records that are read after a mark. A gap begins within seconds of it, however old the checkpoint is. */
 const MAX_SCANNED = 20_000;
+/** This many partitions are read at once, so that the memory of a check does not grow with their number. */
+const WIDTH = 4;
 /** Versions are 32-bit integers. */
 const MAX_VERSION = 2 ** 31 - 1;
 
@@ -45,7 +47,7 @@ export async function compare(both: StoreAndLog, checkpoint: Checkpoint, thoroug
   const partitions = await listPartitions(both);
   const gone = checkpoint.marks?.find((mark) => !partitions.some(({ partition }) => partition === mark.partition));
   if (gone) return { type: 'log-behind-store', detail: `the log has no partition ${topic}/${gone.partition}` };
-  const results = await Promise.all(partitions.map((ends) => comparePartition(both, ends, checkpoint, thorough)));
+  const results = await mapPartitions(partitions, (ends) => comparePartition(both, ends, checkpoint, thorough));
   const marks = results.flatMap((each) => (each.type === 'agreement' ? each.marks : []));
   return results.find(({ type }) => type !== 'agreement') ?? { type: 'agreement', marks };
 }
@@ -62,10 +64,10 @@ export async function findLostMarks(both: StoreAndLog, marks: Mark[]): Promise<M
 
 /** Marks the last record of each partition, without comparing anything. */
 export async function markEnds(both: Omit<StoreAndLog, 'store'>): Promise<Mark[]> {
-  const lasts = (await listPartitions(both)).map(({ partition, first, next }) =>
-    readRange(both, partition, Math.max(first, next - TAIL), next),
+  const lasts = await mapPartitions(await listPartitions(both), async ({ partition, first, next }) =>
+    (await readRange(both, partition, Math.max(first, next - TAIL), next)).slice(-1).map(toMark),
   );
-  return (await Promise.all(lasts)).flatMap((records) => records.slice(-1).map(toMark));
+  return lasts.flat();
 }
 
 /** Looks up those of the envelopes that are the service's events. */
@@ -91,6 +93,13 @@ async function listPartitions({ service, log }: Omit<StoreAndLog, 'store'>): Pro
     if (logErrors.is(error, 'topic-unknown')) return [];
     throw error;
   }
+}
+
+async function mapPartitions<T>(partitions: PartitionEnds[], read: (ends: PartitionEnds) => Promise<T>): Promise<T[]> {
+  const results: T[] = [];
+  for (let at = 0; at < partitions.length; at += WIDTH)
+    results.push(...(await Promise.all(partitions.slice(at, at + WIDTH).map(read))));
+  return results;
 }
 
 async function comparePartition(
@@ -149,7 +158,7 @@ async function scan(both: StoreAndLog, { partition, first, next }: PartitionEnds
   return undefined;
 }
 
-/** Reads the records from one offset to before another. The log ends a read early if its records are large. */
+/** Reads the records from one offset to before another, without their data. The log ends a read early if its records are large. */
 async function readRange(
   { service, log }: Omit<StoreAndLog, 'store'>,
   partition: number,
@@ -159,10 +168,14 @@ async function readRange(
   const records: LogRecord[] = [];
   for (let at = from; at < before;) {
     const page = await log.read(topicOf(service), partition, at, Math.min(PAGE, before - at));
-    records.push(...page.filter(({ offset }) => offset < before));
+    records.push(...page.filter(({ offset }) => offset < before).map(withoutData));
     at = (page.at(-1)?.offset ?? before) + 1;
   }
   return records;
+}
+
+function withoutData(record: LogRecord): LogRecord {
+  return { ...record, envelope: { ...record.envelope, data: null } };
 }
 
 function envelopesOf(records: LogRecord[]): Envelope[] {

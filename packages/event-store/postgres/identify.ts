@@ -1,5 +1,5 @@
 import type { Connection } from '@tradewind/chassis/postgres/connection.ts';
-import { sqlstate } from '@tradewind/chassis/postgres/errors.ts';
+import { isNotOffered } from '@tradewind/chassis/postgres/errors.ts';
 import { readPrimary } from '@tradewind/chassis/postgres/primary.ts';
 import type { DatabaseIdentity } from '../continuity/port.ts';
 
@@ -38,7 +38,7 @@ async function readSystemIdentifier(connection: Connection): Promise<string | un
     );
     return rows[0]?.id;
   } catch (error) {
-    if (sqlstate(error) === undefined) throw error;
+    if (!isNotOffered(error)) throw error;
     return undefined; // Some managed servers refuse this function.
   }
 }

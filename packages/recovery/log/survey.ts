@@ -3,6 +3,7 @@ import type { Outbox } from '@tradewind/event-store/outbox.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import { partitionForKey } from '@tradewind/log/partition.ts';
 import type { Log, LogRecord, PartitionEnds } from '@tradewind/log/port.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { PARTITIONS, topicOf } from '@tradewind/messages/names.ts';
 import { extendRun, PartitionDamage, type LoggedRun } from './damage.ts';
 import { endsOf, lastPosition, partitionPages, storePages, type StoredEvent, type Watch } from './pages.ts';
@@ -85,7 +86,7 @@ async function compareStreams(
   const { service, store, log } = publisher;
   const topic = topicOf(service);
   const waiting = await readWaiting(store, isMine);
-  const runs = await readRuns(publisher, await endsOf(log, topic), isMine, watch);
+  const runOf = await readRuns(publisher, await endsOf(log, topic), isMine, watch);
   // This is read last, since retention may delete records while the log is read.
   const retained = await readRetention(log, topic, emptied);
   const judge = ({ position, event }: StoredEvent) => {
@@ -93,7 +94,7 @@ async function compareStreams(
     const damage = damages.get(partition) ?? new PartitionDamage(partition, retained.get(partition));
     const waits = Number(event.streamversion) >= (waiting.get(event.subject) ?? Infinity);
     damages.set(partition, damage);
-    damage.see(position, event, runs.get(event.subject), waits);
+    damage.see(position, event, runOf(event), waits);
     if (!waits && position > newest.position) Object.assign(newest, { position, time: Date.parse(event.time) });
   };
   for await (const page of storePages(store, { until }, watch))
@@ -121,20 +122,33 @@ async function readWaiting(outbox: Outbox, isMine: (stream: string) => boolean):
   return waiting;
 }
 
+/** @returns a function that gives what the log has of an event's stream. */
 async function readRuns(
   { service, log }: Publisher,
   ends: PartitionEnds[],
   isMine: (stream: string) => boolean,
   watch: Watch,
-): Promise<Map<string, LoggedRun>> {
-  const runs = new Map<string, LoggedRun>();
-  const add = ({ envelope }: LogRecord) => {
-    const { subject, streamversion } = envelope;
-    if (streamversion !== undefined && isMine(subject)) runs.set(subject, extendRun(runs.get(subject), streamversion));
+): Promise<(event: Envelope) => LoggedRun | undefined> {
+  const readAll = async (see: (stream: string, version: number, partition: number) => void) => {
+    const add = ({ envelope: { subject, streamversion }, partition }: LogRecord) =>
+      streamversion !== undefined && isMine(subject) && see(subject, streamversion, partition);
+    for (const each of ends)
+      for await (const page of partitionPages(log, topicOf(service), each, watch)) page.forEach(add);
   };
-  for (const each of ends)
-    for await (const page of partitionPages(log, topicOf(service), each, watch)) page.forEach(add);
-  return runs;
+  const runs = new Map<string, LoggedRun & { partition: number }>();
+  // A stream whose events have different keys has no order in the log, so each of its versions is looked up by itself.
+  const scattered = new Map<string, Set<number>>();
+  await readAll((stream, version, partition) => {
+    const run = runs.get(stream);
+    if (run && run.partition !== partition) scattered.set(stream, new Set());
+    else runs.set(stream, { ...extendRun(run, version), partition });
+  });
+  if (scattered.size > 0) await readAll((stream, version) => scattered.get(stream)?.add(version));
+  return ({ subject, streamversion = 0 }) => {
+    const versions = scattered.get(subject);
+    if (!versions) return runs.get(subject);
+    return versions.has(streamversion) ? extendRun(undefined, streamversion) : undefined;
+  };
 }
 
 /** Reads when the first record was appended, for each partition of which retention has deleted earlier ones. */

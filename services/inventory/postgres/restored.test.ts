@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { createServiceHandler } from '@tradewind/chassis/http/handler.ts';
 import type { Handler } from '@tradewind/chassis/http/raw.ts';
+import type { Connection } from '@tradewind/chassis/postgres/connection.ts';
 import type { Service } from '@tradewind/chassis/service.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
@@ -8,7 +9,7 @@ import { encodeCommand } from '@tradewind/contracts/codec.ts';
 import { commandQueues, exchanges } from '@tradewind/contracts/topology.ts';
 import { createService, type ServicePorts } from '@tradewind/declaration/runtime/create-service.ts';
 import { SystemMemory } from '@tradewind/declaration/runtime/memory-ports.ts';
-import { pinEventsTable } from '@tradewind/event-store/postgres/identify.ts';
+import { identify, pinEventsTable } from '@tradewind/event-store/postgres/identify.ts';
 import { openPostgresEventStore } from '@tradewind/event-store/postgres/store.ts';
 import { recoverSystem } from '@tradewind/recovery/system/recover.ts';
 import type { Tasks } from '@tradewind/tasks/port.ts';
@@ -140,6 +141,18 @@ test('a connection that a pooler has reset, and handed to an earlier release, ca
   await pooled.query('discard all');
   await expect(pooled.query(`select begin_append('{}')`).finally(() => pooled.end())).resolves.toBeDefined();
 });
+
+test.each(['pg_walfile_name', 'pg_control_system'])(
+  'a timeout of %s does not make a database another',
+  async (slow) => {
+    const client = new pg.Client({ connectionString: database.url });
+    await client.connect();
+    const query = (text: string) =>
+      client.query(text.includes(slow) ? 'set local statement_timeout = 1; select pg_sleep(60)' : text);
+    const identifying = identify({ query } as Connection).finally(() => client.end());
+    await expect(identifying).rejects.toMatchObject({ code: '57014' });
+  },
+);
 
 test('a database without tables is behind its log', async () => {
   await order(1);
