@@ -19,7 +19,7 @@ interface Sizes {
   small: number;
   large: number;
 }
-type Runs = Record<'small' | 'large' | 'saving' | 'continued', CheckRun> & { stateMegabytes: number };
+type Runs = Record<'stateless' | 'small' | 'large' | 'continued', CheckRun> & { stateMegabytes: number };
 
 /** Measures how the memory and the time of `ledger check` grow with the orders, and what a continued check costs. */
 export const ledger: Benchmark = async ({ short, say }) => {
@@ -55,14 +55,15 @@ async function measure(folder: string, { placed, small, large }: Sizes, say: (li
     await orders.prepare();
     await check(); // This fills the cache of compiled code, which the images have too.
     await orders.growTo(small, HOUR_MS);
-    const ofSmall = await check();
+    const [stateless, ofSmall] = [await check(), await check('--state', `${state}-of-small`)];
+    say(`Copying up to ${count(placed * large)} orders, and checking them`);
     await orders.growTo(large, HOUR_MS);
-    const [ofLarge, saving] = [await check(), await check('--state', state)];
+    const ofLarge = await check('--state', state);
     await orders.growTo(large + 1, 0);
     const continued = await check('--state', state);
     if (continued.result.reading?.kind !== 'continued') throw new Error('the check did not go on from the last one');
     await expectDamageFound(orders, () => runCheck(folder, server, ['--state', state]));
-    return { small: ofSmall, large: ofLarge, saving, continued, stateMegabytes: statSync(state).size / 2 ** 20 };
+    return { stateless, small: ofSmall, large: ofLarge, continued, stateMegabytes: statSync(state).size / 2 ** 20 };
   } finally {
     await host.close();
   }
@@ -84,26 +85,26 @@ async function expectDamageFound(orders: Multiplier, check: () => Promise<CheckR
     throw new Error('the ledger did not find the payment that was deleted');
 }
 
-function describe({ placed, ...copies }: Sizes, { small, large, saving, continued, stateMegabytes }: Runs) {
+function describe({ placed, ...copies }: Sizes, { stateless, small, large, continued, stateMegabytes }: Runs) {
   const [few, many] = [`${count(placed * copies.small)} orders`, `${count(placed * copies.large)} orders`];
   const times = copies.large / copies.small;
   const atMost = (what: string, unit: string, value: number, most: number): BenchmarkRow =>
     row({ what, unit, better: 'lower', ours: [value], goal: { atMost: most } });
   const checks: [string, CheckRun][] = [
+    [`${few}, without a state file`, stateless],
     [few, small],
     [many, large],
-    [`${many}, writing a state file`, saving],
     [`${count(placed)} more, continued`, continued],
   ];
   return {
     title: 'The ledger at two sizes',
     method:
       `${count(placed)} orders are placed on the embedded platform, which then stops. SQL copies their events, records, responses and rows under new ids of orders, customers and products, until there are ${few}, and then ${many}. ` +
-      '`tradewind ledger check` runs in a process of its own, with the heap limits that Node takes in a container of 256 MiB, and must find that the ledger holds for all of them. ' +
+      '`tradewind ledger check --state FILE` runs once at each size, with a new file and in a process of its own, with the heap limits that Node takes in a container of 256 MiB. It must find that the ledger holds for all of them. ' +
       'Memory is its peak resident set; CPU time is that of the command, with its start, and of PostgreSQL. At the end one payment of a further copy is deleted, which the next check must report.',
     runs: 1,
     rows: [
-      atMost(`peak memory at ${many}`, 'MB', Math.max(large.megabytes, saving.megabytes), 256),
+      atMost(`peak memory at ${many}`, 'MB', large.megabytes, 256),
       atMost(`peak memory, ${many} beside ${few}`, '%', (100 * large.megabytes) / small.megabytes, 120),
       atMost(
         `CPU time of an order, ${many} beside ${few}`,
