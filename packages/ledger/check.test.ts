@@ -220,6 +220,18 @@ describe('what cannot be judged', () => {
     expect(formatCheckResult(result)).toMatch(/^✓ every-saga-ends .* waiting 1$/m);
   });
 
+  test('a record that no store has is in flight while it is recent, and then a breach', async () => {
+    await bed.clean('r1');
+    await bed.settle();
+    await bed.stop();
+    rewrite('rooms', () => []);
+    expect(lineOf(await bed.check(), 'log-holds-every-event')).toMatchObject({ holds: true, inFlight: 1 });
+    await bed.clock.sleep(31_000);
+    expect(broken(await bed.check())['log-holds-every-event']).toMatch(
+      /^room-r1: version 1 is in the log .* but in no store/,
+    );
+  });
+
   test('a view that is not built, or lags, is in flight', async () => {
     await bed.replica('desk').stop();
     await bed.book('ada');
@@ -477,6 +489,11 @@ describe('a continued check', () => {
       () => truncateSync(file, Math.floor(statSync(file).size / 8_192) * 4_096),
       /no check to go on from/,
     ],
+    [
+      'a text in the file is damaged',
+      () => writeFileSync(file, readFileSync(file, 'latin1').replaceAll('"stamps":', '"stamps"?'), 'latin1'),
+      /no check to go on from/,
+    ],
   ];
   test.each(changes)('starts anew by itself if %s', async (_, how, why) => {
     await bookThree();
@@ -562,6 +579,26 @@ describe('an acknowledged breach', () => {
       acknowledgements: withdraw(acknowledgements, 1, signed),
     });
     expect(lineOf(again, 'acknowledged-writes-exist')?.breaches.count).toBe(25);
+  });
+
+  test.each([true, false])('does not hide that it gets worse under the same sentence (always: %s)', async (always) => {
+    const neverRefused = invariant('nobody is turned away', {
+      from: [rooms],
+      key: 'roomId',
+      initial: 0,
+      on: { Refused: (times) => times + 1 },
+      always,
+      holds: (times) => times === 0 || 'a guest was turned away',
+    });
+    bed.system = inn(neverRefused);
+    await bookThree();
+    const acknowledgements = await acknowledgeAll();
+    await bed.book('dee', 'r3');
+    await bed.settle();
+    expect(await bed.check({ acknowledgements })).toMatchObject({ holds: true, acknowledgedBreaches: 1 });
+    await bed.book('eve', 'r1');
+    await bed.settle();
+    expect(broken(await bed.check({ acknowledgements }))['nobody-is-turned-away']).toMatch(/^r1: a guest was/);
   });
 
   test('does not hide that the same key is broken again, and outlasts its ordinary events', async () => {

@@ -5,6 +5,7 @@ import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import type { AuditContext, AuditRun, Finding, Handlers } from './audit.ts';
 import type { Breach } from './breaches.ts';
 import { Correlations } from './correlations.ts';
+import { hashOf } from './hash.ts';
 import { findNonJson } from './json.ts';
 import { slower, type SagaProgress } from './saga-progress.ts';
 import type { KeptTable, StateTable } from './tables.ts';
@@ -28,9 +29,9 @@ interface Entry {
   state?: unknown;
   /** The first problem: the failure of a handler, or a breach of an invariant that must always hold. */
   problem?: string;
-  /** The problem after the key's latest event. */
-  current?: string | undefined;
-  /** How often the key has had another problem since, or an event that could not be folded. */
+  /** A hash of the problem and the state after the key's latest event, if it has a problem then. */
+  current?: number | undefined;
+  /** How often the key has been wrong in another way since, or has had an event that could not be folded. */
   later?: number;
 }
 
@@ -80,7 +81,7 @@ export class KeyedRun implements AuditRun {
     const unsettled = always ? undefined : this.#findUnsettled();
     const sums = await this.#entries.review((entry, key) => {
       const { progress, problem } = this.#judge(entry, unsettled?.get(key));
-      if (problem !== undefined) breaches.add(key, problem, `${entry.later ?? 0} after ${entry.problem ?? problem}`);
+      if (problem !== undefined) breaches.add(key, problem, identityOf(entry, problem));
       return { counts: { [progress]: 1 }, open: progress !== 'ended' || problem !== undefined };
     });
     const { ended: judged = 0, waiting = 0, 'in-flight': inFlight = 0 } = sums;
@@ -156,10 +157,16 @@ export class KeyedRun implements AuditRun {
 }
 
 /** The fold goes on after a breach, so that a later one does not hide behind the first once that is acknowledged. */
-function nextEntry(before: Entry, state: unknown, current: string | undefined): Entry {
-  if (before.problem === undefined) return current === undefined ? { state } : { state, problem: current, current };
+function nextEntry(before: Entry, state: unknown, problem: string | undefined): Entry {
+  const current = problem === undefined ? undefined : hashOf([problem, state]);
+  if (before.problem === undefined) return problem === undefined ? { state } : { state, problem, current };
   const isNew = current !== undefined && current !== before.current;
   return { state, problem: before.problem, current, later: (before.later ?? 0) + Number(isNew) };
+}
+
+/** A sentence may stay the same while a breach gets worse, so an acknowledgement goes by the state too. */
+function identityOf({ state, problem: first, later = 0 }: Entry, problem: string): string {
+  return first === undefined ? `${problem} in ${hashOf(state)}` : `${later} after ${first}`;
 }
 
 function describe({ state, problem, later }: Entry): string | undefined {

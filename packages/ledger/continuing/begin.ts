@@ -8,7 +8,7 @@ import type { StateFile } from '../tables.ts';
 import type { Checkpoint, LastRecord } from './checkpoint.ts';
 
 /** Raise this when the ledger's own tables change their form or their meaning. */
-const FORMAT = 1;
+const FORMAT = 2;
 
 export interface Continuing {
   /** The age of the last full check at which a check is a full one again. Default: no limit. */

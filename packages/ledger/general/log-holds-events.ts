@@ -57,10 +57,12 @@ export class LogHoldsEvents implements AuditRun {
   async findings(): Promise<Finding[]> {
     const [gaps, breaches] = [this.#context.breaches(), this.#context.breaches()];
     for (const [, { subject, detail }] of this.#early.entries()) breaches.add(subject, detail);
-    await this.#unmatched.review((logged, place) => {
-      if (logged !== 'matched' && this.#context.predatesCheck(logged.at))
-        breaches.add(logged.stream, `version ${logged.version} is in the log at ${place}, but in no store`);
-      return { counts: {}, open: logged !== 'matched' };
+    const { recent = 0 } = await this.#unmatched.review((logged, place) => {
+      if (logged === 'matched') return { counts: {}, open: false };
+      // The event of a recent record may have been committed after its store was read, or be lost: a later check tells.
+      if (!this.#context.predatesCheck(logged.at)) return { counts: { recent: 1 }, open: true };
+      breaches.add(logged.stream, `version ${logged.version} is in the log at ${place}, but in no store`);
+      return { counts: {}, open: true };
     });
     const sums = await this.#streams.review((stream, name, service) => {
       const before = gaps.count + breaches.count;
@@ -73,7 +75,7 @@ export class LogHoldsEvents implements AuditRun {
       };
     });
     this.duplicates = sums.repeated ?? 0;
-    return toFindings(sums, gaps, breaches);
+    return toFindings({ ...sums, inFlight: (sums.inFlight ?? 0) + recent }, gaps, breaches);
   }
 
   /** Compares a stream with what the log has of it. @returns how many of its events wait in the outbox. */

@@ -26,7 +26,8 @@ export async function withStateFile<Result>(path: string, use: (file: StateFile)
   claim(path);
   try {
     return await lend(path, use).catch((error: unknown) => {
-      if (!DAMAGED.includes(resultCode(error) ?? 0)) throw error;
+      // SQLite does not notice damage within a text, which then is no JSON.
+      if (!DAMAGED.includes(resultCode(error) ?? 0) && !(error instanceof SyntaxError)) throw error;
       for (const each of [path, `${path}-journal`]) rmSync(each, { force: true });
       claim(path);
       return lend(path, use);

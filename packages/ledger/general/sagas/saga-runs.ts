@@ -93,9 +93,10 @@ export class SagaRuns {
   /** @param noteUnsettled is called for each saga that had not ended before the stores were read. */
   async addTo(tally: SagaTally, noteUnsettled: (id: string, progress: SagaProgress) => void): Promise<void> {
     const sums = await this.#runs.review((run, id) => {
-      const problem = this.#findProblem(id, run);
+      const problems = this.#findProblems(id, run);
+      const [problem] = problems;
       const progress = this.progressOf(id, run) ?? 'ended';
-      if (problem) tally.breaches.add(this.#prefix + id, problem);
+      if (problem) tally.breaches.add(this.#prefix + id, problem, problems.join());
       if (progress !== 'ended') noteUnsettled(id, progress);
       const counted = problem || run.endedAt ? 'judged' : progress;
       return { counts: run.state ? { [counted]: 1 } : {}, open: problem !== undefined || progress !== 'ended' };
@@ -119,11 +120,14 @@ export class SagaRuns {
       yield [stream.slice(this.#prefix.length), version];
   }
 
-  #findProblem(id: string, { state, endedAt, againAt, doneTwice }: Run): string | undefined {
-    if (doneTwice) return `has done the step ${doneTwice} twice`;
-    if (againAt) return `ended at version ${endedAt}, but version ${againAt} starts or ends it again`;
-    if (!state || endedAt || this.#timers.get(this.#saga.timerId(id))) return undefined;
-    return `is stranded: it is ${state.status}, but has no timer`;
+  /** Lists all that is wrong with a saga. A report names the first, and an acknowledgement goes by all. */
+  #findProblems(id: string, { state, endedAt, againAt, doneTwice }: Run): string[] {
+    const isStranded = state && !endedAt && !this.#timers.get(this.#saga.timerId(id));
+    return [
+      ...(doneTwice ? [`has done the step ${doneTwice} twice`] : []),
+      ...(againAt ? [`ended at version ${endedAt}, but version ${againAt} starts or ends it again`] : []),
+      ...(isStranded ? [`is stranded: it is ${state.status}, but has no timer`] : []),
+    ];
   }
 
   #evolve(envelope: Envelope): void {

@@ -11,6 +11,7 @@ import { partitionName, type Snapshot } from '@tradewind/views/store/port.ts';
 import type { AuditContext, AuditRun, Finding } from '../../audit.ts';
 import type { Breaches } from '../../breaches.ts';
 import { dueKeys } from '../../due-keys.ts';
+import { hashOf } from '../../hash.ts';
 import { readPartition } from '../../read-partition.ts';
 import type { Counts, KeptTable, StateTable } from '../../tables.ts';
 import { explainRow, FAILED, foldStep, type Row } from './interleavings.ts';
@@ -181,7 +182,12 @@ class ViewCheck {
       const verdict = differs(row)
         ? explainRow(this.#view.fold.blind, events.of(key), row.stored, row.start)
         : 'possible';
-      if (verdict === 'impossible') breaches.add(`${this.#service}.${this.#view.name} ${key}`.trim(), describe(row));
+      if (verdict === 'impossible')
+        breaches.add(
+          `${this.#service}.${this.#view.name} ${key}`.trim(),
+          describe(row),
+          String(hashOf([row.stored, row.folded])),
+        );
       if (row.lags || row.parked) return { counts: { inFlight: 1 }, open: true };
       return { counts: verdict === 'unknown' ? {} : { judged: 1 }, open: false };
     });

@@ -12,7 +12,8 @@ interface Credit {
   currency?: string;
   /** The credit that is reserved and neither released nor used yet, by the order's stream. It is mutated in place. */
   open: Record<string, number>;
-  problem?: string;
+  /** What was wrong with the latest event. */
+  problem?: string | undefined;
 }
 interface OrderCredit {
   orderId: string;
@@ -36,23 +37,33 @@ export const creditAddsUp = invariant('credit limit = available + reserved + use
       : streamName.customer(data.customerId),
   initial,
   on: {
-    CustomerRegistered: (credit, { creditLimit }) => setLimit(credit, creditLimit),
-    CreditLimitChanged: (credit, { creditLimit }) => setLimit(credit, creditLimit),
-    RevolvingCreditGranted: (credit) => ({ ...credit, revolving: true }),
-    CreditReserved: (credit, data) => reserve(credit, data),
-    CreditReleased: (credit, data, { type }) => close(credit, data, type),
-    CreditUsed: (credit, data, { type }) => ({ ...close(credit, data, type), used: credit.used + data.amount.amount }),
-    CreditRepaid: (credit, data) => repay(credit, data),
-    CreditRestored: (credit, { amount }) => ({ ...inCurrency(credit, amount), used: credit.used - amount.amount }),
+    CustomerRegistered: (credit, { creditLimit }) => setLimit(cleared(credit), creditLimit),
+    CreditLimitChanged: (credit, { creditLimit }) => setLimit(cleared(credit), creditLimit),
+    RevolvingCreditGranted: (credit) => ({ ...cleared(credit), revolving: true }),
+    CreditReserved: (credit, data) => reserve(cleared(credit), data),
+    CreditReleased: (credit, data, { type }) => close(cleared(credit), data, type),
+    CreditUsed: (credit, data, { type }) => ({
+      ...close(cleared(credit), data, type),
+      used: credit.used + data.amount.amount,
+    }),
+    CreditRepaid: (credit, data) => repay(cleared(credit), data),
+    CreditRestored: (credit, { amount }) => ({
+      ...inCurrency(cleared(credit), amount),
+      used: credit.used - amount.amount,
+    }),
   },
   always: true,
   holds({ limit, reserved, used, problem }) {
     const available = limit - reserved - used;
-    // A problem stays in the state, so it must not hide a later overdraft.
     if (available >= 0 && used >= 0) return problem ?? true;
     return `available ${available}, reserved ${reserved}, used ${used}: nothing may be negative`;
   },
 });
+
+/** The ledger remembers a breach. If the state did too, every later order would count as a further one. */
+function cleared(credit: Credit): Credit {
+  return credit.problem === undefined ? credit : { ...credit, problem: undefined };
+}
 
 function setLimit(credit: Credit, limit: Money): Credit {
   return { ...inCurrency(credit, limit), limit: limit.amount };

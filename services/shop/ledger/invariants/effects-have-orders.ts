@@ -3,7 +3,7 @@ import type { OrderInvariant } from '../order-invariant.ts';
 
 /**
  * Checks that every effect belongs to an order that was placed. A recent one may belong to an order that was placed
- * after the store of orders was read.
+ * after the store of orders was read, so it is in flight.
  */
 export function effectsHaveOrders(context: AuditContext): OrderInvariant {
   return {
@@ -16,6 +16,7 @@ export function effectsHaveOrders(context: AuditContext): OrderInvariant {
       if (placed > 0 || lost) return;
       for (const [where, at] of [...orphans, ...seen.effects])
         if (context.predatesCheck(at)) report.breach(`${where} has it, but it was never placed`);
+        else report.count('inFlight');
     },
   };
 }
