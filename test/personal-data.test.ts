@@ -139,6 +139,50 @@ describe('a running system', () => {
     expect(await breaches()).toEqual([]);
   });
 
+  test('names the person who erases, and not the program that they use', async () => {
+    const asked = { caller: 'operator:cli', actor: 'otto', body: { subject: 'p1' } };
+    const { body: erasure } = await bed.request(desk, 'POST /personal-data/patients/erasures', asked);
+    expect(erasure['by']).toBe('operator:otto');
+  });
+
+  test('erases two people at once on two processes of a service', async () => {
+    const other = await bed.start(patientsService);
+    const answers = await Promise.all(
+      [desk, other].map((to, at) =>
+        bed.request(to, 'POST /personal-data/patients/erasures', { body: { subject: `p${at}` } }),
+      ),
+    );
+    expect(answers.map(({ status }) => status)).toEqual([200, 200]);
+    expect(bed.stored('patients')).toHaveLength(2);
+  });
+
+  test('learns of an erasure that the key store counts before it lists it', async () => {
+    const { keys } = bed.memory;
+    const other = await bed.start(visitsService, {
+      ports: () => ({ keys: { ...keys, countErasures: () => Promise.resolve(1) } }),
+    });
+    await admit('p1', 'Ada Lovelace');
+    await Promise.all([desk.stop(), visits.stop()]);
+    expect(await body(other, 'GET /directory/p1')).toMatchObject({ greeting: 'Dear Ada Lovelace' });
+    await keys.erase([{ subject: 'p1', by: 'operator:olga', at: new Date(0).toISOString() }]);
+    await bed.clock.sleep(FORGOTTEN_WITHIN_MS);
+    expect(await body(other, 'GET /directory/p1')).toMatchObject({ greeting: '[erased]' });
+  });
+
+  test.each(['p'.repeat(257), 'p\0', 'p\ud800'])(
+    'seals nothing for an id that could not be erased (%#)',
+    async (patientId) => {
+      const refused = await bed.request(visits, 'POST /visits', {
+        body: { visitId: 'v', wardId: 'w', patientId, name: 'Ada' },
+      });
+      expect([refused.body['code'], (await erase(patientId)).body['code']]).toEqual([
+        'request-invalid',
+        'request-invalid',
+      ]);
+      expect(bed.stored('visits')).toEqual([]);
+    },
+  );
+
   test('drops what is written for an erased id, and a saga that has its placeholder still ends', async () => {
     await erase('p1');
     await admit('p1', 'Ada Lovelace');
@@ -327,6 +371,16 @@ describe('a declaration', () => {
       z.toJSONSchema(z.string().max(9).describe('d')),
     );
   });
+
+  test.each([z.unknown(), z.record(z.string(), z.string()), z.looseObject({}), z.json().optional()])(
+    'of a field that takes any object refuses one that looks sealed (%#)',
+    (schema: z.ZodType) => {
+      const marked = personal(schema, { subject: 'id', erased: {} });
+      const given = [{ key: 'k' }, { $sealed: 'x', key: 'k' }];
+      expect(given.map((each) => marked.safeParse(each).success)).toEqual([true, false]);
+      expect(personalFieldsOf('it', z.object({ id: z.string(), marked }))).toMatchObject([{ name: 'marked' }]);
+    },
+  );
 
   test.each([
     ['does not fit', () => personal(z.email(), { subject: 'id' })],

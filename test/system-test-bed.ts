@@ -27,6 +27,8 @@ interface StartOptions {
 }
 
 interface RequestOptions {
+  /** The person who acts as the operator `caller`. */
+  actor?: string;
   caller?: string;
   key?: string;
   body?: unknown;
@@ -69,10 +71,11 @@ export class SystemTestBed {
   }
 
   /** Sends a request as the gateway would forward it; as an operator unless `caller` says otherwise. */
-  async request(to: Replica, line: string, { caller = 'operator:olga', key, body }: RequestOptions = {}) {
+  async request(to: Replica, line: string, { caller = 'operator:olga', actor, key, body }: RequestOptions = {}) {
     const [method = '', path = ''] = line.split(' ');
     const headers = {
       ...(caller && { 'x-caller': caller }),
+      ...(actor && { 'x-caller-actor': actor }),
       'idempotency-key': key ?? this.random.id(),
       'content-type': 'application/json',
     };

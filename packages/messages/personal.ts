@@ -35,7 +35,7 @@ export type Replace = (found: PersonalValue) => unknown;
 
 /**
  * Marks a field as personal data, which is stored and sent only sealed with its subject's key. The schema accepts the
- * same values as before, and has the same type.
+ * same values as before, except an object with the field `$sealed`, and has the same type.
  * @throws CodedError `declaration-invalid`
  */
 export function personal<Schema extends z.ZodType>(schema: Schema, options: PersonalOptions<z.output<Schema>>): Schema {
@@ -46,9 +46,20 @@ export function personal<Schema extends z.ZodType>(schema: Schema, options: Pers
   if (setting !== undefined && !/^[A-Z][A-Z0-9_]*$/.test(setting))
     refuseDeclaration(`${JSON.stringify(setting)} cannot name a setting: use capitals, digits and underscores`);
   const mark: PersonalOptions = { subject, erased, ...(setting !== undefined && { setting }) };
+  // A value that looks sealed would be stored as it is, and every reader would then wait for its key.
+  const checked = takesAnyField(schema)
+    ? schema.refine((value) => !Object.hasOwn(Object(value), '$sealed'), 'must not have the field $sealed')
+    : schema;
   // The mark is in the definition, which zod copies to the schemas that are derived from this one.
-  const marked = Object.defineProperties({ personal: mark }, Object.getOwnPropertyDescriptors(schema.def));
-  return schema.clone(marked as never, { parent: true });
+  const marked = Object.defineProperties({ personal: mark }, Object.getOwnPropertyDescriptors(checked.def));
+  return checked.clone(marked as never, { parent: true });
+}
+
+/** Whether a schema may let an object through whose fields the sender has chosen. */
+function takesAnyField(schema: z.ZodType): boolean {
+  const { type, catchall } = schema.def as { type: string; catchall?: z.ZodType };
+  if (type === 'object') return catchall !== undefined && catchall.def.type !== 'never';
+  return !['string', 'number', 'boolean', 'enum', 'array'].includes(type);
 }
 
 /** A placeholder must be valid, since sagas and aggregates go on making messages of it. */

@@ -1,11 +1,13 @@
 import { actAs } from '@tradewind/chassis/acting.ts';
 import { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
+import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import { SYSTEM } from '@tradewind/messages/principal.ts';
 import { keyIdOf, SECRET_BYTES, type KeyName } from './cipher.ts';
 import type { ErasureJournal } from './erasure-journal.ts';
 import { privacyErrors } from './errors.ts';
 import type { Erasure, KeyStore } from './keys/port.ts';
+import { checkSubjects } from './subject.ts';
 
 /** How often a process that holds keys asks for erasures. */
 const LOOK_EVERY_MS = 2_000;
@@ -80,8 +82,12 @@ export class Keyring {
     throw privacyErrors.error('personal-key-unavailable', detail);
   }
 
-  /** Gets the keys of people, and makes those that do not exist. @throws CodedError `keys-unavailable` */
+  /**
+   * Gets the keys of people, and makes those that do not exist.
+   * @throws CodedError `keys-unavailable`; Problem `request-invalid`
+   */
   async toSeal(subjects: string[]): Promise<Map<string, Secrets>> {
+    checkSubjects(subjects);
     const found = await this.#cached(subjects);
     const lacking = () => [...new Set(subjects)].filter((subject) => !found.has(subject));
     await this.#fetch(lacking(), found);
@@ -111,7 +117,8 @@ export class Keyring {
   /** Destroys a person's key, and records that on both sides. @returns the first erasure of that person */
   async erase(erasure: Erasure): Promise<Erasure> {
     await this.#store.erase([erasure]);
-    await this.#look({ mustRecord: true });
+    // Another process of the service may record this erasure, or another one, at the same moment.
+    await retryOnConflict(this.#runtime, () => this.#look({ mustRecord: true }));
     return this.#erased.get(erasure.subject) ?? erasure;
   }
 
@@ -188,11 +195,12 @@ export class Keyring {
       const began = this.#runtime.clock.elapsed();
       const [count, recorded] = await Promise.all([this.#store.countErasures(), this.#journal?.read()]);
       const isAgreed = this.#agreed?.count === count && this.#agreed.recorded === recorded;
-      const unrecorded = isAgreed ? [] : await this.#destroyErased(recorded ?? []);
+      // A folder counts an erasure a moment before it can be read, so only those that were read are agreed on.
+      const { read, unrecorded } = isAgreed ? { read: count, unrecorded: [] } : await this.#destroyErased(recorded);
       this.#lookedAt = began;
       try {
         if (this.#started) await this.#journal?.record(unrecorded);
-        this.#agreed = { count, recorded };
+        this.#agreed = { count: read, recorded };
       } catch (error) {
         if (mustRecord) throw error;
       }
@@ -201,9 +209,9 @@ export class Keyring {
 
   /**
    * Destroys the keys that a restore of the key store has brought back.
-   * @returns the erasures that the journal lacks
+   * @returns how many erasures were read from the key store, and those that the journal lacks
    */
-  async #destroyErased(recorded: Erasure[]): Promise<Erasure[]> {
+  async #destroyErased(recorded: Erasure[] = []): Promise<{ read: number; unrecorded: Erasure[] }> {
     const kept = await this.#store.erasures();
     for (const erasure of [...recorded, ...kept]) this.#learn(erasure.subject, erasure);
     const known = [...this.#erased.values()].flatMap((erasure) => erasure ?? []);
@@ -212,7 +220,7 @@ export class Keyring {
       await this.#store.erase(forgotten);
       this.#runtime.logger.warn({ people: forgotten.length }, 'the key store had lost erasures, which are repeated');
     }
-    return without(known, recorded);
+    return { read: kept.length, unrecorded: without(known, recorded) };
   }
 }
 

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { encodeCaller } from '@tradewind/chassis/http/caller.ts';
+import { formatCaller } from '@tradewind/chassis/http/caller.ts';
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import { defineRoute, type Route } from '@tradewind/chassis/http/route.ts';
 import { traceFields } from '@tradewind/chassis/log-fields.ts';
@@ -16,6 +16,7 @@ import { privacyErrors } from './errors.ts';
 import { mentions } from './mentions.ts';
 import { valuesOf, type PersonalMessages } from './personal-messages.ts';
 import type { Sealer } from './sealer.ts';
+import { subjectSchema } from './subject.ts';
 
 /** One request reads the store in this many pages at most, and no further page once it has found enough events. */
 const SCAN = { pages: 5, pageSize: 1_000, enough: 100 };
@@ -31,7 +32,7 @@ export interface RouteParts {
   runtime: ServiceRuntime;
 }
 
-const subject = z.string().min(1).max(256).meta({ description: 'The id of the person.' });
+const subject = subjectSchema.meta({ description: 'The id of the person.' });
 const foundSchema = z.strictObject({
   event: z.looseObject({ id: z.string(), type: z.string(), data: z.unknown() }),
   personal: z
@@ -93,7 +94,7 @@ function eraseRoute(parts: RouteParts): Route {
     async handle({ body, caller, traceparent }) {
       if (!messages.fields.some(sealer.seals) && (await keyStateOf(parts, body.subject)) === 'none')
         throw new Problem('sealing-off', `${contract.service} seals nothing, and this person has no key.`);
-      const asked = { ...body, by: encodeCaller(caller) ?? 'anonymous' };
+      const asked = { ...body, by: formatCaller(caller) };
       const erasure = await sealer.keyring.erase({ ...asked, at: new Date(runtime.clock.now()).toISOString() });
       runtime.logger.warn({ ...asked, ...traceFields(traceparent) }, 'a person was erased');
       return { status: 200, body: erasure };

@@ -78,7 +78,7 @@ describe.each([
   });
 });
 
-test('a folder has no trace of an erased key, is private, and survives a write that was cut off', async () => {
+test('a folder has no trace of an erased key, even one that was copied back, is private, and survives a write that was cut off', async () => {
   const folder = newPath();
   const store = await open(pathToFileURL(folder).href);
   const files = () =>
@@ -90,12 +90,13 @@ test('a folder has no trace of an erased key, is private, and survives a write t
   await store.add([{ subject: 'ada', secret: 'second-secret' }]);
   expect((await store.find(['ada'])).get('ada')).toEqual(['first-secret', 'second-secret']);
   expect([folder, ...files()].map((each) => statSync(each).mode & 0o077)).toEqual([0, 0]);
+  const texts = () => files().map((file) => readFileSync(file, 'utf8'));
+  const [[keyFile = ''], [older = '']] = [files(), texts()];
   await store.erase([erasure('ada')]);
-  expect(
-    files()
-      .map((file) => readFileSync(file, 'utf8'))
-      .join(),
-  ).not.toContain('secret');
+  expect(texts().join()).not.toContain('secret');
+  writeFileSync(keyFile, older);
+  await store.erasures();
+  expect(texts().join()).not.toContain('secret');
 });
 
 test('on PostgreSQL, services share the keys as members of one role, and the ledger reads ids but no secret', async () => {

@@ -33,7 +33,12 @@ export function folderKeyStore(url: URL): KeyStore {
     });
     return found;
   };
-  const erasures = async () => (await mapFiles(await erased.names(), (name) => erased.read(name))).flatMap(first);
+  /** Reads a person's erasure, and destroys a key that a crash has left beside it, or a copy of an older folder. */
+  const readErasure = async (name: string) => {
+    const found = (await erased.read(name)).slice(0, 1);
+    if (found.length > 0) await keys.destroy(name);
+    return found;
+  };
   return {
     find,
     findIds: async (subjects) => toIds(await find(subjects)),
@@ -53,7 +58,7 @@ export function folderKeyStore(url: URL): KeyStore {
         await keys.destroy(name);
       });
     },
-    erasures,
+    erasures: async () => (await mapFiles(await erased.names(), readErasure)).flat(),
     countErasures: async () => (await erased.names()).length,
     async *all() {
       const names = await keys.names();
@@ -62,10 +67,6 @@ export function folderKeyStore(url: URL): KeyStore {
     },
     close: () => Promise.resolve(),
   };
-}
-
-function first<Item>(items: Item[]): Item[] {
-  return items.slice(0, 1);
 }
 
 /** Returns the name of a person's file. A digest fits every file system, whatever the id. */

@@ -1,0 +1,17 @@
+import { Problem } from '@tradewind/chassis/http/problem.ts';
+import { z } from 'zod';
+
+const MAX_LENGTH = 256;
+const RULE = `The id of a person may have at most ${MAX_LENGTH} characters, and neither NUL nor half a surrogate pair.`;
+
+/** The ids that every key store can keep, and that an operator can name in an erasure. */
+export const subjectSchema = z.string().min(1).max(MAX_LENGTH).refine(isSubject, RULE);
+
+function isSubject(id: string): boolean {
+  return id.length <= MAX_LENGTH && id.isWellFormed() && !id.includes('\0');
+}
+
+/** Makes sure that no key is made for a person who could never be erased. @throws Problem `request-invalid` */
+export function checkSubjects(subjects: string[]): void {
+  if (!subjects.every(isSubject)) throw new Problem('request-invalid', RULE);
+}
