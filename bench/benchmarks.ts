@@ -26,6 +26,9 @@ import { many } from './scaling/many.ts';
 import { reaction } from './scaling/reaction.ts';
 import { cycles } from './scaling/whole-cycles.ts';
 import { slowDisk } from './slow-disk.ts';
+import { deployment } from './topologies/kind/deployment.ts';
+import { readReplicas } from './topologies/kind/read-replicas.ts';
+import { scale } from './topologies/kind/scale.ts';
 
 /** All benchmarks, by the name that `ONLY=` takes. */
 export const benchmarks: Record<string, Benchmark> = {
@@ -56,4 +59,7 @@ export const benchmarks: Record<string, Benchmark> = {
   'scaling/many': many,
   'scaling/reaction': reaction,
   'slow-disk': slowDisk,
+  'topologies/scale': scale,
+  'topologies/read-replicas': readReplicas,
+  'topologies/deployment': deployment,
 };

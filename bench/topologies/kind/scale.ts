@@ -1,0 +1,201 @@
+import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
+import type { CheckResult } from '@tradewind/ledger/check-result.ts';
+import type { Benchmark } from '../../benchmark.ts';
+import { prepareLoad, type ClosedLoopLoad } from '../../embedded/closed-loop-load.ts';
+import { figure } from '../../pages/figures.ts';
+import { row, type BenchmarkRow } from '../../result.ts';
+import { summarize } from '../../statistics.ts';
+import { startCpuMeter } from './cpu-of-pods.ts';
+import { CHECKOUT } from './images.ts';
+import { ledgerRow, withInstallation, type Installation, type Shop } from './installation.ts';
+import { MONOLITH, MONOLITH_MILLICORES, startMonolith } from './monolith.ts';
+import { barPanels, podsLabel } from './picture.ts';
+import { smallLimit } from './workload.ts';
+
+/** The service that takes the most CPU for an order. */
+const SERVICE = 'orders';
+/** The sizes descend, so that all pods have compiled their code before the first measurement. */
+const SIZES = [4, 2, 1];
+/** Pods that serve no order, and whose CPU the monolith therefore does not get. */
+const BYSTANDERS = ['console', 'collector'];
+const PRESSURE = { window: 32 };
+const DRAIN_WITHIN_MS = 180_000;
+
+interface Timing {
+  /** The load without a CPU limit, in which the code is compiled. */
+  warmUpMs: number;
+  /** The load after each change of size, which does not count. */
+  leadMs: number;
+  turnMs: number;
+  turns: number;
+}
+
+/** The monolith's turns are shorter, since it settles many more orders in a second. */
+const FULL = {
+  services: { warmUpMs: 40_000, leadMs: 8_000, turnMs: 15_000, turns: 3 },
+  monolith: { warmUpMs: 10_000, leadMs: 2_000, turnMs: 5_000, turns: 3 },
+};
+const SHORT = {
+  services: { warmUpMs: 10_000, leadMs: 4_000, turnMs: 8_000, turns: 1 },
+  monolith: { warmUpMs: 2_000, leadMs: 1_000, turnMs: 2_000, turns: 1 },
+};
+
+interface Turn {
+  perSecond: number;
+  /** The CPU of the pods that serve orders, in millicores, and the part of it that the limited service used. */
+  millicores: number;
+  limitedMillicores: number;
+}
+
+interface Size {
+  pods: number;
+  services: Turn[];
+  monolith: Turn[];
+}
+
+/** Measures the rate of orders with 1, 2 and 4 pods of the service that limits it, beside the monolith. */
+export const scale: Benchmark = ({ short, say }) => {
+  const [limit, timing] = [smallLimit(), short ? SHORT : FULL];
+  return withInstallation(say, async (installation) => {
+    const { sizes, ledgers } = await measure(installation, limit, timing);
+    return report(sizes, ledgers, { limit, timing });
+  });
+};
+
+async function measure(installation: Installation, limit: number, timing: typeof FULL) {
+  const { cluster, services, say } = installation;
+  const monolith = await startMonolith(installation, CHECKOUT);
+  const workload = await installation.borrow(SERVICE);
+  say(`starting ${Math.max(...SIZES)} pods of ${SERVICE}, and warming both sides up`);
+  await workload.startAnew(Math.max(...SIZES), limit);
+  const [ours, theirs] = [
+    await warmUp(installation, services, timing.services),
+    await warmUp(installation, monolith, timing.monolith),
+  ];
+  await workload.limitCpu(limit);
+  const sizes: Size[] = [];
+  for (const pods of SIZES) {
+    await workload.scale(pods);
+    const turns = await takeTurns(cluster, ours, timing.services);
+    say(`${podsLabel(pods)}: ${describe(turns)}; ${SERVICE} used ${figure(median(turns, 'limitedMillicores'))}m`);
+    await monolith.workload.limitCpu(Math.max(MONOLITH_MILLICORES, 10 * Math.round(median(turns, 'millicores') / 10)));
+    const beside = await takeTurns(monolith.cluster, theirs, timing.monolith);
+    say(`the monolith: ${describe(beside)}`);
+    sizes.unshift({ pods, services: turns, monolith: beside });
+  }
+  say('checking the ledgers');
+  const placed = ({ settled }: ClosedLoopLoad) =>
+    Array.from({ length: settled }, (_, n) => `${installation.run}-${n + 1}`);
+  return { sizes, ledgers: [await services.checkLedger(placed(ours)), await monolith.checkLedger(placed(theirs))] };
+}
+
+async function warmUp({ run, signal }: Installation, { client }: Shop, { warmUpMs }: Timing): Promise<ClosedLoopLoad> {
+  signal.throwIfAborted();
+  const load = await prepareLoad({ client, run, seed: 1, products: 100, customers: 50 });
+  await load.runFor(warmUpMs, PRESSURE);
+  await load.drain(DRAIN_WITHIN_MS);
+  return load;
+}
+
+async function takeTurns(cluster: Cluster, load: ClosedLoopLoad, { leadMs, turnMs, turns }: Timing): Promise<Turn[]> {
+  await load.runFor(leadMs, PRESSURE);
+  const taken: Turn[] = [];
+  while (taken.length < turns) {
+    const readCpu = await underLoad(load, startCpuMeter(cluster));
+    const [settledBefore, start] = [load.settled, performance.now()];
+    await load.runFor(turnMs, PRESSURE);
+    const perSecond = (1_000 * (load.settled - settledBefore)) / (performance.now() - start);
+    const used = await underLoad(load, readCpu());
+    taken.push({
+      perSecond,
+      millicores: [...used].reduce((sum, [name, each]) => (BYSTANDERS.includes(name) ? sum : sum + each), 0),
+      limitedMillicores: used.get(SERVICE) ?? 0,
+    });
+  }
+  await load.drain(DRAIN_WITHIN_MS);
+  return taken;
+}
+
+/** Keeps the load going until some work has ended. */
+async function underLoad<Result>(load: ClosedLoopLoad, work: Promise<Result>): Promise<Result> {
+  let hasEnded = false;
+  const end = () => (hasEnded = true);
+  work.then(end, end);
+  while (!hasEnded) await load.runFor(100, PRESSURE);
+  return work;
+}
+
+const valuesOf = (turns: Turn[], field: keyof Turn) => turns.map((turn) => turn[field]);
+const median = (turns: Turn[], field: keyof Turn) => summarize(valuesOf(turns, field)).median;
+const describe = (turns: Turn[]) =>
+  `${turns.map(({ perSecond }) => figure(perSecond)).join(', ')} orders/s with ${figure(median(turns, 'millicores'))}m`;
+
+function report(sizes: Size[], ledgers: CheckResult[], { limit, timing }: { limit: number; timing: typeof FULL }) {
+  const rates = sizes.map(({ services }) => median(services, 'perSecond'));
+  const listed = (values: number[]) => new Intl.ListFormat('en-GB').format(values.map((each) => figure(each)));
+  const bars = (side: 'services' | 'monolith', prefix: string) =>
+    sizes.map((size) => ({
+      label: `${prefix}${podsLabel(size.pods)} of ${SERVICE}`,
+      values: valuesOf(size[side], 'perSecond'),
+      isMonolith: side === 'monolith',
+    }));
+  return {
+    title: `1, 2 and 4 pods of ${SERVICE}, each limited to ${limit} millicores`,
+    finding:
+      `With 1, 2 and 4 small pods of ${SERVICE}, ${listed(rates)} orders settle in a second. ` +
+      `With the CPU of all services and servers, the monolith settles ${listed(sizes.map(({ monolith }) => median(monolith, 'perSecond')))}.`,
+    method:
+      `On a kind cluster, ${PRESSURE.window} orders are in flight at any time. Four pods of ${SERVICE} warm up without a limit, ` +
+      `get their limit in place, and are then reduced to two and to one. All other pods stay as they are, and the operator is stopped. ` +
+      `At each size, the runs are consecutive spans of ${timing.services.turnMs / 1_000} s. Then the monolith gets the same load for spans of ` +
+      `${timing.monolith.turnMs / 1_000} s. It is one pod with its PostgreSQL, limited to the CPU that the gateway, all services, Kafka, RabbitMQ and ` +
+      `PostgreSQL have just used together. Efficiency is the rate of each pod, as a share of the rate of a single one.`,
+    runs: timing.services.turns,
+    rows: [...rowsOf(sizes, limit), ledgerRow(...ledgers)],
+    pictures: [
+      barPanels(
+        'topologies-scale',
+        `Orders a second with 1, 2 and 4 pods of ${SERVICE}, and of the monolith with the same CPU`,
+        [
+          { title: 'services: orders settled a second', bars: bars('services', '') },
+          { title: 'monolith: orders settled a second', bars: bars('monolith', 'same CPU as with ') },
+        ],
+      ),
+    ],
+    limits:
+      `The limit is what makes ${SERVICE} the bottleneck, so the rates say nothing about what a cluster carries. Where its pods use ` +
+      `clearly less than their limit, something else limits the rate. More pods make smaller batches, and each spends a part of its limit ` +
+      `on probes and metrics. Kubernetes and the load, which comes through a port-forward, share the machine with the pods, so the monolith may not ` +
+      `reach its limit. The services also send traces if the installation has them on, as that of \`make up\` does.`,
+  };
+}
+
+function rowsOf(sizes: Size[], limit: number): BenchmarkRow[] {
+  const single = median(sizes[0]?.services ?? [], 'perSecond');
+  const beside = (what: string, unit: string, field: keyof Turn, more: { noRatio?: string } = {}) =>
+    sizes.map(({ pods, services, monolith }) =>
+      row({
+        what: `${what}, ${podsLabel(pods)}`,
+        unit,
+        better: 'higher',
+        ours: valuesOf(services, field),
+        peer: { name: MONOLITH, values: valuesOf(monolith, field) },
+        ...more,
+      }),
+    );
+  const share = (what: string, { pods, services }: Size, field: keyof Turn, ofOnePod: number) =>
+    row({
+      what: `${what}, ${podsLabel(pods)}`,
+      unit: '%',
+      better: 'higher',
+      ours: valuesOf(services, field).map((each) => (100 * each) / (pods * ofOnePod)),
+    });
+  return [
+    ...beside('Orders settled', 'a second', 'perSecond'),
+    ...sizes.slice(1).map((size) => share('Efficiency', size, 'perSecond', single)),
+    ...sizes.map((size) => share(`CPU that ${SERVICE} uses of its limit`, size, 'limitedMillicores', limit)),
+    ...beside('CPU of all pods', 'millicores', 'millicores', {
+      noRatio: "The monolith's CPU is limited to what the services used.",
+    }),
+  ];
+}
