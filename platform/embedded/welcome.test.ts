@@ -14,12 +14,13 @@ test("the user's routes are listed and give the sample, and those for operators 
   const text = welcome(
     '/parked/desk.stay',
     '/sagas/stay',
+    '/personal-data/desk/events',
     '/views/desk.free/rebuild',
     '/rooms/{roomId}',
     '/views/{id}',
   );
   expect(text.match(/(?<=^ {2}GET +)\S+/gm)).toEqual(['/rooms/{roomId}', '/views/{id}']);
-  expect(text).toContain('and 3 for operators under /parked, /sagas, /views: see http://inn/docs\n');
+  expect(text).toContain('and 4 for operators under /parked, /personal-data, /sagas, /views: see http://inn/docs\n');
   expect(text).toContain('call GET /rooms/ROOMID --data /data\n');
 });
 

@@ -42,11 +42,11 @@ export function formatWelcome({ origin, folder, manifest, inOneProcess }: Servin
   ].join('\n');
 }
 
-/** Whether a route is one that each consumer group, saga, view or topic comes with. */
+/** Whether a route is one that each consumer group, saga, view, topic or service with personal data comes with. */
 function isForOperators({ path: own, service }: PublicRoute, { services }: Manifest): boolean {
   const parking = services.flatMap(({ groups }) => groups.map(({ name }) => `/parked/${name}/`));
-  return [...parking, '/sagas/', `/views/${service}.`, `/log/${service}/`].some((prefix) =>
-    `${own}/`.startsWith(prefix),
+  return [...parking, '/sagas/', `/views/${service}.`, `/log/${service}/`, `/personal-data/${service}/`].some(
+    (prefix) => `${own}/`.startsWith(prefix),
   );
 }
 

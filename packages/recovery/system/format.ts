@@ -55,7 +55,7 @@ function notesOf({ notes, complete, held, replaced, databases, dryRun }: SystemR
 
 function describeDatabase({ service, since, recovered: { events, answers } }: DatabaseReport): string {
   const was = since === undefined ? 'the database had no event' : `the database had events up to ${since}`;
-  return `${service}: ${number(events)} events and ${number(answers)} idempotency keys from the log; ${was}`;
+  return `${service}: ${counted(events, 'event')} and ${counted(answers, 'idempotency key')} from the log; ${was}`;
 }
 
 function describeUnknown({ service, knownUntil }: DatabaseReport): string[] {
@@ -73,7 +73,8 @@ function describeTopic({ topic, missing, published, replaced }: TopicReport, dry
 }
 
 function describeConsumer({ group, action, since }: ConsumerReport): string {
-  return action === 'rebuilt' ? `${group}: is built again from the whole log` : `${group}: reads again from ${since}`;
+  if (action === 'rebuilt') return `${group}: is built again from the whole log`;
+  return `${group}: reads again from ${since === new Date(0).toISOString() ? 'the beginning' : since}`;
 }
 
 function firstOf(lines: string[], all: number): string[] {
@@ -83,6 +84,10 @@ function firstOf(lines: string[], all: number): string[] {
 
 function section(title: string, lines: string[]): string[] {
   return lines.length > 0 ? [title, ...lines.map((line) => `  ${line}`)] : [];
+}
+
+function counted(count: number, noun: string): string {
+  return `${number(count)} ${noun}${count === 1 ? '' : 's'}`;
 }
 
 function number(value: number): string {

@@ -16,7 +16,10 @@ export function routes(program: Command, context: CommandContext): void {
     examples: ['routes', 'routes --all', "routes --json | jq -r '.[].path'"],
     exits: { 0: 'listed' },
   })
-    .option('--all', 'also list the routes for operators and listeners, under /sagas, /views, /parked and /log')
+    .option(
+      '--all',
+      'also list the routes for operators and listeners, under /sagas, /views, /parked, /log and /personal-data',
+    )
     .action(({ all, json }: { all?: true; json?: true }, command: Command) =>
       withApi(command, context, async (api) => {
         const served = await fetchRoutes(api);

@@ -75,9 +75,13 @@ async function openStopped(
   { file, topology }: { file: string | undefined; topology: string },
   { edition, env, err }: CommandContext,
 ): Promise<Site> {
-  if (systemOf(folder) === undefined)
-    throw new UserError(`${folder} has no data of a platform; name its folder with --data`);
+  const owner = systemOf(folder);
+  if (owner === undefined) throw new UserError(`${folder} has no data of a platform; name its folder with --data`);
   const system = await loadSystemAt(chooseSystemFile(file) ?? edition.system.file, edition);
+  if (owner !== system.name)
+    throw new UserError(
+      `${folder} has the data of the system ${owner}, not of ${system.name}; name its file: tradewind recover FILE`,
+    );
   const isCompose = existsSync(path.join(folder, 'compose'));
   if (isCompose && (topology === 'compose' || !existsSync(path.join(folder, 'postgres')))) {
     const { composeOwnerAccess } = await import('@tradewind/compose/servers/owner-access.ts');
