@@ -26,6 +26,10 @@ import { many } from './scaling/many.ts';
 import { reaction } from './scaling/reaction.ts';
 import { cycles } from './scaling/whole-cycles.ts';
 import { slowDisk } from './slow-disk.ts';
+import { cost } from './topologies/cost.ts';
+import { errors } from './topologies/errors.ts';
+import { reads } from './topologies/reads.ts';
+import { staleness } from './topologies/staleness.ts';
 import { deployment } from './topologies/kind/deployment.ts';
 import { readReplicas } from './topologies/kind/read-replicas.ts';
 import { scale } from './topologies/kind/scale.ts';
@@ -59,6 +63,10 @@ export const benchmarks: Record<string, Benchmark> = {
   'scaling/many': many,
   'scaling/reaction': reaction,
   'slow-disk': slowDisk,
+  'topologies/cost': cost,
+  'topologies/errors': errors,
+  'topologies/reads': reads,
+  'topologies/staleness': staleness,
   'topologies/scale': scale,
   'topologies/read-replicas': readReplicas,
   'topologies/deployment': deployment,

@@ -46,6 +46,8 @@ export interface BenchmarkResult {
   /** Results that are told in words, as a table with a header row. */
   table?: string[][];
   pictures?: Picture[];
+  /** Figures that no row shows, from which a page calculates others. */
+  inputs?: Record<string, Spread>;
   /** A paragraph on what limits the measured figures. */
   limits: string;
 }
@@ -61,16 +63,18 @@ export interface Measured {
   peer?: { name: string; values: number[] };
   /** A sentence on why a ratio would mislead: the peer was not measured, or its figure restates one of its settings. */
   noRatio?: string;
+  /** Whether one side ran after the other, so that their runs make no pairs. */
+  unpaired?: boolean;
   goal?: Goal;
 }
 
-export function row({ what, unit, better, ours, peer, noRatio, goal }: Measured): BenchmarkRow {
+export function row({ what, unit, better, ours, peer, noRatio, unpaired, goal }: Measured): BenchmarkRow {
   return {
     what,
     unit,
     ours: summarize(ours),
     peer: peer ? { name: peer.name, ...summarize(peer.values) } : null,
-    ratio: peer && !noRatio ? ratio(ours, peer.values, better) : null,
+    ratio: peer && !noRatio ? ratio(ours, peer.values, better, unpaired) : null,
     ...(peer && noRatio && { noRatio }),
     goal: goal ?? null,
   };

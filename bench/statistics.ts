@@ -22,13 +22,14 @@ export function summarize(values: number[]): Spread {
 /**
  * Returns the factor by which ours is better than the peer: above 1 is in our favour. The middle is the ratio of the
  * medians. Sides with equally many runs took turns, so the bounds are those of the ratios within a turn, which leaves
- * out what the machine did to both. Otherwise the bounds pair the worst run of one side with the best of the other.
+ * out what the machine did to both. Otherwise, and if `unpaired`, the bounds pair the worst run of one side with the
+ * best of the other.
  */
-export function ratio(ours: number[], peer: number[], better: Better): Spread {
+export function ratio(ours: number[], peer: number[], better: Better, unpaired = false): Spread {
   const [above, below] = better === 'higher' ? [ours, peer] : [peer, ours];
   const [top, bottom] = [summarize(above), summarize(below)];
   const { min, max } =
-    above.length === below.length
+    above.length === below.length && !unpaired
       ? summarize(above.map((value, turn) => (value === below[turn] ? 1 : value / (below[turn] ?? NaN))))
       : { min: top.min / bottom.max, max: top.max / bottom.min };
   return { median: top.median / bottom.median, min, max };

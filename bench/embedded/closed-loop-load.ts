@@ -11,6 +11,8 @@ export interface LoadOptions {
   client: RetryingClient;
   run: string;
   steps: Iterator<WorkloadStep>;
+  /** Called as soon as an order is acknowledged. */
+  onPlaced?(orderId: string): void;
 }
 
 /** The intensity of a load. */
@@ -135,6 +137,7 @@ export class ClosedLoopLoad {
       }),
       [202],
     );
+    this.#options.onPlaced?.(orderId);
   }
 
   #restock({ productId, quantity, delivery }: Extract<WorkloadStep, { type: 'restock' }>): Promise<void> {

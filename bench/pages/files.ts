@@ -1,10 +1,13 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { staleIn, write } from '../../scripts/docs-generator/stale.ts';
+import { capacityPage } from '../../e2e/kind/harness/capacity.ts';
 import type { BenchmarkResult } from '../result.ts';
+import { calculatedCapacity } from './capacity.ts';
 import { headlineTable, overview } from './overview.ts';
 import { section } from './section.ts';
 import { byTopic } from './topics.ts';
+import { topologiesPage } from './topologies.ts';
 
 const ROOT = path.join(import.meta.dirname, '../..');
 const GENERATED = '<!-- Written by `make docs` from bench/results. -->';
@@ -26,7 +29,19 @@ function files(results: BenchmarkResult[]): Map<string, string> {
       ...own.flatMap(section),
     ]),
   ]);
-  return new Map([['README.md', readme(results)], ['docs/benchmarks.md', page(overview(results))], ...topics]);
+  return new Map([
+    ['README.md', readme(results)],
+    ['docs/benchmarks.md', page(overview(results))],
+    ['docs/monolith-or-services.md', page(topologiesPage(results))],
+    ...capacity(results),
+    ...topics,
+  ]);
+}
+
+/** Puts the calculated section into docs/capacity.md, and keeps those that `make e2e-rate` has measured. */
+function capacity(results: BenchmarkResult[]): [string, string][] {
+  const [file, calculated] = ['docs/capacity.md', calculatedCapacity(results)];
+  return calculated ? [[file, capacityPage(readFileSync(path.join(ROOT, file), 'utf8'), calculated)]] : [];
 }
 
 function readme(results: BenchmarkResult[]): string {

@@ -29,6 +29,8 @@ export function overview(results: BenchmarkResult[]): string[] {
       own.map((result, index) => indexLine(result, index === 0 ? `[${topic.title}](benchmarks/${topic.file}.md)` : '')),
     ),
     '',
+    '[monolith-or-services.md](monolith-or-services.md) compares Tradewind with itself: as one process, and as services.',
+    '',
     '`make bench` measures, and writes these pages from bench/results ([bench/README.md](../bench/README.md)).',
   ];
 }

@@ -1,25 +1,37 @@
 import type { BenchmarkResult, BenchmarkRow } from '../result.ts';
 import { goalOf, ourFigure, ratioOf, tableRow, verdictOf, withInterval } from './figures.ts';
 
-const HEAD = ['| what | unit | ours | peer | ratio | goal | verdict |', '|---|---|--:|--:|--:|---|---|'];
-
 /** Returns the lines of one benchmark on the page of its topic. */
 export function section(result: BenchmarkResult): string[] {
-  const { name, title, method, machine, at, runs, rows, table = [], pictures = [], ratiosOnly = [], limits } = result;
-  const reasons = new Set(rows.flatMap(({ noRatio }) => noRatio ?? []));
+  const { title, finding, method, pictures = [], limits } = result;
   return [
     '',
     `## ${title}`,
     '',
-    `\`make bench ONLY=${name}\` · ${at.slice(0, 10)} · ${machine} · ${runs} ${runs === 1 ? 'run' : 'runs'} each`,
+    provenance(result),
+    ...(finding === undefined ? [] : ['', finding]),
     '',
     method,
-    ...(rows.length ? ['', ...HEAD, ...rows.map((row, index) => line(row, rows[index - 1], ratiosOnly))] : []),
-    ...(table.length ? ['', ...wordTable(table)] : []),
-    ...[...reasons].flatMap((reason) => ['', `**No ratio.** ${reason}`]),
+    ...tables(result, ['ours', 'peer']),
     ...pictures.flatMap(({ name: file, alt }) => ['', `![${alt}](../images/${file}.svg)`]),
     '',
     `**What limits it.** ${limits}`,
+  ];
+}
+
+/** Says by which command, when and where a result was measured. */
+export function provenance({ name, at, machine, runs }: BenchmarkResult): string {
+  return `\`make bench ONLY=${name}\` · ${at.slice(0, 10)} · ${machine} · ${runs} ${runs === 1 ? 'run' : 'runs'} each`;
+}
+
+/** Renders a result's tables. @param sides the titles of our column and of the peer's */
+export function tables({ rows, table = [], ratiosOnly = [] }: BenchmarkResult, sides: [string, string]): string[] {
+  const head = [tableRow(['what', 'unit', ...sides, 'ratio', 'goal', 'verdict']), '|---|---|--:|--:|--:|---|---|'];
+  const reasons = new Set(rows.flatMap(({ noRatio }) => noRatio ?? []));
+  return [
+    ...(rows.length ? ['', ...head, ...rows.map((row, index) => line(row, rows[index - 1], ratiosOnly))] : []),
+    ...(table.length ? ['', ...wordTable(table)] : []),
+    ...[...reasons].flatMap((reason) => ['', `**No ratio.** ${reason}`]),
   ];
 }
 

@@ -1,4 +1,5 @@
 import type { BenchmarkResult } from '../result.ts';
+import { isAboutTopologies } from './topologies.ts';
 
 export interface Topic {
   /** The page is docs/benchmarks/FILE.md. */
@@ -43,7 +44,9 @@ export function byTopic(results: BenchmarkResult[]): [Topic, BenchmarkResult[]][
   return TOPICS.flatMap((topic) => {
     const place = ({ name }: BenchmarkResult) =>
       topic.benchmarks.includes(name) ? topic.benchmarks.indexOf(name) : topic.benchmarks.length;
-    const own = results.filter(({ name }) => topicOf(name) === topic).sort((a, b) => place(a) - place(b));
+    const own = results
+      .filter(({ name }) => topicOf(name) === topic && !isAboutTopologies({ name }))
+      .sort((a, b) => place(a) - place(b));
     return own.length ? [[topic, own]] : [];
   });
 }

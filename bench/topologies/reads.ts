@@ -1,0 +1,167 @@
+import { isDeepStrictEqual } from 'node:util';
+import { requireDatabaseUrl } from '@tradewind/access/brokers.ts';
+import type { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
+import { streamName } from '@tradewind/contracts/ids.ts';
+import { withStreamPosition } from '@tradewind/event-store/postgres/read.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { fold } from '@tradewind/order-history/domain/fold.ts';
+import { decodeOrderEvents } from '@tradewind/order-history/domain/recorded-event.ts';
+import type { Benchmark } from '../benchmark.ts';
+import { row } from '../result.ts';
+import { summarize } from '../statistics.ts';
+import { barPicture, middle } from './comparison.ts';
+import { tryRights } from './rights.ts';
+import { startAsServices } from './topology.ts';
+import { FULL_LOAD, inTurns, runTrial, turnsOf, type Trial } from './trial.ts';
+import { sum, withDatabase } from './usage.ts';
+
+const LONG = { orders: 1_000, questions: 30 };
+const SHORT = { orders: 80, questions: 5 };
+
+interface Order {
+  orderId: string;
+  customerId: string | undefined;
+  status: string | undefined;
+}
+
+/** A way to answer the two questions. */
+interface Reader {
+  order(asked: Order): Promise<Order[]>;
+  ofCustomer(asked: Order): Promise<Order[]>;
+}
+
+const QUESTIONS = [
+  ['order', 'one order'],
+  ['ofCustomer', 'a customer’s orders'],
+] as const;
+
+/** Measures reads from the view beside a replay of events, and tries the rights of the reading side. */
+export const reads: Benchmark = async (options) => {
+  const { measured, acknowledged } = await runTrial(startAsServices, options, async (trial) => ({
+    turns: await measureReads(trial),
+    attempts: await tryRights(trial.topology),
+  }));
+  const { turns, attempts } = measured;
+  const timesOf = (question: keyof Reader) => ({
+    view: turns.map((turn) => turn[question].view),
+    replay: turns.map((turn) => turn[question].replay),
+  });
+  const writes = attempts.filter((each) => each.writes);
+  const [tried, allowed] = [sum(writes.map((each) => each.tried)), sum(writes.map((each) => each.allowed))];
+  const list = timesOf('ofCustomer');
+  return {
+    title: 'A view beside a replay, and the reader’s rights',
+    finding:
+      `Among ${acknowledged.toLocaleString('en')} orders, the view finds a customer’s in ${middle(list.view)} ms, and a replay in ${middle(list.replay)} ms. ` +
+      `The servers refused ${tried - allowed} of the reading side’s ${tried} attempts to write events.`,
+    method,
+    limits,
+    runs: turnsOf(options),
+    rows: QUESTIONS.map(([question, what]) => {
+      const { view, replay } = timesOf(question);
+      const peer = { name: 'replay', values: replay };
+      return row({ what: `${what}, from the view`, unit: 'ms', better: 'lower', ours: view, peer });
+    }),
+    table: [
+      ['the user of order-history tries to', 'attempts', 'allowed'],
+      ...attempts.map((each) => [each.what, String(each.tried), String(each.allowed)]),
+    ],
+    pictures: [
+      barPicture({
+        name: 'topologies-reads',
+        alt: 'The time to read one order and a customer’s orders, by a replay of events and from the view',
+        columns: 2,
+        bars: QUESTIONS.flatMap(([question, what]) =>
+          (['replay', 'view'] as const).map((side) => ({
+            panel: `${what} (ms)`,
+            label: '',
+            side,
+            values: timesOf(question)[side],
+          })),
+        ),
+      }),
+    ],
+  };
+};
+
+async function measureReads(trial: Trial) {
+  const sizes = trial.short ? SHORT : LONG;
+  const load = await trial.prepareLoad();
+  while (load.settled < sizes.orders) await load.runFor(500, FULL_LOAD);
+  await load.drain(60_000);
+  const urlOf = (name: string) => requireDatabaseUrl(trial.topology.reach.databases, name);
+  return withDatabase(urlOf('order_history'), (history) =>
+    withDatabase(urlOf('orders'), async (store) => {
+      const readers = { view: fromView(history), replay: byReplay(store) };
+      const sample = `select ${COLUMNS} from live.orders order by md5(order_id) limit ${sizes.questions}`;
+      const asked = (await history.query<Order>(sample)).rows;
+      const turn = async () => ({
+        order: await ask(readers, 'order', asked),
+        ofCustomer: await ask(readers, 'ofCustomer', asked),
+      });
+      await turn(); // The first turn warms up the code and the caches, and does not count.
+      return inTurns(trial, turn);
+    }),
+  );
+}
+
+/**
+ * Asks both readers about each order.
+ * @returns the median time of each, in ms
+ * @throws Error if their answers differ
+ */
+async function ask(readers: Record<'view' | 'replay', Reader>, question: keyof Reader, asked: Order[]) {
+  const times = { view: [] as number[], replay: [] as number[] };
+  const answer = async (side: keyof typeof readers, order: Order) => {
+    const begun = performance.now();
+    const found = await readers[side][question](order);
+    times[side].push(performance.now() - begun);
+    return found.map(({ orderId, status }) => `${orderId} ${status}`).sort();
+  };
+  for (const order of asked) {
+    const [viewed, replayed] = [await answer('view', order), await answer('replay', order)];
+    if (!isDeepStrictEqual(viewed, replayed))
+      throw new Error(`The view has ${viewed.join(', ')}, and the replay ${replayed.join(', ')}.`);
+  }
+  return { view: summarize(times.view).median, replay: summarize(times.replay).median };
+}
+
+const COLUMNS = 'order_id as "orderId", customer_id as "customerId", status, lines, amount, placed_at, settled_at';
+
+function fromView(client: PostgresClient): Reader {
+  const select = async (column: string, value: string | undefined) =>
+    (await client.query<Order>(`select ${COLUMNS} from live.orders where ${column} = $1`, [value])).rows;
+  return {
+    order: ({ orderId }) => select('order_id', orderId),
+    ofCustomer: ({ customerId }) => select('customer_id', customerId),
+  };
+}
+
+function byReplay(client: PostgresClient): Reader {
+  const replay = async (operator: '=' | 'like', streams: string): Promise<Order[]> => {
+    const { rows } = await client.query<{ stream: string; version: number; envelope: Envelope }>(
+      `select stream, version, envelope from events where stream ${operator} $1 order by stream, version`,
+      [streams],
+    );
+    const events = decodeOrderEvents(rows.map((each) => withStreamPosition(each.envelope, each.stream, each.version)));
+    return fold(events, new Map()).orders.map(({ orderId, order }) => ({
+      orderId,
+      customerId: order?.placed?.customerId,
+      status: order?.status,
+    }));
+  };
+  return {
+    order: ({ orderId }) => replay('=', streamName.order(orderId)),
+    ofCustomer: async ({ customerId }) =>
+      (await replay('like', streamName.order('%'))).filter((each) => each.customerId === customerId),
+  };
+}
+
+const method =
+  `The services take about ${LONG.orders.toLocaleString('en')} orders. The benchmark then asks ${LONG.questions} questions of each kind a turn, straight from PostgreSQL: ` +
+  'once from the view, and once by loading the orders’ streams and folding them with the code of order-history. Both answers must agree. ' +
+  'It then tries to read and write with the credentials of order-history, and ends by asking the ledger.';
+
+const limits =
+  'An order’s stream has two events, so a replay of one order is cheap. A question across orders has to replay all of them, and its time grows with their number. ' +
+  'The monolith has the same view. It cannot have the separate rights, since its one process holds the credentials of all services.';

@@ -1,0 +1,5 @@
+import path from 'node:path';
+import { loadSystem, type LoadedSystem } from '@tradewind/declaration/system/load.ts';
+
+/** Loads the shop that both topologies run. */
+export const loadShop = (): Promise<LoadedSystem> => loadSystem(path.join(import.meta.dirname, 'system.ts'));

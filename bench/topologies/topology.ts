@@ -1,0 +1,99 @@
+import path from 'node:path';
+import type { ConnectionInfo } from '@tradewind/access/connection-info.ts';
+import { readAnnouncement } from '@tradewind/access/data-folder.ts';
+import { embeddedDatabasesOf } from '@tradewind/access/databases.ts';
+import { openLedger } from '@tradewind/access/ledger.ts';
+import { localKeysUrl } from '@tradewind/access/personal-keys.ts';
+import type { Platform } from '@tradewind/access/platform.ts';
+import { tokenIdentity } from '@tradewind/access/token-identity.ts';
+import { openLocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
+import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
+import { ServiceProcess } from '@tradewind/compose/fleet/service-process.ts';
+import { startCompose, type ComposePlatform } from '@tradewind/compose/platform.ts';
+import { docker } from '@tradewind/compose/servers/docker.ts';
+import { findFreeServerPorts } from '@tradewind/compose/servers/free-ports.ts';
+import { openHost } from '@tradewind/embedded/host.ts';
+import { findOrphan } from '@tradewind/embedded/postgres/pid-file.ts';
+import { findFreePorts } from '@tradewind/host/ports.ts';
+import { loadShop } from './shop/loaded.ts';
+
+/** The shop in one topology. `ServiceProcess` supervises the processes of both, so they start and restart alike. */
+export interface Topology extends Pick<Platform, 'origin' | 'token' | 'checkLedger'> {
+  reach: ConnectionInfo;
+  /** The processes that run Node. */
+  processes: ServiceProcess[];
+  /** The process id of each server, by its name. */
+  servers: Record<string, number>;
+}
+
+/** Starts a topology in an empty folder. @param defer takes each step that stops it, in the order of starting */
+export type StartTopology<Started extends Topology = Topology> = (
+  folder: string,
+  defer: (close: () => Promise<void>) => void,
+) => Promise<Started>;
+
+export const MONOLITH = 'monolith';
+const quiet = () => undefined;
+
+/** Starts the embedded topology, with a PostgreSQL that goes on when the monolith dies, as that of the services does. */
+export const startMonolith: StartTopology = async (folder, defer) => {
+  const system = await loadShop();
+  const host = await openHost({ data: folder, system: system.name, port: 0, say: quiet });
+  defer(() => host.close());
+  const databases = await host.openDatabases(embeddedDatabasesOf(system));
+  const issuer = await openLocalIssuer({ folder, ...tokenIdentity, clock });
+  const [port] = await findFreePorts(1);
+  const origin = `http://127.0.0.1:${port}`;
+  const monolith = new ServiceProcess({
+    service: MONOLITH,
+    name: MONOLITH,
+    url: origin,
+    admin: origin,
+    env: { NODE_ENV: 'production' },
+    log: path.join(folder, 'monolith.log'),
+    program: [path.join(import.meta.dirname, 'shop/monolith.ts'), folder, String(port), JSON.stringify(databases)],
+    say: quiet,
+  });
+  defer(() => monolith.stop());
+  monolith.start();
+  await monolith.waitUntilReady(90_000);
+  const reach: ConnectionInfo = { topology: 'embedded', databases, personalKeys: localKeysUrl(folder) };
+  const ledger = await openLedger(system, reach);
+  defer(() => ledger.close());
+  return {
+    origin,
+    reach,
+    token: (subject) => issuer.issue(subject),
+    checkLedger: (acknowledged) => ledger.check(acknowledged),
+    processes: [monolith],
+    servers: { postgres: findOrphan(path.join(folder, 'postgres')) ?? NaN },
+  };
+};
+
+/** Starts the compose topology. */
+export const startAsServices: StartTopology<Topology & ComposePlatform> = async (folder, defer) => {
+  const platform = await startCompose({
+    system: await loadShop(),
+    port: 0,
+    data: folder,
+    project: `tradewind-bench-${process.pid}`,
+    ports: await findFreeServerPorts(),
+    atEnd: 'remove-all',
+    say: quiet,
+    logLevel: 'error',
+  });
+  defer(() => platform.stop());
+  const reach = readAnnouncement(platform.folder);
+  if (!reach) throw new Error(`The platform in ${folder} has not announced its servers.`);
+  const servers: Topology['servers'] = {};
+  for (const { name, id } of platform.containers)
+    servers[name] = Number(await docker('inspect', '--format', '{{.State.Pid}}', id));
+  return { ...platform, reach, processes: platform.services, servers };
+};
+
+/** Returns the process that runs a service. */
+export function processOf({ processes }: Topology, service: string): ServiceProcess {
+  const found = processes.find((each) => each.service === service || each.service === MONOLITH);
+  if (!found) throw new Error(`No process runs ${service}.`);
+  return found;
+}

@@ -1,0 +1,143 @@
+import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
+import type { RetryingClient } from '@tradewind/client/client.ts';
+import { closeAll } from '@tradewind/embedded/close-all.ts';
+import { countSettledOrders } from '@tradewind/shop/demo/count-settled-orders.ts';
+import { Orders, type NewOrder } from '../../e2e/harness/orders.ts';
+import { waitUntil } from '../../test/wait-until.ts';
+import type { BenchmarkOptions } from '../benchmark.ts';
+import { openClient, prepareLoad, type ClosedLoopLoad } from '../embedded/closed-loop-load.ts';
+import { MONOLITH, startAsServices, startMonolith, type StartTopology, type Topology } from './topology.ts';
+
+/** Clients give up after this time, so that a platform that never comes back ends the experiment. */
+const GIVE_UP_MS = 600_000;
+const SHOP = { seed: 1, products: 200, customers: 100 };
+
+export const RUN = 'load';
+export const FULL_LOAD = { window: 80 };
+export const SMALL_ORDER: NewOrder = { customerId: 'ada', productId: 'lantern', paymentMethod: 'card-ok' };
+
+/** One side of an experiment: a running topology and its clients. */
+export interface Trial<Started extends Topology = Topology> extends BenchmarkOptions {
+  topology: Started;
+  token: string;
+  client: RetryingClient;
+  /** Clients that place `SMALL_ORDER`, and try again until it is accepted. */
+  orders: Orders;
+  /** Registers products and customers for the load of the other benchmarks. `orders` must rest while that load runs. */
+  prepareLoad(onPlaced?: (orderId: string) => void): Promise<ClosedLoopLoad>;
+  /** Waits until the first `count` acknowledged orders have settled. By default it waits for all. */
+  settle(count?: number): Promise<void>;
+  acknowledged: () => string[];
+}
+
+export interface Sides<Value> {
+  monolith: Value;
+  services: Value;
+}
+
+/** What a trial has measured, and the number of acknowledged orders that the ledger found at its end. */
+export interface Checked<Value> {
+  measured: Value;
+  acknowledged: number;
+}
+
+export const turnsOf = ({ short }: Pick<BenchmarkOptions, 'short'>): number => (short ? 1 : 3);
+
+/** Measures each turn, one after the other, and prints what it found. */
+export async function inTurns<Value>(options: BenchmarkOptions, measure: () => Promise<Value>): Promise<Value[]> {
+  const found: Value[] = [];
+  const rounded = (_: string, value: unknown) => (typeof value === 'number' ? Number(value.toPrecision(3)) : value);
+  while (found.length < turnsOf(options)) {
+    found.push(await measure());
+    options.say(`    turn ${found.length}: ${JSON.stringify(found.at(-1), rounded)}`);
+  }
+  return found;
+}
+
+/** Plays a trial on the monolith, and then on the services. Only one of them runs at a time. */
+export async function onBoth<Value>(
+  options: BenchmarkOptions,
+  measure: (trial: Trial) => Promise<Value>,
+): Promise<Sides<Checked<Value>>> {
+  options.say(`  ${MONOLITH}`);
+  const monolith = await runTrial(startMonolith, options, measure);
+  options.say('  services');
+  return { monolith, services: await runTrial(startAsServices, options, measure) };
+}
+
+/**
+ * Starts a topology without data, measures it, asks its ledger, and removes it.
+ * @throws Error if the ledger has a breach. The data folder stays after any error, with the logs.
+ */
+export async function runTrial<Started extends Topology, Value>(
+  start: StartTopology<Started>,
+  options: BenchmarkOptions,
+  measure: (trial: Trial<Started>) => Promise<Value>,
+): Promise<Checked<Value>> {
+  const folder = mkdtempSync('/var/tmp/tradewind-bench-');
+  chmodSync(folder, 0o755);
+  const closing: (() => Promise<void> | void)[] = [];
+  let checked: Checked<Value>;
+  try {
+    const trial = await openTrial(await start(folder, (close) => closing.push(close)), options);
+    const givingUp = setTimeout(() => trial.orders.close(), GIVE_UP_MS);
+    closing.push(() => {
+      clearTimeout(givingUp);
+      trial.orders.close();
+      return trial.client.close();
+    });
+    await trial.orders.addCustomer(SMALL_ORDER.customerId);
+    await trial.orders.addProduct(SMALL_ORDER.productId, 100_000);
+    checked = { measured: await measure(trial), acknowledged: await askLedger(trial) };
+  } catch (error) {
+    options.say(`  The logs are in ${folder}.`);
+    throw error;
+  } finally {
+    await closeAll(closing.reverse());
+  }
+  rmSync(folder, { recursive: true, force: true });
+  return checked;
+}
+
+async function openTrial<Started extends Topology>(
+  topology: Started,
+  options: BenchmarkOptions,
+): Promise<Trial<Started>> {
+  const token = await topology.token({ operator: 'bench' });
+  const client = openClient({ origin: topology.origin, token });
+  const orders = new Orders(topology.origin, token);
+  const ofLoad: string[] = [];
+  const acknowledged = () => [...ofLoad, ...orders.accepted.keys()];
+  return {
+    ...options,
+    topology,
+    token,
+    client,
+    orders,
+    acknowledged,
+    prepareLoad: (onPlaced) =>
+      prepareLoad({
+        ...SHOP,
+        client,
+        run: RUN,
+        onPlaced(orderId) {
+          ofLoad.push(orderId);
+          onPlaced?.(orderId);
+        },
+      }),
+    settle: (count = acknowledged().length) =>
+      waitUntil('the orders settle', async () => (await countSettledOrders(client).catch(() => 0)) >= count),
+  };
+}
+
+/** Checks the ledger once nothing is in flight. @returns the number of acknowledged orders */
+async function askLedger({ topology, acknowledged, settle }: Trial): Promise<number> {
+  await settle();
+  const isQuiet = async () => {
+    const { holds, inFlight, invariants } = await topology.checkLedger(acknowledged);
+    if (!holds) throw new Error(`The ledger has a breach: ${JSON.stringify(invariants.filter((each) => !each.holds))}`);
+    return inFlight === 0;
+  };
+  await waitUntil('the ledger finds nothing in flight', isQuiet, { everyMs: 1_000 });
+  return acknowledged().length;
+}
