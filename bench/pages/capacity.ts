@@ -68,7 +68,7 @@ export function calculatedCapacity(results: BenchmarkResult[]): string | undefin
     flowLine('growth of the databases before pruning, KB', input('databases'), 'TB a day', 86_400 / 1_024 ** 3),
     '',
     `**The first limit** that more pods do not lift is ${limits[0]?.what}, at about ${roughly(limits[0]?.rate ?? NaN)} orders a second.`,
-    `The monolith’s one process would be full at about ${roughly(carried(input('cpu/monolith')))}.`,
+    `The monolith’s one process would fill a whole core at about ${roughly(1_000 / input('cpu/monolith'))}.`,
     '',
     '| limit | orders a second, about | what lifts it |',
     '|---|--:|---|',

@@ -1,7 +1,10 @@
 import { expect, test } from '@jest/globals';
 import { row, verdict, type BenchmarkResult, type Measured } from '../result.ts';
+import { summarize } from '../statistics.ts';
+import { calculatedCapacity } from './capacity.ts';
 import { headlineTable } from './overview.ts';
 import { section } from './section.ts';
+import { topologiesPage } from './topologies.ts';
 
 const latency = (given: Partial<Measured>) => row({ what: 'p50', unit: 'ms', better: 'lower', ours: [10], ...given });
 const result = (given: Partial<BenchmarkResult>): BenchmarkResult => ({
@@ -57,4 +60,25 @@ test('a headline shows the peers that it names, and is refused if it names no ro
     '| [Latency](orders.md#an-order-in-one-process) | 10.0 ms | B 20.0 | 2.00× | | |',
   ]);
   expect(() => table('p99')).toThrow('names the row "p99"');
+});
+
+test('the page on topologies has only the claims with a result, and calls a win only what every turn shows', () => {
+  const beside = (what: string, values: number[]) =>
+    latency({ what, ours: [10, 20], peer: { name: 'monolith', values }, unpaired: true });
+  const rows = [beside('always', [5, 9]), beside('only turn by turn', [9, 19]), beside('never', [30, 40])];
+  const page = topologiesPage([result({}), result({ name: 'topologies/cost', title: 'Costs', rows })]);
+  expect(page).not.toContain('## One error ends a monolith');
+  expect(page).toEqual(expect.arrayContaining(['## Services cost more', '- *Costs*: always.']));
+});
+
+test('capacity is calculated from the costs of an order, and its first limit is the lowest', () => {
+  const calculate = (postgres: number) => {
+    const ms = { orders: 7, 'order-history': 1, postgres, kafka: 1, rabbitmq: 1, monolith: 10 };
+    const inputs = Object.fromEntries(Object.entries(ms).map(([name, each]) => [`cpu/${name}`, summarize([each])]));
+    return calculatedCapacity([result({ name: 'topologies/cost', inputs })]);
+  };
+  expect(calculate(10)).toContain('| orders | 7.00 | 7.00 | 10 | 70.0 | 100 |');
+  expect(calculate(10)).toContain('is the default of 4 partitions for the pods of orders, at about 400 orders');
+  expect(calculate(100)).toContain('is one PostgreSQL server of 32 cores, at about 220 orders');
+  expect(calculatedCapacity([result({})])).toBeUndefined();
 });

@@ -20,7 +20,8 @@ six services and the gateway, with PostgreSQL, Kafka and RabbitMQ. Each experime
 
 \`make bench ONLY=topologies\` plays the experiments and writes this page. It needs Docker, and for some of them a cluster of kind
 ([bench/topologies](../bench/topologies/README.md)). A figure is the median of its turns. The brackets, and the lines in the bars, reach from
-the least turn to the greatest. A ratio above 1 favours the services ([how to read the tables](benchmarks.md#how-to-read-the-tables)).`;
+the least turn to the greatest. A ratio's brackets pair the worst turn of one side with the best of the other.
+A ratio above 1 favours the services ([how to read the tables](benchmarks.md#how-to-read-the-tables)).`;
 
 const BY_DESIGN = `These follow from its design:
 

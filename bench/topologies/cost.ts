@@ -8,8 +8,8 @@ import { FULL_LOAD, inTurns, onBoth, RUN, turnsOf, type Sides, type Trial } from
 import { growthPer, readStored, readUsage, sum } from './usage.ts';
 
 const STEADY = { window: 500, perSecond: 10 };
-const LONG = { warmUpMs: 30_000, leadMs: 1_500, measureMs: 6_000, idleMs: 3_000 };
-const SHORT = { warmUpMs: 2_000, leadMs: 1_000, measureMs: 4_000, idleMs: 1_000 };
+const LONG = { warmUpMs: 30_000, fullMs: 10_000, steadyMs: 6_000, pauseMs: 1_000, idleMs: 3_000 };
+const SHORT = { warmUpMs: 2_000, fullMs: 3_000, steadyMs: 3_000, pauseMs: 500, idleMs: 1_000 };
 
 type Turn = Awaited<ReturnType<typeof measureTurn>>;
 
@@ -30,9 +30,7 @@ export const cost: Benchmark = async (options) => {
     rows: Object.values(all).map(toRow),
     inputs: {
       ...cpuByPart(turns.services),
-      ...(turns.monolith[0] && {
-        'cpu/monolith': summarize(turns.monolith.map(({ full }) => full.cpuMs.monolith ?? NaN)),
-      }),
+      'cpu/monolith': summarize(turns.monolith.map(({ full }) => full.cpuMs.monolith ?? NaN)),
       ...Object.fromEntries(
         Object.entries(sides.services.measured.stored).map(([name, value]) => [name, summarize([value])]),
       ),
@@ -81,10 +79,10 @@ async function measureSide(trial: Trial) {
 }
 
 async function measureTurn(trial: Trial, load: ClosedLoopLoad) {
-  const full = await measureLoad(trial, load, FULL_LOAD);
-  const steady = await measureLoad(trial, load, STEADY);
-  const { leadMs, idleMs } = trial.short ? SHORT : LONG;
-  await sleep(leadMs);
+  const { fullMs, steadyMs, pauseMs, idleMs } = trial.short ? SHORT : LONG;
+  const full = await measureLoad(trial, load, FULL_LOAD, fullMs);
+  const steady = await measureLoad(trial, load, STEADY, steadyMs);
+  await sleep(pauseMs);
   const before = readUsage(trial.topology);
   await sleep(idleMs);
   const { at, cpuMs, processes } = readUsage(trial.topology);
@@ -96,9 +94,9 @@ async function measureTurn(trial: Trial, load: ClosedLoopLoad) {
  * Measures a load from its first order until its last has settled. Orders settle in waves, so a count within a few
  * seconds of a running load would depend on where those seconds begin.
  */
-async function measureLoad({ topology, client, short }: Trial, load: ClosedLoopLoad, pressure: Pressure) {
+async function measureLoad({ topology, client }: Trial, load: ClosedLoopLoad, pressure: Pressure, ms: number) {
   const [before, settledBefore, since] = [readUsage(topology), load.settled, new Date().toISOString()];
-  await load.runFor((short ? SHORT : LONG).measureMs, pressure);
+  await load.runFor(ms, pressure);
   await load.drain(60_000);
   const seconds = (performance.now() - before.at) / 1_000;
   const { cpuMs, megabytes } = readUsage(topology);
@@ -108,8 +106,8 @@ async function measureLoad({ topology, client, short }: Trial, load: ClosedLoopL
 }
 
 const method =
-  `Each side starts once, and gets ${LONG.warmUpMs / 1_000} s of full load that do not count. A turn is ${LONG.measureMs / 1_000} s with ${FULL_LOAD.window} orders in flight, ` +
-  `${LONG.measureMs / 1_000} s at ${STEADY.perSecond} orders a second, and ${LONG.idleMs / 1_000} s without load. Each load is measured until its last order has settled. ` +
+  `Each side starts once, and gets ${LONG.warmUpMs / 1_000} s of full load that do not count. A turn is ${LONG.fullMs / 1_000} s with ${FULL_LOAD.window} orders in flight, ` +
+  `${LONG.steadyMs / 1_000} s at ${STEADY.perSecond} orders a second, and ${LONG.idleMs / 1_000} s without load. Each load is measured until its last order has settled. ` +
   'CPU and memory (PSS) are those of all processes and servers, and CPU per order includes what they use when idle.';
 
 const limits =

@@ -127,4 +127,5 @@ const method =
 const limits =
   'Each side has one process of everything, and a second replica would help either side, unless the same input ends both replicas. ' +
   'The chart’s liveness probe waits about 30 s, so a busy loop lasts that much longer on Kubernetes. ' +
-  'A new process may have to wait until the leases of the dead one have run out. An error in the gateway would reach all clients of the services too.';
+  'The monolith’s start loads all services and bundles the console. A new process may have to wait until the leases of the dead one have run out. ' +
+  'An error in the gateway would reach all clients of the services too.';

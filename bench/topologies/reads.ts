@@ -60,7 +60,7 @@ export const reads: Benchmark = async (options) => {
     rows: QUESTIONS.map(([question, what]) => {
       const { view, replay } = timesOf(question);
       const peer = { name: 'replay', values: replay };
-      return row({ what: `${what}, from the view`, unit: 'ms', better: 'lower', ours: view, peer });
+      return row({ what: `${what}, from the view`, unit: 'ms', better: 'lower', ours: view, peer, unpaired: true });
     }),
     table: [
       ['the user of order-history tries to', 'attempts', 'allowed'],

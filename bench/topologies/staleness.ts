@@ -129,6 +129,6 @@ const method =
   `For the failure, the process that runs order-history is killed and started again at once, while ${1_000 / FAILURE_EVERY_MS} orders a second come.`;
 
 const limits =
-  'Each time includes one read through the gateway, and after a kill up to half a second between a client’s tries. ' +
+  'Each time includes one read through the gateway, and after a kill the gateway’s health checks and up to half a second between a client’s tries. ' +
   'Full load is another rate on each side. A monolith that is down accepts no orders, and that time does not count as staleness. ' +
   'The monolith has the same read model, so it is eventually consistent too. A plain `GET /orders/ID` asks orders for what the view lacks; lists and counts show the view as it is.';
