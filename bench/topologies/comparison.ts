@@ -61,12 +61,13 @@ export function barPicture({ bars, columns, sharedAxis, ...picture }: BarOptions
       data: { values: bars.map(({ values, ...bar }) => ({ ...bar, ...summarize(values) })) },
       facet: { field: 'panel', type: 'nominal', title: null, sort: [...new Set(bars.map(({ panel }) => panel))] },
       columns,
+      align: 'all',
       resolve: { scale: { x: sharedAxis === undefined ? 'independent' : 'shared' } },
       spec: {
-        width: 200,
+        width: sharedAxis === undefined ? 270 : 200,
         height: { step: 18 },
         encoding: {
-          y: { field: 'label', type: 'nominal', title: null, sort: null, axis: { ticks: false } },
+          y: { field: 'label', type: 'nominal', title: null, sort: null, axis: { ticks: false, domain: false, labelPadding: 6 } },
           yOffset: { field: 'side', type: 'nominal', sort: domain },
         },
         layer: [
