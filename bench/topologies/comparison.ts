@@ -67,7 +67,13 @@ export function barPicture({ bars, columns, sharedAxis, ...picture }: BarOptions
         width: sharedAxis === undefined ? 270 : 200,
         height: { step: 18 },
         encoding: {
-          y: { field: 'label', type: 'nominal', title: null, sort: null, axis: { ticks: false, domain: false, labelPadding: 6 } },
+          y: {
+            field: 'label',
+            type: 'nominal',
+            title: null,
+            sort: null,
+            axis: { ticks: false, domain: false, labelPadding: 6 },
+          },
           yOffset: { field: 'side', type: 'nominal', sort: domain },
         },
         layer: [
