@@ -18,6 +18,8 @@ import { provider } from '@tradewind/payments/service.ts';
 import { recoverDatabases } from '@tradewind/recovery/databases.ts';
 import type { RecoveryOptions } from '@tradewind/recovery/options.ts';
 import type { RecoveryReport } from '@tradewind/recovery/report.ts';
+import { formatReport, needsPerson } from '@tradewind/recovery/system/format.ts';
+import { recoverSystem } from '@tradewind/recovery/system/recover.ts';
 import { saga } from '@tradewind/sagas/saga.ts';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
@@ -250,6 +252,42 @@ describe('the shop', () => {
     await putBack();
     const report = await bed.recover();
     expect([repairs(report), losses(report)]).toEqual([[], ['not-undone saga-lost', 'outside order-lost']]);
+  });
+
+  test('a loss that a finished recovery has reported is only counted later, and hides no new one', async () => {
+    const ended = () => bed.stored('orders').filter(is('ended')).length;
+    const lose = async (id: string) => {
+      const before = ended();
+      const putBack = bed.save('orders');
+      bed.withholds = of('orders');
+      await bed.place(id, { mug: 1 });
+      await bed.clock.until(() => ended() > before);
+      await bed.clock.sleep(100);
+      await putBack();
+      await bed.clock.sleep(10_000);
+    };
+    const recover = (dryRun = false) => recoverSystem({ ...bed.options({ dryRun }), onProgress: undefined });
+    await open();
+    await lose('old');
+    expect(needsPerson(await recover(true))).toBe(true);
+    expect(needsPerson(await recover())).toBe(true);
+    const later = await recover(true);
+    expect([later.needed, needsPerson(later), later.losses.length]).toEqual([false, false, 2]);
+    expect(formatReport(later).slice(1)).toEqual([expect.stringContaining('an earlier recovery has reported: 2.')]);
+
+    await bed.open();
+    await bed.place('warm', { tea: 1 });
+    await bed.clock.until(() => ended() === 2);
+    await bed.clock.sleep(100);
+    await lose('new');
+    const report = await recover();
+    expect(report.losses.map(({ subject, reportedBefore }) => [subject, reportedBefore])).toEqual([
+      ['saga-new', undefined],
+      ['order-new', undefined],
+      ['saga-old', true],
+      ['order-old', true],
+    ]);
+    expect([needsPerson(report), needsPerson(await recover())]).toEqual([true, false]);
   });
 
   test.each([

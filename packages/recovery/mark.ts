@@ -10,6 +10,8 @@ export interface Mark {
   /** Events that the log lacks from before this time have been given up by a person. */
   acceptedUntil?: number | undefined;
   debts?: Debts | undefined;
+  /** The digests of the losses that finished recoveries have reported. A system's first store keeps those of all. */
+  reported?: string[] | undefined;
 }
 
 export interface StoredMark {
@@ -25,4 +27,13 @@ export async function readMark(store: Pick<EventStore, 'findLevels'>): Promise<S
 /** Returns the level that replaces a stored mark. Of two recoveries at once, the store so refuses one. */
 export function markLevel({ revision }: StoredMark, next: Mark): RecoveredBatch['levels'][number] {
   return { name: LEVEL, expected: revision, revision: revision + 1, free: 0, held: 0, spent: 0, data: next };
+}
+
+/** Replaces a stored mark by an ordinary append. Unlike a batch of a recovery, that holds up no running service. */
+export async function writeMark(
+  store: Pick<EventStore, 'append'>,
+  { revision }: StoredMark,
+  next: Mark,
+): Promise<void> {
+  await store.append([], { levels: [{ name: LEVEL, expected: revision, data: next }] });
 }

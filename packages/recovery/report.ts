@@ -11,9 +11,10 @@ export interface RecoveryReport {
   sagas: SagaRepair[];
   /** What parts have made again from the events of other services. */
   rebuilt: Rebuilt[];
-  /** Data that is lost for good, and effects that a person must settle: the first 1,000. */
+  /** Data that is lost for good, and effects that a person must settle: the first 1,000, new ones first. */
   losses: Loss[];
-  counts: Record<SagaRepair['action'] | 'losses', number>;
+  /** `reportedBefore` counts those of the `losses` that have this mark. */
+  counts: Record<SagaRepair['action'] | 'losses' | 'reportedBefore', number>;
 }
 
 export interface DatabaseReport {
@@ -69,4 +70,6 @@ export interface Loss {
   subject: string;
   /** A sentence for a person. */
   detail: string;
+  /** Set if an earlier recovery that finished has reported this loss. */
+  reportedBefore?: true;
 }

@@ -50,7 +50,8 @@ export class DatabaseRecovery {
   async takeBack(): Promise<void> {
     const { store, name } = this.#service;
     this.#stored = await readMark(store);
-    const { underway } = this.#stored.mark;
+    const { underway, reported } = this.#stored.mark;
+    this.#run.findings.recall(reported);
     this.#since = underway ? underway.since : await findNewestTime(store);
     const partitions = await openTopic(this.#service);
     const total = partitions.reduce((sum, { ends }) => sum + ends.next - ends.first, 0);

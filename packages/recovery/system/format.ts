@@ -4,15 +4,17 @@ import type { ConsumerReport, SystemReport, TopicReport } from './report.ts';
 /** The most sagas, and the most losses, that the text names. */
 const MAX_NAMED = 20;
 
-/** Whether a recovery leaves something for a person: a loss, or a service that stays held. */
+/** Whether a recovery leaves something for a person: a new loss, or a service that stays held. */
 export function needsPerson({ counts, databases }: SystemReport): boolean {
-  return counts.losses > 0 || databases.some(({ state }) => state === 'held');
+  return counts.losses > counts.reportedBefore || databases.some(({ state }) => state === 'held');
 }
 
 /** Formats a report as lines for a terminal. */
 export function formatReport(report: SystemReport): string[] {
   const { dryRun, needed, counts, losses, sagas } = report;
-  const lost = losses.map(({ service, subject, detail }) => `${service}, ${subject}: ${detail}`);
+  const lost = losses
+    .filter(({ reportedBefore }) => !reportedBefore)
+    .map(({ service, subject, detail }) => `${service}, ${subject}: ${detail}`);
   const repaired = sagas.map(
     ({ service, saga, id, action }) => `${service}.${saga} ${id}: ${action.replace('-', ' ')}`,
   );
@@ -30,10 +32,15 @@ export function formatReport(report: SystemReport): string[] {
     ),
     ...section('Consumers', report.consumers.map(describeConsumer)),
     ...section('Sagas', firstOf(repaired, counts.compensated + counts.continued + counts['asked-again'])),
-    ...section('Lost, or for a person to settle', firstOf(lost, counts.losses)),
+    ...section('Lost, or for a person to settle', firstOf(lost, counts.losses - counts.reportedBefore)),
+    ...describeOldLosses(counts.reportedBefore),
     ...section('Notes', [...changed.flatMap(describeUnknown), ...notesOf(report)]),
     ...(needed && !dryRun ? ['Next: `tradewind ledger check --wait 60s`.'] : []),
   ];
+}
+
+function describeOldLosses(count: number): string[] {
+  return count > 0 ? [`Losses that an earlier recovery has reported: ${number(count)}. --json names them.`] : [];
 }
 
 function notesOf({ notes, complete, held, replaced, databases, dryRun }: SystemReport): string[] {

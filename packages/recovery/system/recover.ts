@@ -15,6 +15,7 @@ import type { Watch } from '../log/pages.ts';
 import { needsRefill, surveyTopic, type Publisher, type TopicSurvey } from '../log/survey.ts';
 import type { RecoveryOptions, RecoveryProgress } from '../options.ts';
 import type { RecoveryReport } from '../report.ts';
+import { noteReported } from '../reported-losses.ts';
 import { openMembers, type Members } from './members.ts';
 import { notesOf, planConsumers, toConsumerReport, toTopicReports, type ConsumerPlan, type Findings } from './plan.ts';
 import type { SystemReport } from './report.ts';
@@ -39,16 +40,17 @@ export interface SystemProgress extends Omit<RecoveryProgress, 'phase'> {
 
 /**
  * Brings the databases of a system up to date from its log, the log from the databases, and the consumers to where they
- * skip nothing. It first only looks, and changes nothing if all is well. After an interruption it can be run again.
+ * skip nothing. It first only looks, and repairs nothing if all is well. After an interruption it can be run again.
  */
 export async function recoverSystem(options: SystemRecoveryOptions): Promise<SystemReport> {
   const recovery = new SystemRecovery(options);
   const { findings, databases } = await recovery.look();
   const planned = recovery.report(findings, databases);
-  if (options.dryRun || !planned.needed) return planned;
+  if (options.dryRun) return planned;
+  if (!planned.needed) return recovery.finish(planned);
   await options.stopServices?.();
   options.onRepair?.();
-  return recovery.repair(findings);
+  return recovery.finish(await recovery.repair(findings));
 }
 
 class SystemRecovery {
@@ -128,6 +130,16 @@ class SystemRecovery {
     for (const each of free) await endRefill(each, this.#clock.now());
     for (const each of free) await endRecovery(each);
     return { ...this.report(findings, databases, published), needed: true };
+  }
+
+  /** Notes the losses as reported, unless a database is held. If that fails, the next run reports them as new. */
+  async finish(report: SystemReport): Promise<SystemReport> {
+    const [first] = this.#members.publishers;
+    if (first && !report.databases.some(({ state }) => state === 'held'))
+      await noteReported(first.store, report).catch((err: unknown) =>
+        this.#options.runtime.logger.warn({ err }, 'the reported losses cannot be noted'),
+      );
+    return report;
   }
 
   async #survey(publishers: Publisher[]): Promise<Map<string, TopicSurvey>> {

@@ -43,7 +43,7 @@ export function recover(program: Command, context: CommandContext): void {
     examples: ['recover --dry-run', 'recover', 'recover --rewind orders'],
     exits: {
       0: 'there was nothing to recover, or all is recovered',
-      1: 'nothing more can be recovered, but something is lost or needs a person',
+      1: 'nothing more can be recovered, but something is newly lost or needs a person',
       2: 'it was refused or failed, and nothing changed; one line says why',
       [NOT_DONE]:
         'there is something to recover, and nothing changed: a dry run, or the services must be stopped first',
