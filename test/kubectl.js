@@ -2,7 +2,7 @@
 /**
  * Stands in for kubectl, and for the cluster behind it, in a folder (KUBECTL_FOLDER): objects are files `KIND-NAME.json`. A Job that is created
  * gets a pod, whose log and exit code are those that `play.json` there says; `breaks` cuts the log off after so many lines, once, and `rotated` of them are gone
- * then; one that `hangs` does not end. A Job whose last argument is a key of `codes` ends with that code.
+ * then; one that `hangs` does not end. A Job whose last argument is a key of `codes` ends with that code. `otherJobs` are only listed.
  */
 import { appendFileSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -61,6 +61,7 @@ function patch(kind, name) {
 function get(kind, name, selector) {
   if (kind === 'deployments')
     return print({ items: objects('deployment').filter(({ selected }) => selected === selector) });
+  if (kind === 'jobs') return print({ items: [...objects('job'), ...(read('play.json').otherJobs ?? [])] });
   if (kind === 'pods')
     return print({ items: readdirSync(folder).some((each) => each.startsWith('job-')) ? [pod()] : [] });
   if (kind === 'pod') return print(pod());

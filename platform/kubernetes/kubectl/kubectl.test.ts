@@ -173,6 +173,30 @@ test('recover stops the services only for a repair, and starts them as they were
   expect(changes()).toEqual(['Job', 'Job', 'orders 0', 'rooms 0', 'Job', 'orders 3', 'rooms 2']);
 }, 60_000);
 
+test('a recover that is refused leaves the services stopped for as long as the Job of another repairs', async () => {
+  put('deployment-orders.json', {
+    selected: 'app.kubernetes.io/component=service,app.kubernetes.io/part-of=tradewind',
+    metadata: { name: 'orders' },
+    spec: { replicas: 3, selector: { matchLabels: { name: 'orders' } } },
+  });
+  const job = (flag: string, conditions: object[] = []) => ({
+    metadata: { name: 'recover-other' },
+    spec: { template: { spec: { containers: [{ args: ['recover', flag] }] } } },
+    status: { conditions },
+  });
+  const recover = () => runTradewind(folder, ['recover', '--topology', 'kubernetes']);
+  const orders = (): unknown => JSON.parse(readFileSync(path.join(folder, 'deployment-orders.json'), 'utf8'));
+
+  put('play.json', { lines: [], code: 3, codes: { '--services-stopped': 2 }, otherJobs: [job('--services-stopped')] });
+  expect(await recover()).toMatchObject({ code: 2, err: expect.stringContaining('Another `tradewind recover`') });
+  expect(orders()).toMatchObject({ spec: { replicas: 0 } });
+
+  const ended = job('--services-stopped', [{ type: 'Complete', status: 'True' }]);
+  put('play.json', { lines: [], code: 0, otherJobs: [ended, job('--dry-run')] });
+  expect((await recover()).code).toBe(0);
+  expect(orders()).toMatchObject({ spec: { replicas: 3 } });
+}, 60_000);
+
 test('the admin port of each pod is reached by itself, and let go of', async () => {
   put('job-any.json', {}); // The fake kubectl has a pod for as long as there is a Job.
   put('play.json', { lines: [], code: 0 });
