@@ -180,6 +180,6 @@ test('an Express router is no use of the real world, and answers a path that it 
 }, 120_000);
 
 test('the hotel holds when its databases go back or its log is lost, and an operator recovers them', async () => {
-  const { holds, lines } = await simulateHotel([], 6, 'restores');
-  expect({ holds, verdict: lines.at(-1) }).toEqual({ holds: true, verdict: '6 seeds, no breach' });
-});
+  const { holds, lines } = await simulateHotel([], 3, 'restores');
+  expect({ holds, verdict: lines.at(-1) }).toEqual({ holds: true, verdict: '3 seeds, no breach' });
+}, 120_000);

@@ -49,6 +49,8 @@ const addedRoutes: PublicRoute[] = [
     .map((route) => ({ ...route, path: route.path.replace(/saga(?!s)/, 'refund') })),
   { method: 'PATCH', path: '/products/{productId}', service: 'inventory', idempotent: true },
   { method: 'POST', path: '/products/{productId}/write-offs', service: 'inventory', idempotent: true },
+  { method: 'GET', path: '/personal-data/customers/events', service: 'customers', priority: -1 },
+  { method: 'POST', path: '/personal-data/customers/erasures', service: 'customers' },
 ];
 
 const allTopics = ['tradewind.orders', 'tradewind.customers', 'tradewind.inventory', 'tradewind.payments'];
@@ -88,7 +90,7 @@ const shop = await loadSystem(fileURLToPath(new URL('./system.ts', import.meta.u
 const manifest = manifestOf(shop);
 const released = shop.services.filter(({ name }) => name in releasedRights);
 
-test('the released services have the released public routes, and besides them only the log and the corrections', () => {
+test('the released services have the released public routes, and besides them only the log, corrections and personal data', () => {
   const byOperation = (routes: PublicRoute[]) =>
     Object.fromEntries(routes.map((each) => [`${each.method} ${each.path}`, each]));
   const routes = manifest.routes.filter(({ service, path }) => service in releasedRights && path !== `/log/${service}`);

@@ -4,7 +4,7 @@ const of = (group: string, version: string, names: string[]): Kind[] => names.ma
 
 /** The Kubernetes kinds that the charts render. kubeconform reports any kind that is missing here. */
 export const kinds: Kind[] = [
-  ...of('', 'v1', ['ConfigMap', 'Namespace', 'Secret', 'Service', 'ServiceAccount']),
+  ...of('', 'v1', ['ConfigMap', 'Namespace', 'PersistentVolumeClaim', 'Secret', 'Service', 'ServiceAccount']),
   ...of('apps', 'v1', ['Deployment', 'StatefulSet']),
   ...of('autoscaling', 'v2', ['HorizontalPodAutoscaler']),
   ...of('batch', 'v1', ['CronJob', 'Job']),
