@@ -15,5 +15,7 @@ export default async function setUp() {
   process.env.TRADEWIND_TEST_POSTGRES = server.url('postgres');
   process.env.TRADEWIND_TEST_FOLDER = folder;
   Object.assign(process.env, compileCache);
+  // helm, promtool and kubeconform need a third less CPU when Go collects its garbage less often.
+  process.env.GOGC ??= '400';
   globalThis.tradewindTestServer = { server, folder };
 }

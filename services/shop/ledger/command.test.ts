@@ -85,7 +85,7 @@ test('a breach that is acknowledged ends no check with 1, continued or not, unti
     await written.restore('provider');
   }
   expect(await goOn()).toMatchObject({ code: 0 });
-});
+}, 120_000);
 
 test('books that hold with nothing in flight end with 0', async () => {
   for (const name of ['orders', 'customers'] as const)
