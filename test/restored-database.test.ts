@@ -1,11 +1,13 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { aggregate } from '@tradewind/declaration/parts/aggregate.ts';
+import { part } from '@tradewind/declaration/parts/custom.ts';
 import { post } from '@tradewind/declaration/routes/post.ts';
 import { get } from '@tradewind/declaration/routes/route.ts';
 import type { SettingValues } from '@tradewind/declaration/runtime/create-service.ts';
-import { service } from '@tradewind/declaration/service.ts';
+import { service, type DeclaredService } from '@tradewind/declaration/service.ts';
 import { beginRecovery, endRecovery, findMismatch } from '@tradewind/event-store/continuity/recovery.ts';
 import { memoryContinuity, MemoryIdentity } from '@tradewind/event-store/memory/continuity.ts';
+import type { EventStore } from '@tradewind/event-store/port.ts';
 import { logErrors, type Log } from '@tradewind/log/port.ts';
 import { unreadableRecord } from '@tradewind/log/unreadable.ts';
 import { contract } from '@tradewind/messages/contract.ts';
@@ -48,8 +50,8 @@ beforeEach(async () => {
 });
 afterEach(() => bed.stop());
 
-async function start(settings: SettingValues = {}): Promise<void> {
-  replica = await bed.start(seatsService, {
+async function start(settings: SettingValues = {}, declared: DeclaredService = seatsService): Promise<void> {
+  replica = await bed.start(declared, {
     settings,
     ports: ({ store, log }) => ({ continuity: memoryContinuity(store!, identity), log: withFailures(log!) }),
   });
@@ -193,6 +195,20 @@ describe('a database that has all that the log has', () => {
     }
     await sellAndPublish(1);
     expect(numbers()).toEqual([1, 2, 3]);
+  });
+
+  test('does not tell a part that a new stream exists when it is restarted', async () => {
+    await sellAndPublish(1);
+    const [first] = bed.stored('seats') as [Envelope];
+    let store!: EventStore;
+    const byHand = part({ store: true, create: (context) => ((store = context.store), {}) });
+    await replica.stop();
+    await start({}, service(seats, [show, byHand]));
+    for (const expected of [0, 'any'] as const) {
+      identity.restart();
+      const events = [{ ...first, id: `new-${expected}` }];
+      expect(await store.append([{ stream: `show-${expected}`, expected, events }])).toEqual([1]);
+    }
   });
 
   test('is not judged by the states and ids that the process remembers of commits that it has lost', async () => {

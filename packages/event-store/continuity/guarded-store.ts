@@ -1,5 +1,5 @@
 import type { Outbox } from '../outbox.ts';
-import { storeErrors, type EventStore } from '../port.ts';
+import { storeErrors, type AppendEffects, type EventStore, type StreamWrite } from '../port.ts';
 import { isMismatch } from './finding.ts';
 import type { ContinuityGuard, Session } from './guard.ts';
 import { redirect, type StoreCall } from './redirect.ts';
@@ -8,7 +8,7 @@ type Store = EventStore & Outbox;
 
 /** Returns a store whose calls reach only a database that the guard has admitted, and throw its hold otherwise. */
 export function guardStore(store: Store, guard: ContinuityGuard): Store {
-  const guarded = redirect(store, async (call, method) => {
+  const guarded = redirect(store, async (call, method, args) => {
     for (let { session } = guard; ;) {
       try {
         if (session) return await callIn(session, guard, call);
@@ -16,8 +16,8 @@ export function guardStore(store: Store, guard: ContinuityGuard): Store {
         if (!storeErrors.is(error, 'store-unchecked')) throw error;
       }
       session = await guard.admit();
-      // The append had no effect, but it was decided on what the former run had.
-      if (method === 'append') throw storeErrors.error('stream-conflict', 'the database was restarted or replaced');
+      if (method === 'append' && restsOnEarlierReads(...(args as Parameters<Store['append']>)))
+        throw storeErrors.error('stream-conflict', 'the database was restarted or replaced');
     }
   });
   const isHeld = () => isMismatch(guard.hold);
@@ -29,6 +29,14 @@ export function guardStore(store: Store, guard: ContinuityGuard): Store {
     rescheduleTimersAfter: async (...args) => (isHeld() ? undefined : guarded.rescheduleTimersAfter(...args)),
     prune: async (...args) => (isHeld() ? undefined : guarded.prune(...args)),
   };
+}
+
+/**
+ * Whether an append expects a version that was read before, which may mean other events in another database. One that
+ * only begins streams does not, and its caller would take a conflict to mean that a stream exists.
+ */
+function restsOnEarlierReads(writes: StreamWrite[], effects?: AppendEffects): boolean {
+  return [...writes, ...(effects?.levels ?? [])].some(({ expected }) => typeof expected === 'number' && expected > 0);
 }
 
 /** Returns the outbox for a relay that runs during one session. Its rows have other ids in the next. */

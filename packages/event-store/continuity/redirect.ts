@@ -8,9 +8,12 @@ type Method = (...args: unknown[]) => Promise<unknown>;
 export type StoreCall = (store: Store) => Promise<unknown>;
 
 /** Returns a store that hands each call to `through`, except those that neither change nor decide anything. */
-export function redirect(store: Store, through: (call: StoreCall, method: keyof Store) => Promise<unknown>): Store {
+export function redirect(
+  store: Store,
+  through: (call: StoreCall, method: keyof Store, args: unknown[]) => Promise<unknown>,
+): Store {
   const methods = (Object.keys(store) as (keyof Store)[])
     .filter((method) => typeof store[method] === 'function' && method !== 'close' && method !== 'backlog')
-    .map((method) => [method, (...args: unknown[]) => through((to) => (to[method] as Method)(...args), method)]);
+    .map((method) => [method, (...args: unknown[]) => through((to) => (to[method] as Method)(...args), method, args)]);
   return { ...store, ...(Object.fromEntries(methods) as Partial<Store>) };
 }
