@@ -68,7 +68,7 @@ async function writeDataFolder(version: Version) {
     const parked = await parkAnOrder(shop, running);
     const deadLetters = await waitForDeadLetters(shop, running);
     await allowNotification();
-    const trail = (await shop.customer.get<Record<string, unknown>>(`/orders/${settled.orderId}/events`)).body;
+    const trail = (await shop.customer.get<{ items: { actor: string }[] }>(`/orders/${settled.orderId}/events`)).body;
     await killWithSagasInFlight(shop, running);
     return { folder: running.folder, acknowledged: shop.acknowledged, answer, settled, trail, parked, deadLetters };
   } finally {
@@ -140,7 +140,9 @@ async function expectSameHistory(shop: Shop, { answer, settled, trail }: Written
     ...settled,
     updatedAt: expect.any(String),
   });
-  expect((await shop.customer.get(`/orders/${settled.orderId}/events`)).body).toMatchObject(trail);
+  // The releases named the customer whoever had asked, which docs/compatibility.md lists as a corrected result.
+  const items = trail.items.map((item) => ({ ...item, actor: item.actor.replace(/^customer:.*/, 'unknown') }));
+  expect((await shop.customer.get(`/orders/${settled.orderId}/events`)).body).toMatchObject({ ...trail, items });
 }
 
 async function expectSagasToEnd(shop: Shop): Promise<void> {

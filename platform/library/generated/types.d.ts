@@ -679,6 +679,8 @@ declare module 'tradewind/chassis/postgres/errors.ts' {
   export function sqlstate(error: unknown): string | undefined;
   /** Whether the server refused the statement itself, so that no retry helps. */
   export function isPermanent(error: unknown): boolean;
+  /** Whether the server does not offer a function to this user, rather than failed for the moment. */
+  export function isNotOffered(error: unknown): boolean;
   /**
    * Makes the function that wraps transient errors of the driver or the server in a port's own error.
    * @param code for a server that does not answer: a retry may help. Permanent errors stay as they are.
@@ -4234,7 +4236,7 @@ declare module 'tradewind/messages/personal.ts' {
   export type Replace = (found: PersonalValue) => unknown;
   /**
    * Marks a field as personal data, which is stored and sent only sealed with its subject's key. The schema accepts the
-   * same values as before, and has the same type.
+   * same values as before, except an object with the field `$sealed`, and has the same type.
    * @throws CodedError `declaration-invalid`
    */
   export function personal<Schema extends z.ZodType>(schema: Schema, options: PersonalOptions<z.output<Schema>>): Schema;
@@ -4257,6 +4259,8 @@ declare module 'tradewind/messages/principal.ts' {
   /** The principal of what no request caused: steps of sagas, timers and other background work. */
   export const SYSTEM: Principal;
   export const UNKNOWN: Principal;
+  /** The words with which `formatPrincipal` begins. */
+  export const PRINCIPAL_KINDS: readonly string[];
   /** Reads who caused a message. That is unknown if an earlier release wrote it, or a writer with other kinds of principal. */
   export function principalOf({ authtype, authid }: Partial<Principal>): Principal;
   /** Formats who caused a message: `customer:ID`, `operator:ID`, `service:NAME`, `anonymous`, `system` or `unknown`. */
@@ -4785,7 +4789,7 @@ declare module 'tradewind/privacy/personal-data.ts' {
     seal<Data>(message: Described<never>, data: Data): Promise<Data>;
     /** Opens values that have the personal fields of a message and their subjects, with one look at the key store at most. */
     open<Data>(message: Described<never>, all: Data[]): Promise<Data[]>;
-    /** Opens messages as they are stored or sent. */
+    /** Decrypts the sealed values of messages that are in their wire format. */
     openAll<Message extends WireMessage>(messages: Message[]): Promise<Message[]>;
     /** Returns the service's store with reads that open only stored responses, so that a load never waits for a key. */
     leaveSealed(store: EventStore): EventStore;
@@ -4853,7 +4857,7 @@ declare module 'tradewind/privacy/personal-messages.ts' {
      * @param stream the stream of an event that is not stored yet.
      */
     replace<Message extends WireMessage>(message: Message, replace: Replace, stream?: string): Message;
-    /** Replaces the personal values of the messages that data of the runtime embeds, such as a receipt. */
+    /** Finds the messages inside a record of the runtime, such as a receipt, and replaces their personal values. */
     replaceEmbedded(data: unknown, replace: Replace, stream?: string): unknown;
     /** Returns a message with the placeholder in the place of each personal value, sealed or not. */
     blank<Message extends WireMessage>(message: Message): Message;
@@ -4883,9 +4887,10 @@ declare module 'tradewind/recovery/report.ts' {
     sagas: SagaRepair[];
     /** What parts have made again from the events of other services. */
     rebuilt: Rebuilt[];
-    /** What nobody has any more, or a person must settle: the first 1,000. */
+    /** Data that is lost for good, and effects that a person must settle: the first 1,000, new ones first. */
     losses: Loss[];
-    counts: Record<SagaRepair['action'] | 'losses', number>;
+    /** `reportedBefore` counts those of the `losses` that have this mark. */
+    counts: Record<SagaRepair['action'] | 'losses' | 'reportedBefore', number>;
   }
   export interface DatabaseReport {
     service: string;
@@ -4943,6 +4948,8 @@ declare module 'tradewind/recovery/report.ts' {
     subject: string;
     /** A sentence for a person. */
     detail: string;
+    /** Set if an earlier recovery that finished has reported this loss. */
+    reportedBefore?: true;
   }
 }
 
@@ -6568,7 +6575,7 @@ declare module 'tradewind/simulation/restores/restore-record.ts' {
     key: string;
     eventIds: string[];
   }
-  /** What a run of the scenario `restores` knows of its losses, and the services do not. */
+  /** Records the data that the scenario `restores` has removed, so that the recovery can be judged against it. */
   export class RestoreRecord {
     #private;
     /** The events that restores have taken out of the stores. */
@@ -6592,7 +6599,7 @@ declare module 'tradewind/simulation/restores/restore-record.ts' {
     recoveries: number;
     /** The number of disasters that have begun, and are not recovered yet. */
     open: number;
-    /** Ends when the latest disaster is recovered. The next one waits for that. */
+    /** Resolves when the recovery from the latest restore or lost log has ended. The next such fault waits for it. */
     lastRecovery: Promise<void>;
     /** The statistics of the run, keyed by what they count. */
     get counts(): Record<string, number>;
