@@ -19,6 +19,9 @@ export const { CommandAnswered } = contract('engine', {
   },
 });
 
+/** The reason for which a recovery cancels a saga whose events were lost. */
+export const SAGA_LOST = 'saga-lost';
+
 const MAX_DETAIL_LENGTH = 500;
 
 /** Turns any text into the detail of a rejection: shortened, and without characters that a store refuses. */

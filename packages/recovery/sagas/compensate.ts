@@ -1,8 +1,9 @@
+import { SAGA_LOST } from '@tradewind/declaration/commands/engine-events.ts';
 import { checkEvents, type Decided } from '@tradewind/declaration/commands/own-events.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
 import { fold } from '@tradewind/messages/decider.ts';
 import { engine, type SagaEvent } from '@tradewind/sagas/domain/events.ts';
-import { absent, evolve, SAGA_LOST, type Underway } from '@tradewind/sagas/domain/state.ts';
+import { absent, evolve, type Underway } from '@tradewind/sagas/domain/state.ts';
 import type { JournalEntry } from '@tradewind/sagas/journal.ts';
 import { SagaTimers } from '@tradewind/sagas/runtime/saga-timers.ts';
 import { RECOVERY, type SagaKind } from './kind.ts';

@@ -1,5 +1,6 @@
+import { SAGA_LOST } from '@tradewind/declaration/commands/engine-events.ts';
 import type { SagaDefinition } from '@tradewind/sagas/definition.ts';
-import { SAGA_LOST, underway, type PendingStep, type SagaState, type Underway } from '@tradewind/sagas/domain/state.ts';
+import { underway, type PendingStep, type SagaState, type Underway } from '@tradewind/sagas/domain/state.ts';
 import { transition, type SagaInput, type SagaRules } from '@tradewind/sagas/domain/transition.ts';
 import { wasSent, type Trace } from './trace.ts';
 

@@ -43,9 +43,6 @@ export interface Cancellation {
   detail?: string;
 }
 
-/** The reason for which a recovery cancels a saga whose events were lost. */
-export const SAGA_LOST = 'saga-lost';
-
 export interface PendingStep {
   step: string;
   /** How often the step's command has been sent. Each attempt has the same command id. */

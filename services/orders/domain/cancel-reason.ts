@@ -1,6 +1,5 @@
 import { cancelReason } from '@tradewind/contracts/saga-events.ts';
-import { toDetail } from '@tradewind/declaration/commands/engine-events.ts';
-import { SAGA_LOST } from '@tradewind/sagas/domain/state.ts';
+import { SAGA_LOST, toDetail } from '@tradewind/declaration/commands/engine-events.ts';
 import type { CancelReason } from './order.ts';
 
 /**

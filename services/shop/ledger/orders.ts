@@ -1,4 +1,5 @@
 import type { DomainEvent, EventOf } from '@tradewind/contracts/catalogue.ts';
+import { SAGA_LOST } from '@tradewind/declaration/commands/engine-events.ts';
 import type { AuditContext } from '@tradewind/ledger/audit.ts';
 import { dueKeys } from '@tradewind/ledger/due-keys.ts';
 import type { KeptTable } from '@tradewind/ledger/tables.ts';
@@ -7,9 +8,6 @@ import type { Money } from '@tradewind/messages/money.ts';
 import { digestLines } from './lines-digest.ts';
 import { addEffect, noEffects, type OrderEffects } from './order-effects.ts';
 import type { BookEntry, OrderHistoryRow } from './sources/readers.ts';
-
-/** The beginning of the detail with which a recovery cancels an order that its store has lost. */
-const LOST = 'saga-lost';
 
 /**
  * Everything that the ledger knows of one order. The store of orders is read first, so an order that ended there is
@@ -176,5 +174,5 @@ function evolve(order: LedgerOrder, event: DomainEvent): void {
 function cancel(order: LedgerOrder, { reason, detail }: EventOf<'OrderCancelled'>['data']): void {
   order.cancelled += 1;
   order.reason = reason;
-  if (order.placed === 0 && detail?.startsWith(LOST)) order.lost = true;
+  if (order.placed === 0 && detail?.startsWith(SAGA_LOST)) order.lost = true;
 }
