@@ -7,6 +7,7 @@ const PAGE = 1_000;
 const DEAD_LETTERS = 10_000;
 const LOOK_INTERVAL_MS = 250;
 const GIVE_BACK_AFTER_MS = 1_000;
+const COPIES_WITHIN_MS = 0.9 * GIVE_BACK_AFTER_MS;
 /** A message that waits for its next attempt comes within this time. */
 const QUIET_MS = DEFAULT_RETRY.maxDelayMs + 5_000;
 
@@ -43,14 +44,17 @@ export async function readQueue(
   const depth = await countWaiting(tasks, queue);
   if (depth === undefined || (depth === 0 && tasks.features.exactDepths)) return { messages: [], unread: 0 };
   // A command that was sent again is in the queue twice under one id, but with another time.
-  const seen = new Map<string, Envelope>();
-  let deliveries = 0;
+  const seen = new Map<string, { envelope: Envelope; copies: number; deliveredAt: number[] }>();
+  let read = 0;
   let newsAt = clock.elapsed();
   const consumer = await tasks.consume(queue, { prefetch: 200 }, async ({ envelope }) => {
     const key = `${envelope.time} ${envelope.id}`;
-    if (!seen.has(key)) newsAt = clock.elapsed();
-    seen.set(key, envelope);
-    deliveries += 1;
+    const now = clock.elapsed();
+    const { copies = 0, deliveredAt = [] } = seen.get(key) ?? {};
+    // A relay may publish one command twice. A delivery that comes before the last one can be back is such a copy.
+    const recent = [...deliveredAt.filter((at) => now - at < COPIES_WITHIN_MS), now];
+    if (recent.length > copies) [read, newsAt] = [read + 1, now];
+    seen.set(key, { envelope, copies: Math.max(copies, recent.length), deliveredAt: recent });
     return { type: 'retry', reason: 'read by a recovery', uncounted: true, delayMs: GIVE_BACK_AFTER_MS };
   });
   try {
@@ -65,9 +69,9 @@ export async function readQueue(
       signal?.throwIfAborted();
       const quietMs = clock.elapsed() - newsAt;
       const waiting = Math.min(depth ?? 0, (await countWaiting(tasks, queue)) ?? 0);
-      const hasAll = seen.size >= waiting && quietMs >= LOOK_INTERVAL_MS;
+      const hasAll = read >= waiting && quietMs >= LOOK_INTERVAL_MS;
       if (hasAll || quietMs >= QUIET_MS)
-        return { messages: [...seen.values()], unread: Math.max(0, waiting - deliveries) };
+        return { messages: [...seen.values()].map(({ envelope }) => envelope), unread: Math.max(0, waiting - read) };
     }
   }
 }
