@@ -12,6 +12,8 @@ export interface Case<Site = never> {
   first?: 'dry-run' | 'SIGINT' | 'SIGKILL';
   /** Whether the case must lead to a saga that is lost and compensated. */
   losesSagas?: true;
+  /** Whether the services cannot see the loss, because they have lost their right to read the log with it. */
+  isHidden?: true;
 }
 
 /** What a case has shown. */
@@ -23,9 +25,13 @@ export interface Outcome {
   noticedMs: number | undefined;
   /** The events that came back into a database or into the log. */
   recovered: number;
+  /** The partitions that were written to after the loss of the log, and so were emptied and filled whole. */
+  emptied: number;
   compensated: number;
-  /** The acknowledged orders that are gone, and the charges that the provider's book has lost. */
-  lostForGood: number;
+  /** The acknowledged orders that neither the backup nor the log had. */
+  lostOrders: number;
+  /** The charges that the provider's book has lost. Nothing in the platform can give them back. */
+  lostCharges: number;
   recoverMs: number;
   /** Each promise that was broken, as a sentence. */
   problems: string[];

@@ -27,7 +27,8 @@ export const embeddedCases: Case<Site>[] = [
 export const composeCases: Case<ComposeSite>[] = [
   ...commonCases,
   { name: 'inventory-in-place', lost: ['inventory'], prepare: (site) => site.backUpForLoadInPlace('inventory') },
-  { name: 'kafka', lost: ['log'], prepare: async (site) => site.loseKafkaVolume },
+  { name: 'kafka-older', lost: ['log'], prepare: (site) => site.backUpKafkaVolume() },
+  { name: 'kafka-lost', lost: ['log'], isHidden: true, prepare: async (site) => site.loseKafkaVolume },
 ];
 
 function restoring(name: string, lost: string[]): Case<Site> {

@@ -6,9 +6,13 @@ import { prepareCompose } from '../harness/compose-test-bed.ts';
 import removeContainersAtExit from '../harness/containers.js';
 import type { Site } from './site.ts';
 
+const KAFKA_DATA = '/var/lib/kafka/log';
+
 export interface ComposeSite extends Site {
   /** As `backUp`, but the copy is loaded into the database that is there, whose connections stay open. */
   backUpForLoadInPlace(database: string): Promise<() => Promise<void>>;
+  /** Copies Kafka's files while it is frozen, as a snapshot of its disk would. @returns a function that puts them back */
+  backUpKafkaVolume(): Promise<() => Promise<void>>;
   /** Kills Kafka, empties its volume, and starts it again. */
   loseKafkaVolume(): Promise<void>;
 }
@@ -29,13 +33,19 @@ export async function openComposeSite(): Promise<ComposeSite> {
     },
     async backUpForLoadInPlace(database) {
       await dump(postgres!, [database]);
-      return () => run(postgres!, [`pg_restore --clean --single-transaction --dbname ${database} /tmp/${database}.dump`]);
+      return () =>
+        run(postgres!, [`pg_restore --clean --single-transaction --dbname ${database} /tmp/${database}.dump`]);
     },
     async blockLog() {
       await kafka!.pause();
       return () => kafka!.unpause();
     },
-    loseKafkaVolume: () => emptyVolume(kafka!, '/var/lib/kafka/log'),
+    async backUpKafkaVolume() {
+      await kafka!.pause();
+      await runOnVolume(kafka!, `cp -a ${KAFKA_DATA} ${KAFKA_DATA}.saved`).finally(() => kafka!.unpause());
+      return () => restartAfter(kafka!, `rm -r ${KAFKA_DATA} && mv ${KAFKA_DATA}.saved ${KAFKA_DATA}`);
+    },
+    loseKafkaVolume: () => restartAfter(kafka!, `rm -r ${KAFKA_DATA}`),
     startServices: async () => void (running = await startCompose(options)),
     async stopServices() {
       await running?.stop();
@@ -73,9 +83,14 @@ async function run(postgres: ComposeContainer, commands: string[]): Promise<void
   await postgres.exec('sh', '-ec', [login, ...commands].join('\n'));
 }
 
-async function emptyVolume(container: ComposeContainer, folder: string): Promise<void> {
-  const image = await docker('inspect', '--format', '{{.Image}}', container.id);
+/** Kills a container, changes its volume by a shell command, and starts it again. */
+async function restartAfter(container: ComposeContainer, command: string): Promise<void> {
   await container.kill();
-  await docker('run', '--rm', '--network=none', `--volumes-from=${container.id}`, '--entrypoint=rm', image, '-r', folder);
+  await runOnVolume(container, command);
   await container.start();
+}
+
+async function runOnVolume({ id }: ComposeContainer, command: string): Promise<void> {
+  const image = await docker('inspect', '--format', '{{.Image}}', id);
+  await docker('run', '--rm', '--network=none', `--volumes-from=${id}`, '--entrypoint=sh', image, '-ec', command);
 }

@@ -1,10 +1,18 @@
 import { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
 
-// No route shows that a database was left alone, so these two questions go to PostgreSQL. They only read.
+// No route shows that a database was left alone, so these questions go to PostgreSQL. They only read.
 
 /** Counts the events of a store that were made after a time. */
 export async function countEventsSince(url: string, since: Date): Promise<number> {
   return (await select(url, `select from events where envelope ->> 'time' > $1`, since.toISOString())).length;
+}
+
+/** Counts the events of these stores that were made before a time. */
+export async function countEventsBefore(urls: string[], before: Date): Promise<number> {
+  const found = urls.map((url) =>
+    select(url, `select from events where envelope ->> 'time' < $1`, before.toISOString()),
+  );
+  return (await Promise.all(found)).flat().length;
 }
 
 /** Running processes renew their leases all the time, so a digest leaves those times out. */

@@ -10,7 +10,7 @@ import { Orders } from '../harness/orders.ts';
 import { STORES, type Case, type Outcome } from './case.ts';
 import { CommandLine, type Ended } from './command-line.ts';
 import { Customer } from './customer.ts';
-import { countEventsSince, digestTables, findChangedTables } from './databases.ts';
+import { countEventsBefore, countEventsSince, digestTables, findChangedTables } from './databases.ts';
 import { findLost, judge, type Evidence } from './judge.ts';
 
 /** How long the load goes on between the restore and `recover`, at least. In this time a unit would be sold again. */
@@ -27,7 +27,11 @@ interface DrillOptions {
  * Plays one case on the running shop: backup, more orders, the loss, `recover`, and the checks.
  * @param options `perSecond`: the rate of orders; `say` is told of each step that has ended
  */
-export async function drill<Site extends { folder: string }>(site: Site, played: Case<Site>, { perSecond, say = () => undefined }: DrillOptions): Promise<Outcome> {
+export async function drill<Site extends { folder: string }>(
+  site: Site,
+  played: Case<Site>,
+  { perSecond, say = () => undefined }: DrillOptions,
+): Promise<Outcome> {
   const { folder } = site;
   const orders = new Orders(readAnnouncement(folder)!.gateway, await new CommandLine(folder).token());
   const late = setTimeout(() => orders.close(), CASE_WITHIN_MS);
@@ -60,7 +64,15 @@ class Drill {
     this.#customer = new Customer(orders);
     this.#tradewind = new CommandLine(folder);
     this.#behind = STORES.filter((store) => played.lost.includes(store));
-    const figures = { noticedMs: undefined, recovered: 0, compensated: 0, lostForGood: 0, recoverMs: 0 };
+    const figures = {
+      noticedMs: undefined,
+      recovered: 0,
+      emptied: 0,
+      compensated: 0,
+      lostOrders: 0,
+      lostCharges: 0,
+      recoverMs: 0,
+    };
     this.outcome = { name: played.name, ...figures, problems: [] };
   }
 
@@ -98,7 +110,7 @@ class Drill {
     const lostAt = performance.now();
     const isLog = this.#case.lost.includes('log');
     const [held, reason] = isLog ? [STORES, 'log-behind-store'] : [this.#behind, 'store-behind-log'];
-    if (held.length === 0) return sleep(EXPOSED_MS);
+    if (held.length === 0 || this.#case.isHidden) return sleep(EXPOSED_MS);
     const isHeld = () => this.#findHeld(reason).then((found) => held.every((service) => found.includes(service)));
     await waitUntil(`${held.join(', ')} to be unready with ${reason}`, isHeld, { withinMs: NOTICED_WITHIN_MS }).then(
       () => (this.outcome.noticedMs = performance.now() - lostAt),
@@ -130,14 +142,24 @@ class Drill {
 
   async #recover(backedUpAt: Date): Promise<SystemReport> {
     const { first } = this.#case;
+    const [urls, now] = [this.#behind.map((store) => this.#platform.databases[store]!), new Date()];
+    const had = await countEventsBefore(urls, now);
     const foreseen = first === 'dry-run' ? await this.#dryRun() : undefined;
-    if (first && first !== 'dry-run') await this.#interrupt(first, backedUpAt);
+    const isInterrupted = first === 'SIGINT' || first === 'SIGKILL';
+    if (isInterrupted) await this.#interrupt(first, backedUpAt);
     const begun = performance.now();
     const report = readReport(await this.#tradewind.recover().ended, [0, 1]);
-    const recovered = countRecovered(report);
-    Object.assign(this.outcome, { recovered, compensated: report.counts.compensated, recoverMs: performance.now() - begun });
-    const predicted = foreseen ? countRecovered(foreseen) : recovered;
-    this.#expect(predicted === recovered, `The dry run counted ${predicted} events, and the recovery ${recovered}.`);
+    const recoverMs = performance.now() - begun;
+    // The stores are counted, since a report does not have what an interrupted run took back.
+    const recovered = urls.length > 0 ? (await countEventsBefore(urls, now)) - had : countRecovered(report);
+    const emptied = report.topics.flatMap(({ replaced }) => replaced).length;
+    Object.assign(this.outcome, { recovered, emptied, compensated: report.counts.compensated, recoverMs });
+    for (const each of isInterrupted ? [] : [foreseen ?? report, report])
+      this.#expect(
+        countRecovered(each) === recovered,
+        `A report counts ${countRecovered(each)} events, and ${recovered} came back.`,
+      );
+    this.#expect(!isInterrupted || report.needed, 'The interrupted run has left nothing to do.');
     this.#expect(!this.#case.losesSagas || report.counts.compensated > 0, 'No saga was compensated.');
     return report;
   }
@@ -166,12 +188,14 @@ class Drill {
   }
 
   async #checkEnd(report: SystemReport): Promise<void> {
-    await waitUntil('every service to be ready', async () => (await this.#tradewind.status()).code === 0, { everyMs: 500 });
+    await waitUntil('every service to be ready', async () => (await this.#tradewind.status()).code === 0, {
+      everyMs: 500,
+    });
     await this.#customer.waitUntilSettled();
     const charges = await this.#acknowledgeLostCharges(await this.#tradewind.checkLedger([]), report);
     const evidence: Evidence = { ...(await this.#customer.testify()), ...readLosses(report, this.#behind) };
     const lost = findLost(evidence);
-    this.outcome.lostForGood = lost.length + charges;
+    Object.assign(this.outcome, { lostOrders: lost.length, lostCharges: charges });
     this.outcome.problems.push(...judge(evidence));
     const ids = evidence.requests.flatMap(({ orderId, retried }) => [orderId, ...retried]);
     const verdict = await this.#tradewind.checkLedger(ids.filter((id) => !lost.includes(id)));
