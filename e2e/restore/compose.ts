@@ -1,7 +1,10 @@
+import { openBrokers } from '@tradewind/access/brokers.ts';
+import { readAnnouncement } from '@tradewind/access/data-folder.ts';
 import { startCompose, type ComposePlatform } from '@tradewind/compose/platform.ts';
 import type { ComposeContainer } from '@tradewind/compose/servers/containers.ts';
 import { composeDown, docker } from '@tradewind/compose/servers/docker.ts';
 import { findFreePorts } from '@tradewind/host/ports.ts';
+import { waitUntil } from '../../test/wait-until.ts';
 import { prepareCompose } from '../harness/compose-test-bed.ts';
 import removeContainersAtExit from '../harness/containers.js';
 import type { Site } from './site.ts';
@@ -25,6 +28,7 @@ export async function openComposeSite(): Promise<ComposeSite> {
   let running: ComposePlatform | undefined = await startCompose(options);
   const { folder, containers, project } = running;
   const [kafka, postgres] = ['kafka', 'postgres'].map((name) => containers.find((each) => each.name === name)!);
+  const restartKafka = (command: string) => restartAfter(kafka!, command).then(() => waitForBrokers(folder));
   const site: ComposeSite = {
     folder,
     async backUp(databases) {
@@ -43,9 +47,9 @@ export async function openComposeSite(): Promise<ComposeSite> {
     async backUpKafkaVolume() {
       await kafka!.pause();
       await runOnVolume(kafka!, `cp -a ${KAFKA_DATA} ${KAFKA_DATA}.saved`).finally(() => kafka!.unpause());
-      return () => restartAfter(kafka!, `rm -r ${KAFKA_DATA} && mv ${KAFKA_DATA}.saved ${KAFKA_DATA}`);
+      return () => restartKafka(`rm -r ${KAFKA_DATA} && mv ${KAFKA_DATA}.saved ${KAFKA_DATA}`);
     },
-    loseKafkaVolume: () => restartAfter(kafka!, `rm -r ${KAFKA_DATA}`),
+    loseKafkaVolume: () => restartKafka(`rm -r ${KAFKA_DATA}`),
     startServices: async () => void (running = await startCompose(options)),
     async stopServices() {
       await running?.stop();
@@ -88,6 +92,15 @@ async function restartAfter(container: ComposeContainer, command: string): Promi
   await container.kill();
   await runOnVolume(container, command);
   await container.start();
+}
+
+function waitForBrokers(folder: string): Promise<void> {
+  const answer = () =>
+    openBrokers(readAnnouncement(folder)!).then(
+      (brokers) => brokers.close().then(() => true),
+      () => false,
+    );
+  return waitUntil('Kafka to answer', answer, { everyMs: 500 });
 }
 
 async function runOnVolume({ id }: ComposeContainer, command: string): Promise<void> {

@@ -91,7 +91,7 @@ function shareBrokers({ services }: System, accessAs: OwnerAccess, resources: Se
     const { name } = [declared, ...services].find((each) => accessOf(each).tasks) ?? declared;
     const reach = accessAs(name);
     const user = reach.topology === 'embedded' ? '' : name;
-    const brokers = opened.get(user) ?? (await resources.open('the brokers', () => openBrokers(reach)));
+    const brokers = opened.get(user) ?? (await resources.open('the log or the work queue', () => openBrokers(reach)));
     opened.set(user, brokers);
     return brokers;
   };
