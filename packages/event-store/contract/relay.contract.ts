@@ -329,6 +329,16 @@ export function relayContract(name: string, open: (wakeup: Wakeup) => Promise<Re
       for (let n = 0; n < 3; n += 1) expect(firsts(await published(), `s-${n}`)).toEqual(upTo(10));
     });
 
+    test('a log that refuses all events is logged with a few of their keys', async () => {
+      const lines: string[] = [];
+      const logger = pino({ level: 'warn' }, { write: (line) => void lines.push(line) });
+      await write(20, 5);
+      start({ logger, log: { publish: () => Promise.reject(logErrors.error('log-forbidden')) } });
+      const endOfPass = () => lines.findIndex((line) => line.includes('the relay could not publish'));
+      await until(() => endOfPass() >= 0);
+      expect(lines.slice(0, endOfPass()).filter((line) => line.includes('its key waits'))).toHaveLength(3);
+    });
+
     test('what is committed while a page is being published goes before what follows that page', async () => {
       await fixture.store.append([{ stream: 's-0', expected: 0, events: [newEvent()] }]);
       for (let n = 1; n <= 9; n += 1)

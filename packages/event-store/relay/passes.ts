@@ -9,6 +9,9 @@ import type { RelayCounts } from './metrics.ts';
 import { isRefused, type PublishRows } from './publish.ts';
 import { ScanCursor } from './scan-cursor.ts';
 
+/** A pass logs this many of its blocked keys. A log that refuses the whole topic blocks every key, in every pass. */
+const MAX_LOGGED_KEYS = 3;
+
 export interface PassSettings {
   /** The most rows in one scan and one publish. */
   batch: number;
@@ -193,6 +196,7 @@ export class OutboxPasses {
       } catch (error) {
         if (!isRefused(error)) throw error;
         blocked.set(key, error);
+        if (blocked.size > MAX_LOGGED_KEYS) continue;
         logger.error(
           {
             err: withoutTexts(error, row.envelope.data),
