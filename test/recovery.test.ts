@@ -402,6 +402,18 @@ describe('the shop', () => {
     expect(await looking).toMatchObject({ needed: false });
   });
 
+  test('a backlog is not waited for if the services are stalled', async () => {
+    await open();
+    await bed.stop();
+    bed.down = ['notifications'];
+    await bed.open();
+    await bed.place('waits', { mug: 1 });
+    await bed.clock.sleep(6_500);
+    const begun = bed.clock.elapsed();
+    const report = await recoverDatabases(bed.options({ dryRun: true, isStalled: async () => true }));
+    expect([report.needed, bed.clock.elapsed() - begun]).toEqual([true, 0]);
+  });
+
   test('a recovery of many batches that is interrupted keeps the service refused, and the next one goes on', async () => {
     await open();
     const putBack = bed.save('inventory');

@@ -21,6 +21,7 @@ export async function recoverDatabases(options: RecoveryOptions): Promise<Recove
   if (!options.dryRun || options.isAlone) return report;
   // A backlog looks like damage, but running services work it off. So a dry run looks again for as long as it shrinks.
   for (let before = Infinity, left = countBacklog(report); left > 0 && left < before; left = countBacklog(report)) {
+    if (await options.isStalled?.()) break;
     before = left;
     await clock.sleep(IN_FLIGHT_MS, options.signal);
     report = await recoverOnce(options, startedAt);

@@ -18,6 +18,8 @@ export interface RecoveryOptions {
    * back, perhaps in another order.
    */
   isAlone?: boolean | undefined;
+  /** For a dry run beside running services: whether they hold still or lack their log, so that no backlog can shrink. */
+  isStalled?: (() => Promise<boolean>) | undefined;
   /** Lets a service go on although the log no longer has some of the events that its database lacks. */
   acceptLoss?: boolean | undefined;
   /** Stops the recovery between two batches, with the signal's reason as its error. The next recovery goes on from there. */

@@ -20,7 +20,7 @@ import { openMembers, type Members } from './members.ts';
 import { notesOf, planConsumers, toConsumerReport, toTopicReports, type ConsumerPlan, type Findings } from './plan.ts';
 import type { SystemReport } from './report.ts';
 
-export interface SystemRecoveryOptions extends Omit<RecoveryOptions, 'onProgress' | 'isAlone'> {
+export interface SystemRecoveryOptions extends Omit<RecoveryOptions, 'onProgress' | 'isAlone' | 'isStalled'> {
   /** Services whose consumers go back, and whose views are rebuilt, even if nothing shows that they must. */
   rewind?: readonly string[] | undefined;
   /**
@@ -67,7 +67,8 @@ class SystemRecovery {
   async look(): Promise<{ findings: Findings; databases: RecoveryReport }> {
     const { publishers, consumers } = this.#members;
     const isAlone = !this.#options.dryRun && !this.#options.stopServices;
-    const databases = await recoverDatabases({ ...this.#options, dryRun: true, isAlone });
+    const isStalled = async () => (await Promise.all(publishers.map(findMismatch))).some(Boolean);
+    const databases = await recoverDatabases({ ...this.#options, dryRun: true, isAlone, isStalled });
     const topics = await this.#survey(publishers);
     const held: Findings['held'] = new Map();
     const replaced = await listReplaced(publishers);
