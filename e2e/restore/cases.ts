@@ -12,15 +12,15 @@ const LOG_BLOCKED_MS = 1_200;
 const commonCases: Case<Site>[] = [
   ...DATABASES.map((database) => restoring(database, [database])),
   { name: 'orders-unpublished', lost: ['orders'], losesSagas: true, prepare: backUpUnpublished },
-  { ...restoring('stores-dry-run', STORES), first: 'dry-run' },
-  { ...restoring('stores-interrupted', STORES), first: 'SIGINT' },
-  { ...restoring('stores-killed', STORES), first: 'SIGKILL' },
   restoring('all', DATABASES),
   { name: 'all-stopped', lost: DATABASES, prepare: backUpForStop },
 ];
 
 export const embeddedCases: Case<Site>[] = [
   ...commonCases,
+  { ...restoring('stores-dry-run', STORES), first: 'dry-run' },
+  { ...restoring('stores-interrupted', STORES), first: 'SIGINT' },
+  { ...restoring('stores-killed', STORES), first: 'SIGKILL' },
   { name: 'brokers', lost: ['log'], prepare: (site) => site.backUp(['brokers']) },
 ];
 

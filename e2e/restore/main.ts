@@ -1,5 +1,6 @@
 import { rmSync } from 'node:fs';
 import { readWholeNumber } from '@tradewind/host/read-whole-number.ts';
+import { compileCache } from '../../test/compile-cache.ts';
 import type { Case, Outcome } from './case.ts';
 import { composeCases, embeddedCases } from './cases.ts';
 import { openComposeSite } from './compose.ts';
@@ -49,6 +50,8 @@ async function playTopology(topology: string): Promise<number> {
   throw new Error(`TOPOLOGY must be embedded or compose, not ${JSON.stringify(topology)}`);
 }
 
+// The services' processes start again in each case.
+Object.assign(process.env, compileCache);
 process.exit(
   await playTopology(process.env.TOPOLOGY || 'embedded').catch((error: Error) => {
     console.error(error.message);
