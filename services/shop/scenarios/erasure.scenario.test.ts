@@ -34,7 +34,9 @@ afterAll(async () => {
   rmSync(root, { recursive: true });
 });
 
-async function start(env: Record<string, string>, atEnd: 'leave' | 'remove-all' = 'leave'): Promise<Platform> {
+async function start(given: Record<string, string>, atEnd: 'leave' | 'remove-all' = 'leave'): Promise<Platform> {
+  // Services in processes of their own trace nothing unless they are told to.
+  const env = onCompose ? { ...given, OTEL_TRACES_SAMPLER: 'always_on' } : given;
   const options = { system: shop, data, port: 0, logLevel: 'info' as const, env, say: () => undefined };
   const project = `tradewind-e2e-${process.pid}-erasure`;
   return (platform = await (onCompose ? startCompose({ ...options, project, ports, atEnd }) : startEmbedded(options)));
