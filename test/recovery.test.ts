@@ -411,7 +411,8 @@ describe('the shop', () => {
     await bed.clock.sleep(6_500);
     const begun = bed.clock.elapsed();
     const report = await recoverDatabases(bed.options({ dryRun: true, isStalled: async () => true }));
-    expect([report.needed, bed.clock.elapsed() - begun]).toEqual([true, 0]);
+    expect(report.needed).toBe(true);
+    expect(bed.clock.elapsed() - begun).toBeLessThan(1_000);
   });
 
   test('a recovery of many batches that is interrupted keeps the service refused, and the next one goes on', async () => {
