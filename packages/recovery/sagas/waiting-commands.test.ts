@@ -14,7 +14,9 @@ async function read(ids: string[], held = 0) {
   const bindings = [{ exchange: QUEUE, queue: QUEUE, pattern: '' }];
   await tasks.declare({ exchanges: [{ name: QUEUE, kind: 'fanout' }], queues: [{ name: QUEUE }], bindings });
   const time = new Date(0).toISOString();
-  await tasks.publish(ids.map((id) => ({ exchange: QUEUE, routingKey: '', envelope: newEvent(0, { id, time }) })));
+  await tasks.publish(
+    ids.map((id) => ({ exchange: QUEUE, routingKey: '', envelope: { ...newEvent(0, { id, time }), subject: id } })),
+  );
   if (held > 0) await tasks.consume(QUEUE, { prefetch: held }, () => new Promise(() => undefined));
   const begun = clock.elapsed();
   const { messages, unread } = await readQueue(tasks, QUEUE, { clock, signal: undefined });
