@@ -333,10 +333,35 @@ export function relayContract(name: string, open: (wakeup: Wakeup) => Promise<Re
       const lines: string[] = [];
       const logger = pino({ level: 'warn' }, { write: (line) => void lines.push(line) });
       await write(20, 5);
-      start({ logger, log: { publish: () => Promise.reject(logErrors.error('log-forbidden')) } });
+      start({
+        logger,
+        settings: { ttlMs: TTL_MS, pollMs: 50, batch: 100 },
+        log: { publish: () => Promise.reject(logErrors.error('log-forbidden')) },
+      });
       const endOfPass = () => lines.findIndex((line) => line.includes('the relay could not publish'));
       await until(() => endOfPass() >= 0);
       expect(lines.slice(0, endOfPass()).filter((line) => line.includes('its key waits'))).toHaveLength(3);
+    });
+
+    test('a row that commits late goes before the rest of its stream, also behind a refused key', async () => {
+      const keyed = (partitionkey: string, count: number) =>
+        newEvents(count).map((each) => ({ ...each, partitionkey }));
+      await fixture.store.append([{ stream: 's-0', expected: 0, events: keyed('free', 1) }]);
+      await fixture.store.append([{ stream: 's-1', expected: 0, events: keyed('refused', 10) }]);
+      await fixture.store.append([{ stream: 's-0', expected: 1, events: keyed('free', 1) }]);
+      let scans = 0;
+      const scan: Outbox['scan'] = async (lane, floor, limit) =>
+        lane === 'log' && (scans += 1) === 1
+          ? (await fixture.store.scan(lane, floor, limit + 1)).slice(1) // The first row has yet to commit.
+          : fixture.store.scan(lane, floor, limit);
+      const highWaterMark = async (lane: 'log' | 'tasks') => (scans > 0 ? fixture.store.highWaterMark(lane) : 0);
+      const publish: Log['publish'] = async (topic, messages) =>
+        messages.some(({ key }) => key === 'refused')
+          ? Promise.reject(logErrors.error('message-too-large'))
+          : log.publish(topic, messages);
+      start({ log: { publish }, outbox: { ...fixture.store, scan, highWaterMark } });
+      await until(async () => (await published()).length >= 2);
+      expect(firsts(await published(), 's-0')).toEqual([1, 2]);
     });
 
     test('what is committed while a page is being published goes before what follows that page', async () => {

@@ -71,7 +71,7 @@ export class OutboxPasses {
   /**
    * Publishes what waits, page by page. Up to the high-water mark no row can appear any more, so the next page is read while
    * one is published. Beyond it, the pass ends after a page, and the next one begins at the cursor again: a row that was
-   * committed meanwhile may belong before what follows. Pages behind rows that cannot be published are read in any case.
+   * committed meanwhile may belong before what follows. That also holds behind rows that cannot be published.
    * @returns whether more rows may wait already.
    */
   async run(): Promise<boolean> {
@@ -91,9 +91,7 @@ export class OutboxPasses {
       if (ahead) next = this.#scan(from);
       else if (full) await this.#readHighWaterMark(); // With a newer high-water mark, the next pass may get further.
       await settleAll([this.#send(page.rows, blocked), next]);
-      const further = ahead || (full && blocked.size > 0);
-      if (!further || !(await this.#mayContinue())) break;
-      if (!ahead) next = this.#scan(from);
+      if (!ahead || !(await this.#mayContinue())) break;
     }
     await this.#throwBlocked(blocked);
     this.#cursor.endPass(clock.elapsed());
