@@ -1102,6 +1102,8 @@ declare module 'tradewind/declaration/commands/engine-events.ts' {
       }, z.core.$strip>], "outcome">;
     };
   };
+  /** The reason for which a recovery cancels a saga whose events were lost. */
+  export const SAGA_LOST = "saga-lost";
   /** Turns any text into the detail of a rejection: shortened, and without characters that a store refuses. */
   export function toDetail(text: string): string;
   /** Extension attributes by which a compensation names the command that it undoes. */
@@ -5248,8 +5250,6 @@ declare module 'tradewind/sagas/domain/state.ts' {
     reason: string;
     detail?: string;
   }
-  /** The reason for which a recovery cancels a saga whose events were lost. */
-  export const SAGA_LOST = "saga-lost";
   export interface PendingStep {
     step: string;
     /** How often the step's command has been sent. Each attempt has the same command id. */
