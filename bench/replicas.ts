@@ -18,7 +18,9 @@ export const replicas: Benchmark = async ({ short, say }) => {
       `The compose topology gets ${PER_SECOND} orders a second, with two processes of each of the six services and with one. ` +
       'Both have one gateway, one Kafka, one RabbitMQ and one PostgreSQL, whose CPU is counted too.',
     runs: options.runs,
-    limits: `${describeLimits(steady)} Two processes halve each batch, and each compiles its own code and keeps its own caches.`,
+    limits:
+      `${describeLimits(steady)} Two processes halve each batch, and each compiles its own code and keeps its own caches. ` +
+      'If a side settles fewer orders than it gets, its cost is that of an overloaded machine, and the rates are not the same.',
     rows: rows(steady, 'two processes a service', {
       rate: {},
       cpu: { [ONE]: { ratio: 1 / 1.25 } },
