@@ -106,7 +106,10 @@ export class Orders {
     for (;;) {
       this.#closed.signal.throwIfAborted();
       const sentAt = performance.now();
-      const { status, text } = await fetch(this.#origin + target, { ...request, signal: AbortSignal.timeout(PATIENCE_MS) })
+      const { status, text } = await fetch(this.#origin + target, {
+        ...request,
+        signal: AbortSignal.timeout(PATIENCE_MS),
+      })
         .then(async (answer) => ({ status: answer.status, text: await answer.text() }))
         .catch(() => ({ status: 504, text: '' }));
       if (status < 300) return { sentAt, body: JSON.parse(text) };

@@ -26,7 +26,9 @@ export async function failOverToLaggingStandby(perSecond: number): Promise<boole
   await Promise.all([primary.createDatabases(lost), brokers.createDatabases(['brokers'])]);
   const standby = await startStandby(primary, path.join(folder, 'standby'), second);
   const databases = {
-    ...Object.fromEntries(lost.map((name) => [name, `postgres://tradewind@127.0.0.1:${first},127.0.0.1:${second}/${name}`])),
+    ...Object.fromEntries(
+      lost.map((name) => [name, `postgres://tradewind@127.0.0.1:${first},127.0.0.1:${second}/${name}`]),
+    ),
     brokers: brokers.url('brokers'),
   };
   const say = () => undefined;
@@ -34,11 +36,13 @@ export async function failOverToLaggingStandby(perSecond: number): Promise<boole
   announce(toAnnouncement(shop, platform, databases));
   const show = showSteps('lagging');
   const prepare = () => letLag(primary, standby);
-  const outcome = await drill({ folder }, { name: 'lagging', lost, prepare }, { perSecond, say: show }).finally(async () => {
-    await platform.stop();
-    [primary, standby, brokers].forEach(kill);
-    release();
-  });
+  const outcome = await drill({ folder }, { name: 'lagging', lost, prepare }, { perSecond, say: show }).finally(
+    async () => {
+      await platform.stop();
+      [primary, standby, brokers].forEach(kill);
+      release();
+    },
+  );
   show(formatVerdict(outcome));
   console.log(`\n${formatOutcomes([outcome])}`);
   if (outcome.problems.length > 0) console.log(`The logs are in ${folder}.`);
@@ -49,7 +53,10 @@ export async function failOverToLaggingStandby(perSecond: number): Promise<boole
 /** Cuts a standby off from its primary. @returns a function that kills the primary and promotes the standby */
 async function letLag(primary: Server, standby: Server): Promise<() => Promise<void>> {
   await configure(standby, 'primary_conninfo', '');
-  await waitUntil('the standby to be cut off', async () => (await query(primary, 'select from pg_stat_replication')) === 0);
+  await waitUntil(
+    'the standby to be cut off',
+    async () => (await query(primary, 'select from pg_stat_replication')) === 0,
+  );
   return async () => {
     kill(primary);
     await query(standby, 'select pg_promote()');

@@ -14,7 +14,16 @@ import { shop } from '@tradewind/shop/loaded.ts';
 import { Orders } from '../harness/orders.ts';
 import { openAddress } from './address.ts';
 import { failOverToLaggingStandby } from './lagging.ts';
-import { configure, kill, makeSynchronous, query, signalAll, startServer, startStandby, type Server } from './servers.ts';
+import {
+  configure,
+  kill,
+  makeSynchronous,
+  query,
+  signalAll,
+  startServer,
+  startStandby,
+  type Server,
+} from './servers.ts';
 
 // Replaces the primary of a running shop by its standby, under load: `make e2e-failover`.
 
@@ -60,8 +69,7 @@ async function runShop(reach: string, faults: string[]): Promise<boolean> {
   let wentWell = true;
   try {
     const orders = new Orders(platform.origin, await platform.token({ operator: 'failover' }));
-    await orders.addProduct('lantern', 1_000_000);
-    for (let n = 0; n < CUSTOMERS; n += 1) await orders.addCustomer(`c-${n}`);
+    await stockShop(orders);
     for (const fault of faults) {
       process.stdout.write(`${reach}-${fault}: `);
       wentWell = report(await failOver(pair, fault, orders), await checkLedger(platform, orders)) && wentWell;
@@ -81,6 +89,11 @@ async function runShop(reach: string, faults: string[]): Promise<boolean> {
   }
 }
 
+async function stockShop(orders: Orders): Promise<void> {
+  await orders.addProduct('lantern', 1_000_000);
+  for (let n = 0; n < CUSTOMERS; n += 1) await orders.addCustomer(`c-${n}`);
+}
+
 interface Outcome {
   orders: number;
   /** Time from the promotion to the first accepted order, and to the sending of the last failed attempt. */
@@ -94,7 +107,12 @@ async function failOver(pair: Pair, fault: string, orders: Orders): Promise<Outc
   pair.other = standby;
   await makeSynchronous(former);
   const before = orders.accepted.size;
-  const endLoad = orders.start(PER_SECOND, (n) => ({ orderId: randomUUID(), customerId: `c-${n % CUSTOMERS}`, productId: 'lantern', paymentMethod: 'card-ok' }));
+  const endLoad = orders.start(PER_SECOND, (n) => ({
+    orderId: randomUUID(),
+    customerId: `c-${n % CUSTOMERS}`,
+    productId: 'lantern',
+    paymentMethod: 'card-ok',
+  }));
   await sleep(3_000);
   await FAULTS[fault]?.(former);
   await sleep(PROMOTED_AFTER_MS);

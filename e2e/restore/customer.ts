@@ -53,7 +53,9 @@ export class Customer {
   /** Resolves when no order in the customer's list has an open saga. */
   waitUntilSettled(): Promise<void> {
     const isSettled = async () =>
-      (await this.#orders.list<{ saga?: string }>(`/orders?customerId=${this.#id}`)).every(({ saga }) => saga === 'ended');
+      (await this.#orders.list<{ saga?: string }>(`/orders?customerId=${this.#id}`)).every(
+        ({ saga }) => saga === 'ended',
+      );
     return waitUntil("the customer's sagas to end", isSettled, { everyMs: 300 });
   }
 
@@ -92,6 +94,8 @@ export class Customer {
   }
 
   #waitUntilSold(units: number): Promise<void> {
-    return waitUntil(`${units} units to be sold`, async () => (await this.#readScarce()).sold >= units, { everyMs: 200 });
+    return waitUntil(`${units} units to be sold`, async () => (await this.#readScarce()).sold >= units, {
+      everyMs: 200,
+    });
   }
 }
