@@ -1,3 +1,4 @@
+import { mapInBatches } from '@tradewind/chassis/map-in-batches.ts';
 import { logErrors, type Log, type LogRecord, type PartitionEnds } from '@tradewind/log/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { sourceOf, topicOf } from '@tradewind/messages/names.ts';
@@ -47,7 +48,7 @@ export async function compare(both: StoreAndLog, checkpoint: Checkpoint, thoroug
   const partitions = await listPartitions(both);
   const gone = checkpoint.marks?.find((mark) => !partitions.some(({ partition }) => partition === mark.partition));
   if (gone) return { type: 'log-behind-store', detail: `the log has no partition ${topic}/${gone.partition}` };
-  const results = await mapPartitions(partitions, (ends) => comparePartition(both, ends, checkpoint, thorough));
+  const results = await mapInBatches(partitions, WIDTH, (ends) => comparePartition(both, ends, checkpoint, thorough));
   const marks = results.flatMap((each) => (each.type === 'agreement' ? each.marks : []));
   return results.find(({ type }) => type !== 'agreement') ?? { type: 'agreement', marks };
 }
@@ -64,7 +65,7 @@ export async function findLostMarks(both: StoreAndLog, marks: Mark[]): Promise<M
 
 /** Marks the last record of each partition, without comparing anything. */
 export async function markEnds(both: Omit<StoreAndLog, 'store'>): Promise<Mark[]> {
-  const lasts = await mapPartitions(await listPartitions(both), async ({ partition, first, next }) =>
+  const lasts = await mapInBatches(await listPartitions(both), WIDTH, async ({ partition, first, next }) =>
     (await readRange(both, partition, Math.max(first, next - TAIL), next)).slice(-1).map(toMark),
   );
   return lasts.flat();
@@ -93,13 +94,6 @@ async function listPartitions({ service, log }: Omit<StoreAndLog, 'store'>): Pro
     if (logErrors.is(error, 'topic-unknown')) return [];
     throw error;
   }
-}
-
-async function mapPartitions<T>(partitions: PartitionEnds[], read: (ends: PartitionEnds) => Promise<T>): Promise<T[]> {
-  const results: T[] = [];
-  for (let at = 0; at < partitions.length; at += WIDTH)
-    results.push(...(await Promise.all(partitions.slice(at, at + WIDTH).map(read))));
-  return results;
 }
 
 async function comparePartition(

@@ -3,6 +3,7 @@ import { mkdir, open, readdir, readFile, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
+import { mapInBatches } from '@tradewind/chassis/map-in-batches.ts';
 import { privacyErrors } from '../../errors.ts';
 import { toIds } from '../missing.ts';
 import type { Erasure, KeyStore, PersonalKey } from '../port.ts';
@@ -74,11 +75,8 @@ function fileOf(subject: string): string {
   return createHash('sha256').update(subject).digest('hex');
 }
 
-async function mapFiles<Item, Result>(items: Item[], work: (item: Item) => Promise<Result>): Promise<Result[]> {
-  const results: Result[] = [];
-  for (let at = 0; at < items.length; at += FILES_AT_ONCE)
-    results.push(...(await Promise.all(items.slice(at, at + FILES_AT_ONCE).map(work)).catch(unavailable)));
-  return results;
+function mapFiles<Item, Result>(items: Item[], work: (item: Item) => Promise<Result>): Promise<Result[]> {
+  return mapInBatches(items, FILES_AT_ONCE, work).catch(unavailable);
 }
 
 function unavailable(cause: unknown): never {
