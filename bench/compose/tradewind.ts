@@ -15,7 +15,7 @@ const platform = await startCompose({
   replicas: Object.fromEntries(shop.services.map(({ name }) => [name, Number(process.env.PODS || 1)])),
   atEnd: 'remove-all',
   say: () => undefined,
-  logLevel: 'error',
+  logLevel: 'warn',
 });
 const servers = await Promise.all(
   platform.containers.map(async ({ id }) => Number(await docker('inspect', '--format', '{{.State.Pid}}', id))),

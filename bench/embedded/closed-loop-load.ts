@@ -83,6 +83,10 @@ export class ClosedLoopLoad {
     this.#options = options;
   }
 
+  get unsettled(): number {
+    return this.#sent - this.settled;
+  }
+
   async begin(): Promise<void> {
     this.#before = await countSettledOrders(this.#options.client);
   }
@@ -92,7 +96,7 @@ export class ClosedLoopLoad {
     const [start, sentBefore] = [performance.now(), this.#sent];
     const isDue = () => (this.#sent - sentBefore) / perSecond <= (performance.now() - start) / 1_000;
     for (const until = start + ms; performance.now() < until;) {
-      while (this.#sent - this.settled < window && isDue()) this.#next();
+      while (this.unsettled < window && isDue()) this.#next();
       await sleep(Math.min(POLL_MS, Math.max(1, until - performance.now())));
       await this.refresh();
     }
@@ -101,9 +105,9 @@ export class ClosedLoopLoad {
   /** Sends no more orders. Resolves when all have settled. */
   async drain(withinMs: number): Promise<void> {
     await Promise.all(this.#inFlight);
-    for (const until = performance.now() + withinMs; this.settled < this.#sent; await this.refresh()) {
+    for (const until = performance.now() + withinMs; this.unsettled > 0; await this.refresh()) {
       if (performance.now() > until)
-        throw new Error(`${this.#sent - this.settled} orders did not settle within ${withinMs / 1000} s`);
+        throw new Error(`${this.unsettled} orders did not settle within ${withinMs / 1000} s`);
       await sleep(POLL_MS);
     }
   }

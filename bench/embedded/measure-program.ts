@@ -1,10 +1,13 @@
-import { rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
 import type { RetryingClient } from '@tradewind/client/client.ts';
 import { fetchOutcomes } from '@tradewind/shop/demo/outcomes.ts';
 import { openClient, prepareLoad, type ClosedLoopLoad, type Pressure, type ShopOptions } from './closed-loop-load.ts';
 import { startCounting, type OrderCounts } from './counts.ts';
 import { startMeasuredProgram, type MeasuredProgram, type StartOptions } from './measured-program.ts';
 import { processTreeUsage } from './process-usage.ts';
+import { watchForStall, type Stall } from './stall.ts';
 
 /** One load under which a program is measured. */
 export interface Phase extends Pressure {
@@ -44,6 +47,7 @@ export interface ProgramMeasurement {
   cores: number;
   loadCores: number;
   counts?: OrderCounts | undefined;
+  stall?: Stall | undefined;
 }
 
 interface Running {
@@ -64,6 +68,7 @@ export async function measureProgram(options: MeasureOptions): Promise<ProgramMe
     if (options.ordersBefore) await fill(running, options.ordersBefore);
     const measured: ProgramMeasurement[] = [];
     for (const phase of phases) measured.push(await measure(running, phase, options));
+    if (measured.some(({ stall }) => stall)) keepLogs(folder);
     const breaches = await subject.check();
     if (breaches.length > 0) throw new Error(`${program}: ${breaches.join('; ')}`);
     return measured;
@@ -72,6 +77,15 @@ export async function measureProgram(options: MeasureOptions): Promise<ProgramMe
     await subject.stop();
     rmSync(folder, { recursive: true, force: true });
   }
+}
+
+/** Copies a program's logs, if it writes any, since its folder is removed. */
+function keepLogs(folder: string): void {
+  const logs = path.join(folder, 'logs');
+  if (!existsSync(logs)) return;
+  const copy = mkdtempSync(path.join(tmpdir(), 'tradewind-stall-'));
+  cpSync(logs, copy, { recursive: true });
+  process.stderr.write(`  The orders stalled. The program's logs are kept in ${copy}.\n`);
 }
 
 async function fill({ subject, load }: Running, orders: number): Promise<void> {
@@ -94,6 +108,7 @@ async function measure(
       ...processTreeUsage(subject.pids),
     };
   };
+  const endWatch = watchForStall(load);
   await load.runFor(phase.warmUpMs, phase);
   await hooks.begun?.(subject);
   const endCounting = phase.counted ? await startCounting(subject) : undefined;
@@ -106,6 +121,7 @@ async function measure(
   const counts = await endCounting?.(settled);
   await hooks.ended?.(subject, settled);
   await load.drain(60_000);
+  const stall = endWatch();
   const { latency, byKind } = await fetchOutcomes(client, run, since);
   const wallMs = after.at - before.at;
   const nodeMs = after.nodeCpuMs - before.nodeCpuMs;
@@ -120,5 +136,6 @@ async function measure(
     cores: (nodeMs + serverMs) / wallMs,
     loadCores: (after.load.user + after.load.system - before.load.user - before.load.system) / 1000 / wallMs,
     counts,
+    stall,
   };
 }

@@ -3,6 +3,7 @@ import { row, type Goal, type BenchmarkRow } from '../result.ts';
 import { summarize, type Better } from '../statistics.ts';
 import type { ProgramMeasurement } from './measure-program.ts';
 import type { PhaseResults } from './turns.ts';
+import { describeStall } from './stall.ts';
 
 export const OURS = 'Tradewind';
 
@@ -55,7 +56,13 @@ export function rows(results: PhaseResults | undefined, load: string, shown: Sho
 
 /** Describes what limited each program, in one sentence each. */
 export function describeLimits(results: PhaseResults | undefined): string {
-  return [...(results ?? [])].map(([name, turns]) => describeLimit(name, turns)).join(' ');
+  return [...(results ?? [])]
+    .flatMap(([name, turns]) => [describeLimit(name, turns), ...describeStalls(name, turns)])
+    .join(' ');
+}
+
+function describeStalls(name: string, turns: ProgramMeasurement[]): string[] {
+  return turns.flatMap(({ stall }, at) => (stall ? `In turn ${at + 1} of ${name}, ${describeStall(stall)}.` : []));
 }
 
 function describeLimit(name: string, turns: ProgramMeasurement[]): string {
