@@ -1,5 +1,5 @@
-# Written by `tradewind generate` (ad52194d). Once you edit it, it is left alone.
-# A cluster on this machine: what has replicas is spread over three workers, so that one of them can be lost.
+# Written by `tradewind generate` (b449c273). Once you edit it, it is left alone.
+# A local kind cluster. Replicas are spread over three workers, so that the system survives the loss of one.
 kind: Cluster
 apiVersion: kind.x-k8s.io/v1alpha4
 kubeadmConfigPatches:

@@ -1,6 +1,6 @@
-# Written by `tradewind generate` (b0ebac5e). Once you edit it, it is left alone.
-# `skaffold dev` deploys all of it to the cluster kind-tradewind, and again when a file is saved. `skaffold dev -p SERVICE --cleanup=false`
-# does so for one service, in a release that stands. The cluster needs Strimzi. With Helm 4, skaffold must be 2.19 or newer.
+# Written by `tradewind generate` (141642a6). Once you edit it, it is left alone.
+# `skaffold dev` deploys the whole system to the cluster kind-tradewind, and again when a file is saved. `skaffold dev -p SERVICE --cleanup=false`
+# does so for one service, in an installed release. The cluster needs Strimzi. With Helm 4, skaffold must be 2.19 or newer.
 apiVersion: skaffold/v4beta13
 kind: Config
 metadata: { name: tradewind }

@@ -1,4 +1,4 @@
-# Pods that are not restricted are refused.
+# The namespace refuses pods that do not meet the Pod Security Standard `restricted`.
 apiVersion: v1
 kind: Namespace
 metadata:

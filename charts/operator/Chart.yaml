@@ -1,6 +1,6 @@
 apiVersion: v2
 name: operator
-description: Keeps Deployments at the size that their work needs, and replaces pods that do not answer.
+description: Scales Deployments by their load, and replaces pods that do not answer.
 type: application
 version: 0.3.0
 appVersion: 0.3.0

@@ -117,7 +117,7 @@ podAnnotations: {}
 # -- Annotations of the Deployment.
 deploymentAnnotations: {}
 
-# -- Only for `skaffold dev`: files can be changed in its running containers, and the operator then restarts in them.
+# -- Only for `skaffold dev`: files can be replaced in the running containers, and the operator's process then restarts.
 development: false
 
 # Values that the platform's own chart shares with all its subcharts.

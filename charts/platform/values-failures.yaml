@@ -1,5 +1,6 @@
-# To survive failures: at least two of everything, on three worker nodes. They share the few processors of one machine,
-# so services sample less often and servers have fewer threads.
+# Values that survive failures: two replicas of each service, three Kafka brokers and three RabbitMQ nodes, on three worker nodes.
+# PostgreSQL stays a single pod. The nodes share the few CPUs of one machine, so services sample their event loop less often, and
+# servers have fewer threads.
 gateway: &twice { replicas: 2, settings: { EVENT_LOOP_SAMPLE_MS: "100" } }
 orders: *twice
 customers: *twice

@@ -1,6 +1,6 @@
-# Written by `tradewind generate` (6d7d032e). Once you edit it, it is left alone.
-# To start from for production: three brokers, three RabbitMQ nodes, replicas, and a gateway that hands out no operators' tokens.
-# What you must set yourself: docs/kubernetes.md.
+# Written by `tradewind generate` (c237c826). Once you edit it, it is left alone.
+# A starting point for production: three brokers, three RabbitMQ nodes, replicas, and a gateway that hands out no operators' tokens.
+# docs/kubernetes.md lists the values that you must set yourself.
 gateway:
   replicas: 3
   resources: &a1 { requests: { cpu: 250m, memory: 192Mi }, limits: { memory: 512Mi } }
@@ -14,7 +14,8 @@ order-history: { replicas: 3, resources: *a1 }
 console: { replicas: 2, callers: [gateway, operator] }
 
 ledger:
-  # Each night, by the cluster's time. A check goes on from the last one, and once a week reads everything (docs/invariants.md).
+  # The ledger is checked each night, in the cluster's time zone. A check continues from the last checkpoint, and reads everything once
+  # a week (docs/invariants.md).
   schedule: "17 3 * * *"
   scheduledArgs: [--allow-in-flight, --state, /var/lib/tradewind/ledger.state, --full-every, 7d]
   storage: { size: 20Gi }
@@ -22,7 +23,7 @@ ledger:
   resources: { requests: { cpu: 500m, memory: 512Mi }, limits: { memory: 1Gi } }
 
 postgres:
-  # With the patch version, so that all nodes run the same one.
+  # The tag includes the patch version, so that all nodes run the same version.
   image: postgres:17.11
   storage: { size: 100Gi }
   sharedBuffers: 1GB
@@ -45,12 +46,12 @@ kafka:
   brokers: 3
   replication: 3
   minInSyncReplicas: 2
-  # One pod reads a partition, and the number is fixed by the first installation. Take at least the most pods that a service will ever have, and
-  # a number with many divisors, such as 12 or 24 (docs/partitions.md).
+  # Each partition is read by one pod of a service, and the first installation fixes the number. Choose at least the most pods that a
+  # service will ever have, and a number with many divisors, such as 12 or 24 (docs/partitions.md).
   partitions: 4
   storage: { size: 200Gi }
   heap: 2g
-  # Kafka's own defaults, also on top of values-failures.yaml.
+  # `null` restores Kafka's own defaults, even if values-failures.yaml is applied first.
   config: { num.network.threads: null, num.io.threads: null, metadata.max.idle.interval.ms: null }
   resources:
     requests: { cpu: "1", memory: 4Gi }
@@ -58,7 +59,7 @@ kafka:
   networkPolicyPeers: true
 
 global:
-  # Over zones as far as there are several: other rules for all pods, and for each server and service, are in charts/service.
+  # Spreads pods over zones, if there are several. charts/service lists the other scheduling values, for all pods and for each service.
   topologySpreadConstraints: [{ topologyKey: topology.kubernetes.io/zone, maxSkew: 1, whenUnsatisfiable: ScheduleAnyway }]
   image:
     # registry: registry.example.org/

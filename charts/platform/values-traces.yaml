@@ -1,2 +1,2 @@
-# To see traces in the console: services send theirs to a collector of this chart.
+# Shows traces in the console: the services send their traces to this chart's collector.
 global: { traces: { enabled: true } }

@@ -1,7 +1,7 @@
-# Written by `tradewind generate` (f802d909). Put your changes into a file of values.
+# Written by `tradewind generate` (d1fe0c12). Put your changes into a file of values.
 
 # -- The only entry for clients. It also serves the console, which hands an operator's token to everybody: set `settings.CONSOLE_URL` to "" in production. This and the following services take the values of charts/service.
-# @default -- what it reaches
+# @default -- its dependencies
 gateway:
   asks: [orders, customers, inventory, payments, notifications, order-history]
   balances: true
@@ -16,7 +16,7 @@ gateway:
     CONSOLE_URL: http://console:8080
 
 # -- Takes orders, and runs the saga of each.
-# @default -- what it reaches
+# @default -- its dependencies
 orders:
   databases: { DATABASE_URL: orders }
   migration: { enabled: true }
@@ -28,7 +28,7 @@ orders:
   resources: { requests: { cpu: 150m } }
 
 # -- Customers and their credit.
-# @default -- what it reaches
+# @default -- its dependencies
 customers:
   databases: { DATABASE_URL: customers }
   migration: { enabled: true }
@@ -37,7 +37,7 @@ customers:
   callers: [gateway]
 
 # -- Products and their stock.
-# @default -- what it reaches
+# @default -- its dependencies
 inventory:
   databases: { DATABASE_URL: inventory }
   migration: { enabled: true }
@@ -46,7 +46,7 @@ inventory:
   callers: [gateway, orders]
 
 # -- Charges an order once, and refunds it once.
-# @default -- what it reaches
+# @default -- its dependencies
 payments:
   databases: { DATABASE_URL: payments, PROVIDER_DATABASE_URL: provider }
   migration: { enabled: true }
@@ -55,15 +55,15 @@ payments:
   callers: [gateway]
 
 # -- Tells customers what became of their orders.
-# @default -- what it reaches
+# @default -- its dependencies
 notifications:
   databases: { DATABASE_URL: notifications }
   migration: { enabled: true }
   rabbitmq: true
   callers: [gateway]
 
-# -- What became of each order, for those who ask.
-# @default -- what it reaches
+# -- The read model of orders, which serves the status and history of each.
+# @default -- its dependencies
 order-history:
   databases: { DATABASE_URL: order_history }
   migration: { enabled: true }
@@ -73,7 +73,7 @@ order-history:
   callers: [gateway]
 
 # -- Issues tokens and shows the console; reads from all servers as the read-only user `ledger`.
-# @default -- what it reaches
+# @default -- its dependencies
 console:
   image: { repository: tradewind/platform }
   args: [platform/kubernetes/console/main.ts]
@@ -105,7 +105,7 @@ console:
     RABBITMQ_MANAGEMENT_URL: https://rabbitmq:15671
 
 # -- Checks the ledger from the stores of all services: the command line's `ledger check`, or `kubectl create job --from=cronjob/ledger …`.
-# @default -- what it reaches
+# @default -- its dependencies
 ledger:
   image: { repository: tradewind/platform }
   workload: CronJob
@@ -130,7 +130,7 @@ ledger:
   settings: { TOPOLOGY: environment, RABBITMQ_MANAGEMENT_URL: https://rabbitmq:15671 }
 
 # -- Runs the commands that need the brokers: dead letters, events, status.
-# @default -- what it reaches
+# @default -- its dependencies
 operator:
   image: { repository: tradewind/platform }
   workload: CronJob
@@ -161,7 +161,7 @@ operator:
     TOPOLOGY: environment
 
 # -- Runs `tradewind recover`. It alone may write every topic, and its `secrets` give it the users of all services on PostgreSQL and RabbitMQ.
-# @default -- what it reaches
+# @default -- its dependencies
 recover:
   image: { repository: tradewind/platform }
   workload: CronJob
@@ -200,7 +200,7 @@ resilience:
   services: {}
 
 # -- The operator's own pods: values of charts/operator.
-# @default -- its user on Kafka and RabbitMQ
+# @default -- the user `ledger` on Kafka and RabbitMQ
 tradewind-operator:
   kafka: { username: ledger }
   rabbitmq: { secret: ledger-credentials }
@@ -212,7 +212,7 @@ postgres:
   image: postgres:17
   # -- Storage; without a class, the cluster's default.
   storage: { size: 2Gi, className: "" }
-  # -- Memory of the server; about 230 MB while the services are idle.
+  # -- Resources of the server, which uses about 230 MB while the services are idle.
   resources:
     requests: { cpu: 250m, memory: 256Mi }
     limits: { memory: 768Mi }
@@ -347,22 +347,22 @@ alerts:
   runbooks: docs/alerts.md
   # -- Minimum number of failed requests or other events before an alert fires, so that a few failures at night wake nobody.
   minimumFailures: 10
-  # -- With a `ledger.schedule`: after so many hours without a check that ended well, there is an alert. Take more than two of its intervals.
+  # -- With a `ledger.schedule`: hours without a successful check after which an alert fires. Choose more than two intervals of the schedule.
   ledgerCheckedWithinHours: 50
-  # What clients may expect within 30 days. Alerts tell when failures use up what the objective leaves for them too fast.
+  # Service level objectives over 30 days. Alerts fire when failures use up an objective's error budget too fast.
   objectives:
     availability:
-      # -- Of 100 requests to the gateway, so many are answered without a status of 5xx.
+      # -- Percentage of requests to the gateway that are answered without a 5xx status.
       percent: 99.9
     settlement:
-      # -- Of 100 orders, so many are confirmed or cancelled in time.
+      # -- Percentage of orders that are confirmed or cancelled within `withinSeconds`.
       percent: 99
-      # -- What is in time, in seconds after the order was placed. One of 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 30, 60, 300.
+      # -- Time limit for settling an order, in seconds after it was placed. One of 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 30, 60, 300.
       withinSeconds: 10
     readModel:
-      # -- For so many percent of the time, readers see all that is older than `withinSeconds`.
+      # -- Percentage of the time in which readers see all events older than `withinSeconds`.
       percent: 99
-      # -- How old an event may be that readers do not see yet.
+      # -- Longest acceptable lag of the read model, in seconds.
       withinSeconds: 10
 
 dashboards:

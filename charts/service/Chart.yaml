@@ -1,6 +1,6 @@
 apiVersion: v2
 name: service
-description: One service of Tradewind with everything it needs around it. The same chart for every service, and for the console.
+description: One Tradewind service with its Kubernetes resources. Every service, and the console, uses this chart.
 type: application
 version: 0.3.0
 appVersion: 0.3.0

@@ -1,7 +1,7 @@
 # -- Name of all of the service's resources and of its users on the servers; default: the chart's name, or its alias in a parent chart.
 name: ""
 
-# -- `Deployment`, or `CronJob` for a program that is run by hand now and then and has no ports.
+# -- `Deployment`, or `CronJob` for a program without ports that runs on demand or on a `schedule`.
 workload: Deployment
 
 # -- Schedule on which a `CronJob` also runs by itself, such as `0 * * * *` for each hour; empty: never.
@@ -53,7 +53,7 @@ autoscaling:
   behavior: {}
 
 resources:
-  # -- Resource requests of each pod. A lean idle pod takes some 90 MB. On a full node, pods get CPU time in proportion to their `cpu`.
+  # -- Resource requests of each pod. A small service takes about 90 MB when idle. On a full node, pods get CPU time in proportion to their `cpu`.
   requests: { cpu: 75m, memory: 112Mi }
   # -- Resource limits. There is no CPU limit: a throttled pod answers late, and an unthrottled one only takes spare CPU time. A limit below the request lowers the request.
   limits: { memory: 256Mi }
@@ -168,7 +168,7 @@ env: []
 # -- ConfigMaps and Secrets whose keys all become environment variables, in Kubernetes' format.
 envFrom: []
 
-# -- Whether the service can write to /tmp, which is an `emptyDir`. The ledger keeps there what does not fit into its memory.
+# -- Whether the service can write to /tmp, which is an `emptyDir`. The ledger spills data there that does not fit into its memory.
 scratch: false
 # -- Further volumes of the pods, in Kubernetes' format.
 volumes: []
@@ -241,8 +241,8 @@ podAnnotations: {}
 # -- Annotations of the Deployment.
 deploymentAnnotations: {}
 
-# -- Only where files are changed in running containers, as `skaffold dev` does it: their file system can be written, and a container whose
-# process is down or stuck does not restart, which would undo the changes.
+# -- Only for tools that replace files in running containers, such as `skaffold dev`. The file system is writable, and there are no startup and liveness probes, since a
+# restart of the container would undo the changes.
 development: false
 
 global:
@@ -267,7 +267,7 @@ global:
     caSecret: servers-ca
     # -- Whether each role's password is also in a Secret `SERVICE-postgres-role` of the type `basic-auth`, as CloudNativePG reads it.
     roleSecrets: false
-    # -- NetworkPolicy peers, where it is not the pod of the platform's own chart.
+    # -- NetworkPolicy peers for PostgreSQL, if it does not run in the pod of the platform's own chart.
     peers: []
   rabbitmq:
     # -- Host of RabbitMQ.

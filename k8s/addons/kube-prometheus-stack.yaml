@@ -1,4 +1,5 @@
-# Prometheus that takes every monitor and rule of the cluster, and Grafana whose sidecar loads dashboards from ConfigMaps.
+# Values of kube-prometheus-stack. Prometheus selects every monitor and rule in the cluster, and Grafana's sidecar loads dashboards from
+# ConfigMaps.
 prometheus:
   prometheusSpec:
     serviceMonitorSelectorNilUsesHelmValues: false
@@ -6,14 +7,14 @@ prometheus:
     ruleSelectorNilUsesHelmValues: false
     enableFeatures: [exemplar-storage]
 grafana:
-  # The same Prometheus, with links from its exemplars to the console that `make up` tells how to open.
+  # A second data source for the same Prometheus. Its exemplars link to the console, at the address that `make up` prints.
   additionalDataSources:
     - name: Prometheus, with traces
       type: prometheus
       access: proxy
       url: http://kube-prometheus-stack-prometheus.monitoring:9090
       jsonData:
-        timeInterval: 30s # as the stack's own data source; the dashboards go by the intervals of their monitors
+        timeInterval: 30s # The same as the stack's own data source. The dashboards use the intervals of their monitors.
         exemplarTraceIdDestinations:
           - { name: trace_id, urlDisplayLabel: Open in the console, url: "http://127.0.0.1:8080/console#trace=$${__value.raw}" }
   sidecar:

@@ -1,3 +1,4 @@
-# Strimzi's operator serves every namespace, and leaves NetworkPolicies to the platform's chart: its own would open Kafka to all pods.
+# Strimzi's operator watches every namespace. It leaves NetworkPolicies to the platform's chart, because Strimzi's own policies would
+# open Kafka to all pods.
 watchAnyNamespace: true
 generateNetworkPolicy: false

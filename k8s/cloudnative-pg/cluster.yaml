@@ -1,10 +1,10 @@
-# PostgreSQL for the shop by CloudNativePG: a primary and two standbys, of which one has each commit before it is acknowledged.
-# k8s/values/cloudnative-pg.yaml points the services at it. docs/backups.md has the steps, also for a system of your own.
+# PostgreSQL for the shop, run by CloudNativePG: a primary and two standbys. A commit is acknowledged once one standby has it.
+# k8s/values/cloudnative-pg.yaml points the services at this cluster. docs/backups.md has the steps, also for a system of your own.
 apiVersion: postgresql.cnpg.io/v1
 kind: Cluster
 metadata: { name: database, namespace: tradewind }
 spec:
-  # With two instances, no write would be acknowledged while one of them is away.
+  # With only two instances, no write would be acknowledged while either is down.
   instances: 3
   imageName: ghcr.io/cloudnative-pg/postgresql:17
   primaryUpdateMethod: switchover
@@ -17,7 +17,7 @@ spec:
     # `failoverQuorum` promotes a standby only if it certainly has every acknowledged commit.
     synchronous: { method: any, number: 1, dataDurability: required, failoverQuorum: true }
     parameters: { shared_buffers: 1GB, max_connections: "500" }
-    # Each role enters its own databases, and only by TLS.
+    # Each role may connect only to its own databases, and only with TLS. The role `ledger` may connect to all databases.
     pg_hba:
       - hostssl sameuser all all scram-sha-256
       - hostssl provider payments all scram-sha-256

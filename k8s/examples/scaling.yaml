@@ -1,4 +1,4 @@
-# Keeps the Deployment `invoices` at a size at which no record waits longer than 10 s.
+# Scales the Deployment `invoices` so that no record waits longer than 10 s.
 apiVersion: tradewind.dev/v1alpha1
 kind: ResilientService
 metadata: { name: invoices }

@@ -1,4 +1,4 @@
-# Values of charts/platform for the PostgreSQL of k8s/cloudnative-pg, in the place of the chart's one pod.
+# Values of charts/platform that replace the chart's single PostgreSQL pod with the cluster of k8s/cloudnative-pg.
 postgres: { enabled: false }
 global:
   postgres:

@@ -1,4 +1,4 @@
-# For `skaffold dev`, above the chart's own values: containers whose files can be changed, and processes that begin again without waiting.
+# Values of charts/platform for `skaffold dev`: files in the containers can be replaced, and processes restart without draining.
 gateway: &developed
   development: true
   drain: { drainMs: 0, stopWithinMs: 5000 }
@@ -14,5 +14,5 @@ console:
   args: [--max-semi-space-size=6, platform/kubernetes/restart/main.ts, platform/kubernetes/console/main.ts, packages, platform, services]
 tradewind-operator:
   development: true
-  # A second process watches the files, and nothing is compiled beforehand.
+  # The operator needs more memory here: a second process watches the files, and no code is compiled beforehand.
   resources: { limits: { memory: 384Mi } }

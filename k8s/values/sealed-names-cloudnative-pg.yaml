@@ -22,7 +22,7 @@ ledger: &reader
   network:
     egress:
       - *keys
-      # A list replaces the chart's own, which has this rule.
+      # This list replaces the chart's default list, so it repeats the default rule for RabbitMQ's management API.
       - to: [{ podSelector: { matchLabels: { app.kubernetes.io/name: rabbitmq } } }]
         ports: [{ port: 15671, protocol: TCP }]
 console: *reader

@@ -2,7 +2,7 @@
 customers:
   settings: { SEAL_NAMES: "true" }
   databases: { PERSONAL_KEYS_URL: personal_keys }
-# These two check that no key is missing. Their role can read which keys exist, but no key.
+# The ledger and the console check that no key is missing. Their role can see which keys exist, but cannot read a key.
 ledger:
   databases: { PERSONAL_KEYS_URL: personal_keys }
 console:

@@ -4,7 +4,7 @@ global: { traces: { enabled: true } }
 resilience:
   enabled: true
   services:
-    # The size of customers is fixed, so that its share of the traffic changes only when a replica fails.
+    # customers has a fixed number of replicas, so that each replica's share of the traffic changes only when one fails.
     customers:
       # Pods for development have no livenessProbe, from which the operator would take the port and the path.
       health: &health { port: 9090, path: /health/live, deleteAfterSeconds: 120 }
@@ -16,7 +16,7 @@ resilience:
       maxReplicas: 2
       signals: [{ kafkaLag: { group: order-history, perReplica: 200 } }]
 
-# With a scrape every 5 s, the dashboards show a failure soon. They go by the longest interval of all services.
+# With a scrape every 5 s, the dashboards show a failure soon. All services need it, since the dashboards use the longest interval.
 gateway: { monitor: &often { interval: 5s } }
 customers: { monitor: *often, replicas: 3 }
 orders: { monitor: *often, replicas: null }

@@ -14,7 +14,7 @@ const WINDOWS = ['30m', '1h', '6h', '3d', '30d'];
 
 const availability: Objective = {
   name: 'availability',
-  description: 'Of 100 requests to the gateway, so many are answered without a status of 5xx.',
+  description: 'Percentage of requests to the gateway that are answered without a 5xx status.',
   percent: 99.9,
   alert: 'TradewindRequestsBudgetBurns',
   summary: 'Requests fail',

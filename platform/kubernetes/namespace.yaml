@@ -1,5 +1,5 @@
 # Generated from k8s/namespace.yaml by `make docs`, because earlier releases named this path. Edit that file.
-# Pods that are not restricted are refused.
+# The namespace refuses pods that do not meet the Pod Security Standard `restricted`.
 apiVersion: v1
 kind: Namespace
 metadata:

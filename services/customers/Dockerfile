@@ -1,17 +1,19 @@
-# Written by `tradewind generate` (10058ebb). Once you edit it, it is left alone.
-# All services have this Dockerfile, from services/shop/deploy/Dockerfile.template, so that their images share all layers but the last.
-# Each has its own because a Dockerfile cannot include another, and `docker build --file services/NAME/Dockerfile .` needs no argument.
+# Written by `tradewind generate` (5439a3bb). Once you edit it, it is left alone.
+# Every service's Dockerfile comes from services/shop/deploy/Dockerfile.template, so that the images share all layers but the last. Each
+# service has its own copy, because a Dockerfile cannot include another, and so that `docker build --file services/NAME/Dockerfile .`
+# needs no build argument.
 FROM node:24-bookworm-slim AS code
 WORKDIR /app
 COPY . .
 RUN chmod -R a+rX,go-w .
 
-# The folders with a main.ts are the services. services/shop has none: it would bring in the whole platform.
+# The folders with a main.ts are the services. That excludes services/shop, which would pull in the whole platform.
 FROM code AS manifests
 RUN printf -- '--workspace %s\n' $(dirname services/*/main.ts) >/workspaces \
  && find . -type f ! -name package.json ! -name package-lock.json ! -name .npmrc -delete
 
-# What all services need, in one layer, built again when a manifest changes. Files that only editors and tests read are removed.
+# The npm packages of all services, in one layer that is rebuilt when a package.json or the lock file changes. Files that only editors
+# and tests read are removed.
 FROM node:24-bookworm-slim AS modules
 WORKDIR /app
 COPY --from=manifests /app .
@@ -33,7 +35,8 @@ EXPOSE 8080 9090
 ENTRYPOINT ["node"]
 CMD ["--max-semi-space-size=6", "platform/kubernetes/restart/main.ts", "services/customers/main.ts", "packages", "services/contracts", "services/shop", "services/customers"]
 
-# Compiled code, for a faster start. Node reuses it for the same user, version and flags. The program ends at its first missing setting.
+# Fills the compile cache, for a faster start. Node.js reuses the cache for the same user, version and flags. The service loads its
+# modules here, and then exits at its first missing setting.
 FROM node:24-bookworm-slim AS compiled
 ENV NODE_ENV=production NODE_COMPILE_CACHE=/tmp/compiled
 WORKDIR /app
@@ -43,7 +46,8 @@ COPY --from=code /app/services/contracts services/contracts
 COPY --from=code /app/services/shop/manifest.json services/shop/
 COPY --from=code /app/services/customers services/customers
 USER 1000:1000
-# Two modules are loaded only after the settings, and a single file that is not compiled brings the compiler into memory.
+# Two modules are imported explicitly, because the service loads them only after its settings. A single file that is missing from the
+# cache would load the compiler into memory.
 RUN node --max-semi-space-size=6 --import ./packages/log/kafka/kafkajs/broker-connection.ts \
       --import ./packages/chassis/http/express/pages.ts services/customers/main.ts 2>/dev/null; [ "$(find "$NODE_COMPILE_CACHE" -type f | wc -l)" -gt 100 ]
 

@@ -17,13 +17,13 @@ export default {
     tools: { dockerfile: 'platform/Dockerfile', repository: 'tradewind/platform' },
   },
   descriptions: {
-    gateway: 'The one door to the platform',
+    gateway: 'The API gateway, the only entry for clients',
     orders: 'Takes orders, and runs the saga of each',
     customers: 'Customers and their credit',
     inventory: 'Products and their stock',
     payments: 'Charges an order once, and refunds it once',
     notifications: 'Tells customers what became of their orders',
-    'order-history': 'What became of each order, for those who ask',
+    'order-history': 'The read model of orders, which serves the status and history of each',
   },
   // The service orders gets more CPU, since it takes part in every step of an order.
   defaults: { orders: { resources: { requests: { cpu: '150m' } } } },

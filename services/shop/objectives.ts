@@ -2,11 +2,11 @@ import type { Objective } from '@tradewind/declaration/objective.ts';
 
 const settlement: Objective = {
   name: 'settlement',
-  description: 'Of 100 orders, so many are confirmed or cancelled in time.',
+  description: 'Percentage of orders that are confirmed or cancelled within `withinSeconds`.',
   percent: 99,
   within: {
     seconds: 10,
-    description: 'What is in time, in seconds after the order was placed.',
+    description: 'Time limit for settling an order, in seconds after it was placed.',
     choices: [0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 30, 60, 300],
   },
   alert: 'TradewindSettlementBudgetBurns',
@@ -21,9 +21,9 @@ const settlement: Objective = {
 
 const readModel: Objective = {
   name: 'read-model',
-  description: 'For so many percent of the time, readers see all that is older than `withinSeconds`.',
+  description: 'Percentage of the time in which readers see all events older than `withinSeconds`.',
   percent: 99,
-  within: { seconds: 10, description: 'How old an event may be that readers do not see yet.' },
+  within: { seconds: 10, description: 'Longest acceptable lag of the read model, in seconds.' },
   alert: 'TradewindReadModelBudgetBurns',
   summary: 'Readers see old orders',
   measuresTime: true,

@@ -21,12 +21,12 @@ helm.sh/chart: {{ printf "operator-%s" .Chart.Version }}
 {{ .Values.global.image.registry }}{{ $image.repository }}{{ $image.digest | empty | ternary (printf ":%s" ($image.tag | default .Values.global.image.tag)) (printf "@%s" $image.digest) }}
 {{- end }}
 
-{{/* Where Kafka is, and the Secret with its authority, as JSON: `brokers`, `ca`. */}}
+{{/* Returns JSON with the addresses of Kafka's `brokers`, and `ca`, the Secret with their CA certificate. */}}
 {{- define "operator.kafka" -}}
 {{- $global := .Values.global.kafka | default dict -}}
 {{- $cluster := $global.cluster | default "kafka" -}}
 {{- $brokers := .Values.kafka.brokers | default $global.brokers | default (printf "%s-kafka-bootstrap:9093" $cluster) -}}
-{{- /* Where no value speaks of Kafka there may be none, and no pod must wait for its Secret. */ -}}
+{{- /* If no value mentions Kafka, there may be no Kafka, so the pods must not wait for its CA Secret. */ -}}
 {{- $isWanted := or $global .Values.kafka.brokers .Values.kafka.username .Values.kafka.certificateSecret | empty | not -}}
 {{- $own := and $isWanted (hasPrefix (printf "%s-kafka-" $cluster) $brokers) | ternary (printf "%s-cluster-ca-cert" $cluster) "" -}}
 {{ dict "brokers" $brokers "ca" (.Values.kafka.caSecret | default $global.caSecret | default $own) | toJson }}
@@ -44,7 +44,7 @@ helm.sh/chart: {{ printf "operator-%s" .Chart.Version }}
 {{ toJson $login }}
 {{- end }}
 
-{{/* Secrets with the authorities of servers, by the file that each becomes, as JSON. */}}
+{{/* Returns the Secrets with the servers' CA certificates as JSON, by the name of the file that each is mounted as. */}}
 {{- define "operator.authorities" -}}
 {{- $found := dict -}}
 {{- with (include "operator.kafka" . | fromJson).ca }}{{ $_ := set $found "ca.crt" . }}{{ end -}}

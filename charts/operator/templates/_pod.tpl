@@ -1,4 +1,4 @@
-{{/* Labels of its pods. */}}
+{{/* Labels of the operator's pods. Fails if `podLabels` overrides a label that selectors use. */}}
 {{- define "operator.podLabels" -}}
 {{- $own := include "operator.selector" . | fromYaml | merge (dict "app.kubernetes.io/part-of" "tradewind") -}}
 {{- range $label, $_ := .Values.podLabels -}}
@@ -7,7 +7,7 @@
 {{ merge $own (.Values.podLabels | default dict) | toYaml }}
 {{- end }}
 
-{{/* Where its pods may run: what its own values say, or else what `global` says. */}}
+{{/* Scheduling fields of the operator's pods. The chart's own values take precedence over `global`. */}}
 {{- define "operator.scheduling" -}}
 {{- $pod := dict "tolerations" list -}}
 {{- range list "nodeSelector" "affinity" "priorityClassName" "tolerations" -}}
@@ -25,7 +25,7 @@
 {{ toYaml $pod }}
 {{- end }}
 
-{{/* Topology spread constraints: that of nodes, then those of the values. A constraint without a selector counts the operator's pods. */}}
+{{/* Topology spread constraints: one for nodes, then those of the values. A constraint without a selector counts the operator's pods. */}}
 {{- define "operator.spread" -}}
 {{- $own := dict "matchLabelKeys" (list "pod-template-hash") "labelSelector" (dict "matchLabels" (include "operator.selector" . | fromYaml)) -}}
 {{- $nodes := dict "topologyKey" "kubernetes.io/hostname" "maxSkew" 1 "whenUnsatisfiable" (.Values.spread | default "ScheduleAnyway") "nodeTaintsPolicy" "Honor" -}}
@@ -34,7 +34,7 @@
 {{- end }}
 {{- end }}
 
-{{/* Variables of its container, each once: `env` goes before what the chart makes, and that before `global.env`. */}}
+{{/* Environment variables of the container, without duplicates. Precedence: `env`, then the chart's variables, then `global.env`. */}}
 {{- define "operator.environment" -}}
 {{- $own := .Values.env | default list -}}
 {{- $taken := list -}}
@@ -49,7 +49,7 @@
 {{ concat $others $own | toYaml }}
 {{- end }}
 
-{{/* Resources of its container. Kubernetes refuses a request of CPU above its limit, so a low limit lowers the request. */}}
+{{/* The container's resources. Kubernetes refuses a CPU request above the limit, so a low limit lowers the request. */}}
 {{- define "operator.resources" -}}
 {{- $resources := deepCopy (.Values.resources | default dict) -}}
 {{- $limit := include "operator.millicores" ($resources.limits).cpu | float64 -}}

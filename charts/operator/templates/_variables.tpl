@@ -1,4 +1,4 @@
-{{/* The environment variables that the chart makes, as a container has them. */}}
+{{/* The environment variables that the chart sets, as a container's `env` list. */}}
 {{- define "operator.variables" -}}
 {{- $kafka := include "operator.kafka" . | fromJson }}
 {{- $login := include "operator.kafkaLogin" . | fromJson }}

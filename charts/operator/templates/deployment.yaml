@@ -45,7 +45,8 @@ spec:
         - name: operator
           image: {{ include "operator.image" . }}
           imagePullPolicy: {{ .Values.global.image.pullPolicy }}
-          # Garbage is collected early, and the HTTP parser compiled once: less memory. platform/Dockerfile has the same flags.
+          # These flags save memory: garbage is collected early, and the HTTP parser is compiled only once. platform/Dockerfile has the
+          # same flags.
           {{- $flags := list "--max-semi-space-size=2" "--heap-growing-percent=25" "--liftoff-only" }}
           {{- $program := empty .Values.development | ternary (list "operator/main.ts") (list "platform/kubernetes/restart/main.ts" "operator/main.ts" "packages" "operator") }}
           args: {{ .Values.args | default (concat $flags $program) | toJson }}

@@ -9,7 +9,7 @@ spec:
     matchLabels: {{- include "operator.selector" . | nindent 6 }}
   policyTypes: [Ingress, Egress]
   ingress:
-    # Whoever is asked what was decided asks the one that leads.
+    # A standby pod that is asked to explain a decision forwards the question to the leader.
     - from:
         - podSelector:
             matchLabels: {{- include "operator.selector" . | nindent 14 }}
@@ -28,12 +28,12 @@ spec:
       {{- with (.Values.global.dns).peers }}
       to: {{- toYaml . | nindent 8 }}
       {{- end }}
-    # The API server, whose address is each cluster's own.
+    # The API server's address differs between clusters, so this rule names only ports.
     - ports:
         {{- range .Values.global.networkPolicy.apiServerPorts | default (list 443 6443) }}
         - { port: {{ . }}, protocol: TCP }
         {{- end }}
-    # Pods of its namespace, which it asks whether they live, and how much they do.
+    # The operator probes the health and reads the load of pods in its namespace.
     - to: [{ podSelector: {} }]
     - ports:
         {{- range (include "operator.kafka" . | fromJson).brokers | splitList "," }}

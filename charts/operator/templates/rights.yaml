@@ -9,7 +9,7 @@ metadata:
   {{- end }}
 {{- end }}
 ---
-# What it may do, in its own namespace only.
+# The operator's permissions, in its own namespace only.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -21,16 +21,16 @@ rules:
   - { apiGroups: [apps], resources: [deployments], verbs: [list, watch] }
   - { apiGroups: [apps], resources: [deployments/scale], verbs: [patch] }
   - { apiGroups: [autoscaling], resources: [horizontalpodautoscalers], verbs: [list, watch] }
-  # Pods that stay silent lose a label, and are deleted later; the active one of a Deployment gets one.
+  # The operator removes a label from unresponsive pods and deletes them later. It also labels the active pod of a Deployment.
   - { apiGroups: [""], resources: [pods], verbs: [list, watch, patch, delete] }
-  # A silent pod is first marked as not ready, which takes it out of the traffic and makes no new pod.
+  # An unresponsive pod is first marked as not ready, which takes it out of the traffic without creating a new pod.
   - { apiGroups: [""], resources: [pods/status], verbs: [patch] }
-  # The last lines of one that crashes again and again are in the condition.
+  # The resource's condition quotes the last log lines of a pod that crashes repeatedly.
   - { apiGroups: [""], resources: [pods/log], verbs: [get] }
   - { apiGroups: [""], resources: [services], verbs: [list] }
   - { apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [list] }
   - { apiGroups: [""], resources: [events], verbs: [create] }
-  # Its own Lease, and one for each active-passive Deployment: rights to names that begin or end alike do not exist.
+  # The operator holds its own Lease and one for each active-passive Deployment. RBAC cannot match names by prefix or suffix.
   - { apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, create, update] }
 ---
 apiVersion: rbac.authorization.k8s.io/v1

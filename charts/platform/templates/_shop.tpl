@@ -1,8 +1,8 @@
-{{/* What the shop adds to the templates of charts/system. */}}
+{{/* The shop's additions to the templates of charts/system. */}}
 
 {{- define "platform.own.alerts" }}
 {{- $here := printf "namespace=%q" .Release.Namespace }}
-# Orders that never settle are missing in the objective of settlement.
+# The settlement objective counts only orders that settle, so orders that never settle need their own alert.
 - alert: TradewindOrdersPileUp
   expr: >-
     sum(increase(orders_confirmed_total{ {{- $here }}}[10m])) + sum(increase(orders_cancelled_total{ {{- $here }}}[10m]))
@@ -12,7 +12,7 @@
   annotations: { summary: "Less than half of the orders that are placed are settled" }
 {{- end }}
 
-{{/* An order that is not settled when its trace is judged is slow, whatever its spans so far say. */}}
+{{/* Keeps the trace of an order that has not settled when the collector decides: that order is slow, however short its spans are so far. */}}
 {{- define "platform.own.tracePolicies" }}
 - name: unsettled
   type: and
@@ -27,7 +27,7 @@
 {{- end }}
 
 {{- define "platform.own.firstSteps" -}}
-A first order, from a checkout of the project (it opens its own port-forwards):
+Place a first order from a checkout of the project (the commands open their own port-forwards):
   export TOPOLOGY=kubernetes NAMESPACE={{ .Release.Namespace }}
   npx tradewind products register --id p-1 --name Lantern --price 12.50 --stock 100
   npx tradewind customers register --id c-1 --name Ada --credit-limit 5000

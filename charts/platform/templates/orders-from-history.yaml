@@ -1,5 +1,6 @@
 {{- if and .Values.global.networkPolicy.enabled (has "orders" (index .Values "order-history").asks) (not (has "order-history" .Values.orders.callers)) }}
-# A list of orders' callers that was written for release 0.2.0 lacks order-history, whose reads would then wait in vain.
+# Values that were written for release 0.2.0 lack order-history in `orders.callers`. Without this policy, its calls to orders would time
+# out.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

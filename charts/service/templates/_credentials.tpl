@@ -1,15 +1,18 @@
-{{/* Whose password it is on a server. */}}
+{{/* The user that the service logs in as on a server. `(list scope server)` */}}
 {{- define "service.user" -}}
 {{- $scope := index . 0 -}}
 {{ get $scope.Values.users (index . 1) | default (include "service.name" $scope) }}
 {{- end }}
 
-{{/* Secret with what that user needs. */}}
+{{/* Name of the Secret with that user's credentials. `(list scope server)` */}}
 {{- define "service.secretOf" -}}
 {{ get (index . 0).Values.credentials (index . 1) | default (printf "%s-credentials" (include "service.user" .)) }}
 {{- end }}
 
-{{/* Whether it uses a server, by a Secret that is made here: its own, or that of the one whose user it is. */}}
+{{/*
+Whether the service uses a server with credentials that the charts generate: its own, or those of the service whose user it
+shares. `(list scope server)`
+*/}}
 {{- define "service.givenTo" -}}
 {{- $scope := index . 0 -}}
 {{- $secret := include "service.secretOf" . -}}
@@ -17,12 +20,12 @@
 {{- if and $uses (eq $secret (printf "%s-credentials" (include "service.user" .))) (include "service.generates" (list $scope $secret)) -}}yes{{- end -}}
 {{- end }}
 
-{{/* Whether its own Secret has what it needs for a server. */}}
+{{/* Whether the service's own Secret holds its credentials for a server. `(list scope server)` */}}
 {{- define "service.makes" -}}
 {{- if and (include "service.givenTo" .) (eq (include "service.user" .) (include "service.name" (index . 0))) -}}yes{{- end -}}
 {{- end }}
 
-{{/* Connection strings by environment variable, as JSON: those out of Secrets that are made here. */}}
+{{/* Connection strings by environment variable, as JSON. Only those from Secrets that the charts generate are included. */}}
 {{- define "service.connections" -}}
 {{- $found := dict -}}
 {{- if include "service.givenTo" (list . "postgres") -}}
@@ -45,7 +48,7 @@
 {{ toJson $found }}
 {{- end }}
 
-{{/* What its own Secret holds, as JSON: passwords, and the connection strings made of them. */}}
+{{/* Content of the service's own Secret, as JSON: passwords, and the connection strings that contain them. */}}
 {{- define "service.credentials" -}}
 {{- $made := dict -}}
 {{- $connections := include "service.connections" . | fromJson -}}
@@ -62,8 +65,8 @@
 {{- end }}
 
 {{/*
-All that its pods are told by Secrets, as JSON: what they are rolled for. Strimzi's are left out: they come after the first installation,
-and the first upgrade would find a difference that is none.
+All values that the pods read from Secrets, as JSON. Their checksum restarts the pods when a value changes. Strimzi's Secrets are
+left out: they appear only after the first installation, so the first upgrade would restart the pods for nothing.
 */}}
 {{- define "service.told" -}}
 {{- $told := include "service.connections" . | fromJson -}}

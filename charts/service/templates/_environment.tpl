@@ -1,4 +1,4 @@
-{{/* Environment variables whose values anybody may see, as JSON. */}}
+{{/* Environment variables whose values are not secret, as JSON. */}}
 {{- define "service.plain" -}}
 {{- $plain := dict -}}
 {{- if eq .Values.workload "Deployment" -}}
@@ -36,17 +36,20 @@
 {{ $prefix }}
 {{- end }}
 
-{{/* Where it sends traces, if it does. Commands send none. */}}
+{{/* The endpoint to which the service sends traces; empty if it sends none. CronJobs send none. */}}
 {{- define "service.tracesTo" -}}
 {{- if and .Values.global.traces.enabled (eq .Values.workload "Deployment") }}{{ .Values.global.traces.endpoint | default "http://collector:4318" }}{{ end -}}
 {{- end }}
 
-{{/* Whether the platform's own collector sends it traces. Its pods get a part of them each, and ask each other. */}}
+{{/* Whether the platform's own collector sends traces to this service. Each pod receives a share, and queries the other pods for the rest. */}}
 {{- define "service.getsTraces" -}}
 {{- if and .Values.showsTraces .Values.global.traces.enabled (not .Values.global.traces.endpoint) }}yes{{ end -}}
 {{- end }}
 
-{{/* Where a service asks another: at its pods, and while none of those can be reached, which may be because DNS lags behind, at its Service. */}}
+{{/*
+The address at which a service calls another. With `balances`, that is the other service's pods, with its Service as a fallback
+while no pod can be reached, as when DNS lags behind. `(list scope name)`
+*/}}
 {{- define "service.addressOf" -}}
 {{- $scope := index . 0 -}}
 {{- $service := printf "http://%s:8080" (index . 1) -}}
@@ -57,12 +60,12 @@ dns+http://{{ index . 1 }}-headless.{{ $scope.Release.Namespace }}.svc.{{ $scope
 {{- end -}}
 {{- end }}
 
-{{/* A value as it is written: helm has whole numbers as floating ones, and a long one would get an exponent. */}}
+{{/* Formats a value as text. Helm reads whole numbers as floats, and would print a large one with an exponent. */}}
 {{- define "service.text" -}}
 {{- if and (kindIs "float64" .) (eq . (floor .)) }}{{ printf "%.0f" . }}{{ else }}{{ toString . }}{{ end -}}
 {{- end }}
 
-{{/* Environment variables out of Secrets, as JSON: name to secret and key. */}}
+{{/* Environment variables that come from Secrets, as JSON: each name maps to a Secret and a key. */}}
 {{- define "service.hidden" -}}
 {{- $hidden := dict -}}
 {{- range $name, $_ := .Values.databases }}{{ $_ := set $hidden $name (dict "secret" (include "service.secretOf" (list $ "postgres")) "key" $name) }}{{ end -}}
@@ -81,8 +84,8 @@ dns+http://{{ index . 1 }}-headless.{{ $scope.Release.Namespace }}.svc.{{ $scope
 {{- end }}
 
 {{/*
-Variables of a container, each once: those of `env`, then what the chart makes, then those of `global.env`.
-`(list . hidden plain)`, the latter two being the chart's, by name
+A container's environment variables, without duplicates. Precedence: `env`, then the chart's variables, then `global.env`. Takes
+`(list scope hidden plain)`: the chart's variables from Secrets, and its plain ones, each by name.
 */}}
 {{- define "service.variables" -}}
 {{- $scope := index . 0 -}}
@@ -115,8 +118,8 @@ envFrom: {{- toYaml . | nindent 2 }}
 {{- end }}
 
 {{/*
-Whether the cluster has what a migration needs, and as it will be: an upgrade's runs before what comes with that upgrade, be it a service with its account, a
-database, an address or a password.
+Whether the migration Job can run. Before an upgrade, the Job runs as a hook, ahead of that upgrade's resources. It is therefore
+skipped if the upgrade adds the ServiceAccount or a database, or changes a database's address or password.
 */}}
 {{- define "service.migrates" -}}
 {{- $missing := list -}}

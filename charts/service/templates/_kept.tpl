@@ -1,18 +1,19 @@
 {{/*
-What is made by chance and kept from then on: what is in the cluster already, or something new. Made once a rendering, for all its charts,
-so that whoever reads a Secret knows what whoever makes it puts in; `.Release` is the one thing that they share.
+Creates the cache of generated secrets. Each is read from the cluster if it exists there, and is otherwise generated once for all
+charts of a rendering, so that the chart that reads a Secret sees the value that another chart writes. The cache is kept in
+`.Release`, the only object that the charts share.
 */}}
 {{- define "service.begin" -}}
 {{- if not (hasKey .Release "kept") }}{{ $_ := set .Release "kept" dict }}{{ end -}}
 {{- end }}
 
-{{/* Whether a chart makes this Secret, by its name; if not, it is there already. */}}
+{{/* Whether the charts generate a Secret, which they do unless `global.secrets.existing` lists it. `(list scope name)` */}}
 {{- define "service.generates" -}}
 {{- $existing := (index . 0).Values.global.secrets.existing -}}
 {{- if not (or (has "*" $existing) (has (index . 1) $existing)) -}}yes{{- end -}}
 {{- end }}
 
-{{/* A password, by its Secret and key; nothing where somebody else makes the Secret and the cluster cannot be asked. */}}
+{{/* Returns a password. It is empty if the charts do not generate the Secret and cannot look it up. `(list scope secret key)` */}}
 {{- define "service.password" -}}
 {{- $scope := index . 0 -}}
 {{- include "service.begin" $scope -}}
@@ -26,7 +27,7 @@ so that whoever reads a Secret knows what whoever makes it puts in; `.Release` i
 {{ get $kept $place }}
 {{- end }}
 
-{{/* Key and certificate of the authority of the platform's own servers, as JSON. */}}
+{{/* Key and certificate of the CA that signs the certificates of the platform's own servers, as JSON. */}}
 {{- define "service.authority" -}}
 {{- include "service.begin" . -}}
 {{- $kept := .Release.kept -}}
@@ -54,7 +55,10 @@ so that whoever reads a Secret knows what whoever makes it puts in; `.Release` i
 {{ $kept.identity }}
 {{- end }}
 
-{{/* What a Secret has under a key: what a chart of ours puts there, or what somebody else has, as far as the cluster can be asked. */}}
+{{/*
+The value of a key in a Secret: the value that the charts generate, or else the one in the cluster, if that can be looked up.
+`(list scope secret key)`
+*/}}
 {{- define "service.content" -}}
 {{- $scope := index . 0 -}}
 {{- $there := lookup "v1" "Secret" $scope.Release.Namespace (index . 1) | default dict -}}

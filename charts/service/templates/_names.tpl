@@ -2,14 +2,14 @@
 {{ .Values.name | default .Chart.Name }}
 {{- end }}
 
-{{/* What never changes for as long as the Deployment lives. */}}
+{{/* Selector labels. They must never change, because a Deployment's selector is immutable. */}}
 {{- define "service.selector" -}}
 app.kubernetes.io/name: {{ include "service.name" . }}
 app.kubernetes.io/instance: {{ .Release.Name }}
 app.kubernetes.io/component: service
 {{- end }}
 
-{{/* The pods that serve: of an active-passive service, the one that the operator has labelled. */}}
+{{/* Selects the pods that get traffic. In an active-passive service, that is the pod that the operator has labelled as active. */}}
 {{- define "service.serving" -}}
 {{ include "service.selector" . }}
 {{- if .Values.activePassive }}
@@ -17,7 +17,7 @@ tradewind.dev/role: active
 {{- end }}
 {{- end }}
 
-{{/* Of pods: what a new version of the chart need not change. */}}
+{{/* Labels of the pods. They contain no version, so that a new version of the chart alone restarts no pod. */}}
 {{- define "service.podLabels" -}}
 {{ include "service.selector" . }}
 app.kubernetes.io/part-of: tradewind
@@ -48,7 +48,10 @@ helm.sh/chart: {{ printf "service-%s" .Chart.Version }}
 {{- end -}}
 {{- end }}
 
-{{/* Secret with the authority of Kafka's brokers: Strimzi's where their address is one of its cluster; none for the authorities that Node.js knows. */}}
+{{/*
+The Secret with the CA certificate of Kafka's brokers. The default is Strimzi's if the brokers belong to its cluster. Empty means
+the CAs that Node.js trusts.
+*/}}
 {{- define "service.kafkaCa" -}}
 {{- $cluster := .Values.global.kafka.cluster -}}
 {{- $default := hasPrefix (printf "%s-kafka-" $cluster) (include "service.kafkaBrokers" .) | ternary (printf "%s-cluster-ca-cert" $cluster) "" -}}
@@ -69,7 +72,7 @@ helm.sh/chart: {{ printf "service-%s" .Chart.Version }}
 {{ .Values.global.kafka.brokers | default (printf "%s-kafka-bootstrap:9093" .Values.global.kafka.cluster) }}
 {{- end }}
 
-{{/* Pods of this name, as a peer of a NetworkPolicy. */}}
+{{/* A NetworkPolicy peer that selects the pods of the given name. */}}
 {{- define "service.peer" -}}
 podSelector: { matchLabels: { app.kubernetes.io/name: {{ . }} } }
 {{- end }}

@@ -1,4 +1,4 @@
-{{/* A rule of egress: names, whatever answers for them, be it pods or the node itself. */}}
+{{/* The egress rule for DNS. Without `global.dns.peers` it allows any address, since pods or the node itself may answer. */}}
 {{- define "service.toDns" -}}
 - ports: [{ port: 53, protocol: UDP }, { port: 53, protocol: TCP }]
   {{- with .Values.global.dns.peers }}
@@ -6,23 +6,23 @@
   {{- end }}
 {{- end }}
 
-{{/* A rule of egress: Kafka's brokers. */}}
+{{/* The egress rule for Kafka's brokers. */}}
 {{- define "service.toKafka" -}}
 - to: {{- .Values.global.kafka.peers | default (list (dict "podSelector" (dict "matchLabels" (dict "strimzi.io/cluster" .Values.global.kafka.cluster "strimzi.io/name" (printf "%s-kafka" .Values.global.kafka.cluster))))) | toYaml | nindent 4 }}
   ports: [{ port: {{ include "service.kafkaBrokers" . | splitList "," | first | splitList ":" | last }}, protocol: TCP }]
 {{- end }}
 
-{{/* Whether clients outside the cluster are led to it. */}}
+{{/* Whether the service is exposed to clients outside the cluster. */}}
 {{- define "service.exposed" -}}
 {{- if or .Values.ingress.enabled .Values.httpRoute.enabled (ne .Values.service.type "ClusterIP") }}yes{{ end -}}
 {{- end }}
 
-{{/* Port of a URL, taken apart. */}}
+{{/* The port of a parsed URL, or the default port of its scheme. */}}
 {{- define "service.portOf" -}}
 {{ regexFind ":[0-9]+$" .host | trimPrefix ":" | default (eq .scheme "http" | ternary "80" "443") }}
 {{- end }}
 
-{{/* Port of an issuer of tokens outside the platform, if that is where the gateway fetches keys. */}}
+{{/* The port of the token issuer, if the gateway fetches keys from an issuer outside the platform. */}}
 {{- define "service.issuerPort" -}}
 {{- with get .Values.settings "TOKENS_JWKS_URL" -}}
 {{- $url := urlParse . -}}
@@ -34,7 +34,7 @@
 {{- end -}}
 {{- end }}
 
-{{/* Port of a collector that `env` or `global.env` names by OpenTelemetry's variables, unless rules of yours say where pods may go. */}}
+{{/* The port of a collector that OpenTelemetry's variables name in `env` or `global.env`. Empty if the values have their own egress rules. */}}
 {{- define "service.collectorPort" -}}
 {{- $given := dict -}}
 {{- if not (include "service.tracesTo" .) }}{{ range .Values.global.env }}{{ $_ := set $given .name .value }}{{ end }}{{ end -}}
@@ -48,7 +48,7 @@
 {{- end -}}
 {{- end }}
 
-{{/* Who gets in, as rules of a NetworkPolicy. */}}
+{{/* The ingress rules of the service's NetworkPolicy. */}}
 {{- define "service.ingressRules" -}}
 {{- with .Values.callers }}
 - from:

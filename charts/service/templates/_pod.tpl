@@ -1,4 +1,4 @@
-{{/* What every pod of ours has: nobody's rights but its own, and where it may run. */}}
+{{/* Fields that all pods share: the ServiceAccount, an unprivileged security context, pull Secrets and scheduling. */}}
 {{- define "service.podSecurity" -}}
 serviceAccountName: {{ include "service.account" . }}
 automountServiceAccountToken: false
@@ -29,14 +29,14 @@ securityContext:
   capabilities: { drop: [ALL] }
 {{- end }}
 
-{{/* Tolerations of a node that is gone, for as long as its pods are waited for. */}}
+{{/* Tolerations that keep a pod on a failed node for `evictAfterSeconds`. */}}
 {{- define "service.evictions" -}}
 {{- range list "not-ready" "unreachable" }}
 - { key: node.kubernetes.io/{{ . }}, operator: Exists, effect: NoExecute, tolerationSeconds: {{ $.Values.evictAfterSeconds }} }
 {{- end }}
 {{- end }}
 
-{{/* Files of authorities, by the server whose certificate each vouches for. */}}
+{{/* The Secrets with CA certificates as JSON, by server. */}}
 {{- define "service.authorities" -}}
 {{- $found := dict -}}
 {{- if .Values.databases }}{{ with .Values.global.postgres.caSecret }}{{ $_ := set $found "postgres" . }}{{ end }}{{ end -}}
@@ -45,12 +45,15 @@ securityContext:
 {{ toJson $found }}
 {{- end }}
 
-{{/* Whether the Jobs of a schedule pass a volume on to each other. */}}
+{{/* Whether the Jobs of a scheduled CronJob share a persistent volume. */}}
 {{- define "service.hasStorage" -}}
 {{- if and (eq .Values.workload "CronJob") .Values.schedule .Values.storage.size }}yes{{ end -}}
 {{- end }}
 
-{{/* Volumes that `scratch`, `findsRoutes`, `checksLedger` and `storage` ask for, each with its mount, as JSON. A volume of yours at /tmp goes before the chart's. */}}
+{{/*
+The volumes that `scratch`, `findsRoutes`, `checksLedger` and `storage` need, each with its mount, as JSON. A volume that the
+values mount at /tmp replaces the scratch volume.
+*/}}
 {{- define "service.ownVolumes" -}}
 {{- $own := list -}}
 {{- $paths := list -}}
@@ -117,7 +120,7 @@ volumeMounts:
 {{- end }}
 {{- end }}
 
-{{/* Longer than everything that a stop may take. */}}
+{{/* The termination grace period: the preStop sleep, the drain and the shutdown, plus 5 s. */}}
 {{- define "service.graceSeconds" -}}
 {{ add .Values.drain.preStopSeconds (div (add .Values.drain.drainMs .Values.drain.stopWithinMs 999) 1000) 5 }}
 {{- end }}

@@ -1,4 +1,4 @@
-{{/* Whether an autoscaler sets the number of pods: the chart's own, or another that `replicas: null` leaves it to. */}}
+{{/* Whether an autoscaler sets the number of pods: the chart's own, or an external one with `replicas: null`. */}}
 {{- define "service.autoscaled" -}}
 {{- if or .Values.autoscaling.enabled (kindIs "invalid" .Values.replicas) }}yes{{ end -}}
 {{- end }}

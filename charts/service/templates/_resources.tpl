@@ -1,4 +1,4 @@
-{{/* The container's resources. Kubernetes refuses a request of CPU above its limit, so a low limit lowers the request. */}}
+{{/* The container's resources. Kubernetes refuses a CPU request above the limit, so a low limit lowers the request. */}}
 {{- define "service.resources" -}}
 {{- $resources := deepCopy (.Values.resources | default dict) -}}
 {{- $request := ($resources.requests).cpu -}}
@@ -10,7 +10,7 @@
 {{ toYaml $resources }}
 {{- end }}
 
-{{/* A quantity of CPU, such as 250m or 0.25; 0 for none. */}}
+{{/* Converts a quantity of CPU, such as 250m or 0.25, to millicores; 0 for none. */}}
 {{- define "service.millicores" -}}
 {{- if hasSuffix "m" (toString .) }}{{ trimSuffix "m" . }}{{ else }}{{ mulf . 1000 }}{{ end -}}
 {{- end }}

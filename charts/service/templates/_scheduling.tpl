@@ -1,6 +1,6 @@
 {{/*
-Where a pod may run: what its own values say, or else what `global` says, and tolerations that it has in any case.
-`(list own global tolerations)`
+A pod's scheduling fields. Its own values take precedence over `global`, and the given tolerations are always added. `(list own
+global tolerations)`
 */}}
 {{- define "service.scheduling" -}}
 {{- $own := index . 0 -}}
@@ -14,7 +14,7 @@ Where a pod may run: what its own values say, or else what `global` says, and to
 {{- if $pod }}{{ toYaml $pod }}{{ end -}}
 {{- end }}
 
-{{/* Further topology spread constraints: `(list own global defaults)`. The defaults say which pods count, for a constraint without a selector. */}}
+{{/* Further topology spread constraints. A constraint without a selector gets the one in `defaults`. `(list own global defaults)` */}}
 {{- define "service.spread" -}}
 {{- $defaults := index . 2 -}}
 {{- range (index . 0).topologySpreadConstraints | default (index . 1).topologySpreadConstraints }}

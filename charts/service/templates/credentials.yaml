@@ -6,14 +6,14 @@ metadata:
   name: {{ include "service.name" . }}-credentials
   labels: {{- include "service.labels" . | nindent 4 }}
   annotations:
-    # The servers' volumes outlive a release, and know these passwords.
+    # The Secret is kept, because the servers' volumes outlive the release and still expect these passwords.
     helm.sh/resource-policy: keep
 type: Opaque
 stringData: {{- toYaml $credentials | nindent 2 }}
 {{- end }}
 {{- if and .Values.global.postgres.roleSecrets (hasKey $credentials "postgres-password") }}
 ---
-# The same password, in the form in which an operator of PostgreSQL reads it.
+# The same password, in the format that a PostgreSQL operator such as CloudNativePG reads.
 apiVersion: v1
 kind: Secret
 metadata:

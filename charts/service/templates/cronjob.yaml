@@ -1,5 +1,6 @@
 {{- if eq .Values.workload "CronJob" }}
-# Without a schedule it never runs by itself: `kubectl create job --from=cronjob/NAME`, or the command line, makes a Job of it.
+# Without a schedule the CronJob is suspended, and serves as a template for `kubectl create job --from=cronjob/NAME` and the command
+# line.
 apiVersion: batch/v1
 kind: CronJob
 metadata:
@@ -16,7 +17,8 @@ spec:
       backoffLimit: 0
       activeDeadlineSeconds: {{ int .Values.deadlineSeconds }}
       ttlSecondsAfterFinished: 600
-      # Code 1 is what the command found out. By the reason `PodFailurePolicy`, an alert tells it from a command that could not do its work.
+      # Exit code 1 reports a finding, such as a breach. It fails the Job with the reason `PodFailurePolicy`, by which an alert tells it
+      # from a command that could not run.
       podFailurePolicy:
         rules:
           - { action: FailJob, onExitCodes: { operator: In, values: [1] } }

@@ -55,7 +55,7 @@ spec:
             - { name: http, containerPort: 8080 }
             - { name: admin, containerPort: 9090 }
           {{- if not .Values.development }}
-          # Everything else is looked after by the service itself, which waits for its servers.
+          # The startup probe checks only that the process is alive: the service waits for its servers by itself.
           startupProbe:
             httpGet: { path: /health/live, port: admin }
             periodSeconds: 1

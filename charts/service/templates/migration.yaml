@@ -1,5 +1,5 @@
 {{- if and .Values.migration.enabled (include "service.migrates" .) }}
-# The service would change the schema itself as it starts: here it is done before the first new pod, and seen to be done.
+# The service would also migrate its schema when it starts. This Job does it before an upgrade's first new pod, and shows the result.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -8,7 +8,8 @@ metadata:
   annotations:
     helm.sh/hook: post-install,pre-upgrade
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
-    # Argo CD would run it before all else, a first sync's too: with the rest, it waits for the database.
+    # Argo CD would run a pre-upgrade hook before everything else, even in the first sync. As a Sync hook, the Job starts with the other
+    # resources and waits for the database.
     argocd.argoproj.io/hook: Sync
     argocd.argoproj.io/hook-delete-policy: BeforeHookCreation,HookSucceeded
 spec:

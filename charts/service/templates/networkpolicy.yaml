@@ -1,5 +1,5 @@
 {{- if .Values.global.networkPolicy.enabled }}
-# Nobody in, nobody out, but for these. The migration's pods go by the same name.
+# Denies all traffic except the following. The selector also matches the pods of the migration Job.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -52,7 +52,7 @@ spec:
       ports: [{ port: 4318, protocol: TCP }]
     {{- end }}
     {{- with include "service.issuerPort" . }}
-    # A policy knows addresses, not names: an identity provider's keys are fetched from wherever it is.
+    # A NetworkPolicy cannot name a host, so the port of the identity provider is open for any address.
     - ports: [{ port: {{ . }}, protocol: TCP }]
     {{- end }}
     {{- with concat .Values.network.egress .Values.global.networkPolicy.egress }}

@@ -1,6 +1,7 @@
 {{- $name := printf "%s-state" (include "service.name" .) }}
 {{- if and (include "service.hasStorage" .) (not (lookup "v1" "PersistentVolumeClaim" .Release.Namespace $name)) }}
-# A hook, since `helm --wait` waits for any other claim to be bound, and most storage classes bind it only for its first Job.
+# The claim is a hook, because `helm --wait` waits for ordinary claims to be bound, and most storage classes bind this claim only when
+# the first Job starts.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:

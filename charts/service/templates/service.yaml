@@ -19,7 +19,7 @@ spec:
     - { name: admin, port: 9090, targetPort: admin }
 {{- if .Values.activePassive }}
 ---
-# Prometheus also asks the pods that stand by.
+# This Service lets Prometheus scrape the standby pods too.
 apiVersion: v1
 kind: Service
 metadata:
@@ -33,7 +33,7 @@ spec:
 {{- end }}
 {{- if .Values.callers }}
 ---
-# Addresses of the ready pods, for callers that choose among them.
+# A headless Service with the addresses of the ready pods, for callers that balance their own requests.
 apiVersion: v1
 kind: Service
 metadata:
@@ -47,7 +47,7 @@ spec:
 {{- end }}
 {{- if $outside }}
 ---
-# For clients outside the cluster, who have nothing to do with the admin port.
+# The Service for clients outside the cluster, which does not expose the admin port.
 apiVersion: v1
 kind: Service
 metadata:

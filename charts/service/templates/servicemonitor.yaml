@@ -17,7 +17,8 @@ spec:
       {{- if .Values.activePassive }}
       relabelings: [{ targetLabel: service, replacement: {{ include "service.name" . }} }]
       {{- end }}
-      # The Prometheus operator calls the port `endpoint`, in the place of metrics' own label for a replica's address.
+      # The Prometheus operator sets the label `endpoint` to the port's name, which displaces the metrics' own `endpoint`, a replica's
+      # address. These rules restore it.
       metricRelabelings:
         - { sourceLabels: [exported_endpoint], regex: (.+), targetLabel: endpoint }
         - { action: labeldrop, regex: exported_endpoint }

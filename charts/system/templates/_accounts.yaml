@@ -1,6 +1,7 @@
 {{/*
-A Job that gives the services of this release their roles and databases on PostgreSQL, and their users on RabbitMQ. It is no hook, since
-`helm --wait` would run that only after the pods that need it. Its name changes with all that it does, so that it runs again then.
+A Job that creates the PostgreSQL roles and databases and the RabbitMQ users of this release's services. It is not a hook, because
+`helm --wait` would run a hook only after the pods that need the accounts are ready. Its name ends in a hash of its pod and the
+passwords, so that it runs again when they change.
 */}}
 {{- define "platform.render.accounts" }}
 {{- $pod := include "platform.accountsPod" . | trim }}

@@ -7,7 +7,7 @@
   for: 1m
   labels: { severity: critical }
   annotations: { summary: "{{ "{{ $labels.pod }}" }} does not answer" }
-# Where no pod is there is nothing that could be down.
+# A service without pods has no `up` series, so TradewindServiceDown cannot fire for it.
 - alert: TradewindServiceMissing
   expr: >-
     {{- range $index, $service := splitList "|" . }}
@@ -78,14 +78,15 @@
   expr: max by (service) (parked_records{ {{- $here }}}) > 0
   labels: { severity: warning }
   annotations: { summary: "{{ "{{ $labels.service }}" }} cannot handle records of the log: tradewind parked list" }
-# Kafka cannot take partitions away again, so the alert ends by itself after a day.
+# Kafka cannot remove partitions, so this alert ends by itself after a day.
 - alert: TradewindPartitionsChanged
   expr: >-
     max by (topic) (log_topic_partitions{ {{- $here }}} != log_topic_partitions_expected{ {{- $here }}})
     unless max by (topic) (log_topic_partitions{ {{- $here }}}) == max by (topic) (log_topic_partitions{ {{- $here }}} offset 1d)
   labels: { severity: warning }
   annotations: { summary: "The number of partitions of {{ "{{ $labels.topic }}" }} has changed to {{ "{{ $value }}" }}" }
-# A breaker stays open when nobody calls any more. Prometheus keeps the metric's own `service`, the one that is called, as `exported_service`.
+# A breaker stays open when calls stop, so the alert also requires refused calls. Prometheus renames the metric's own label `service`,
+# the called service, to `exported_service`.
 - alert: TradewindBreakerOpen
   expr: >-
     min by (service, exported_service) (balancer_breaker_state{ {{- $here }}, state="closed"}) == 0
@@ -98,7 +99,7 @@
   for: 10m
   labels: { severity: warning }
   annotations: { summary: "{{ "{{ $labels.service }}" }} cannot fetch the keys of {{ "{{ $labels.issuer }}" }}" }
-# Exit code 1 of the CronJob's program is the only failure that kube-state-metrics has no name for.
+# Exit code 1, a breach, is the only failure of the Job for which kube-state-metrics reports an empty `reason`.
 - alert: TradewindLedgerBreached
   expr: max by (job_name) (kube_job_status_failed{ {{- $here }}, job_name=~"{{ include "service.name" .Subcharts.ledger }}-.+", reason=""}) > 0
   for: 1m
@@ -106,7 +107,8 @@
   labels: { severity: critical }
   annotations: { summary: "The books do not agree: kubectl logs job/{{ "{{ $labels.job_name }}" }}" }
 {{- $ledger := printf "%s, cronjob=%q" $here (include "service.name" .Subcharts.ledger) }}
-# A check that is killed or cannot read finds no breach. One that was never due is not late.
+# A ledger check that is killed or cannot read reports no breach, so missing successes need their own alert. It does not fire for a
+# CronJob that was never scheduled.
 - alert: TradewindLedgerUnchecked
   expr: >-
     time() - max(kube_cronjob_status_last_successful_time{ {{- $ledger }}} or kube_cronjob_created{ {{- $ledger }}}) > {{ int .Values.alerts.ledgerCheckedWithinHours }} * 3600
@@ -135,7 +137,10 @@
 {{- end }}
 {{- end }}
 
-{{/* Of each objective: two windows that page, and one that can wait. A short window beside each long one ends the alert soon after the failure. */}}
+{{/*
+Burn-rate alerts for each objective: two critical windows and one that warns. Each long window is paired with a short one, so that
+the alert ends soon after the failure does.
+*/}}
 {{- define "platform.budgetAlerts" -}}
 {{- $here := printf "namespace=%q" .Release.Namespace }}
 {{- $objectives := .Files.Get "files/objectives.json" | fromJson }}

@@ -15,7 +15,7 @@ metadata:
     {{- end }}
 spec:
   groups:
-    # Written by `tradewind generate`; the values of the chart take their places.
+    # `tradewind generate` writes these rules, and `tpl` fills in the chart's values.
     - name: tradewind-service-levels
       rules: {{- tpl (.Files.Get "files/service-levels.json") . | fromJsonArray | toYaml | nindent 8 }}
     - name: tradewind

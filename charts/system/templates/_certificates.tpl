@@ -1,4 +1,4 @@
-{{/* Names that a server is reached by, as JSON. */}}
+{{/* The DNS names of a server, as JSON. `(list scope server)` */}}
 {{- define "platform.hosts" -}}
 {{- $scope := index . 0 -}}
 {{- $name := index . 1 -}}
@@ -8,9 +8,9 @@
 {{- end }}
 
 {{/*
-A server's Secret, as JSON: `data` as text, and `annotations` with what it was made for. The one in the cluster is kept until
-its names change, the authority does, or it is old; so that pods are rolled when there is a reason. One that somebody else makes is
-theirs to renew.
+A server's TLS Secret as JSON: `data` as text, and `annotations` that record its hosts, CA and renewal time. The certificate in
+the cluster is kept until its hosts or the CA change or it is due for renewal, so that pods restart only then. A Secret that the
+charts do not generate is never renewed here.
 */}}
 {{- define "platform.certificate" -}}
 {{- $scope := index . 0 -}}
@@ -56,7 +56,10 @@ type: kubernetes.io/tls
 stringData: {{- toYaml $made.data | nindent 2 }}
 {{- end }}
 
-{{/* When a server's certificate ends, in epoch seconds. Its Secret says so, unless it is of an earlier release; pods are not rolled for that. */}}
+{{/*
+When a server's certificate expires, in epoch seconds. The time comes from an annotation of the Secret, or is computed for a
+Secret of an earlier release, which lacks it. Adding the annotation restarts no pod.
+*/}}
 {{- define "platform.certificateEnd" -}}
 {{- $scope := index . 0 -}}
 {{- $days := $scope.Values.certificates -}}
@@ -66,7 +69,10 @@ stringData: {{- toYaml $made.data | nindent 2 }}
 {{ $said | default (add (int64 $renewed) (mul (sub $days.serverDays $days.renewAfterDays) 86400)) }}
 {{- end }}
 
-{{/* Secrets whose certificates are made here, as JSON: the day each ends, in epoch seconds, and how many seconds before that somebody is told. */}}
+{{/*
+The Secrets with generated certificates, as JSON: `ends` is the day of expiry in epoch seconds, and `warn` is how many seconds
+earlier the alert fires.
+*/}}
 {{- define "platform.certificateEnds" -}}
 {{- $found := list -}}
 {{- $signs := false -}}

@@ -1,12 +1,12 @@
 {{- define "platform.render.checks" }}
-{{- /* Values that would render, and mean something else than whoever wrote them believes. */ -}}
+{{- /* Rejects values that would render, but would not do what their author expects. */ -}}
 {{- $secrets := list "*" "callers" "identity" "servers-authority" "servers-ca" "postgres-admin" "postgres-tls" "rabbitmq-admin" "rabbitmq-tls" }}
 {{- range $name, $_ := .Values.listeners }}{{ $secrets = append $secrets (printf "%s-listener" $name) }}{{ end }}
 {{- range $name, $scope := omit .Subcharts "system" }}
 {{- $secrets = append $secrets (printf "%s-credentials" (include "service.name" $scope)) }}
 {{- if and $scope.Values.activePassive (not $.Values.resilience.enabled) }}{{ fail (printf "%s.activePassive needs resilience.enabled: the operator says which pod is active" $name) }}{{ end }}
 {{- if and $scope.Values.activePassive (dig "services" $name "failover" "label" "" $.Values.resilience) }}{{ fail (printf "resilience.services.%s.failover.label: with %s.activePassive, the Service selects tradewind.dev/role; leave the label out" $name $name) }}{{ end }}
-{{- /* The Job recover is left out: it runs only when it is asked to, and must not hold up an upgrade. */}}
+{{- /* The Job `recover` is not checked: it runs only on demand, and must not block an upgrade. */}}
 {{- range $server, $user := eq $name "recover" | ternary dict $scope.Values.users }}
 {{- range $other, $owner := $.Subcharts }}
 {{- if and $user (eq $user (include "service.name" $owner)) (get $owner.Values.credentials $server) (not (get $scope.Values.credentials $server)) }}

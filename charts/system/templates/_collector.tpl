@@ -4,7 +4,8 @@
 {{- end }}
 
 {{/*
-What the collector does. A trace is judged as a whole, `decisionSeconds` after its first span. The spans to come follow the decision.
+The collector's configuration. Tail sampling decides on a whole trace `decisionSeconds` after its first span, and later spans
+follow that decision.
 */}}
 {{- define "platform.collectorConfig" -}}
 extensions:

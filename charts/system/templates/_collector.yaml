@@ -61,7 +61,7 @@ metadata:
   name: collector
   labels: {{- include "platform.labels" (list . "collector") | nindent 4 }}
 spec:
-  # One: it judges a trace by all its spans.
+  # Tail sampling needs all spans of a trace in one pod.
   replicas: 1
   revisionHistoryLimit: 3
   selector:

@@ -1,6 +1,6 @@
 {{- define "platform.render.dashboards" }}
 {{- if and .Values.dashboards.enabled .Values.global.monitoring.enabled }}
-{{- /* A rate needs several scrapes of each service, so the dashboards go by the longest interval of a monitor. */}}
+{{- /* A rate needs several scrapes of each service, so the dashboards use the longest scrape interval. */}}
 {{- $longest := dict "ms" 0 }}
 {{- range .Subcharts }}
 {{- if and (eq .Values.workload "Deployment") .Values.monitor.enabled }}

@@ -1,6 +1,6 @@
 {{- define "platform.render.gateway" }}
-# Addresses of the gateway's pods, the moment they have one. Services believe them without proof: those of an earlier release, while an upgrade or a rollback
-# takes its time, have none.
+# The addresses of the gateway's pods, published before the pods are ready. Services trust these addresses without proof
+# (CALLERS_EXEMPT), because gateways of an earlier release, which still run during an upgrade or a rollback, send none.
 apiVersion: v1
 kind: Service
 metadata:
@@ -16,7 +16,7 @@ spec:
     app.kubernetes.io/instance: {{ .Release.Name }}
     app.kubernetes.io/component: service
 ---
-# The pods of other releases whose routes the gateway serves. It asks each of them which those are.
+# The pods of other releases whose routes the gateway serves. The gateway asks each pod for its routes.
 apiVersion: v1
 kind: Service
 metadata:

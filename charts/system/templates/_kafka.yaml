@@ -85,7 +85,7 @@ spec:
 {{- include "platform.topicsAndUsers" . }}
 {{- if .Values.global.networkPolicy.enabled }}
 ---
-# Strimzi's operator has rules of its own, and these add to them.
+# These rules add to any NetworkPolicies that Strimzi's operator creates.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -114,7 +114,7 @@ spec:
     - to:
         - podSelector: { matchLabels: { strimzi.io/cluster: {{ $cluster }} } }
       ports: [{ port: 9090, protocol: TCP }, { port: 9091, protocol: TCP }]
-    # Brokers read their certificates from the Kubernetes API, whose address is each cluster's own.
+    # Brokers read their certificates from the Kubernetes API. Its address differs between clusters, so this rule names only ports.
     - ports:
         {{- range .Values.global.networkPolicy.apiServerPorts | default (list 443 6443) }}
         - { port: {{ . }}, protocol: TCP }

@@ -1,4 +1,4 @@
-{{/* What the gateway reads of the listeners that have a route, as JSON. */}}
+{{/* The routes of the listeners, as the JSON that the gateway reads. */}}
 {{- define "platform.listenerRoutes" -}}
 {{- $routes := list -}}
 {{- range $name, $listener := .Values.listeners -}}
@@ -10,7 +10,7 @@
 {{ toJson $routes }}
 {{- end }}
 
-{{/* Refuses a listener that would take something from a service, or that could not work. `(list scope name listener)` */}}
+{{/* Rejects a listener whose name or path is already taken, or whose values cannot work. `(list scope name listener)` */}}
 {{- define "platform.checkListener" -}}
 {{- $scope := index . 0 -}}
 {{- $name := index . 1 -}}
@@ -32,7 +32,7 @@
 {{- end -}}
 {{- end }}
 
-{{/* All that a Kafka client needs, by the name of its variable, as JSON. `(list scope name listener)` */}}
+{{/* The settings of a listener's Kafka client as JSON, by environment variable. `(list scope name listener)` */}}
 {{- define "platform.listenerSecret" -}}
 {{- $scope := index . 0 -}}
 {{- $name := index . 1 -}}
@@ -51,7 +51,7 @@
 {{ include "platform.labels" . | replace "component: server" "component: listener" }}
 {{- end }}
 
-{{/* The Secret of each listener. With a Kafka of your own, its user and its password are yours to make, and so is this Secret. */}}
+{{/* The Secret of each listener. With an external Kafka, you create the user, its password and this Secret yourself. */}}
 {{- define "platform.listenerSecrets" }}
 {{- range $name, $listener := .Values.listeners }}
 {{- if and $.Values.kafka.enabled (include "service.generates" (list $ (printf "%s-listener" $name))) }}

@@ -19,7 +19,7 @@ spec:
 {{- end }}
 {{- end }}
 
-{{/* The user is not kept when its listener is removed from the values: it could go on reading. */}}
+{{/* A listener's KafkaUser. It is deleted when the listener is removed from the values, so that the listener cannot go on reading. */}}
 {{- define "platform.listenerUser" }}
 {{- $scope := index . 0 }}
 {{- $name := index . 1 }}
@@ -102,7 +102,7 @@ metadata:
   name: {{ $name }}-data
   labels: {{- include "platform.listenerLabels" $ | nindent 4 }}
   annotations:
-    # The offsets of its consumer group outlive the release, and belong to this data.
+    # The volume is kept, because the consumer group's offsets outlive the release and must match this data.
     helm.sh/resource-policy: keep
 spec:
   accessModes: [ReadWriteOnce]

@@ -1,4 +1,4 @@
-{{/* Has Prometheus scrape the port `prometheus` of a server's Service. Takes the scope and the server's name. */}}
+{{/* A ServiceMonitor for the port `prometheus` of a server's Service. `(list scope server)` */}}
 {{- define "platform.serverMonitor" -}}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor

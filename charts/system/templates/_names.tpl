@@ -9,7 +9,10 @@ app.kubernetes.io/component: server
 helm.sh/chart: platform-{{ (index . 0).Chart.Version }}
 {{- end }}
 
-{{/* Of what Strimzi makes pods of: it hands labels on to them, all but `app.kubernetes.io/*`, and restarts them when one changes. */}}
+{{/*
+Labels for the resources from which Strimzi creates pods. They omit the chart's version, because Strimzi copies all labels but
+`app.kubernetes.io/*` to the pods, and restarts the pods when a label changes.
+*/}}
 {{- define "platform.strimziLabels" -}}
 {{- $scope := index . 0 -}}
 {{ include "platform.selector" . }}
@@ -18,12 +21,12 @@ app.kubernetes.io/managed-by: {{ $scope.Release.Service }}
 app.kubernetes.io/version: {{ $scope.Chart.AppVersion | quote }}
 {{- end }}
 
-{{/* Who may do what; `tradewind generate` writes it. */}}
+{{/* The users and permissions on all servers, as JSON. `tradewind generate` writes the file. */}}
 {{- define "platform.access" -}}
 {{ .Files.Get "files/access.json" }}
 {{- end }}
 
-{{/* Peers of a NetworkPolicy: all that use a server, as its values say. */}}
+{{/* NetworkPolicy peers for all services, and for Kafka all listeners, whose values say that they use a server. `(list scope key)` */}}
 {{- define "platform.users" -}}
 {{- $server := index . 1 -}}
 {{- range $name, $scope := (index . 0).Subcharts }}
@@ -47,7 +50,7 @@ app.kubernetes.io/version: {{ $scope.Chart.AppVersion | quote }}
 {{ include "service.toDns" . }}
 {{- end }}
 
-{{/* The images of servers run as this user, and none has anything to do with Kubernetes. */}}
+{{/* Security settings of the servers' pods. Their images run as user 999, and need no access to the Kubernetes API. */}}
 {{- define "platform.podSecurity" -}}
 automountServiceAccountToken: false
 enableServiceLinks: false
@@ -71,7 +74,7 @@ securityContext:
     resources: { requests: { storage: {{ .size }} } }
 {{- end }}
 
-{{/* Nodes that do not share a machine, where there are several. */}}
+{{/* Spreads a server's pods over the cluster's nodes. Takes the pods' labels. */}}
 {{- define "platform.spread" -}}
 - topologyKey: kubernetes.io/hostname
   maxSkew: 1
@@ -87,7 +90,7 @@ annotations:
 {{- end }}
 {{- end }}
 
-{{/* Services whose metrics are taken, and RabbitMQ, as a regular expression. */}}
+{{/* A regular expression that matches the names of the scraped services, and RabbitMQ. */}}
 {{- define "platform.scraped" -}}
 {{- $names := list -}}
 {{- range $name, $scope := .Subcharts }}{{ if and (eq $scope.Values.workload "Deployment") $scope.Values.monitor.enabled (or (include "service.autoscaled" $scope) (gt (int $scope.Values.replicas) 0)) }}{{ $names = append $names (include "service.name" $scope) }}{{ end }}{{ end -}}

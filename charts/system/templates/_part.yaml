@@ -1,4 +1,7 @@
-{{/* Topics and users of a release that is part of another system, and its ways to the pods of that. NetworkPolicies add up, so the other release stays as it is. */}}
+{{/*
+The topics and users of a release that is part of another system, and NetworkPolicies that connect it to that system's pods.
+NetworkPolicies are additive, so the other release needs no change.
+*/}}
 {{- define "platform.render.part" }}
 {{- if .Values.kafka.enabled }}{{ include "platform.topicsAndUsers" . }}{{ end }}
 {{- if .Values.global.networkPolicy.enabled }}

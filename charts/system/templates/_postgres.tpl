@@ -1,3 +1,4 @@
+{{/* pg_hba.conf. Its text is part of the pod's checksum, so even a changed comment restarts PostgreSQL at the next upgrade. */}}
 {{- define "platform.hba" -}}
 # Over the network by TLS and password only; database by database, each role enters what was granted to it.
 hostssl all all      all scram-sha-256
@@ -5,7 +6,7 @@ hostssl all all      all scram-sha-256
 local   all postgres     peer
 {{- end }}
 
-{{/* Roles of its own, as JSON: each with the Secret that has its password. */}}
+{{/* The PostgreSQL roles of the services that have their own, as JSON. Each maps to the Secret with its password. */}}
 {{- define "platform.roles" -}}
 {{- $roles := dict -}}
 {{- range $name, $scope := .Subcharts -}}
@@ -27,7 +28,7 @@ local   all postgres     peer
 {{ toJson $roles }}
 {{- end }}
 
-{{/* Those passwords as they are, or will be: what the pod is rolled for. */}}
+{{/* The roles' passwords as they will be after this release, as JSON. Their checksum restarts the pod when a password changes. */}}
 {{- define "platform.rolePasswords" -}}
 {{- $passwords := dict "postgres" (include "service.password" (list . "postgres-admin" "password")) -}}
 {{- range $name, $scope := .Subcharts -}}
@@ -44,7 +45,7 @@ local   all postgres     peer
 {{ splitList " " $reserved | has . | ternary (quote .) . }}
 {{- end }}
 
-{{/* What holds after each start, whatever held before: roles with the passwords of today, databases, and who may enter them. */}}
+{{/* Idempotent SQL that runs at each start: it creates missing roles and databases, sets the current passwords, and grants access. */}}
 {{- define "platform.databases" -}}
 {{- $access := (include "platform.access" . | fromJson).postgres -}}
 \set ON_ERROR_STOP on
@@ -82,6 +83,10 @@ grant personal_keys to {{ include "platform.identifier" . }};
 {{- end }}
 {{- end }}
 
+{{/*
+The start script, which runs as PID 1. It initialises the data folder, replays the WAL and runs `platform.databases` before the server
+accepts network connections. Its text is part of the pod's checksum, so even a changed comment restarts PostgreSQL at the next upgrade.
+*/}}
 {{- define "platform.postgresStart" -}}
 set -eu
 # A first process ignores what it does not ask for.

@@ -100,11 +100,11 @@ spec:
             - {{ . | quote }}
             {{- end }}
           env:
-            # Below the volume, which may hold a lost+found.
+            # The data is in a subfolder, because the volume's root may hold a lost+found.
             - { name: PGDATA, value: /var/lib/postgresql/data/pgdata }
             - { name: POSTGRES_PASSWORD_FILE, value: /etc/tradewind/admin/password }
           ports: [{ name: postgres, containerPort: 5432 }]
-          # It listens on its socket only until it has read its log back, and roles and databases are there.
+          # PostgreSQL listens only on its Unix socket until it has replayed its WAL and the roles and databases exist.
           startupProbe: { tcpSocket: { port: postgres }, periodSeconds: 1, failureThreshold: 86400 }
           readinessProbe: { tcpSocket: { port: postgres }, periodSeconds: 3, timeoutSeconds: 2 }
           livenessProbe: { tcpSocket: { port: postgres }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
@@ -124,7 +124,7 @@ spec:
           image: {{ .Values.postgres.exporterImage }}
           imagePullPolicy: {{ .Values.global.image.pullPolicy }}
           env:
-            # Any database has the figures of all.
+            # The exporter gets the statistics of all databases through any one of them.
             - { name: DATA_SOURCE_URI, value: "127.0.0.1:5432/{{ (include "platform.access" . | fromJson).postgres.observed }}?sslmode=require" }
             - { name: DATA_SOURCE_USER, value: {{ $reader }} }
             - name: DATA_SOURCE_PASS
@@ -144,7 +144,7 @@ spec:
         - { name: shm, emptyDir: { medium: Memory, sizeLimit: 128Mi } }
         - name: tradewind
           projected:
-            # Its own, and with the group: a key that others may read is not taken.
+            # Only the owner and the group may read: PostgreSQL refuses a private key that others can read.
             defaultMode: 0440
             sources:
               - configMap: { name: postgres }

@@ -1,4 +1,4 @@
-{{/* Where the password of each of its users is, as JSON: by the user's own service. */}}
+{{/* The Secret and key with each RabbitMQ user's password, as JSON, by the name of the service that owns the user. */}}
 {{- define "platform.rabbitUsers" -}}
 {{- $secrets := dict "admin" (dict "secret" "rabbitmq-admin" "key" "password") -}}
 {{- range $name, $scope := .Subcharts -}}
@@ -12,7 +12,7 @@
 {{ toJson $secrets }}
 {{- end }}
 
-{{/* Those passwords as they are, or will be: what the pods are rolled for. */}}
+{{/* The users' passwords as they will be after this release, as JSON. Their checksum restarts the pods when a password changes. */}}
 {{- define "platform.rabbitPasswords" -}}
 {{- $passwords := dict "admin" (include "service.password" (list . "rabbitmq-admin" "password")) -}}
 {{- $users := include "platform.rabbitUsers" . | fromJson -}}
@@ -22,7 +22,7 @@
 {{ toJson $passwords }}
 {{- end }}
 
-{{/* What the server loads at each start; passwords come in by definitions.sh. */}}
+{{/* The definitions that RabbitMQ loads at each start. definitions.sh replaces the placeholders with password hashes. */}}
 {{- define "platform.definitions" -}}
 {{- $rights := (include "platform.access" . | fromJson).rabbitmq -}}
 {{- $vhost := .Values.global.rabbitmq.vhost -}}
@@ -58,7 +58,7 @@ rabbitmq.conf: |
   load_definitions = /tmp/definitions.json
   vm_memory_high_watermark.absolute = {{ $scope.Values.rabbitmq.memoryHighWatermark }}
   disk_free_limit.absolute = 100MB
-  # A node that is gone without a word is missed within this time.
+  # A node that disappears without closing its connections is detected within this many seconds.
   net_ticktime = 15
   {{- if gt (len $nodes) 1 }}
   cluster_partition_handling = pause_minority
@@ -73,7 +73,7 @@ rabbitmq.conf: |
   quorum_queue.continuous_membership_reconciliation.target_group_size = {{ len $nodes }}
   {{- end }}
 rabbitmq-env.conf: |
-  # The server and rabbitmqctl read this file. Erlang's nodes speak one family: IPv6 if that is the pod's.
+  # The server and rabbitmqctl read this file. Erlang nodes use one address family: IPv6 if the pod's address is IPv6.
   case "${POD_IP:-}" in *:*)
     export ERL_INETRC=/etc/tradewind/inetrc
     export RABBITMQ_CTL_ERL_ARGS="-proto_dist inet6_tcp"
@@ -83,7 +83,8 @@ inetrc: |
   {inet6, true}.
 definitions.json: {{ include "platform.definitions" $scope | quote }}
 definitions.sh: |
-  # Prints definitions.json of a folder with hashes of the passwords that are in its passwords/: four bytes of salt, then the SHA-256 of both.
+  # Prints a folder's definitions.json with the hashes of the passwords in its passwords/. A hash is four bytes of salt, then the
+  # SHA-256 of salt and password.
   set -eu
   definitions=$(cat "$1/definitions.json")
   for file in "$1"/passwords/*; do
@@ -97,22 +98,22 @@ definitions.sh: |
 start.sh: |
   set -eu
   (umask 77; bash /etc/tradewind/definitions.sh /etc/tradewind > /tmp/definitions.json)
-  # The cookie must belong to nobody but the server itself.
+  # Erlang requires that only the server's user can read the cookie.
   rm -f /var/lib/rabbitmq/.erlang.cookie
   (umask 277; cat /etc/tradewind/cookie > /var/lib/rabbitmq/.erlang.cookie)
-  # AMQP listens on both families by itself. Management and metrics have to be told, and would fail on a kernel without IPv6.
+  # AMQP listens on IPv4 and IPv6 by default. Management and metrics need a setting for IPv6, which would fail on a kernel without it.
   if [[ ${POD_IP:-} == *:* ]]; then
     printf '%s\n' 'management.ssl.ip = ::' 'prometheus.tcp.ip = ::' > /etc/rabbitmq/conf.d/20-ipv6.conf
   fi
   first={{ first $nodes }}
-  # New nodes wait until they can ask the first, so that there cannot be two clusters: not until it has begun, for a first node that is new
-  # looks for all the others before.
+  # A new node waits until it can reach the first node, so that two clusters cannot form. It waits only for the distribution port, not
+  # for a complete start, because a new first node looks for all other nodes before it completes its start.
   if [ "$POD_NAME" != rabbitmq-0 ] && [ ! -d "/var/lib/rabbitmq/mnesia/$RABBITMQ_NODENAME" ]; then
-    trap 'exit 0' TERM # a first process ignores what it does not ask for
+    trap 'exit 0' TERM # A process with PID 1 ignores signals for which it has no handler.
     until (exec 3<>"/dev/tcp/$first/25672") 2>/dev/null; do sleep 1; done
   fi
-  # What an older version wrote is used as that did, until the server is told otherwise; the next version may open no such data. The last node of an
-  # upgrade tells it for all: not before can they do as it says.
+  # Data from an older version keeps its format until the new feature flags are enabled, and the next version may refuse such data.
+  # Enabling succeeds only when all nodes support the flags, so the last node of an upgrade enables them for all.
   (until (exec 3<>/dev/tcp/127.0.0.1/5671) 2>/dev/null; do sleep 2; done; rabbitmqctl --quiet enable_feature_flag all) &
   exec docker-entrypoint.sh rabbitmq-server
 {{- end }}

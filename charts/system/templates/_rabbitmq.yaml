@@ -24,7 +24,7 @@ spec:
     - { name: management, port: 15671, targetPort: management }
     - { name: prometheus, port: 15692, targetPort: prometheus }
 ---
-# How nodes find each other, before they are ready.
+# RabbitMQ's nodes find each other through this headless Service, even before they are ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -70,7 +70,7 @@ spec:
     - from:
         - podSelector:
             matchLabels: {{- include "platform.selector" (list . "rabbitmq") | nindent 14 }}
-      # Nodes answer to rabbitmqctl in another's pod, too.
+      # These ports also let rabbitmqctl in one pod reach the other nodes.
       ports: &distribution
         - { port: 4369, protocol: TCP }
         - { port: 25672, protocol: TCP }
@@ -114,7 +114,8 @@ metadata:
 spec:
   serviceName: rabbitmq-nodes
   replicas: {{ .Values.rabbitmq.replicas }}
-  # After an outage of all, none waits for another to become ready: they find each other by themselves.
+  # The pods start in parallel, so that after a total outage no pod waits for another to become ready. The nodes find each other by
+  # themselves.
   podManagementPolicy: Parallel
   selector:
     matchLabels: {{- include "platform.selector" (list . "rabbitmq") | nindent 6 }}
@@ -149,7 +150,7 @@ spec:
             - { name: RABBITMQ_CONF_ENV_FILE, value: /etc/tradewind/rabbitmq-env.conf }
             - { name: RABBITMQ_USE_LONGNAME, value: "true" }
             - { name: RABBITMQ_NODENAME, value: rabbit@$(POD_NAME).rabbitmq-nodes.{{ .Release.Namespace }}.svc.{{ .Values.global.clusterDomain }} }
-            # Schedulers that have nothing to do sleep, instead of spinning.
+            # Idle Erlang schedulers sleep instead of spinning.
             - { name: RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS, value: "+sbwt none +sbwtdcpu none +sbwtdio none{{ with .Values.rabbitmq.schedulers }} +S {{ . }}:{{ . }}{{ end }}" }
           ports:
             - { name: amqps, containerPort: 5671 }
@@ -158,12 +159,12 @@ spec:
           {{- if gt (int .Values.rabbitmq.replicas) 1 }}
           lifecycle:
             preStop:
-              # Not before every queue can do without this node; then its clients go to another.
+              # The hook waits until every queue keeps its quorum without this node, and then moves the clients to other nodes.
               exec: { command: [bash, -c, "rabbitmq-upgrade await_online_quorum_plus_one -t 60; rabbitmq-upgrade drain -t 20; true"] }
           {{- end }}
           startupProbe: { tcpSocket: { port: amqps }, periodSeconds: 1, failureThreshold: 300 }
           readinessProbe: { tcpSocket: { port: amqps }, periodSeconds: 3, timeoutSeconds: 2 }
-          # A page that needs no login: a process that stands still takes connections, and answers none.
+          # The probe requests a page that needs no login. A TCP probe would miss a frozen process, which still accepts connections.
           livenessProbe: { httpGet: { path: /, port: management, scheme: HTTPS }, periodSeconds: 15, timeoutSeconds: 10, failureThreshold: 4 }
           resources: {{- toYaml .Values.rabbitmq.resources | nindent 12 }}
           securityContext:

@@ -1,14 +1,14 @@
-{{/* All resources of a system that brings its own servers, but for its Secrets: `helm template --show-only` finds those in a file of their own. */}}
+{{/* All resources of a system with its own servers, except its Secrets. Those are in a separate file, for `helm template --show-only`. */}}
 {{- define "platform.system" }}
 {{- include "platform.documents" (list . "checks" "postgres" "rabbitmq" "kafka" "gateway" "listeners" "collector" "resilience" "alerts" "dashboards") }}
 {{- end }}
 
-{{/* All resources of a release that is part of another system, and uses the servers and the gateway of that. */}}
+{{/* All resources of a release that is part of another system, and uses that system's servers and gateway. */}}
 {{- define "platform.part" }}
 {{- include "platform.documents" (list . "part" "accounts" "listeners") }}
 {{- end }}
 
-{{/* What these templates render, without an empty document between them. `(list scope name…)` */}}
+{{/* Renders the named templates as YAML documents, and skips empty ones. `(list scope name…)` */}}
 {{- define "platform.documents" }}
 {{- range rest . }}
 {{- with include (printf "platform.render.%s" .) (first $) | trim | trimPrefix "---" | trim }}
@@ -18,13 +18,13 @@
 {{- end }}
 {{- end }}
 
-{{/* A system's chart may define each of the following anew. Further rules of its PrometheusRule: */}}
+{{/* A system's chart may redefine each of the following templates. The first adds rules to the PrometheusRule. */}}
 {{- define "platform.own.alerts" }}{{ "" }}{{ end }}
 
-{{/* Further policies by which the collector keeps a trace. */}}
+{{/* Further tail-sampling policies of the collector. */}}
 {{- define "platform.own.tracePolicies" }}{{ "" }}{{ end }}
 
-{{/* What the notes of an installation suggest to do first. */}}
+{{/* The first steps that the installation notes suggest. */}}
 {{- define "platform.own.firstSteps" -}}
 From the folder of your project (the commands open their own port-forwards):
   export TOPOLOGY=kubernetes NAMESPACE={{ .Release.Namespace }}

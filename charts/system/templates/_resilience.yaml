@@ -23,7 +23,7 @@ spec:
 {{- range $spec.signals }}{{ $ports = append $ports (dig "requestsInFlight" "port" 9090 .) }}{{ end }}
 {{- if and $ports $.Values.global.networkPolicy.enabled }}
 ---
-# The operator asks its pods whether they live, and how much they do.
+# Lets the operator probe the health and read the load of the service's pods.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -1,4 +1,4 @@
-{{/* What a service gets into a server with, `(list scope server)`: as its chart makes it, or as the Secret of somebody else has it. */}}
+{{/* A service's password for a server: the generated one, or else the one in the existing Secret. `(list scope server)` */}}
 {{- define "platform.passwordOf" -}}
 {{- $scope := index . 0 -}}
 {{- $key := printf "%s-password" (index . 1) -}}

@@ -1,5 +1,5 @@
 {{- define "platform.render.secrets" }}
-{{- /* Each is made where nobody else does, by its name in global.secrets.existing. */ -}}
+{{- /* Each Secret is generated unless global.secrets.existing lists it. */ -}}
 {{- $signs := false }}
 {{- range $server := list "postgres" "rabbitmq" }}
 {{- if get $.Values $server | dig "enabled" false }}
@@ -9,7 +9,7 @@
 ---
 {{- end }}
 {{- if include "service.generates" (list $ (printf "%s-admin" $server)) }}
-# Of the user who may do everything{{ if eq $server "rabbitmq" }}, and the cookie by which nodes know each other{{ end }}.
+# The administrator's password{{ if eq $server "rabbitmq" }}, and the Erlang cookie with which the nodes authenticate each other{{ end }}.
 apiVersion: v1
 kind: Secret
 metadata:
@@ -30,7 +30,7 @@ stringData:
 {{- if or .Values.postgres.enabled .Values.rabbitmq.enabled }}
 {{- if include "service.generates" (list . "servers-ca") }}
 {{- $signs = true }}
-# What clients of the servers believe.
+# The CA certificate with which clients verify the servers.
 apiVersion: v1
 kind: Secret
 metadata:
@@ -44,7 +44,7 @@ stringData:
 ---
 {{- end }}
 {{- if and $signs (include "service.generates" (list . "servers-authority")) }}
-# Signs the servers' certificates. Nobody mounts it.
+# The CA that signs the servers' certificates, with its private key. No pod mounts this Secret.
 apiVersion: v1
 kind: Secret
 metadata:
@@ -58,7 +58,8 @@ stringData: {{- include "service.authority" . | fromJson | toYaml | nindent 2 }}
 {{- end }}
 {{- end }}
 {{- if include "service.generates" (list . "identity") }}
-# Signs the tokens of this installation's own issuer. The console mounts it, and the command line reads it with its user's rights.
+# The key that signs the tokens of this installation's own issuer. The console mounts it, and the command line reads it with its user's
+# Kubernetes permissions.
 apiVersion: v1
 kind: Secret
 metadata:
@@ -72,7 +73,7 @@ data:
 {{- end }}
 {{- if include "service.generates" (list . "callers") }}
 ---
-# By which the services prove to each other whose request it is.
+# The shared secret with which services prove to each other who the caller of a request is.
 apiVersion: v1
 kind: Secret
 metadata:

@@ -1,4 +1,4 @@
-{{/* Where Strimzi's pods may run, as `service.scheduling` has it for others: Strimzi knows no nodeSelector, which becomes an affinity. */}}
+{{/* Scheduling fields of Strimzi's pods, like `service.scheduling`. Strimzi has no nodeSelector, so that becomes a node affinity. */}}
 {{- define "platform.strimziScheduling" -}}
 {{- $pod := include "service.scheduling" (list .Values.kafka .Values.global list) | fromYaml -}}
 {{- $labels := list -}}
@@ -18,7 +18,7 @@
 {{- end }}
 {{- end }}
 
-{{/* Strimzi gives its containers no security context of their own, and a namespace that admits restricted pods only refuses them. */}}
+{{/* Strimzi sets no security context on its containers, and a namespace with the Pod Security Standard `restricted` would refuse them. */}}
 {{- define "platform.strimziSecurity" -}}
 securityContext:
   allowPrivilegeEscalation: false

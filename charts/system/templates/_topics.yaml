@@ -41,7 +41,10 @@ spec:
 {{- end }}
 {{- end }}
 
-{{/* A topic that exists keeps its number of partitions: with another, a key would lose its order. `(list scope topic)` */}}
+{{/*
+The number of partitions of a topic. An existing topic keeps its number, since a change would break the order of each key's
+records. `(list scope topic)`
+*/}}
 {{- define "platform.partitions" -}}
 {{- $scope := index . 0 -}}
 {{- $there := dict -}}

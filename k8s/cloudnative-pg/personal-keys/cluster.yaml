@@ -1,5 +1,5 @@
-# The store of personal keys, in a cluster of its own: base backups and archived WAL of the data must not keep a key alive.
-# Archive no WAL of this one. k8s/values/sealed-names-cloudnative-pg.yaml points the shop at it: docs/personal-data.md.
+# The store of personal keys has its own cluster, so that base backups and archived WAL of the data cannot keep an erased key. Do not
+# archive this cluster's WAL. k8s/values/sealed-names-cloudnative-pg.yaml points the shop at it: docs/personal-data.md.
 apiVersion: postgresql.cnpg.io/v1
 kind: Cluster
 metadata: { name: personal-keys, namespace: tradewind }

@@ -93,7 +93,7 @@ function workloadSchema(config: z.ZodObject): object {
   const properties = Object.fromEntries(Object.entries(all).filter(([name]) => !OF_THE_CHART.includes(name)));
   return {
     type: 'object',
-    description: 'Values of charts/service, whose own schema holds for them.',
+    description: 'Values of charts/service, whose own schema validates them.',
     properties: {
       settings: {
         type: 'object',

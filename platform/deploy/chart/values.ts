@@ -32,7 +32,7 @@ export function defaultValues(project: Project): string {
     const { name } = workload;
     const about =
       ABOUT[name] ?? project.descriptions[name] ?? `The service ${name}; it takes the values of charts/service`;
-    return `# -- ${about}.\n# @default -- what it reaches\n${toYamlBlock(name, workloadValues(project, workload))}`;
+    return `# -- ${about}.\n# @default -- its dependencies\n${toYamlBlock(name, workloadValues(project, workload))}`;
   };
   const operator = workloads.find(({ name }) => name === OPERATOR);
   const servers = operator
@@ -69,10 +69,10 @@ export function productionValues(project: Project): string {
     ]);
   const { partOf, version } = project.system;
   const own = toYaml(Object.fromEntries(services) as object, { anchors: true });
-  if (partOf !== undefined) return `# To start from for production.\n${own}`;
+  if (partOf !== undefined) return `# A starting point for production.\n${own}`;
   return [
-    "# To start from for production: three brokers, three RabbitMQ nodes, replicas, and a gateway that hands out no operators' tokens.",
-    '# What you must set yourself: docs/kubernetes.md.',
+    "# A starting point for production: three brokers, three RabbitMQ nodes, replicas, and a gateway that hands out no operators' tokens.",
+    '# docs/kubernetes.md lists the values that you must set yourself.',
     `${own}console: { replicas: 2, callers: [gateway, operator] }\n`,
     readTemplate('production.yaml') +
       (version === undefined ? '' : `  image:\n    # registry: registry.example.org/\n    ${toYaml({ tag: version })}`),

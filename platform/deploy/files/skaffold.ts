@@ -10,8 +10,8 @@ const RELEASE = '/deploy/helm/releases/0';
 export function skaffoldFile(project: Project): string {
   const config = skaffoldConfig(project);
   return (
-    '# `skaffold dev` deploys all of it to the cluster kind-tradewind, and again when a file is saved. `skaffold dev -p SERVICE --cleanup=false`\n' +
-    '# does so for one service, in a release that stands. The cluster needs Strimzi. With Helm 4, skaffold must be 2.19 or newer.\n' +
+    '# `skaffold dev` deploys the whole system to the cluster kind-tradewind, and again when a file is saved. `skaffold dev -p SERVICE --cleanup=false`\n' +
+    '# does so for one service, in an installed release. The cluster needs Strimzi. With Helm 4, skaffold must be 2.19 or newer.\n' +
     toYaml(project.skaffold?.(config) ?? config, { anchors: true })
   );
 }

@@ -1,4 +1,4 @@
-# A cluster on this machine: what has replicas is spread over three workers, so that one of them can be lost.
+# A local kind cluster. Replicas are spread over three workers, so that the system survives the loss of one.
 kind: Cluster
 apiVersion: kind.x-k8s.io/v1alpha4
 kubeadmConfigPatches:

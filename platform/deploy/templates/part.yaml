@@ -11,6 +11,6 @@ kafka:
   enabled: true
   # -- Partitions of each topic of this release (docs/partitions.md). Topics that are there keep theirs: choose it before the first installation.
   partitions: 4
-  # -- Whether its topics, and its users with their passwords, stay when the release is uninstalled.
+  # -- Whether the release's topics, and its users with their passwords, stay when the release is uninstalled.
   keep: true
 

@@ -1,5 +1,6 @@
 ledger:
-  # Each night, by the cluster's time. A check goes on from the last one, and once a week reads everything (docs/invariants.md).
+  # The ledger is checked each night, in the cluster's time zone. A check continues from the last checkpoint, and reads everything once
+  # a week (docs/invariants.md).
   schedule: "17 3 * * *"
   scheduledArgs: [--allow-in-flight, --state, /var/lib/tradewind/ledger.state, --full-every, 7d]
   storage: { size: 20Gi }
@@ -7,7 +8,7 @@ ledger:
   resources: { requests: { cpu: 500m, memory: 512Mi }, limits: { memory: 1Gi } }
 
 postgres:
-  # With the patch version, so that all nodes run the same one.
+  # The tag includes the patch version, so that all nodes run the same version.
   image: postgres:17.11
   storage: { size: 100Gi }
   sharedBuffers: 1GB
@@ -30,12 +31,12 @@ kafka:
   brokers: 3
   replication: 3
   minInSyncReplicas: 2
-  # One pod reads a partition, and the number is fixed by the first installation. Take at least the most pods that a service will ever have, and
-  # a number with many divisors, such as 12 or 24 (docs/partitions.md).
+  # Each partition is read by one pod of a service, and the first installation fixes the number. Choose at least the most pods that a
+  # service will ever have, and a number with many divisors, such as 12 or 24 (docs/partitions.md).
   partitions: 4
   storage: { size: 200Gi }
   heap: 2g
-  # Kafka's own defaults, also on top of values-failures.yaml.
+  # `null` restores Kafka's own defaults, even if values-failures.yaml is applied first.
   config: { num.network.threads: null, num.io.threads: null, metadata.max.idle.interval.ms: null }
   resources:
     requests: { cpu: "1", memory: 4Gi }
@@ -43,5 +44,5 @@ kafka:
   networkPolicyPeers: true
 
 global:
-  # Over zones as far as there are several: other rules for all pods, and for each server and service, are in charts/service.
+  # Spreads pods over zones, if there are several. charts/service lists the other scheduling values, for all pods and for each service.
   topologySpreadConstraints: [{ topologyKey: topology.kubernetes.io/zone, maxSkew: 1, whenUnsatisfiable: ScheduleAnyway }]

@@ -5,7 +5,7 @@ resilience:
   services: {}
 
 # -- The operator's own pods: values of charts/operator.
-# @default -- its user on Kafka and RabbitMQ
+# @default -- the user `ledger` on Kafka and RabbitMQ
 tradewind-operator:
 {{operatorImage}}  kafka: { username: ledger }
   rabbitmq: { secret: ledger-credentials }
@@ -17,7 +17,7 @@ postgres:
   image: postgres:17
   # -- Storage; without a class, the cluster's default.
   storage: { size: 2Gi, className: "" }
-  # -- Memory of the server; about 230 MB while the services are idle.
+  # -- Resources of the server, which uses about 230 MB while the services are idle.
   resources:
     requests: { cpu: 250m, memory: 256Mi }
     limits: { memory: 768Mi }
@@ -152,9 +152,9 @@ alerts:
   runbooks: docs/alerts.md
   # -- Minimum number of failed requests or other events before an alert fires, so that a few failures at night wake nobody.
   minimumFailures: 10
-  # -- With a `ledger.schedule`: after so many hours without a check that ended well, there is an alert. Take more than two of its intervals.
+  # -- With a `ledger.schedule`: hours without a successful check after which an alert fires. Choose more than two intervals of the schedule.
   ledgerCheckedWithinHours: 50
-  # What clients may expect within 30 days. Alerts tell when failures use up what the objective leaves for them too fast.
+  # Service level objectives over 30 days. Alerts fire when failures use up an objective's error budget too fast.
   objectives:
 {{objectives}}
 

@@ -1,4 +1,4 @@
-# Your values. `tradewind deploy` puts them on top of chart/values.yaml, which lists all there are, and never changes this file.
+# Your values. `tradewind deploy` applies them on top of chart/values.yaml, which lists all values, and never changes this file.
 #
 # {{service}}: { replicas: 2, settings: { LOG_LEVEL: debug } }
 # kafka: { partitions: 12 }                                  # before the first installation only
