@@ -2,15 +2,18 @@ const { globSync, readFileSync } = process.getBuiltinModule('node:fs');
 const { dirname } = process.getBuiltinModule('node:path');
 
 const TESTS = '\\.(test|contract)\\.ts$|/contract/';
-/** The project that `tradewind new` writes. It is a user's code, and no part of the workspace that keeps it. */
+/**
+ * The project that `tradewind new` writes. It counts as a user's code, not as part of the workspace that stores it.
+ */
 const TEMPLATE = '^platform/starter/template/';
 const WORKSPACE = '^((?:packages|services|platform)/[^/]+|operator)/';
 
 const forbid = (name, from, to) => ({ name, severity: 'error', from, to });
 
 /**
- * One rule for each workspace: it imports none that depends on it, directly or through others, if only for tests. The
- * manifests say what depends on what; knip and `workspaces-are-imported-by-name` keep them true.
+ * Makes a rule for each workspace: it must not import a workspace that depends on it, even indirectly or only for
+ * tests. The dependencies come from the package.json files, which knip and `workspaces-are-imported-by-name` keep
+ * accurate.
  */
 function forbidCirclesOfWorkspaces() {
   const workspaces = globSync('{{packages,services,platform}/*,operator}/package.json').map((file) => {
@@ -41,7 +44,7 @@ module.exports = {
       { path: WORKSPACE, pathNot: '^$1/', dependencyTypes: ['local'] },
     ),
     forbid('packages-know-no-platform', { path: '^packages/' }, { path: '^(platform|operator)/' }),
-    // Tests of packages may have servers started by test/, but not even that may lead them to the shop.
+    // Tests of packages may use test/ to start servers, but must not reach the shop even through those imports.
     forbid('packages-know-no-shop', { path: '^packages/' }, { path: '^(services|examples)/', reachable: true }),
     forbid('platform-knows-no-shop', { path: '^platform/' }, { path: '^(services|examples)/' }),
     forbid(
@@ -49,7 +52,7 @@ module.exports = {
       { path: '^services/([^/]+)/', pathNot: '^services/shop/' },
       { path: '^services/', pathNot: '^services/($1|contracts)/' },
     ),
-    // A user can import packages/ too, but nothing of platform/.
+    // Services import only what a user's service can: packages/, and the library's entry point in platform/.
     forbid(
       'services-have-no-private-door',
       { path: '^services/', pathNot: ['^services/shop/', TESTS] },

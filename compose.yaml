@@ -1,32 +1,33 @@
-# Kafka, RabbitMQ and PostgreSQL for services that run as processes of their own: `make up-compose` (docs/compose.md).
-# Certificates, passwords and users come from the folder TRADEWIND_COMPOSE, which that command fills first.
+# Kafka, RabbitMQ and PostgreSQL for services that run as separate processes: `make up-compose` (docs/compose.md). Certificates,
+# passwords and users come from the folder TRADEWIND_COMPOSE, which that command fills first.
 name: tradewind
 
 x-limits: &limits
-  restart: "no" # what stops stays stopped, so that a failure made on purpose can be seen
+  restart: "no" # A stopped container stays stopped, so that a deliberate failure can be observed.
   stop_grace_period: 20s
   logging: { driver: json-file, options: { max-size: 10m, max-file: "2" } }
 
-# Each check starts a process in its container, for as long as that runs.
+# Each health check starts a process in the container, and the checks repeat for as long as the container runs.
 x-checked: &checked { interval: 5s, timeout: 5s, retries: 24 }
 
 services:
   kafka:
     <<: *limits
-    # Another one to try: make test-brokers KAFKA_IMAGE=apache/kafka:3.9.1
+    # To try another version: make test-brokers KAFKA_IMAGE=apache/kafka:3.9.1
     image: ${KAFKA_IMAGE:-apache/kafka:4.3.1}
     hostname: kafka
     ports: ["127.0.0.1:${KAFKA_PORT:-29092}:9092"]
     env_file: ["${TRADEWIND_COMPOSE:-.tradewind/compose}/kafka.env"]
     environment:
       CLUSTER_ID: tradewind-compose-0001
-      # Without Java's optimising compiler, which takes half of the broker's CPU in its first minutes. Not for production.
+      # TieredStopAtLevel=1 turns off Java's optimising compiler, which takes half of the broker's CPU in its first minutes. Do not use
+      # it in production.
       KAFKA_HEAP_OPTS: -Xms256m -Xmx384m -XX:TieredStopAtLevel=1
       KAFKA_NODE_ID: 1
       KAFKA_PROCESS_ROLES: broker,controller
       KAFKA_CONTROLLER_QUORUM_VOTERS: 1@localhost:9093
       KAFKA_LISTENERS: CLIENTS://:9092,CONTROLLER://:9093,INTERNAL://:9094
-      # Named otherwise than their protocol: the official image asks for files of another kind where it reads SSL.
+      # The listeners are not named after their protocol: if it finds SSL here, the official image demands key files of another kind.
       KAFKA_ADVERTISED_LISTENERS: CLIENTS://127.0.0.1:${KAFKA_PORT:-29092},INTERNAL://kafka:9094
       KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: CLIENTS:SASL_SSL,CONTROLLER:SASL_SSL,INTERNAL:SASL_SSL
       KAFKA_CONTROLLER_LISTENER_NAMES: CONTROLLER
@@ -59,13 +60,13 @@ services:
 
   rabbitmq:
     <<: *limits
-    # Another one for data that a later version wrote, or to go on to the next: docs/compose.md.
+    # Set RABBITMQ_IMAGE to open data that a later version wrote, or to upgrade to the next version: docs/compose.md.
     image: ${RABBITMQ_IMAGE:-rabbitmq:4.2-management}
     hostname: rabbitmq
-    # Users and rights are read at the start, so the container is made anew when they change.
+    # RabbitMQ reads users and permissions at its start. This label changes with them, so that Compose recreates the container.
     labels: { dev.tradewind.definitions: "${TRADEWIND_DEFINITIONS:-}" }
     environment:
-      # One scheduler, which sleeps when it has nothing to do: several would wake each other for each message.
+      # Erlang gets one scheduler, which sleeps when idle. Several schedulers would wake each other for each message.
       RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: +S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none
     ports: ["127.0.0.1:${RABBITMQ_PORT:-25671}:5671", "127.0.0.1:${RABBITMQ_MANAGEMENT_PORT:-25673}:15671"]
     volumes:
@@ -87,7 +88,7 @@ services:
     ports: ["127.0.0.1:${POSTGRES_PORT:-25432}:5432"]
     environment:
       POSTGRES_PASSWORD_FILE: /etc/tradewind/postgres-password
-    # PostgreSQL takes a key that is its own only; what is mounted belongs to whoever runs this.
+    # PostgreSQL refuses a private key that another user owns, and the mounted key belongs to the host's user. The entrypoint copies it.
     entrypoint:
       - sh
       - -c
@@ -103,7 +104,7 @@ services:
       - { type: bind, source: "${TRADEWIND_COMPOSE:-.tradewind/compose}/postgres-password", target: /etc/tradewind/postgres-password, read_only: true, bind: { create_host_path: false } }
       - { type: bind, source: "${TRADEWIND_COMPOSE:-.tradewind/compose}/postgres.pem", target: /etc/tradewind/postgres.pem, read_only: true, bind: { create_host_path: false } }
       - { type: bind, source: "${TRADEWIND_COMPOSE:-.tradewind/compose}/postgres-key.pem", target: /etc/tradewind/postgres-key.pem, read_only: true, bind: { create_host_path: false } }
-    # Over the network: within its own socket, a server that still sets itself up answers too.
+    # The check uses TCP, because a server that is still initialising already answers on its Unix socket.
     healthcheck: { test: [CMD, pg_isready, -q, -h, 127.0.0.1, -U, postgres], <<: *checked }
     shm_size: 128m
     mem_limit: 512m

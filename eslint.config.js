@@ -23,7 +23,7 @@ const adapters = [
   '**/contract/**',
 ];
 
-const world = 'goes through a port (Clock, Random, Http, …): only adapters and main.ts touch the world';
+const world = 'goes through a port (Clock, Random, Http, …): only adapters and main.ts may do I/O';
 
 export default tseslint.config(
   {

@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
 
-/** One runner for the whole tree; a test stands beside what it tests. */
+/** The quick tests of the whole repository: `make test`. A test file lies beside the code that it tests. */
 export default {
   testEnvironment: '<rootDir>/test/environment.js',
   extensionsToTreatAsEsm: ['.ts'],
@@ -33,6 +33,7 @@ export default {
   globalTeardown: '<rootDir>/test/global-teardown.js',
   reporters: ['default', '<rootDir>/test/not-tested-reporter.js'],
   testTimeout: 30_000,
-  // Many tests wait for a server or a timer, so two workers a processor end sooner than one. Each has its databases on one server.
+  // Many tests wait for a server or a timer, so two workers for each CPU finish sooner than one. Each worker has its
+  // own databases on a shared server.
   maxWorkers: Math.min(4, 2 * availableParallelism()),
 };

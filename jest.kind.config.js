@@ -1,7 +1,7 @@
 import base from './jest.config.js';
 
 const { ONLY: only, E2E_SHORT: short } = process.env;
-/** The tests of the short form, which need no load, and so take only a few minutes. */
+/** `E2E_SHORT=1` runs only these tests, which need no load and take a few minutes. */
 const SHORT = 'admitted,trace,stranger,foreign-topic-and-queue,wrong-values,operator,health,failover';
 /** The prefixes of the test files to run. */
 const names = (only || (short === '1' ? SHORT : '')).split(',');

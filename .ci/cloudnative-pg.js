@@ -26,7 +26,7 @@ const resources = ['cluster', 'databases']
   .flatMap((name) => parseAllDocuments(readFileSync(`k8s/cloudnative-pg/${name}.yaml`, 'utf8')))
   .map((document) => document.toJS());
 
-// A check that finds nothing in a file with a typo would find nothing in ours.
+// Self-test: a schema that accepts a deliberate typo would also miss mistakes in the real files.
 const typo = structuredClone(resources[0]);
 typo.spec.postgresql.synchronous.numbers = 1;
 if (!faults(typo).some((line) => line.includes('numbers'))) throw new Error('the schema does not see a typo');

@@ -19,7 +19,7 @@ function faults(candidate) {
       );
 }
 
-// This checks the check: if it finds nothing in a file with a typo, it would find nothing in ours.
+// Self-test: a schema that accepts a deliberate typo would also miss mistakes in the real file.
 const typo = structuredClone(config);
 typo.deploy.helm.releases[0].valueFiles = [];
 if (!faults(typo).some((line) => line.includes('valueFiles'))) throw new Error('the schema does not see a typo');

@@ -1,5 +1,6 @@
 # shellcheck shell=bash
-# Runs checks one after another, also past one that fails. A script sources this file, calls `step` for each check, and ends with `verdict`.
+# Runs checks one after another, and continues after a failure. A script sources this file, calls `step` for each check, and ends with
+# `verdict`.
 scratch=$(mktemp -d -p /var/tmp) && chmod 755 "$scratch"
 passed=0 failed=0 follower='' lane=''
 trap 'kill -- $follower ${lane:+-$lane} 2>/dev/null; exit 130' INT TERM
@@ -9,7 +10,7 @@ step() { # name, command…
   shift
   echo "── $name"
   : >"$scratch/said"
-  # The output goes to a file and not to a pipe, which a process that is left behind would hold open.
+  # The output goes to a file, because a leftover background process would hold a pipe open.
   tail -n +1 -f "$scratch/said" &
   follower=$!
   "$@" >>"$scratch/said" 2>&1 </dev/null || outcome=$?
@@ -25,7 +26,8 @@ step() { # name, command…
   fi
 }
 
-# Runs a function that calls `step` beside the steps that follow, until `rejoin` shows its output. There is one such lane at a time.
+# Starts a lane: runs a function that calls `step` in the background, while the following steps run. `rejoin` waits for the lane and
+# prints its output. Only one lane can run at a time.
 meanwhile() { # function
   mkdir "$scratch/lane"
   set -m # The lane gets a process group of its own, which the trap can end.
@@ -39,7 +41,7 @@ meanwhile() { # function
 }
 
 rejoin() {
-  local lane_passed=0 lane_failed=1 # A lane that dies leaves no counts, and has failed.
+  local lane_passed=0 lane_failed=1 # A lane that dies writes no counts, and counts as one failure.
   wait "$lane"
   lane=
   cat "$scratch/lane/output"

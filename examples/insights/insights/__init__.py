@@ -1,1 +1,1 @@
-"""Sales a minute and best sellers, from the topic of the shop's orders."""
+"""Computes sales per minute and best sellers from the topic of the shop's orders."""

@@ -38,7 +38,7 @@ def consume(kafka: Mapping[str, str], store: Store, stopping: Flag) -> None:
 
 
 def _assign_new_partitions(consumer: Consumer, store: Store) -> bool:
-    """Returns whether Kafka told the partitions. It does not while it is away, or does not know the user yet."""
+    """Returns whether Kafka listed the partitions. It cannot while it is down or does not know the user yet."""
     try:
         topic = consumer.list_topics(TOPIC, timeout=5).topics[TOPIC]
         if topic.error:
@@ -55,7 +55,7 @@ def _assign_new_partitions(consumer: Consumer, store: Store) -> bool:
 
 
 def _apply(messages: list[Message], store: Store) -> dict[int, int]:
-    """Returns the offsets that it stored."""
+    """Stores the events of a batch, and returns the next offset to read, by partition."""
     events: list[Event] = []
     offsets: dict[int, int] = {}
     unreadable = 0

@@ -16,7 +16,7 @@ KNOWN_VERSIONS = {PLACED: ("1", "2"), CONFIRMED: ("1",), CANCELLED: ("1",)}
 
 
 class UnreadableError(Exception):
-    """The record is no event, or lacks a field that its schema demands."""
+    """The record is not an event, or lacks a field that its schema requires."""
 
 
 class UnknownVersionError(Exception):

@@ -52,7 +52,7 @@ def create_server(host: str, port: int, database: Path) -> ThreadingHTTPServer:
             self._send_head()
 
         def _send_head(self) -> bytes:
-            """Returns the body that belongs to the head."""
+            """Sends the status and the headers, and returns the body."""
             with closing(Store(database)) as store:
                 status, content = answer(self.path, store)
             body = json.dumps(content).encode()

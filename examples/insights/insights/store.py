@@ -26,7 +26,7 @@ create table if not exists products (product_id text primary key, units integer 
 
 
 class Store:
-    """One connection, for one thread."""
+    """A connection to the SQLite database, for use by one thread."""
 
     def __init__(self, file: Path) -> None:
         self._db = sqlite3.connect(file)
@@ -54,7 +54,7 @@ class Store:
             self._db.executemany("insert or replace into offsets values (?, ?)", offsets.items())
 
     def totals(self) -> dict[str, object]:
-        """Returns `orders` and `sales` under the names that the ledger has for them, and what was not counted."""
+        """Returns `orders` and `sales`, named as in the ledger, and the numbers of skipped records."""
         with self._db:
             self._db.execute("begin")  # Both queries see the same commit.
             counts = dict(self._db.execute("select name, count from counts"))
@@ -90,7 +90,7 @@ class Store:
                 assert_never(event)
 
     def _sell(self, event: Confirmed) -> None:
-        """The order's lines are known by now: the events of one order have one key, and so keep their order."""
+        """Adds a sale. The order's lines are stored by now, since one order's events share a key and stay in order."""
         self._db.execute(
             """insert into sales values (?, ?, 1, ?)
                on conflict (minute, currency) do update set orders = orders + 1, amount = amount + excluded.amount""",

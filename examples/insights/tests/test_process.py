@@ -22,7 +22,7 @@ FOLDER = Path(__file__).parents[1]
 
 @contextmanager
 def running(brokers: str, data: Path) -> Iterator[Callable[[], Any]]:
-    """Gives a function that reads the totals. At the end the process is killed by SIGKILL."""
+    """Starts the program, yields a function that reads its totals, and ends it with SIGKILL."""
     env = {"KAFKA_BROKERS": brokers, "DATA_DIR": str(data), "HOST": "127.0.0.1", "PORT": "0"}
     with subprocess.Popen(COMMAND, cwd=FOLDER, env=env, stderr=subprocess.PIPE, text=True) as process:
         try:
