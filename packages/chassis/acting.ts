@@ -2,12 +2,15 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Principal } from '@tradewind/messages/envelope.ts';
 import { SYSTEM, UNKNOWN } from '@tradewind/messages/principal.ts';
 
-/** Each chain of asynchronous calls has its own value here, so services of one process share nothing by it. */
+/**
+ * The current principal. Each chain of asynchronous calls has its own, so services in one process share no state here.
+ */
 const acting = new AsyncLocalStorage<{ principal: Principal } | undefined>();
 
 /**
- * Runs `work` on behalf of a principal: the messages that it writes, however deep in its calls, name that principal. What
- * `work` leaves running counts as unknown, since a loop that one request began may serve others.
+ * Runs `work` on behalf of a principal: the messages that it writes, however deep in its calls, name that principal.
+ * Code that still runs after `work` has ended gets the principal `unknown`, since a loop that one request began may
+ * serve other callers.
  */
 export function actAs<T>(principal: Principal, work: () => Promise<T>): Promise<T> {
   if (principal.authtype === 'system') return acting.run(undefined, work);

@@ -2,8 +2,8 @@ const BITS = 2 ** 27;
 const HASHES = 5;
 
 /**
- * A set of texts in 16 MiB, whatever their number. It never denies a member. It takes another text for a member once in
- * ten million times with a million members, and once in 7,000 with five million.
+ * A Bloom filter: a set of strings in 16 MiB, whatever their number. It has no false negatives. The false-positive rate
+ * is one in ten million with a million members, and one in 7,000 with five million.
  */
 export class BloomFilter {
   #bits: Uint8Array | undefined;
@@ -23,7 +23,7 @@ export class BloomFilter {
   }
 }
 
-/** Derives the places of a text's bits from two hashes of it. */
+/** Derives the indexes of a string's bits from two hashes of the string. */
 function placesOf(text: string): number[] {
   let [first, second] = [0x811c9dc5, 0x9e3779b9];
   for (let at = 0; at < text.length; at += 1) {

@@ -39,7 +39,7 @@ export class LogLevels {
 
   /**
    * Registers a service's logger.
-   * @returns the logger. It must have no children that outlive a change: they keep their level.
+   * @returns the same logger. Do not keep child loggers of it: they would not follow a change of the level.
    */
   add(service: string, logger: Logger): Logger {
     this.#entries.set(service, { logger, usual: logger.level, cancel: () => undefined });

@@ -1,7 +1,7 @@
 /** The placeholder for redacted text in logs and traces. */
 export const HIDDEN = '[hidden]';
 
-/** Matches the keys whose values are not redacted: logs are searched for ids, and currencies are few. */
+/** Matches the field names whose values are not redacted: ids, by which logs are searched, and currency codes. */
 const PUBLIC_KEY = /(^id|Ids?|^currency)$/;
 /** If the data has more strings than this, an error's message is hidden as a whole. */
 const MAX_TEXTS = 2_000;

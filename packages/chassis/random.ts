@@ -4,6 +4,9 @@ export interface Random {
   next(): number;
   /** Returns a new UUID. Later ids sort after earlier ones, if the adapter supports it. */
   id(): string;
-  /** Returns bytes for a key or a nonce, which in a real topology nobody can predict. Only sealing needs it. */
+  /**
+   * Returns random bytes for a key or a nonce, unpredictable outside the simulation. Only encryption of personal data
+   * needs this method.
+   */
   bytes?(count: number): Uint8Array;
 }

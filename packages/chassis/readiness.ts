@@ -4,8 +4,8 @@ import type { Service } from './service.ts';
 import type { MissingPart } from './service-report.ts';
 
 /**
- * Tracks since when each reason for a service's unreadiness has applied. It checks when it is asked, as Kubernetes does
- * every few seconds.
+ * Tracks since when each reason for a service's unreadiness has applied. It has no timer: the reasons are updated on
+ * each call, such as a Kubernetes readiness probe.
  */
 export class Readiness {
   readonly #service: Pick<Service, 'unreadyReasons'>;

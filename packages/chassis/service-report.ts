@@ -3,7 +3,7 @@ import type { Registry } from 'prom-client';
 /** A summary of a service's state, for its admin port and `tradewind status`. Sections that do not apply are empty. */
 export interface ServiceReport {
   ready: boolean;
-  /** Whether this process takes requests: others of its service may serve while it stands by. */
+  /** Whether this process takes requests. It may be a standby while another process of its service serves. */
   active: boolean;
   /** The dependencies that keep the service from being ready. */
   missing: MissingPart[];

@@ -8,10 +8,13 @@ export interface Alarm {
   place?: number;
 }
 
-/** A timer that nobody needs any more may outlive the last call by this. */
+/** The longest time for which the underlying timer is set, and so the longest that it outlives the last alarm. */
 const STEP_MS = 100;
 
-/** One timer of the clock for many alarms, most of which are cancelled: a timer for each call would cost more than the policies around it. */
+/**
+ * Serves many alarms with one timer of the clock. Most alarms are timeouts that get cancelled, and a real timer for
+ * each would cost more than the rest of a call's resilience policies.
+ */
 export class SharedTimer {
   readonly #clock: Pick<Clock, 'elapsed' | 'after'>;
   readonly #alarms: Alarm[] = [];

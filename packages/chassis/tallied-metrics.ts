@@ -11,7 +11,10 @@ interface Description<Label extends string> {
   labelNames: readonly Label[];
 }
 
-/** The tallies of one metric. prom-client validates and hashes labels at each change, so it gets the numbers at a scrape. */
+/**
+ * The values of one metric's series. They are copied to prom-client only at a scrape, since it would validate and hash
+ * the labels at each change.
+ */
 class Tallies {
   readonly #series = new Map<string, Tally & { labels: LabelValues<string> }>();
 

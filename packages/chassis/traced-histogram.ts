@@ -13,7 +13,7 @@ class BatchingHistogram<Label extends string> extends Histogram<Label> {
   readonly #values = new Float64Array(BATCH);
 
   constructor(configuration: HistogramConfiguration<Label>) {
-    // Given a registry for Prometheus' own format, the constructor would refuse exemplars.
+    // No registry is passed, since the constructor refuses exemplars for a registry in Prometheus' text format.
     super({ ...configuration, enableExemplars: true, registers: [] });
     const collect = () => {
       this.flush();
@@ -23,7 +23,8 @@ class BatchingHistogram<Label extends string> extends Histogram<Label> {
   }
 
   observeLater(child: Histogram.Internal<Label>, value: number): void {
-    // prom-client refuses such a value, and the error belongs to this caller.
+    // prom-client throws on NaN and infinity. Observing such a value at once raises the error here, not in a later
+    // batch.
     if (!Number.isFinite(value)) return child.observe(value);
     this.#values[this.#children.length] = value;
     if (this.#children.push(child) === BATCH) this.flush();

@@ -11,7 +11,10 @@ export interface VersionedState<State> {
   stream: string;
   version: Version;
   state: State;
-  /** The store's epoch when the state was loaded, unless that was the first. A state of an earlier one is not cached. */
+  /**
+   * The value of `EventStore.epoch` when the state was loaded; absent for 0. A state from an earlier epoch is not
+   * cached.
+   */
   epoch?: number;
 }
 
@@ -38,8 +41,8 @@ interface CommandHandler<State, Event> {
   /** Whether to load the state from the store instead of the cache, for callers that act on a refusal. */
   fresh?: boolean | undefined;
   /**
-   * Set if the stream nearly always begins with this command. It is then decided without a load, and the append checks
-   * that.
+   * Set if this command is nearly always the first of its stream. The command is then decided without loading the
+   * stream, and the append's version check catches the exceptions.
    */
   begins?: boolean | undefined;
 }
@@ -92,7 +95,10 @@ export class Aggregates<State, Event> {
     return loaded;
   }
 
-  /** States of `streams`, in that order: from the cache, or as the store holds them now with `fresh`, or while the cache is often stale. */
+  /**
+   * Returns the states of `streams`, in that order. Cached states are used unchecked, unless `fresh` is set or the
+   * cache has often been stale: then the store is asked for newer events.
+   */
   async load(streams: string[], fresh = false): Promise<VersionedState<State>[]> {
     const cache = this.#cache;
     const known = new Map(streams.map((stream) => [stream, cache.get(stream)]));
@@ -114,8 +120,8 @@ export class Aggregates<State, Event> {
   }
 
   /**
-   * Returns the cached state, or else the initial one, without asking the store. It suits streams that nearly always
-   * begin with this append, which checks the version.
+   * Returns the cached state, or else the initial one, without asking the store. Use it before an append that is nearly
+   * always the first of its stream: the append's version check catches the exceptions.
    */
   cachedOrInitial(stream: string): VersionedState<State> {
     return this.#cache.get(stream) ?? this.#initial(stream);

@@ -1,6 +1,9 @@
-/** A decision on a stale state costs three more round trips than one on a current state, and a check costs one. */
+/**
+ * Once this share of cached states is stale, each is checked against the store before use. Deciding on a stale state
+ * costs three extra round trips, and a check costs one.
+ */
 const CHECK_FROM_SHARE = 1 / 4;
-/** The weight of the newest observation in the share. */
+/** The smoothing factor of the moving average of how often cached states are stale. */
 const NEWEST_WEIGHT = 0.05;
 
 /**

@@ -102,7 +102,7 @@ test('keys of another scope, and other keys, are others', async () => {
 });
 
 const quoted = { ...key, alias: '"k"' };
-/** The key as releases up to 0.2.0 store the header `"k"`, with its quotes. */
+/** The idempotency key as releases up to 0.2.0 store it for the header value `"k"`: with the quotes. */
 const quotedAsReleased = { ...key, key: '"k"' };
 
 test.each([

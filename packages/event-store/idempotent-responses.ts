@@ -13,7 +13,10 @@ export interface RecoveredRequest {
   events: [Envelope, ...Envelope[]];
 }
 
-/** Makes the first response to a request again, after a restore has lost it. Undefined says that it cannot. */
+/**
+ * Rebuilds a request's original response from its events, after a database restore has lost the stored response. It
+ * returns undefined if the events do not suffice.
+ */
 export type RemakeResponse = (
   written: RecoveredRequest,
 ) => RouteResponse | undefined | Promise<RouteResponse | undefined>;
@@ -67,7 +70,7 @@ export class IdempotentResponses {
     { scope, key, alias, fingerprint }: IdempotencyKey,
     remake: RemakeResponse | undefined,
   ): Promise<RouteResponse | undefined> {
-    // An earlier release may have stored one response under the alias and another under the key.
+    // An earlier release may have stored one response under the quoted key (`alias`) and another under the plain key.
     const ofAlias = alias === undefined ? undefined : await this.#store.findResponse(scope, alias);
     const answer = ofAlias ?? (await this.#store.findResponse(scope, key));
     if (!answer) return undefined;
@@ -92,7 +95,7 @@ export class IdempotentResponses {
   }
 }
 
-/** Returns the first event with those that its request wrote after it. */
+/** Returns the first of these events, and the following ones that the same request wrote. */
 function ofOneRequest([first, ...later]: Envelope[]): RecoveredRequest['events'] | undefined {
   if (!first) return undefined;
   const end = later.findIndex(({ causationid, keydigest }) => causationid !== first.causationid || keydigest);

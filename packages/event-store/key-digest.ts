@@ -2,13 +2,22 @@ import { hash } from 'node:crypto';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { StoredResponse, StreamWrite } from './port.ts';
 
-/** The scope of recovered responses, whose key is a digest. No request has this scope. */
+/**
+ * The scope of responses that a recovery rebuilt from the log, which are stored under a digest of the idempotency key.
+ * No request has this scope.
+ */
 export const RECOVERED_SCOPE = '';
 
-/** Lengths of the two parts of `keydigest`, in base64url. Migration 006 computes the first part too. */
+/**
+ * The lengths, in base64url characters, of the two parts of an event's `keydigest`: the digest of the idempotency key,
+ * and that of the request. Migration 006 computes the first part too.
+ */
 const KEY_LENGTH = 12;
 const REQUEST_LENGTH = 6;
-/** A recovered response is a problem until its route has made the first response again. */
+/**
+ * The status stored for a response that was recovered from the log. It is a placeholder: on a retry, the route rebuilds
+ * the original response if it can.
+ */
 const RECOVERED_STATUS = 409;
 
 /** The body of a recovered response: the place of the first event that its request wrote. */
@@ -47,12 +56,17 @@ export class KeyDigests {
     return writes.with(at, { ...write, events: write.events.with(0, { ...first, keydigest }) });
   }
 
-  /** Returns a recovered response as `findResponse` gives it for this key. */
+  /**
+   * Gives a recovered response, which is stored under a digest, the caller's scope and key, and the salt that is needed
+   * to check its fingerprint.
+   */
   identify(recovered: StoredResponse, key: Key): StoredResponse {
     return { ...recovered, ...key, salt: this.#hash(key) };
   }
 
-  /** Only a prefix of this hash is published, so nobody can extend it to another key. */
+  /**
+   * Hashes an idempotency key with the secret. Only a prefix is published, which rules out length-extension attacks.
+   */
   #hash({ scope, key }: Key): string {
     return hash('sha256', `${this.#secret}\n${scope}\n${key}`, 'base64url');
   }
@@ -70,8 +84,8 @@ export function answersRequest(response: StoredResponse, fingerprint: string): b
 }
 
 /**
- * Returns the response to store with an event that is taken back from the log, so that a retry of its request has no
- * second effect. It is undefined for an event that is not the first of a request with an idempotency key.
+ * Returns the response to store with an event that is recovered from the log, so that a retry of the event's request
+ * has no second effect. It is undefined unless the event is the first of a request with an idempotency key.
  */
 export function recoveredResponse({ keydigest, subject, streamversion, time }: Envelope): StoredResponse | undefined {
   if (keydigest?.length !== KEY_LENGTH + REQUEST_LENGTH || streamversion === undefined) return undefined;

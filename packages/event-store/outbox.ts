@@ -15,8 +15,8 @@ export function outboxChannel(name: string, lane: OutboxLane): string {
 }
 
 /**
- * Whether an event's parts are published as events of their own: `made` by the relay, or not, because they are already
- * `stored`. Without either, the service decides.
+ * Some events are also published split into parts, such as one event for each product. `made`: the relay derives the
+ * parts when it publishes. `stored`: the store has them as events already. If unset, the service decides.
  */
 export type EventParts = 'made' | 'stored';
 
@@ -36,21 +36,27 @@ export interface Outbox {
   acquireLease(lane: OutboxLane, holder: string, ttlMs: number): Promise<number | undefined>;
   /** Releases the lease, if `holder` has it. */
   releaseLease(lane: OutboxLane, holder: string): Promise<void>;
-  /** Rows with an id above `floor`, in the order of ids; without those that a call of `removePublished` right before removes, even if it is not awaited. */
+  /**
+   * Returns unpublished rows with an id above `floor`, in the order of ids. Rows that were passed to `removePublished`
+   * just before are left out, even if that call was not awaited.
+   */
   scan(lane: OutboxLane, floor: number, limit: number): Promise<OutboxRow[]>;
   /**
    * Returns the id up to which no new row can appear: every transaction that was given a lower one has ended. A scan
    * that begins there skips nothing. It never decreases.
    */
   highWaterMark(lane: OutboxLane): Promise<number>;
-  /** Takes published rows out of the outbox if `epoch` still leads. @returns whether it leads. */
+  /**
+   * Removes published rows from the outbox, provided that `epoch` is still the epoch of the lane's lease.
+   * @returns whether it is
+   */
   removePublished(lane: OutboxLane, epoch: number, ids: number[]): Promise<boolean>;
   /**
    * Stores the number of log partitions over which event keys are spread, unless a number is stored already.
    * @returns the stored number.
    */
   pinPartitions(partitions: number): Promise<number>;
-  /** Returns `parts` as a row would have it now. A store that has no such setting lacks the method. */
+  /** Returns the `parts` setting that applies to events appended now. A store without that setting lacks the method. */
   defaultParts?(): Promise<EventParts | undefined>;
   /** How many rows wait, and the age of the oldest in ms: for metrics and the console. */
   backlog(lane: OutboxLane): Promise<{ rows: number; oldestMs: number }>;

@@ -25,17 +25,19 @@ export interface EventStore {
    */
   load(wanted: StreamRead[]): Promise<LoadedStream[]>;
 
-  /** Returns the id of the event at each of these places, or undefined where there is none. */
+  /** Returns the id of the event at each stream and version, or undefined where there is none. */
   findEventIds(places: { stream: string; version: Version }[]): Promise<(string | undefined)[]>;
 
-  /** Changes whenever what was read from the store may no longer hold, so that a cache of it must be dropped. */
+  /**
+   * Returns a number that changes when the database is restarted or restored. Caches of the store must then be dropped.
+   */
   epoch?(): number;
 
   /**
-   * Stores events that the log has and this store had lost, exactly as they were, with what their commits implied: all or
-   * none. The events do not wait in the outbox again.
-   * @throws CodedError `stream-conflict` (an event does not follow its stream's last, or a level has another revision) ·
-   *   `event-invalid` · `store-unavailable`
+   * Recovers events that the log has and this store has lost, exactly as they were, together with the effects of their
+   * original commits: all or none. The events are not published again.
+   * @throws CodedError `stream-conflict` (an event does not follow its stream's last, or a level has another revision)
+   *   · `event-invalid` · `store-unavailable`
    */
   takeBack(batch: Partial<RecoveredBatch>): Promise<void>;
 
@@ -57,7 +59,7 @@ export interface EventStore {
   /** Timers whose ids follow `after`, in the order of ids. */
   listTimers(after: string, limit: number): Promise<Timer[]>;
 
-  /** Counts all timers by the text that each has at a place of its data. Those without one are left out. */
+  /** Groups all timers by the value at a path in their data, and counts each group. Timers without one are left out. */
   countTimers(places: TimerPlaces): Promise<TimerCount[]>;
 
   /** Moves timers that are due after `latest` to `dueAt`: a clock that was ahead set them too late. */
@@ -105,13 +107,13 @@ export interface AppendEffects {
   levels?: LevelChange[];
 }
 
-/** What `takeBack` commits. */
+/** Events that were recovered from the log, with their effects, for `takeBack` to commit together. */
 export interface RecoveredBatch {
   /** Events with their `subject` and `streamversion`, in the order in which `readAll` is to give them. */
   events: Envelope[];
-  /** Levels as they are to be, each with the revision that it must have now. */
+  /** The new values of levels. `expected` is the revision that a level must have before the write. */
   levels: (Level & { expected: Version })[];
-  /** Inbox rows and responses. One that exists stays as it is. */
+  /** Inbox rows and stored responses to add. Those that exist already are not overwritten. */
   inbox: NonNullable<AppendEffects['inbox']>[];
   responses: StoredResponse[];
   /** Timers to set, at most one for each id. */
@@ -167,9 +169,15 @@ export interface StoredResponse {
   alias?: string;
   /** A hash of the request, to detect a different request under the same key. */
   fingerprint: string;
-  /** Set by a layer that seals `fingerprint`: the digest on the event is made from this one. It is not stored. */
+  /**
+   * The unencrypted fingerprint, set by a layer that encrypts `fingerprint`. The event's `keydigest` is computed from
+   * it. It is not stored.
+   */
   clearFingerprint?: string;
-  /** `findResponse` sets it on a recovered response, whose `fingerprint` is a digest with this salt: see key-digest.ts. */
+  /**
+   * Set only on a response that was recovered from the log, whose `fingerprint` is a digest with this salt: see
+   * key-digest.ts.
+   */
   salt?: string;
   status: number;
   headers: Record<string, string>;
@@ -185,17 +193,20 @@ export interface Timer {
   data: unknown;
 }
 
-/** Paths into the data of timers, each a list of keys and indexes. */
+/**
+ * Paths into a timer's data for `countTimers`, each a list of keys and indexes. Timers are grouped by the value at
+ * `text`.
+ */
 export interface TimerPlaces {
   text: string[];
-  /** The path of a time in epoch milliseconds. If a timer has none there, its due time counts. */
+  /** The path of a timestamp in epoch milliseconds. For a timer that has none there, `dueAt` is used. */
   since: string[];
 }
 
 export interface TimerCount {
   text: string;
   timers: number;
-  /** The earliest time among the counted timers, in epoch milliseconds. */
+  /** The earliest timestamp at the path `TimerPlaces.since` among this group's timers, in epoch milliseconds. */
   since: number;
 }
 

@@ -5,7 +5,8 @@ import { storeErrors } from './port.ts';
 const ATTEMPTS = 20;
 
 /**
- * Retries `work` (load, decide, append) while its append conflicts or takes more than there is, with jitter between attempts.
+ * Retries `work` (load, decide, append) while its append fails with `stream-conflict` or `level-short`, with jitter
+ * between attempts.
  * @param work gets `fresh` from the second attempt on: it must then load from the store, not from a cache.
  * @returns the result of `work`, or `'already-handled'` if the message in its inbox has been handled before.
  */

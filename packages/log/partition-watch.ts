@@ -11,18 +11,21 @@ export interface PartitionWatchOptions {
   logger: Logger;
   metrics: Registry;
   topics: string[];
-  /** The topic that this process writes. `pin` stores a number for good unless one is stored, and returns the stored one. */
+  /**
+   * The topic that this process writes. `pin` permanently stores the topic's partition count unless one is stored
+   * already, and returns the stored count.
+   */
   written?: { topic: string; pin(partitions: number): Promise<number> } | undefined;
 }
 
 /**
- * Reports a topic whose number of partitions has changed, and publishes as if it had not. A key's partition follows from
- * that number, so under another number the key's next message could be read before its last one.
+ * Reports a topic whose partition count has changed, and keeps publishing by the original count. A key's partition
+ * follows from the count, so with a new count a key's next message could be read before its previous one.
  */
 export class PartitionWatch {
   readonly #options: PartitionWatchOptions;
   readonly #actual = new Map<string, number>();
-  /** The pinned number of the written topic; for the other topics, the number that this process saw first. */
+  /** The expected partition count by topic: the stored one for the written topic, the first one seen for the others. */
   readonly #expected = new Map<string, number>();
   #cancelNext: (() => void) | undefined;
   #stopped = false;
@@ -46,7 +49,7 @@ export class PartitionWatch {
     this.#cancelNext?.();
   }
 
-  /** Publishes over the pinned number of partitions. */
+  /** Publishes with keys spread over the topic's original number of partitions, even if it has more by now. */
   readonly publish: Log['publish'] = async (topic, messages) => {
     if (!this.#expected.has(topic)) await this.#look(topic);
     return this.#options.log.publish(topic, messages, { partitions: this.#expected.get(topic) });

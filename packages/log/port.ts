@@ -116,8 +116,9 @@ export interface SubscribeOptions {
   /** The most records in one batch. Default 500. */
   maxBatchSize?: number;
   /**
-   * For a consumer whose batches cost about the same whatever their size. While records keep coming, its batches begin this
-   * far apart. A record after a quiet time does not wait, and the last of a short series waits a fifth of this time at most.
+   * Under steady traffic, the least time between the starts of two batches, for a consumer whose batches cost about the
+   * same whatever their size. A record after a quiet time does not wait, and the last of a short burst waits a fifth of
+   * this time at most.
    */
   gatherMs?: number;
   /** Where a group without a position starts. Default `beginning`. */

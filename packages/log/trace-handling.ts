@@ -2,7 +2,7 @@ import { continueUnder, startMessageSpan } from '@tradewind/chassis/message-span
 import { endWith, type Tracer } from '@tradewind/chassis/tracer.ts';
 import type { LogRecord } from './port.ts';
 
-/** Records a span for each record that `handle` handles. It gets the record with the trace context of that span. */
+/** Records a span for each record that `handle` handles. The record that `handle` gets carries that span's context. */
 export function traceHandling(
   handle: (record: LogRecord) => Promise<void>,
   { tracer, system, group }: { tracer: Tracer; system: string; group: string },

@@ -53,7 +53,8 @@ const knownAttributes = z.object({
 });
 
 /**
- * The schema of every message on the wire, whatever its data. It binds writers: no reader checks a message against it.
+ * The schema of every message on the wire, whatever its data. Writers must follow it; readers do not validate against
+ * it.
  */
 export const envelopeSchema = knownAttributes
   .catchall(extensionValue)

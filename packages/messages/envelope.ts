@@ -1,13 +1,13 @@
 /**
- * The kinds of principal, as the CloudEvents extension Auth Context names them: a customer is an `app_user`, an operator a
- * `user`, and another service a `service_account`.
+ * The kinds of principal, as the CloudEvents extension Auth Context names them: a customer is an `app_user`, a person
+ * with the role `operator` a `user`, and another service a `service_account`.
  */
 export const authTypes = ['app_user', 'user', 'service_account', 'unauthenticated', 'system', 'unknown'] as const;
 
 /** Who caused a message: the caller of a request, or the system itself. */
 export interface Principal {
   authtype: (typeof authTypes)[number];
-  /** The id of the customer, operator or service. */
+  /** The id of the customer, staff member or service. */
   authid?: string;
 }
 

@@ -5,7 +5,10 @@ import { refuseDeclaration } from './declaration-error.ts';
 export const ERASED = '[erased]';
 
 export interface PersonalOptions<Value = unknown> {
-  /** The field that holds the person's id: one of the same object, or else of the nearest object around it. */
+  /**
+   * The name of the field that holds the person's id: in the same object, or else in the nearest enclosing object that
+   * has it.
+   */
   subject: string;
   /** What code sees after an erasure. It must fit the schema. Default: `'[erased]'`. */
   erased?: Value;
@@ -17,7 +20,7 @@ export interface PersonalOptions<Value = unknown> {
 export interface PersonalField extends PersonalOptions {
   /** The keys that lead to the field. `null` stands for each item of a list or a record. */
   path: (string | null)[];
-  /** How many of those keys lead to the object that has the subject. */
+  /** How many keys of `path` lead to the object that holds the person's id. */
   subjectDepth: number;
   /** The path as a text, such as `guests.*.name`. */
   name: string;
@@ -46,23 +49,27 @@ export function personal<Schema extends z.ZodType>(schema: Schema, options: Pers
   if (setting !== undefined && !/^[A-Z][A-Z0-9_]*$/.test(setting))
     refuseDeclaration(`${JSON.stringify(setting)} cannot name a setting: use capitals, digits and underscores`);
   const mark: PersonalOptions = { subject, erased, ...(setting !== undefined && { setting }) };
-  // A value that looks sealed would be stored as it is, and every reader would then wait for its key.
+  // Input with the field `$sealed` would be taken for ciphertext and stored as it is, and every reader would then wait
+  // for a key that does not exist.
   const checked = takesAnyField(schema)
     ? schema.refine((value) => !Object.hasOwn(Object(value), '$sealed'), 'must not have the field $sealed')
     : schema;
-  // The mark is in the definition, which zod copies to the schemas that are derived from this one.
+  // The `personal` marker goes into the schema's definition, which zod copies to schemas derived from this one.
   const marked = Object.defineProperties({ personal: mark }, Object.getOwnPropertyDescriptors(checked.def));
   return checked.clone(marked as never, { parent: true });
 }
 
-/** Whether a schema may let an object through whose fields the sender has chosen. */
+/** Whether a schema may accept an object with arbitrary field names. */
 function takesAnyField(schema: z.ZodType): boolean {
   const { type, catchall } = schema.def as { type: string; catchall?: z.ZodType };
   if (type === 'object') return catchall !== undefined && catchall.def.type !== 'never';
   return !['string', 'number', 'boolean', 'enum', 'array'].includes(type);
 }
 
-/** A placeholder must be valid, since sagas and aggregates go on making messages of it. */
+/**
+ * Checks that the placeholder for erased values fits the field's schema, since sagas and aggregates put it into new
+ * messages.
+ */
 function checkPlaceholder(field: string, schema: z.ZodType, erased: unknown): void {
   if (!schema.safeParse(erased).success)
     refuseDeclaration(
@@ -79,7 +86,7 @@ interface Definition {
   getter?: () => z.ZodType;
 }
 
-/** The keys of a definition whose schemas describe the same value, and those that describe each of its items. */
+/** The keys of a zod definition that hold inner schemas: for the same value, and for each item of a collection. */
 const SAME_VALUE = ['innerType', 'in', 'out', 'left', 'right'];
 const EACH_ITEM = ['element', 'valueType', 'rest', 'catchall'];
 /** Schemas that are nested deeper than this are taken for recursive ones. */

@@ -1,6 +1,6 @@
 import type { Principal } from './envelope.ts';
 
-/** The principal of what no request caused: steps of sagas, timers and other background work. */
+/** The principal of messages that no request caused: steps of sagas, timers and other background work. */
 export const SYSTEM: Principal = { authtype: 'system' };
 
 export const UNKNOWN: Principal = { authtype: 'unknown' };
@@ -17,13 +17,16 @@ const LABELS: Record<Principal['authtype'], string> = {
 /** The words with which `formatPrincipal` begins. */
 export const PRINCIPAL_KINDS: readonly string[] = Object.values(LABELS);
 
-/** Reads who caused a message. That is unknown if an earlier release wrote it, or a writer with other kinds of principal. */
+/**
+ * Reads a message's principal. It is `unknown` if the message has none, as those of releases up to 0.2.0, or a kind
+ * that is not in `authTypes`.
+ */
 export function principalOf({ authtype, authid }: Partial<Principal>): Principal {
   if (authtype === undefined || !Object.hasOwn(LABELS, authtype)) return UNKNOWN;
   return typeof authid === 'string' ? { authtype, authid } : { authtype };
 }
 
-/** Formats who caused a message: `customer:ID`, `operator:ID`, `service:NAME`, `anonymous`, `system` or `unknown`. */
+/** Formats a message's principal: `customer:ID`, `operator:ID`, `service:NAME`, `anonymous`, `system` or `unknown`. */
 export function formatPrincipal(message: Partial<Principal>): string {
   const { authtype, authid } = principalOf(message);
   return authid === undefined ? LABELS[authtype] : `${LABELS[authtype]}:${authid}`;

@@ -6,7 +6,8 @@ export function readableId(id: string): string {
   if (!id.startsWith('_.')) return id;
   try {
     const text = decodeURIComponent(id.slice(2).replaceAll(/\.([0-9A-F]{2})/g, '%$1'));
-    // A text of only these characters would not have been encoded, so the id is an original.
+    // If the decoded text has only characters that are valid in an id, the id is taken to be an original, not an
+    // encoded one.
     return /^[\w.-]*$/.test(text) ? id : text;
   } catch {
     return id;

@@ -12,12 +12,12 @@ export interface KeyName {
   key: string;
 }
 
-/** What stands in the place of a personal value. `$sealed` is the nonce, the ciphertext and the tag, in base64url. */
+/** An encrypted personal value. `$sealed` is the nonce, the ciphertext and the authentication tag, in base64url. */
 export interface Sealed extends KeyName {
   $sealed: string;
 }
 
-/** A value that may hold data of several people. It opens only while all their keys exist. */
+/** An encrypted value that may hold data of several people. It can be decrypted only while all their keys exist. */
 export interface SealedBox {
   $sealed: string;
   keys: KeyName[];
@@ -33,12 +33,15 @@ export function isSealedBox(value: unknown): value is SealedBox {
   return typeof $sealed === 'string' && Array.isArray(keys);
 }
 
-/** Returns the public name of a secret. A person has several keys if two processes made one at the same time. */
+/**
+ * Returns a key's public id, a hash of its secret. A person has several keys if two processes made one at the same
+ * time.
+ */
 export function keyIdOf(secret: string): string {
   return createHash('sha256').update(secret).digest('base64url').slice(0, 8);
 }
 
-/** Derives the key of a box from the secrets of all its people. */
+/** Derives the encryption key of a `SealedBox` from the secrets of all people whose data it holds. */
 export function joinSecrets(secrets: string[]): string {
   const material = createHash('sha512').update(secrets.join(' ')).digest();
   return Buffer.from(hkdfSync('sha256', material, '', 'tradewind box', SECRET_BYTES)).toString('base64url');
@@ -46,7 +49,8 @@ export function joinSecrets(secrets: string[]): string {
 
 /**
  * Encrypts a JSON value.
- * @param place says where the value belongs. It is authenticated, so the result opens nowhere else.
+ * @param place names where the value belongs, such as person and field. It is authenticated data, so a ciphertext that
+ *   is copied elsewhere cannot be decrypted.
  */
 export function encrypt(value: unknown, secret: string, place: string[], nonce: Uint8Array): string {
   const cipher = createCipheriv(CIPHER, Buffer.from(secret, 'base64url'), nonce).setAAD(toBytes(place));

@@ -9,9 +9,11 @@ import { privacyErrors } from './errors.ts';
 import type { Erasure, KeyStore } from './keys/port.ts';
 import { checkSubjects } from './subject.ts';
 
-/** How often a process that holds keys asks for erasures. */
+/** How often a process that holds keys polls for erasures. */
 const LOOK_EVERY_MS = 2_000;
-/** A process uses keys, and what it has opened with them, for at most this long after it last asked. */
+/**
+ * A process uses cached keys, and values decrypted with them, for at most this long after its last poll for erasures.
+ */
 export const FORGOTTEN_WITHIN_MS = 5_000;
 const MAX_CACHED_PEOPLE = 50_000;
 
@@ -19,8 +21,8 @@ const MAX_CACHED_PEOPLE = 50_000;
 export type Secrets = ReadonlyMap<string, string> | 'erased';
 
 /**
- * The keys of one process. It caches them, and keeps the erasures of the key store and of the service's journal equal.
- * It does no I/O before its first use.
+ * Caches the personal-data keys of one process. It also copies erasures between the key store and the service's
+ * `ErasureJournal`, so that both have all of them. It does no I/O before its first use.
  */
 export class Keyring {
   readonly #store: KeyStore;
@@ -32,9 +34,14 @@ export class Keyring {
   readonly #stopping = new AbortController();
   #started = false;
   #epoch = 0;
-  /** When the last successful look for erasures began, in monotonic milliseconds; undefined once that is too long ago. */
+  /**
+   * When the last successful poll for erasures began, in monotonic milliseconds; undefined once that is too long ago.
+   */
   #lookedAt: number | undefined;
-  /** What both sides had when they were last found equal. */
+  /**
+   * The key store's number of erasures and the journal's list when the two last matched. Equal values skip the
+   * comparison.
+   */
   #agreed: { count: number; recorded: Erasure[] | undefined } | undefined;
   #looking: Promise<void> | undefined;
   #watching: Promise<void> | undefined;
@@ -45,7 +52,7 @@ export class Keyring {
     this.#runtime = runtime;
   }
 
-  /** Returns a number that changes whenever values that were opened before may no longer be used. */
+  /** Returns a number that changes whenever values that were decrypted before may no longer be used. */
   epoch(): number {
     if (this.#lookedAt !== undefined && this.#runtime.clock.elapsed() - this.#lookedAt > FORGOTTEN_WITHIN_MS) {
       this.#lookedAt = undefined;
@@ -114,7 +121,10 @@ export class Keyring {
     return this.#erased.get(subject) ?? ((await this.#store.find([subject])).has(subject) ? 'live' : 'none');
   }
 
-  /** Destroys a person's key, and records that on both sides. @returns the first erasure of that person */
+  /**
+   * Destroys a person's key, and records that in the key store and the journal.
+   * @returns the first erasure of that person
+   */
   async erase(erasure: Erasure): Promise<Erasure> {
     await this.#store.erase([erasure]);
     // Another process of the service may record this erasure, or another one, at the same moment.
@@ -124,14 +134,14 @@ export class Keyring {
 
   /**
    * Lets the keyring work in the background, and write to the journal. A tool that only reads never calls this.
-   * @param atOnce whether it looks for erasures before its first use.
+   * @param atOnce whether to begin polling for erasures now, instead of at the first use.
    */
   start(atOnce: boolean): void {
     this.#started = true;
     if (atOnce) this.#watch();
   }
 
-  /** Begins to look for erasures regularly. */
+  /** Begins to poll for erasures. */
   #watch(): void {
     if (!this.#started || this.#watching) return;
     const { clock, logger } = this.#runtime;
@@ -143,7 +153,7 @@ export class Keyring {
         await clock.sleep(LOOK_EVERY_MS, signal);
       }
     };
-    // A request may be the first to need a key, and the loop must not act for its caller.
+    // The loop runs as the system: a request may have started it, and its writes must not name that request's caller.
     this.#watching = actAs(SYSTEM, loop);
   }
 
@@ -187,15 +197,16 @@ export class Keyring {
   }
 
   /**
-   * Learns of new erasures, and tells each side those that only the other has.
-   * @param mustRecord whether it is an error that the journal takes no write. Otherwise the next look tries again.
+   * Polls for erasures, and copies those that only the key store or only the journal has to the other.
+   * @param mustRecord whether a failed write to the journal is thrown. Otherwise the next poll tries again.
    */
   #look({ mustRecord = false } = {}): Promise<void> {
     return this.#turns.run(['look'], async () => {
       const began = this.#runtime.clock.elapsed();
       const [count, recorded] = await Promise.all([this.#store.countErasures(), this.#journal?.read()]);
       const isAgreed = this.#agreed?.count === count && this.#agreed.recorded === recorded;
-      // A folder counts an erasure a moment before it can be read, so only those that were read are agreed on.
+      // The folder key store counts an erasure a moment before it can be read, so the number that was read is
+      // remembered.
       const { read, unrecorded } = isAgreed ? { read: count, unrecorded: [] } : await this.#destroyErased(recorded);
       this.#lookedAt = began;
       try {

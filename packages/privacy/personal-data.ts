@@ -19,7 +19,7 @@ import { sealedStore } from './ports/store.ts';
 import { personalDataRoutes } from './routes.ts';
 import { Sealer } from './sealer.ts';
 
-/** The ports in which personal data may come to rest, and the key store. */
+/** The ports that may store personal data, and the key store. */
 interface Ports {
   store?: EventStore | undefined;
   log?: Log | undefined;
@@ -34,11 +34,15 @@ type Described<Data> = Pick<EventType, 'definition'> & ((data: Data) => unknown)
 export interface Personal {
   /** Seals the personal fields in the data of a message. They keep their types, but are opaque until opened. */
   seal<Data>(message: Described<never>, data: Data): Promise<Data>;
-  /** Opens values that have the personal fields of a message and their subjects, with one look at the key store at most. */
+  /**
+   * Decrypts values that have the personal fields and person ids of a message, with at most one read of the key store.
+   */
   open<Data>(message: Described<never>, all: Data[]): Promise<Data[]>;
   /** Decrypts the sealed values of messages that are in their wire format. */
   openAll<Message extends WireMessage>(messages: Message[]): Promise<Message[]>;
-  /** Returns the service's store with reads that open only stored responses, so that a load never waits for a key. */
+  /**
+   * Returns the service's store with reads that decrypt only stored responses, so that a load never waits for a key.
+   */
   leaveSealed(store: EventStore): EventStore;
   /** Seals or opens rows that are JSON texts with these personal fields. */
   rows(verb: 'seal' | 'open', fields: readonly PersonalField[], rows: string[]): Promise<string[]>;
@@ -73,8 +77,8 @@ interface PersonalDataOptions {
 }
 
 /**
- * Sets up sealing for one process of a service. It does no I/O.
- * @returns the decorated `ports` and `personal` for the service's parts, and a `part` with the operators' routes
+ * Sets up the encryption of personal data for one process of a service. It does no I/O.
+ * @returns the decorated `ports` and `personal` for the service's parts, and a `part` with the admin routes
  */
 export function createPersonalData({ contract, messages, ports, runtime, settings }: PersonalDataOptions) {
   const { store, log, tasks, lot, keys } = ports;
@@ -124,7 +128,7 @@ function createPersonal(messages: PersonalMessages, sealer: Sealer, raw: EventSt
   };
 }
 
-/** Stands for the key store of a service that has none, and yet meets a sealed value. */
+/** A stand-in for the key store of a service that has none configured, in case it reads an encrypted value. */
 function absentKeyStore(): KeyStore {
   const detail = `a value is sealed, and ${KEYS_VARIABLE} is not set`;
   return { ...memoryKeyStore(), find: () => Promise.reject(privacyErrors.error('keys-unavailable', detail)) };

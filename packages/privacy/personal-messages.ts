@@ -17,10 +17,13 @@ const ENGINE = 'tradewind.engine.';
 
 type MessageType = Pick<EventType, 'service' | 'type' | 'definition'>;
 
-/** All that a service stores, sends or reads and that a schema describes. */
+/** The schemas of everything that a service stores, sends or reads, in which personal fields are looked for. */
 export interface Described {
   messages: readonly MessageType[];
-  /** The input of each saga, which has the same wire type for all sagas, with the name of the saga's streams. */
+  /**
+   * The input schema of each saga, with the name of the saga's streams. All inputs share one wire type, so only the
+   * stream tells which schema applies.
+   */
   inputs: readonly { streams: string; input: MessageType }[];
   /** The personal fields of the rows of views. */
   rows: readonly PersonalField[];
@@ -60,7 +63,10 @@ export class PersonalMessages {
     return after === data ? message : { ...message, data: after };
   }
 
-  /** Finds the messages inside a record of the runtime, such as a receipt, and replaces their personal values. */
+  /**
+   * Replaces the personal values of messages that are embedded in the runtime's own data, such as a stored command with
+   * its answer.
+   */
   replaceEmbedded(data: unknown, replace: Replace, stream?: string): unknown {
     if (typeof data !== 'object' || data === null) return data;
     if ('type' in data && typeof data.type === 'string' && 'data' in data)

@@ -50,7 +50,7 @@ const pageSchema = z.strictObject({
 export type FoundEvent = Omit<z.infer<typeof foundSchema>, 'event'> & { event: Envelope };
 export type FoundPage = Omit<z.infer<typeof pageSchema>, 'found'> & { found: FoundEvent[] };
 
-/** Creates the operators' routes that find a person's events in a service, and erase the person. */
+/** Creates the admin routes that find a person's events in a service, and erase the person. */
 export function personalDataRoutes(parts: RouteParts): Route[] {
   return [findRoute(parts), eraseRoute(parts)];
 }
@@ -121,14 +121,15 @@ async function scan({ store, messages }: RouteParts, { subject: person, after }:
   return { events, read, next };
 }
 
-/** Opens an event for one person. The values of other people become their placeholders. */
+/** Decrypts one person's values in an event. The values of other people become their placeholders. */
 async function describe(parts: RouteParts, stored: Envelope, person: string): Promise<FoundEvent> {
   const { messages, sealer } = parts;
   const own = messages.replace(stored, ({ field, subject: of, value }) => (of === person ? value : field.erased));
   const event = await sealer
     .open((replace) => messages.replace(own, replace))
     .catch((error: unknown) => {
-      // A value that does not open must not keep an operator from erasing its person.
+      // A value that cannot be decrypted is shown encrypted, so that it does not keep an administrator from erasing the
+      // person.
       if (privacyErrors.is(error, 'personal-key-unavailable') || privacyErrors.is(error, 'sealed-value-invalid'))
         return own;
       throw error;
@@ -144,7 +145,10 @@ async function describe(parts: RouteParts, stored: Envelope, person: string): Pr
   return { event, personal };
 }
 
-/** Brings an event to its current version, whose marks show what an earlier version has in clear. */
+/**
+ * Upcasts an event to its current version. That schema's `personal` fields reveal which values an earlier version
+ * stored unencrypted.
+ */
 function upcast({ contract }: RouteParts, event: Envelope): Envelope {
   const decoder = new Decoder(Object.values(contract.events));
   const known = decoder.find(event)?.definition;

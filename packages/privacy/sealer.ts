@@ -10,7 +10,7 @@ import { keysOf, valuesOf, type Walk } from './personal-messages.ts';
  */
 export class Sealer {
   readonly keyring: Keyring;
-  /** Whether new values of a field are sealed. Those that are sealed already open in any case. */
+  /** Whether new values of a field are encrypted. Values that are encrypted already are decrypted either way. */
   readonly seals: (field: PersonalField) => boolean;
 
   constructor(keyring: Keyring, seals: (field: PersonalField) => boolean) {
@@ -37,7 +37,10 @@ export class Sealer {
     });
   }
 
-  /** Seals a value that has no schema, as a whole. If one of its people is erased, the box is empty. */
+  /**
+   * Encrypts a value that has no schema, as a whole, with the keys of several people. If one of them is erased, the
+   * result is empty.
+   */
   async sealBox(value: unknown, subjects: string[], place: string[]): Promise<SealedBox> {
     const found = [...(await this.keyring.toSeal(subjects))].map(([subject, secrets]) => ({
       subject,
@@ -49,7 +52,10 @@ export class Sealer {
     return { $sealed: encrypt(value, joinSecrets(secrets), place, this.keyring.randomBytes(NONCE_BYTES)), keys };
   }
 
-  /** Opens a box. @returns undefined if one of its people is erased */
+  /**
+   * Decrypts what `sealBox` has encrypted.
+   * @returns undefined if one of its people is erased
+   */
   async openBox({ $sealed, keys }: SealedBox, place: string[]): Promise<unknown> {
     const found = await this.keyring.toOpen(keys);
     const secrets = keys.flatMap(({ subject, key }) => secretOf(found.get(subject), key) ?? []);
@@ -59,7 +65,8 @@ export class Sealer {
   #sealValue({ field, subject, value }: PersonalValue, secrets: Secrets | undefined): unknown {
     const { key, secret } = firstOf(secrets);
     if (key === undefined || secret === undefined) {
-      // The caller is about to cache a state that it has folded from the value in clear.
+      // The person is erased, but the caller is about to cache a state that holds the clear value. A new epoch prevents
+      // that.
       if (!isDeepStrictEqual(value, field.erased)) this.keyring.forget();
       return field.erased;
     }

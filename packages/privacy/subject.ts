@@ -4,7 +4,7 @@ import { z } from 'zod';
 const MAX_LENGTH = 256;
 const RULE = `The id of a person may have at most ${MAX_LENGTH} characters, and neither NUL nor half a surrogate pair.`;
 
-/** The ids that every key store can keep, and that an operator can name in an erasure. */
+/** The schema of a person's id: one that every key store can keep, and that an erasure request can name. */
 export const subjectSchema = z.string().min(1).max(MAX_LENGTH).refine(isSubject, RULE);
 
 function isSubject(id: string): boolean {

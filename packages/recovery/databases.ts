@@ -5,13 +5,13 @@ import type { DatabaseReport, RecoveryReport } from './report.ts';
 import { Run } from './run.ts';
 import { Reconciliation } from './sagas/reconciliation.ts';
 
-/** Beside running services, what is younger than this may still be on its way. */
+/** While services are running, a message younger than this may still be in flight, and does not count as lost. */
 const IN_FLIGHT_MS = 5_000;
 
 /**
- * Brings the databases of a system up to date from the log, and repairs its sagas. No service may run meanwhile, except in
- * a dry run. A service whose database it writes to stays refused until the caller ends that with `endRecovery`. It can be
- * interrupted at any point, and run again.
+ * Brings the databases of a system up to date from the log, and repairs its sagas. No service may run meanwhile, except
+ * in a dry run. A service whose database was written to refuses work until the caller calls `endRecovery`. The recovery
+ * can be interrupted at any point, and run again.
  * @throws the signal's reason · CodedError of a port
  */
 export async function recoverDatabases(options: RecoveryOptions): Promise<RecoveryReport> {
@@ -19,7 +19,7 @@ export async function recoverDatabases(options: RecoveryOptions): Promise<Recove
   const startedAt = clock.now();
   let report = await recoverOnce(options, startedAt);
   if (!options.dryRun || options.isAlone) return report;
-  // A backlog looks like damage, but running services work it off. So a dry run looks again for as long as it shrinks.
+  // A backlog looks like damage, but running services work it off. So a dry run repeats while the backlog shrinks.
   for (let before = Infinity, left = countBacklog(report); left > 0 && left < before; left = countBacklog(report)) {
     if (await options.isStalled?.()) break;
     before = left;
@@ -29,7 +29,9 @@ export async function recoverDatabases(options: RecoveryOptions): Promise<Recove
   return report;
 }
 
-/** Counts the repairs that running services may yet make needless. Beside a database that went back, there are none. */
+/**
+ * Counts the repairs that may be only a backlog of running services. It is 0 if a database has lost events or sagas.
+ */
 function countBacklog({ databases, counts, rebuilt }: RecoveryReport): number {
   if (counts.compensated > 0 || databases.some(({ state }) => state !== 'current')) return 0;
   return rebuilt.reduce((sum, { count }) => sum + count, counts.continued + counts['asked-again']);
@@ -49,7 +51,8 @@ async function recoverOnce(options: RecoveryOptions, startedAt: number): Promise
     begunAt: Math.min(...begun),
     sinceOf: (service) => databases.get(service)?.since ?? -Infinity,
   });
-  // A database that is held may yet be replaced by a newer backup, which has the sagas that seem lost now.
+  // Sagas are not repaired while a database has lost events that the log lacks too (`held`): a newer backup may turn
+  // up, with the sagas that seem lost now.
   if (complete && !all.some(({ isHeld }) => isHeld)) {
     await sagas.repair();
     await review(run, mayRun ? startedAt - IN_FLIGHT_MS : startedAt);

@@ -7,8 +7,8 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 const BEYOND_ALL = 2 ** 52;
 
 /**
- * Wraps a store so that nothing is written to it. What is taken back stays in memory, and shows in the reads that a
- * recovery makes. A dry run thereby runs the code of a real one. Appends are dropped.
+ * Wraps a store so that nothing is written to it. Recovered events stay in memory, and show in the reads that a
+ * recovery makes, so a dry run executes the same code as a real one. Appends are dropped.
  */
 export function dryRunStore(store: EventStore & Outbox): EventStore & Outbox {
   const events: Envelope[] = [];

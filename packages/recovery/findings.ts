@@ -3,7 +3,7 @@ import { digestOf } from './reported-losses.ts';
 
 const MAX_LISTED = 1_000;
 
-/** Collects what a recovery finds besides events. It lists the first of each, and counts all. */
+/** Collects the repaired sagas and the losses of a recovery. It lists up to `MAX_LISTED` of each, and counts all. */
 export class Findings implements Pick<RecoveryReport, 'sagas' | 'rebuilt' | 'losses' | 'counts'> {
   readonly sagas: SagaRepair[] = [];
   readonly rebuilt: Rebuilt[] = [];

@@ -3,14 +3,22 @@ import type { Debts } from './events/levels.ts';
 
 const LEVEL = 'recovery:mark';
 
-/** What a store keeps of its recoveries. It commits with each batch of events, so that a recovery can be resumed. */
+/**
+ * The record of recoveries that a store keeps. It commits with each batch of events, so that a recovery can be resumed.
+ */
 export interface Mark {
-  /** Set from the first write of a recovery until its end. `since` is as in the report; times are epoch milliseconds. */
+  /**
+   * Set from the first write of a recovery until its end. `since` is `DatabaseReport.since`; both are epoch
+   * milliseconds.
+   */
   underway?: { begunAt: number; since?: number | undefined } | undefined;
-  /** Events that the log lacks from before this time have been given up by a person. */
+  /** A person has accepted the loss of events from before this time, in epoch milliseconds (`acceptLoss`). */
   acceptedUntil?: number | undefined;
   debts?: Debts | undefined;
-  /** The digests of the losses that finished recoveries have reported. A system's first store keeps those of all. */
+  /**
+   * The digests of the losses that finished recoveries have reported. The system's first store keeps them for all
+   * services.
+   */
   reported?: string[] | undefined;
 }
 
@@ -24,12 +32,15 @@ export async function readMark(store: Pick<EventStore, 'findLevels'>): Promise<S
   return { mark: level?.data ?? {}, revision: level?.revision ?? 0 };
 }
 
-/** Returns the level that replaces a stored mark. Of two recoveries at once, the store so refuses one. */
+/**
+ * Returns the write that replaces the stored `Mark`, which is kept as a level. It expects the old revision, so the
+ * store refuses one of two concurrent recoveries.
+ */
 export function markLevel({ revision }: StoredMark, next: Mark): RecoveredBatch['levels'][number] {
   return { name: LEVEL, expected: revision, revision: revision + 1, free: 0, held: 0, spent: 0, data: next };
 }
 
-/** Replaces a stored mark by an ordinary append. Unlike a batch of a recovery, that holds up no running service. */
+/** Replaces the stored `Mark` by an ordinary append, which unlike `takeBack` does not block a running service. */
 export async function writeMark(
   store: Pick<EventStore, 'append'>,
   { revision }: StoredMark,

@@ -14,13 +14,15 @@ export interface RecoveryOptions {
   /** Reports what a recovery would do, and writes nothing. This is safe beside running services. */
   dryRun?: boolean | undefined;
   /**
-   * For a dry run: no service runs, so that nothing counts as on its way, and the queues are read. Their messages are given
-   * back, perhaps in another order.
+   * For a dry run: declares that no service is running. No message then counts as in flight, and the queues are read,
+   * which requeues their messages, perhaps in another order.
    */
   isAlone?: boolean | undefined;
-  /** For a dry run beside running services: whether they hold still or lack their log, so that no backlog can shrink. */
+  /**
+   * For a dry run beside running services: whether they refuse work or lack their log, so that no backlog can shrink.
+   */
   isStalled?: (() => Promise<boolean>) | undefined;
-  /** Lets a service go on although the log no longer has some of the events that its database lacks. */
+  /** Lets a service serve again even though some events are missing from both its database and the log. */
   acceptLoss?: boolean | undefined;
   /** Stops the recovery between two batches, with the signal's reason as its error. The next recovery goes on from there. */
   signal?: AbortSignal | undefined;

@@ -9,26 +9,28 @@ export interface RecoveryReport {
   databases: DatabaseReport[];
   /** Sagas that were repaired: the first 1,000. `counts` has the number of all. */
   sagas: SagaRepair[];
-  /** What parts have made again from the events of other services. */
+  /** The data that parts of services have rebuilt from the events of other services. */
   rebuilt: Rebuilt[];
   /** Data that is lost for good, and effects that a person must settle: the first 1,000, new ones first. */
   losses: Loss[];
-  /** `reportedBefore` counts those of the `losses` that have this mark. */
+  /**
+   * The totals, beyond the limits of the lists. `reportedBefore` counts the losses that an earlier recovery reported.
+   */
   counts: Record<SagaRepair['action'] | 'losses' | 'reportedBefore', number>;
 }
 
 export interface DatabaseReport {
   service: string;
   /**
-   * `current`: the database lacked nothing that the log can give. `behind`: it does, and this is a dry run. `held`: it
-   * has all that the log has, but events are lost, and its service takes no write until that is accepted.
+   * `current`: the database lacked none of the log's events. `behind`: it lacks some, and this is a dry run. `held`: it
+   * has all that the log has, but other events are lost, and its service takes no write until a person accepts that.
    */
   state: 'current' | 'behind' | 'recovered' | 'held';
   /** The time of the newest event that the database had before the recovery began; absent if it had none. */
   since?: string;
   /** The time of the newest event that the log has of this service. A later commit that was lost has left no trace. */
   knownUntil?: string;
-  /** What this run took back. */
+  /** What this run has recovered from the log into the database. */
   recovered: { events: number; levels: number; inbox: number; answers: number; tasks: number };
   /** Commands that were taken out of the outbox, since they had been answered. */
   droppedCommands: number;

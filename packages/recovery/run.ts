@@ -79,7 +79,7 @@ function openService(declared: DeclaredService, options: RecoveryOptions): OpenS
   const { clock, random, logger } = options.runtime;
   const runtime = { clock, random, logger, metrics: new Registry() };
   const settings = { ...defaultsOf(declared), ...options.settingsOf?.(declared) };
-  // Parts take their ports when they are created. Those that a recovery does not use are in memory.
+  // Parts need all their ports when they are created, so those that a recovery does not use get in-memory adapters.
   const http = createInProcessHttpClient(() => undefined, clock);
   const unused = new SystemMemory().portsOf(declared, runtime, { http, settings });
   const adapters = new Map([...(unused.adapters ?? []), ...(given.adapters ?? [])]);

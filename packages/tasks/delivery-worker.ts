@@ -8,7 +8,7 @@ export interface InFlightDelivery {
   /** The session that received the delivery. */
   session: number;
   delivery: Delivery;
-  /** The number of retries so far, including the uncounted ones. */
+  /** The number of retries so far, including those that used up no attempt. */
   retries: number;
 }
 

@@ -118,13 +118,13 @@ export type DeliveryOutcome =
   | { type: 'done' }
   /**
    * The message is delivered again after `delayMs`, or the policy's delay, until its attempts are used up. An
-   * `uncounted` retry uses up none.
+   * `uncounted` retry does not use up an attempt.
    */
   | { type: 'retry'; reason: string; delayMs?: number; uncounted?: boolean }
   | { type: 'dead'; reason: string };
 
 export interface Consumer {
-  /** Accepts no more deliveries, waits for the handlers that run, and gives the rest back. */
+  /** Accepts no more deliveries, waits for the running handlers, and returns the other deliveries to their queue. */
   stop(): Promise<void>;
 }
 

@@ -13,7 +13,7 @@ export type Settlement =
 export interface AttemptCounts {
   /** The number of the attempt, counted from 1, up to the policy's limit. */
   attempt: number;
-  /** The number of retries so far, including the uncounted ones. Delays grow with it. */
+  /** The number of retries so far, including those that used up no attempt. Delays grow with this number. */
   retries: number;
 }
 

@@ -102,8 +102,8 @@ export function assertOwnQueue(name: string, { owner }: DeclaredQueue, session: 
 }
 
 /**
- * Extracts each temporary queue with its bindings. They are deleted with their session, and the next one declares them
- * again.
+ * Returns a topology for each temporary queue, with its bindings. Temporary queues are deleted when their session ends,
+ * so each new session must declare them again.
  */
 export function splitTemporaryQueues({ queues, bindings }: Topology): Map<string, Topology> {
   return new Map(

@@ -9,7 +9,7 @@ export interface ClaimMapping {
   /** Role that makes the bearer a customer; `*` makes everyone with a valid token a customer. */
   customer: string;
   operator: string;
-  /** The role that makes the bearer a listener. Default: `LISTENER_ROLE`. */
+  /** The role that makes the bearer a listener: a program that may read the log. Default: `LISTENER_ROLE`. */
   listener?: string;
 }
 
@@ -19,8 +19,8 @@ export const LISTENER_ROLE = 'tradewind-listener';
 export const defaultClaims: ClaimMapping = { id: 'sub', role: 'role', customer: 'customer', operator: 'operator' };
 
 /**
- * Derives the caller from a token's claims. Of several roles, operator counts first and customer last. The result is
- * undefined if a claim is missing or has no known role.
+ * Derives the caller from a token's claims. Of several roles, `operator` wins over `listener`, and `listener` over
+ * `customer`. The result is undefined if a claim is missing or has no known role.
  */
 export function callerFromClaims(payload: object, mapping: ClaimMapping): Caller | undefined {
   const { id, role, customer, operator, listener = LISTENER_ROLE } = mapping;

@@ -30,8 +30,8 @@ export function signCallers(http: HttpClient, secret: string): HttpClient {
 
 export interface CallerVerification {
   /**
-   * The shared secret. If it is undefined, every caller is trusted except web pages: they send `origin`, which no
-   * service does.
+   * The secret that gateway and services share. Without it, `x-caller` is trusted in every request that has no `origin`
+   * header: browsers send that header, and services do not.
    */
   secret: string | undefined;
   /** A further secret whose signatures count, while `secret` is being rotated. */

@@ -22,7 +22,7 @@ export function encodeCaller(caller: Caller): string | undefined {
   }
 }
 
-/** Returns the principal that the events of this caller's requests name. */
+/** Converts a request's caller into the principal that is recorded on the events that the request causes. */
 export function toPrincipal(caller: Caller): Principal {
   switch (caller.role) {
     case 'anonymous':

@@ -24,9 +24,7 @@ export interface HttpRequest {
   deadline: number;
   /** Whether the request is idempotent, and so may be sent again. By default only reads are. */
   repeatable?: boolean;
-  /**
-   * The address of the client on whose behalf the request is sent, for balancers that keep each client at one replica.
-   */
+  /** The IP address of the end client for whom the request is sent, so that a balancer can keep it at one replica. */
   client?: string;
   /** Aborts as soon as nobody waits for the answer: the adapter then closes the connection, and rejects. It may be a LightSignal. */
   signal?: AbortSignal;

@@ -35,7 +35,7 @@ function parseKey(header: string): Pick<IdempotencyKey, 'key' | 'alias'> | undef
   const key = QUOTED_KEY.exec(header)?.[1]?.replaceAll(/\\(.)/g, '$1');
   const fitsBare = BARE_KEY.test(header);
   if (key === undefined) return fitsBare ? { key: header } : undefined;
-  // Without its outer quotes, such a key could be taken for the alias of another.
+  // A key that itself begins with a quote keeps its outer quotes. Otherwise it could equal another key's `alias`.
   if (key.startsWith('"')) return { key: fitsBare ? header : JSON.stringify(key) };
   return fitsBare ? { key, alias: header } : { key };
 }

@@ -20,8 +20,9 @@ const change = z.strictObject({
 });
 
 /**
- * Adds `/log-levels` in front of a handler: GET tells the levels, PUT changes them for a while. Changes are accepted from
- * this machine or pod only, and from no web page: whoever may scrape metrics must not fill disks.
+ * Adds `/log-levels` in front of a handler: GET returns the levels, PUT changes them for a while. Changes are accepted
+ * from this machine or pod only, and from no web page: access to the metrics port must not be enough to fill the disk
+ * with debug logs.
  */
 export function withLogLevels(handler: Handler, levels: LogLevels): Handler {
   return async (request) => {

@@ -2,7 +2,10 @@ import { createHash } from 'node:crypto';
 import { Problem } from './problem.ts';
 import type { RawRequest, RawResponse } from './raw.ts';
 
-/** Throws Problem `precondition-failed` if the request does not allow a write that is decided on this version. */
+/**
+ * Checks the request's `If-Match` and `If-None-Match` against a resource's current version.
+ * @throws Problem `precondition-failed`
+ */
 export type VersionCheck = (version: number) => void;
 
 /** The tags of a condition, without their quotes and their `W/`. `*` matches any tag. */
@@ -10,8 +13,8 @@ type TagCondition = '*' | string[] | undefined;
 
 /**
  * Matches the suffix that a proxy appends to the entity tag of a body that it compresses, such as Apache's `-gzip`.
- * Others, such as NGINX, make the tag weak. Tags are compared without either, even in `If-Match`, where RFC 9110
- * compares strongly: ours name a version and a body before any coding, and no route serves byte ranges.
+ * Other proxies, such as NGINX, make the tag weak. Comparisons ignore both changes, even in `If-Match`, where RFC 9110
+ * compares strongly. That is safe, since our tags identify the uncompressed body, and no route serves byte ranges.
  */
 const CODING = '(?:--?|[;+])(?:gzip|br|zstd|deflate)';
 const CODING_SUFFIX = new RegExp(`^(?:${CODING})*$`);
@@ -43,13 +46,14 @@ function answerRead(conditions: Record<string, string>, { headers, ...rest }: Ra
   const matched = had === '*' ? tag : had?.find(isCurrent);
   if (matched === undefined) return { ...rest, headers: cached };
   const kept = Object.entries(cached).filter(([name]) => !CONTENT_HEADERS.includes(name));
-  // A cache finds the response to renew by this tag, and no proxy appends its suffix to a 304.
+  // The 304 repeats the tag as the client sent it, with any suffix such as `-gzip`: a cache finds its stored response
+  // by that tag, and proxies add no suffix to a 304.
   return { status: 304, headers: { ...Object.fromEntries(kept), etag: `"${matched}"` }, body: '' };
 }
 
 /**
- * Reads the preconditions of a write. Version 0 meets them all: a missing resource is the route's own error, usually a
- * 404.
+ * Reads the preconditions of a write. They are not applied to a missing resource (version 0), for which the route
+ * returns its own error, usually a 404.
  * @throws Problem `precondition-failed` if `If-Match` has entity tags, and the route cannot check them
  */
 export function readVersionCheck(

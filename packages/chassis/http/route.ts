@@ -9,7 +9,7 @@ import type { RawRequest } from './raw.ts';
 export type Caller =
   | { role: 'anonymous' }
   | { role: 'customer'; customerId: string }
-  /** `actor` is the person who acts under a name that several share, such as that of the command line. */
+  /** `actor` names the person when several people share one operator account, such as that of the command line. */
   | { role: 'operator'; name: string; actor?: string }
   | { role: 'listener'; name: string }
   | { role: 'service'; name: string };
@@ -28,8 +28,8 @@ export interface RouteRequest<Params = unknown, Query = unknown, Body = unknown>
   /** Set on routes with `idempotent: true`: key, scope and fingerprint of the request. */
   idempotency?: IdempotencyKey;
   /**
-   * Set if the request has `If-Match` or `If-None-Match`. A route with `conditional: true` calls it with the version
-   * that it decides on, and appends at that version only.
+   * Set if the request has `If-Match` or `If-None-Match`. A route with `conditional: true` calls it with the version of
+   * the state that it has loaded, and must then append with that expected version.
    */
   checkVersion?: VersionCheck;
   /** The unparsed request. It is set on routes with `raw: true`. */

@@ -26,7 +26,7 @@ export interface LocalIssuerOptions extends IssuerIdentity {
   folder: string;
 }
 
-/** Whom a token is for. `actor` is the person who acts under an operator's name that several share. */
+/** Whom a token is for. `actor` names the person when several people share one operator account. */
 export type TokenSubject =
   { customer: string } | { operator: string; actor?: string | undefined } | { listener: string };
 

@@ -17,8 +17,8 @@ const TIMEOUT_MS = 3_000;
 const DAY_MS = 86_400_000;
 
 /**
- * Creates an issuer's keys, cached. They are fetched every ten minutes, and when a token names an unknown key. If that
- * fails, the cached keys are used for up to `maxStaleMs`.
+ * Creates a cache of an issuer's public keys. They are fetched every ten minutes, and when a token names an unknown
+ * key. If that fails, the cached keys are used for up to `maxStaleMs`.
  */
 export function createRemoteKeys(
   { url, maxStaleMs = DAY_MS, logger }: RemoteKeysOptions,

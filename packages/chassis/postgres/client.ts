@@ -32,7 +32,7 @@ export class PostgresClient extends pg.Client {
   #locate: (() => Promise<string>) | undefined;
   #abandoned = false;
 
-  /** @param locate gives the URL of the primary, in place of a search of the client's own. */
+  /** @param locate returns the URL of the primary. Without it, the client searches the URL's hosts itself. */
   constructor(
     { url, queryTimeoutMs, connectTimeoutMs = CONNECT_TIMEOUT_MS, types }: PostgresClientOptions,
     locate?: () => Promise<string>,
@@ -69,7 +69,7 @@ export class PostgresClient extends pg.Client {
   override end(callback: (error: Error) => void): void;
   override end(callback?: (error: Error) => void): Promise<void> | void {
     if (!this.#locate) return callback ? super.end(callback) : super.end();
-    // The driver would wait for the end of a socket that it has never opened.
+    // No socket was opened yet, and the driver's `end` would wait for one to close.
     this.#abandoned = true;
     return callback ? process.nextTick(callback) : Promise.resolve();
   }

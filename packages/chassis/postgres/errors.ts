@@ -4,7 +4,7 @@ import pg from 'pg';
 /** SQLSTATE classes of permanent errors: data exception, integrity violation, syntax or access rule, program limit. */
 const PERMANENT_ERROR_CLASSES = new Set(['22', '23', '42', '54']);
 
-/** SQLSTATE classes of errors that pass: connection, resources, and a statement that was cancelled or ended. */
+/** SQLSTATE classes of transient errors: connection, resources, and a statement that was cancelled or ended. */
 const MOMENTARY_ERROR_CLASSES = new Set(['08', '53', '57']);
 
 /** Returns the code of an error from the server. Do not match its message: the server may translate it. */
@@ -17,7 +17,10 @@ export function isPermanent(error: unknown): boolean {
   return PERMANENT_ERROR_CLASSES.has(sqlstate(error)?.slice(0, 2) ?? '');
 }
 
-/** Whether the server does not offer a function to this user, rather than failed for the moment. */
+/**
+ * Whether a failed call means that the server does not offer a SQL function to this user: any SQLSTATE that is not
+ * transient.
+ */
 export function isNotOffered(error: unknown): boolean {
   const code = sqlstate(error);
   return code !== undefined && !MOMENTARY_ERROR_CLASSES.has(code.slice(0, 2));

@@ -3,32 +3,35 @@ import { askHost, type PostgresClient } from './client.ts';
 import { parameterOf, splitHosts } from './hosts.ts';
 import { findPrimary, type Primary } from './primary.ts';
 
-/** Length of a monitoring round. Work counts as overdue once it has lasted through a whole round. */
+/**
+ * The interval at which database calls in flight are checked. A call is overdue once it has lasted a whole interval.
+ */
 const ROUND_MS = 1_000;
-/** A former primary that still answers gives a reader no sign, so the primary is also looked up at this interval. */
+/** The primary is also looked up at this interval, since read-only clients get no error from a former primary. */
 const LOOK_UP_EVERY_MS = 15_000;
 
-/** Holds connections to the primary. */
+/** A pool or listener whose connections must follow the primary after a failover. */
 export interface Follower {
   url: string;
   /** Is called when another server has become the primary. */
   onChange(): void;
 }
 
-/** Counts the work in flight that began in one round. */
+/** Counts the database calls in flight that began in one interval of `ROUND_MS`. */
 interface Round {
   running: number;
 }
 
 /**
- * Keeps the connections of a process on the current primary. A former primary may keep its connections open, so a new
- * connection asks which server is the primary: each second while work is overdue, and otherwise now and then. If that is
- * another server, the connections to the former one are cut. Work that ends in time costs no further statement.
+ * Keeps the connections of a process on the current primary. A former primary may keep its connections open, so a
+ * separate connection asks which server is the primary: each second while a database call is overdue, and otherwise
+ * every `LOOK_UP_EVERY_MS`. If the primary has changed, the connections to the former one are cut. Calls that end in
+ * time cost no extra statement.
  */
 export class Failover {
   /**
-   * The open instances, by their hosts. All pools of a process share one, since only those that write notice a failover
-   * at once.
+   * The `Failover` for each list of hosts. All pools of a process share it, since a pool that only reads would notice a
+   * failover late.
    */
   static readonly #open = new Map<string, Failover>();
 
@@ -102,7 +105,10 @@ export class Failover {
     this.#follow(primary);
   }
 
-  /** Counts a piece of work as in flight. @returns its round, whose `running` the caller lowers when the work ends */
+  /**
+   * Counts a database call as in flight.
+   * @returns a counter, whose `running` the caller must decrement when the call ends
+   */
   begin(): Round {
     const round = this.#round;
     round.running += 1;
@@ -144,8 +150,8 @@ export class Failover {
   }
 
   /**
-   * Returns the lowest timeline that a primary may have. With a single address, whoever owns the address decides which
-   * server is the primary.
+   * Returns the lowest timeline that a primary may have; a lower one means a former primary. A URL with a single host
+   * has no minimum: whichever server has that address counts as the primary.
    */
   #minTimeline(): number {
     return this.#isList ? (this.#primary?.timeline ?? 0) : 0;
@@ -165,7 +171,8 @@ export class Failover {
           client.abort(new Error('another server has become the primary'));
     };
     cut(former.startedAt);
-    // A client that is still connecting may be on its way to either server.
+    // A client that is still connecting may reach either server, so it is cut if it has found no primary a moment
+    // later.
     setTimeout(cut, ROUND_MS, undefined).unref();
   }
 }

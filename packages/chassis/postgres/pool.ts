@@ -67,8 +67,8 @@ export class PostgresPool<Note = unknown> {
           failover?.add(this);
         }
       },
-      // This limits the wait for a free connection, so it must allow for the statements ahead. The client limits
-      // connecting.
+      // This limits the wait for a free connection, which lasts as long as the statements ahead. Opening a connection
+      // has its own timeout in `PostgresClient`.
       connectionTimeoutMillis: options.queryTimeoutMs,
       onConnect: async (client) => {
         const connection = withQueryTimeout(client, queryTimeoutMs);

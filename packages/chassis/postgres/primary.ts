@@ -3,7 +3,7 @@ import { isNotOffered } from './errors.ts';
 
 /** A server that is no standby. */
 export interface Primary {
-  /** Tells this server process from any other. */
+  /** When the server was started. It identifies the server process. */
   startedAt: string;
   /** PostgreSQL's timeline, which each promotion raises; 0 if the server does not report it. */
   timeline: number;

@@ -8,7 +8,7 @@ import { Failover } from './failover.ts';
  * NOTIFY one at a time.
  */
 const SEND_INTERVAL_MS = 5;
-/** A slow NOTIFY means that the machines are busy: the next one then waits so many times as long, up to a limit. */
+/** A slow NOTIFY means that the machines are busy. The next one waits this many times its duration, up to a limit. */
 const PAUSES_PER_TRIP = 4;
 const MAX_SEND_INTERVAL_MS = 50;
 const QUERY_TIMEOUT_MS = 5_000;
@@ -58,7 +58,7 @@ export class WakeupBroadcast {
     const client = new PostgresClient({ url, queryTimeoutMs: QUERY_TIMEOUT_MS });
     this.#client = client;
     client.on('error', () => undefined);
-    // A former primary may still pass on notifications, but not those of processes that have moved.
+    // A former primary may keep this connection open, but gets no notifications from processes on the new primary.
     const follower = { url, onChange: () => this.#lost(client) };
     const failover = Failover.join(follower);
     client.once('end', () => {

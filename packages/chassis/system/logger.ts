@@ -8,7 +8,7 @@ export interface LoggerOptions {
   level?: 'trace' | 'debug' | 'info' | 'warn' | 'error' | 'fatal' | 'silent';
   /** A file to append to instead of standard error. */
   file?: string;
-  /** At this size `file` becomes `FILE.1`, in the place of the one before, and begins anew. Default: no limit. */
+  /** At this size `file` is rotated to `FILE.1`, which replaces the previous one. Default: no limit. */
   maxFileBytes?: number;
   /** The service name to add to each line. */
   service?: string;

@@ -23,7 +23,7 @@ export const systemRandom: Random = {
  */
 export function uuidV7Source(now: () => number): () => string {
   const pool = Buffer.alloc(POOL_BYTES);
-  // An id that is joined from pieces would be a tree of strings, which each reader has to flatten.
+  // Ids are written into a buffer. Concatenated strings would be ropes in V8, which are flattened when they are read.
   const text = Buffer.from('00000000-0000-7000-8000-000000000000');
   let at = pool.length;
   let time = 0;

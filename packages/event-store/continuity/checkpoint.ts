@@ -7,9 +7,12 @@ export interface Mark {
   id: string;
 }
 
-/** How far a store is known to agree with its log. It is kept in the store, and so goes back in time with it. */
+/**
+ * How far a store is known to agree with its log. The checkpoint is kept in the store, so restoring a backup restores
+ * an older checkpoint too.
+ */
 export interface Checkpoint {
-  /** A partition without a mark was empty. Absent if the store has never been compared. */
+  /** The last compared record of each partition that had any. Absent if the store has never been compared. */
   marks?: Mark[] | undefined;
   /** The database that was compared, as `DatabaseIdentity` names it. */
   identity?: string | undefined;
@@ -22,7 +25,7 @@ export interface Checkpoint {
 
 export interface StoredCheckpoint {
   checkpoint: Checkpoint;
-  /** The number of times that it was written. */
+  /** The number of times that the checkpoint has been written. */
   revision: number;
 }
 
@@ -35,7 +38,7 @@ export async function readCheckpoint(store: Pick<EventStore, 'findLevels'>): Pro
   return level ? { checkpoint: level.data as Checkpoint, revision: level.revision } : NO_CHECKPOINT;
 }
 
-/** @throws CodedError `stream-conflict` if another process has written it since `revision`. */
+/** @throws CodedError `stream-conflict` if another process has written the checkpoint since `revision`. */
 export async function writeCheckpoint(
   store: Pick<EventStore, 'append'>,
   { checkpoint, revision }: StoredCheckpoint,

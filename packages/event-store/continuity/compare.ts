@@ -12,7 +12,7 @@ export interface StoreAndLog {
   log: Pick<Log, 'ends' | 'read'>;
 }
 
-/** Which of the two lacks something. `detail` names an example, by ids only. */
+/** Says whether the store or the log lacks events that the other has. `detail` names an example, by ids only. */
 export interface Mismatch {
   type: 'store-behind-log' | 'log-behind-store';
   detail: string;
@@ -20,10 +20,13 @@ export interface Mismatch {
 
 export type Comparison = Mismatch | { type: 'agreement'; marks: Mark[] };
 
-/** The number of last records that each comparison looks up in a partition. */
+/** How many records at the end of each partition a comparison looks up in the store. */
 const TAIL = 32;
 const PAGE = 1_000;
-/** The most records that are read after a mark. A gap begins within seconds of it, however old the checkpoint is. */
+/**
+ * The most records that are read after a partition's checkpoint. If a restore lost events, the first of them was
+ * published within seconds of the restored checkpoint, however old that is.
+ */
 const MAX_SCANNED = 20_000;
 /** This many partitions are read at once, so that the memory of a check does not grow with their number. */
 const WIDTH = 4;
@@ -37,9 +40,10 @@ export function isEventOf(service: string, { source, subject, streamversion = 0 
 }
 
 /**
- * Compares a store with its topic, by the ids of events: the log must still have the records that the checkpoint marks,
- * and the store the last events of each partition.
- * @param thorough also looks up all that follows the marks. That finds a gap which later events have covered.
+ * Compares a store with its topic, by event ids. The log must still have the records that the checkpoint names, and the
+ * store must have the last events of each partition.
+ * @param thorough also looks up the records between the checkpoint and the last ones. That finds events that the store
+ *   lost before it stored newer ones.
  * @throws CodedError of the store or the log
  */
 export async function compare(both: StoreAndLog, checkpoint: Checkpoint, thorough: boolean): Promise<Comparison> {
@@ -63,7 +67,7 @@ export async function findLostMarks(both: StoreAndLog, marks: Mark[]): Promise<M
   return (await Promise.all(lost)).flat();
 }
 
-/** Marks the last record of each partition, without comparing anything. */
+/** Returns the position and id of the last record of each partition, without comparing anything. */
 export async function markEnds(both: Omit<StoreAndLog, 'store'>): Promise<Mark[]> {
   const lasts = await mapInBatches(await listPartitions(both), WIDTH, async ({ partition, first, next }) =>
     (await readRange(both, partition, Math.max(first, next - TAIL), next)).slice(-1).map(toMark),
@@ -71,7 +75,7 @@ export async function markEnds(both: Omit<StoreAndLog, 'store'>): Promise<Mark[]
   return lasts.flat();
 }
 
-/** Looks up those of the envelopes that are the service's events. */
+/** Returns a mismatch if the store lacks one of these events. Envelopes that are not the service's own are ignored. */
 export async function findMissing(
   { service, store }: Omit<StoreAndLog, 'log'>,
   envelopes: Envelope[],
@@ -106,19 +110,19 @@ async function comparePartition(
   const lost = mark && (await findLost(both, ends, mark, thorough));
   if (lost) return lost;
   const unseen = { ...ends, first: Math.max(ends.first, mark ? mark.offset + 1 : 0) };
-  // Without a checkpoint, nothing says where a gap could begin, so a longer tail stands in for the scan.
+  // Without a checkpoint, nothing says where lost events could begin, so more of the last records are checked instead.
   const tail = await readTail(both, unseen, marks ? TAIL : PAGE);
   const missing = await findGap(both, unseen, tail, thorough && marks !== undefined);
   return missing ?? { type: 'agreement', marks: [mark ?? [], tail.map(toMark)].flat().slice(-1) };
 }
 
-/** Looks up the tail of a range, and with `scans` also what comes before it. */
+/** Finds an event that the store lacks: among the last records of a range, and with `scans` also in those before. */
 async function findGap(both: StoreAndLog, range: PartitionEnds, tail: LogRecord[], scans: boolean) {
   const missing = await findMissing(both, envelopesOf(tail));
   return missing ?? (scans && tail[0] ? scan(both, { ...range, next: tail[0].offset }) : undefined);
 }
 
-/** Checks that the log still has a marked record. One that retention has removed proves nothing. */
+/** Returns a mismatch if the log has lost the record that the checkpoint names. Removal by retention is no loss. */
 async function findLost(
   { service, log }: StoreAndLog,
   { partition, first, next }: PartitionEnds,

@@ -20,7 +20,9 @@ export type ExaminedPorts = Omit<StoreAndLog, 'store'> & { continuity: Continuit
 /** What a process remembers of the last time that its store and its log agreed. */
 export interface Agreed {
   run: string | undefined;
-  /** The revision of the checkpoint. A lower one shows that the database went back. */
+  /**
+   * The revision of the checkpoint. Finding a lower one later shows that the database was restored to an earlier state.
+   */
   revision: number;
 }
 
@@ -34,9 +36,9 @@ export interface Examination extends Agreed {
 interface Knowledge {
   now: number;
   agreed: Agreed;
-  /** Whether to compare thoroughly even if the database is the one that agreed. */
+  /** Whether to compare thoroughly even if the database has not changed since it last agreed with the log. */
   isWary: boolean;
-  /** Events that this process is publishing. They may reach the log after it was read. */
+  /** Events that this process is publishing. They may reach the log only after the comparison has read it. */
   publishing: Envelope[];
   /** The last records that this process has published. */
   published: Mark[];
@@ -53,7 +55,7 @@ interface FoundDatabase {
 const BLANK_STORE: StoreAndLog['store'] = { findEventIds: async (places) => places.map(() => undefined) };
 
 /**
- * Compares the database that answers now with the log, and moves the checkpoint if they agree.
+ * Compares the database that is connected now with the log, and advances the checkpoint if they agree.
  * @throws CodedError of the store
  */
 export async function examine(ports: ExaminedPorts, knowledge: Knowledge): Promise<Examination> {
@@ -78,7 +80,7 @@ async function compareFound(
   { agreed, isWary, publishing, published }: Knowledge,
 ): Promise<Comparison> {
   const both = { ...ports, store: database.isBlank ? BLANK_STORE : store };
-  // What was published from a former database may have gone back together with it.
+  // After a change of the database, earlier publishes prove nothing: the log may have been restored together with it.
   const lost = await findLostMarks(both, change === 'none' ? published : []);
   if (lost.length > 0) return noteLost(store, stored, lost);
   const thorough = isWary || database.run !== agreed.run || change !== 'none';
@@ -125,8 +127,8 @@ async function noteLost(
 }
 
 /**
- * Judges a database when the log cannot be read.
- * @throws the error if it is the store's
+ * Returns the finding for a comparison that failed because the log could not be read.
+ * @throws `error` again if it came from the store
  */
 function withoutLog(error: unknown, { database, stored, change }: FoundDatabase, { agreed }: Knowledge): Finding {
   if (error instanceof CodedError && error.code in storeErrors.kinds) throw error;
@@ -136,7 +138,11 @@ function withoutLog(error: unknown, { database, stored, change }: FoundDatabase,
   return { type: isSame ? 'same-database' : 'store-unchecked', detail };
 }
 
-/** @returns the checkpoint's revision. If the write fails, another replica was faster, or the next round repeats it. */
+/**
+ * Writes the checkpoint if it has changed. A failed write is ignored: another replica was faster, or the next check
+ * writes again.
+ * @returns the checkpoint's revision
+ */
 async function save(store: EventStore, { checkpoint: before, revision }: StoredCheckpoint, checkpoint: Checkpoint) {
   if (JSON.stringify(checkpoint) === JSON.stringify(before)) return revision;
   return writeCheckpoint(store, { checkpoint, revision }).then(

@@ -5,12 +5,17 @@ import type { Mismatch } from './compare.ts';
 export type Finding =
   | { type: 'agreement' }
   | Mismatch
-  /** The log does not answer. The database is provably the one that was last compared with it, or it is not. */
+  /**
+   * The log does not answer. `same-database`: the database is provably the one that was last compared with the log.
+   * `store-unchecked`: it may have been replaced.
+   */
   | { type: 'same-database' | 'store-unchecked'; detail: string }
-  /** The service's user may not read its own topic, as before an upgrade of its rights. */
+  /**
+   * The service's broker user may not read the service's own topic, as when its rights date from an earlier release.
+   */
   | { type: 'log-forbidden'; detail: string };
 
-/** Why a service holds still. Each is a code of the store's errors. */
+/** The reason why a service refuses requests and messages. Each value is also an error code of the store. */
 export type Hold = Mismatch['type'] | 'store-unchecked' | 'store-unavailable';
 
 /** Settings of every service that has an event store. */
@@ -29,18 +34,18 @@ export function isMismatch(type: Finding['type'] | Hold | undefined): type is Mi
   return type === 'store-behind-log' || type === 'log-behind-store';
 }
 
-/** Returns the finding that counts: a mismatch stands until the log has been read again. */
+/** Chooses between the previous finding and a new one. A mismatch stays in force while the log cannot be read. */
 export function prevailing(before: Finding | undefined, found: Finding): Finding {
   const wasRead = found.type === 'agreement' || isMismatch(found.type);
   return before && isMismatch(before.type) && !wasRead ? before : found;
 }
 
-/** Decides whether a service holds still. */
+/** Returns the reason why the service must refuse work after this finding; undefined if it may serve. */
 export function decideHold({ type }: Finding, setting: OnLogMismatch): Hold | undefined {
   return setting === 'hold' && (isMismatch(type) || type === 'store-unchecked') ? type : undefined;
 }
 
-/** Words a hold as a reason for unreadiness. */
+/** Returns the text that the readiness check shows while the service refuses work. */
 export function toUnreadyReason(hold: Hold): string {
   return isMismatch(hold) ? `${hold}: run tradewind recover` : hold;
 }

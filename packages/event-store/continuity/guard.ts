@@ -7,7 +7,10 @@ import { withPatience } from './patient-log.ts';
 import { Publications } from './publications.ts';
 import { logExamination, registerFindingMetrics } from './report.ts';
 
-/** A time in which a process uses one run of its database. What it has learned from the store ends with it. */
+/**
+ * The period in which a process uses its database without a restart or restore of that database. Whatever the process
+ * has cached from the store is valid for one session only.
+ */
 export interface Session {
   run: string;
   store: EventStore & Outbox;
@@ -17,14 +20,17 @@ type State = { type: 'serving'; session: Session } | { type: 'checking' } | { ty
 
 const USUAL_INTERVAL_MS = 10_000;
 const WARY_INTERVAL_MS = 1_000;
-/** The interval while a server that is needed for the check does not answer. */
+/** The interval between checks while the database or the log does not answer. */
 const RETRY_INTERVAL_MS = 200;
-/** After a change of the database, another process's publish from the former one may still arrive for this long. */
+/**
+ * After a restart or restore of the database, checks stay frequent and thorough for this long: another process may
+ * still be publishing events that it read before the change.
+ */
 const WARY_MS = 30_000;
 
 /**
- * Admits a service to its database only while that agrees with its log. It checks at the start, before the first call
- * that reaches another run of the database, and at an interval.
+ * Lets a service use its database only while the database agrees with the log. The two are compared at the start,
+ * before the first call after a restart or restore of the database, and at an interval.
  */
 export class ContinuityGuard {
   readonly publications = new Publications(() => this.#checkSoon());
@@ -49,7 +55,7 @@ export class ContinuityGuard {
     registerFindingMetrics(runtime.metrics, () => this.#finding);
   }
 
-  /** The current session; undefined while the service holds still or a new database is being checked. */
+  /** The current session; undefined while the service refuses work or a new database is being checked. */
   get session(): Session | undefined {
     return this.#state.type === 'serving' ? this.#state.session : undefined;
   }
@@ -76,7 +82,10 @@ export class ContinuityGuard {
     this.#cancelNext?.();
   }
 
-  /** Calls `listener` when a session begins or ends, or the hold changes. @returns a function that ends the calls */
+  /**
+   * Calls `listener` when a session begins or ends, or the reason for refusing work changes.
+   * @returns a function that unsubscribes
+   */
   watch(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => void this.#listeners.delete(listener);
@@ -84,7 +93,7 @@ export class ContinuityGuard {
 
   /**
    * Returns the session, after the check of a new database if one is under way.
-   * @throws CodedError with the code of the hold
+   * @throws CodedError whose code is the reason why the service refuses work
    */
   async admit(): Promise<Session> {
     while (this.#state.type === 'checking') await this.#checking;
@@ -92,7 +101,7 @@ export class ContinuityGuard {
     throw storeErrors.error(this.#state.hold);
   }
 
-  /** Ends a session because one of its calls has met another run of the database, and checks that run. */
+  /** Ends a session because one of its calls found the database restarted or replaced, and begins a new check. */
   end(session: Session): void {
     if (session !== this.session) return;
     this.#enter({ type: 'checking' });

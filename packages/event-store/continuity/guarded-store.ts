@@ -6,7 +6,10 @@ import { redirect, type StoreCall } from './redirect.ts';
 
 type Store = EventStore & Outbox;
 
-/** Returns a store whose calls reach only a database that the guard has admitted, and throw its hold otherwise. */
+/**
+ * Wraps a store so that calls reach the database only while the guard allows it. Otherwise they throw the guard's
+ * reason, such as `store-behind-log`.
+ */
 export function guardStore(store: Store, guard: ContinuityGuard): Store {
   const guarded = redirect(store, async (call, method, args) => {
     for (let { session } = guard; ;) {
@@ -24,7 +27,7 @@ export function guardStore(store: Store, guard: ContinuityGuard): Store {
   return {
     ...guarded,
     epoch: () => guard.epoch,
-    // Background work finds nothing to do during a hold, instead of reporting a failure in each round.
+    // While database and log disagree, background work finds nothing to do, instead of reporting a failure each round.
     dueTimers: async (...args) => (isHeld() ? [] : guarded.dueTimers(...args)),
     rescheduleTimersAfter: async (...args) => (isHeld() ? undefined : guarded.rescheduleTimersAfter(...args)),
     prune: async (...args) => (isHeld() ? undefined : guarded.prune(...args)),
@@ -32,14 +35,15 @@ export function guardStore(store: Store, guard: ContinuityGuard): Store {
 }
 
 /**
- * Whether an append expects a version that was read before, which may mean other events in another database. One that
- * only begins streams does not, and its caller would take a conflict to mean that a stream exists.
+ * Whether an append expects a version above 0. Such a version was read earlier, and may stand for other events in a
+ * restored database. An append that only creates streams is safe to repeat, and its caller would misread a conflict as
+ * "the stream exists".
  */
 function restsOnEarlierReads(writes: StreamWrite[], effects?: AppendEffects): boolean {
   return [...writes, ...(effects?.levels ?? [])].some(({ expected }) => typeof expected === 'number' && expected > 0);
 }
 
-/** Returns the outbox for a relay that runs during one session. Its rows have other ids in the next. */
+/** Returns an outbox that works during one session only, since a restored database may reuse the ids of rows. */
 export function outboxOf(session: Session, guard: ContinuityGuard): Outbox {
   return redirect(session.store, (call) => callIn(session, guard, call));
 }

@@ -5,7 +5,7 @@ import type { StoreAndLog } from './compare.ts';
 /** A broker that has just started may answer before it knows its topics. */
 const PATIENCE_MS = 5_000;
 
-/** Returns a log in which a topic counts as unknown only once that has lasted. Until then the log counts as unavailable. */
+/** Wraps a log so that `topic-unknown` is reported as `log-unavailable` until it has lasted for `PATIENCE_MS`. */
 export function withPatience(log: StoreAndLog['log'], clock: Clock): StoreAndLog['log'] {
   let unknownSince: number | undefined;
   return {

@@ -1,11 +1,13 @@
 import type { Outbox } from '../outbox.ts';
 import type { EventStore } from '../port.ts';
 
-/** Tells a database from one that has taken its place. */
+/** Identifies a database, so that a restored or promoted copy can be told from the original. */
 export interface DatabaseIdentity {
   /** Names the database. A restore or a promotion changes it, a restart does not. Undefined if the server hides it. */
   identity: string | undefined;
-  /** Names one uninterrupted run of the database. A restart of its server changes that too. */
+  /**
+   * Identifies one uninterrupted run of the database. It changes with `identity`, and also when the server restarts.
+   */
   run: string;
   /** Whether the database lacks the tables of an event store. */
   isBlank: boolean;
@@ -15,6 +17,9 @@ export interface DatabaseIdentity {
 export interface Continuity {
   /** @throws CodedError `store-unavailable` */
   identify(): Promise<DatabaseIdentity>;
-  /** Returns a store whose calls reach only this run. In any other they have no effect, and throw `store-unchecked`. */
+  /**
+   * Returns a store that is tied to one `DatabaseIdentity.run`. After a restart or restore of the database, its calls
+   * have no effect, and throw `store-unchecked`.
+   */
   bind(run: string): EventStore & Outbox;
 }

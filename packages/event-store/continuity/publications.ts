@@ -2,7 +2,10 @@ import type { Log, Message, Position } from '@tradewind/log/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { Mark } from './checkpoint.ts';
 
-/** What the relay of this process is publishing, and what it has published last. The checkpoint is seconds older. */
+/**
+ * Tracks the events that this process's relay is publishing, and the last ones that it published. The comparison of
+ * store and log needs them, since the stored checkpoint is some seconds behind.
+ */
 export class Publications {
   readonly #inFlight = new Set<Message[]>();
   readonly #last = new Map<number, Mark>();
@@ -13,7 +16,7 @@ export class Publications {
     this.#onOffsetReused = onOffsetReused;
   }
 
-  /** The events that may reach the log after it was read. */
+  /** The events whose publish has begun, and that the log has not acknowledged yet. */
   get inFlight(): Envelope[] {
     return [...this.#inFlight].flat().map(({ envelope }) => envelope);
   }
@@ -38,7 +41,7 @@ export class Publications {
 
   #note(messages: Message[], positions: Position[]): void {
     const isReused = ({ partition, offset }: Position) => offset <= (this.#last.get(partition)?.offset ?? -1);
-    // The marks stay as they are, since they show what the log has lost.
+    // A reused offset means that the log has lost records. The old positions are kept, since they show which ones.
     if (positions.some(isReused)) return this.#onOffsetReused();
     for (const [at, position] of positions.entries())
       if (!isReused(position)) this.#last.set(position.partition, { ...position, id: messages[at]?.envelope.id ?? '' });

@@ -5,24 +5,30 @@ import { compare, markEnds, type Mismatch, type StoreAndLog } from './compare.ts
 type Store = Pick<EventStore, 'findLevels' | 'findEventIds' | 'append'>;
 type Both = StoreAndLog & { store: Store };
 
-/** Returns what would make the service hold still. It only reads. */
+/** Returns the mismatch between store and log that would make the service refuse work, if any. It writes nothing. */
 export async function findMismatch(both: Both): Promise<Mismatch | undefined> {
   const { checkpoint } = await readCheckpoint(both.store);
   const comparison = await compare(both, checkpoint, true);
   return comparison.type === 'agreement' ? undefined : comparison;
 }
 
-/** Returns when the service last went on with a database that had replaced another, if it ever has. */
+/**
+ * Returns when the service last found its database restored or replaced and kept serving, in epoch milliseconds;
+ * undefined if it never has.
+ */
 export async function findReplacement(store: Store): Promise<number | undefined> {
   return (await readCheckpoint(store)).checkpoint.replacedAt;
 }
 
-/** Makes the service hold still until `endRecovery`, so that it does not serve from a database that is half recovered. */
+/** Makes the service refuse work until `endRecovery`, so that it does not serve from a half-recovered database. */
 export function beginRecovery(store: Store): Promise<void> {
   return change(store, (checkpoint) => ({ ...checkpoint, recovering: true }));
 }
 
-/** Lets the service serve again. It accepts the log as it is now, even with events that the store could not take back. */
+/**
+ * Lets the service serve again. The checkpoint moves to the end of the log, even past events that could not be
+ * recovered into the store.
+ */
 export async function endRecovery(both: Both): Promise<void> {
   const marks = await markEnds(both);
   await change(both.store, ({ replacedAt }) => ({ marks, replacedAt }));

@@ -7,7 +7,7 @@ type Method = (...args: unknown[]) => Promise<unknown>;
 /** A call of a store's method with its arguments, which can be made on any store. */
 export type StoreCall = (store: Store) => Promise<unknown>;
 
-/** Returns a store that hands each call to `through`, except those that neither change nor decide anything. */
+/** Wraps a store so that each call goes via `through`, except `close` and `backlog`, which touch no business data. */
 export function redirect(
   store: Store,
   through: (call: StoreCall, method: keyof Store, args: unknown[]) => Promise<unknown>,

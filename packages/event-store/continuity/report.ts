@@ -42,7 +42,7 @@ export function registerFindingMetrics(metrics: Registry, current: () => Finding
     });
 }
 
-/** Logs what is new in an examination. */
+/** Logs the result of comparing store and log if it differs from the previous one, and warns of a replaced database. */
 export function logExamination(logger: Logger, before: Finding | undefined, { finding, change }: Examination): void {
   if (finding.type !== (before?.type ?? 'agreement')) {
     const [level, message] = LINES[finding.type];

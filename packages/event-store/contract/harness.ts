@@ -11,7 +11,7 @@ export interface StoreFixture {
   store: EventStore & Outbox;
   /** Opens the same store as another process does. */
   openAnother(): Promise<EventStore & Outbox>;
-  /** Advances the time that leases go by. */
+  /** Advances the clock by which leases expire. */
   elapse(ms: number): Promise<void>;
   /** Closes all stores. */
   close(): Promise<void>;

@@ -24,9 +24,9 @@ export class DurableState {
   readonly timers = new Map<string, Timer>();
   readonly levels = new Map<string, Level>();
   readonly snapshots = new Map<string, Snapshot>();
-  /** The rows of the outbox by id, in its order. An event has one only if the relay's position has passed it unpublished. */
+  /** The rows of the outbox by id, in order. An event gets a row only if `relayPosition` moved past it unpublished. */
   readonly outbox = { log: new Map<number, StoredEvent>(), tasks: new Map<number, { row: OutboxRow; at: number }>() };
-  /** Every event beyond this position waits for the log. */
+  /** Every event beyond this position has yet to be published to the log. */
   relayPosition = 0;
   readonly leases = new Map<OutboxLane, Lease>();
   pinnedPartitions: number | undefined;
@@ -49,7 +49,7 @@ export class DurableState {
     return events.slice(from, from + limit);
   }
 
-  /** Returns the events beyond a position that wait for the log, in order. */
+  /** Returns the events beyond a position that have yet to be published to the log, in order. */
   waitingEvents(after = 0, limit = Infinity): StoredEvent[] {
     const passed = [...this.outbox.log.values()].filter(({ position }) => position > after);
     return [...passed, ...this.eventsAfter(Math.max(after, this.relayPosition), limit)].slice(0, limit);

@@ -45,7 +45,7 @@ export function memoryOutbox(durable: DurableState, clock: Clock, topic: string)
   };
 }
 
-/** Moves the position to the last published event. An event that it passes unpublished gets a row. */
+/** Moves the relay's position to the last published event. Unpublished events before that get an outbox row each. */
 function advancePosition(durable: DurableState, published: Set<number>): void {
   const highest = [...published].reduce((a, b) => Math.max(a, b), durable.relayPosition);
   for (const stored of durable.eventsAfter(durable.relayPosition, highest - durable.relayPosition)) {

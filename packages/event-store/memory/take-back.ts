@@ -44,7 +44,10 @@ function check(durable: DurableState, { events, levels }: RecoveredBatch): void 
   if (moved) throw storeErrors.error('stream-conflict', `${moved.name} has changed meanwhile`);
 }
 
-/** Stores the events, and moves the relay's position past them. The events that waited before get rows. */
+/**
+ * Stores recovered events, and moves the relay's position past them, since the log has them already. Earlier events
+ * that are still unpublished get an outbox row each.
+ */
 function storeEvents(durable: DurableState, { events }: RecoveredBatch, now: number): void {
   if (events.length === 0) return;
   for (const waiting of durable.eventsAfter(durable.relayPosition)) durable.outbox.log.set(waiting.position, waiting);

@@ -1,6 +1,6 @@
 import type { Timer, TimerCount, TimerPlaces } from '../port.ts';
 
-/** Counts timers by the text at a path in their data, sorted by that text. */
+/** Groups timers by the value at a path in their data, and counts each group. The result is sorted by that value. */
 export function countTimers(timers: Iterable<Timer>, { text: place, since }: TimerPlaces): TimerCount[] {
   const counts = new Map<string, TimerCount>();
   for (const { dueAt, data } of timers) {

@@ -21,7 +21,7 @@ const MAX_LOCKS = 400;
 interface Options {
   database: Database;
   clock: Clock;
-  /** How many groups are in flight at a time. */
+  /** How many groups of appends, each one statement, are in flight at a time. */
   width: number;
   /** How many appends share a statement and a commit, at most. */
   size: number;

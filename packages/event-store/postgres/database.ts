@@ -33,9 +33,10 @@ export interface Database {
 }
 
 /**
- * Commits are durable whatever the database's default, and appends rely on READ COMMITTED. Every statement uses indexes:
- * plans are made once, before there are statistics, and must not be made again for each array. The last settings tell triggers
- * what earlier releases did not do: events and levels are changed together, and the relay can follow a position.
+ * Session settings. Commits are durable whatever the database's default, and appends rely on READ COMMITTED. Index
+ * scans are forced, since each plan is made once, before there are statistics, and must not be remade for each array
+ * parameter. The `tradewind.*` settings tell SQL code that this release, unlike earlier ones, updates levels together
+ * with events, and has a relay that can track its progress by a position instead of outbox rows.
  */
 const SETTINGS = {
   synchronous_commit: 'on',
@@ -49,9 +50,9 @@ const SETTINGS = {
   'tradewind.knows_position': 'on',
 };
 
-/** The connections to a database, whichever server has it now. */
+/** A connection pool for a database. It follows the database to another server after a failover or restore. */
 export interface Connections extends Database, Pick<Continuity, 'identify'> {
-  /** Returns the same connections, but they refuse statements unless they lead to this run of the database. */
+  /** Returns the same pool, tied to one `DatabaseIdentity.run`: after a restart or restore it refuses statements. */
   bind(run: string): Database;
 }
 

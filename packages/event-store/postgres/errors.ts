@@ -13,7 +13,9 @@ const CHECK_VIOLATION = '23514';
  */
 const TRANSIENT: ReadonlySet<string | undefined> = new Set([...CONFLICTS, CHECK_VIOLATION]);
 
-/** The SQLSTATE that `begin_append` raises on a connection whose table of events was replaced. */
+/**
+ * The SQLSTATE that `begin_append` raises if a restore has recreated the table `events` since the connection opened.
+ */
 const TABLE_REPLACED = 'TW001';
 
 /** SQLSTATEs that appends get in normal operation, after which the connection stays open. */

@@ -57,8 +57,8 @@ export class GroupSender<Item extends { keys: string[]; locks: number }, Result>
   }
 
   /**
-   * Schedules the next group. A single caller is sent at once. Otherwise the current turn of the event loop ends first,
-   * since callers that waited for the same commit come back together.
+   * Schedules the next group. A lone item is sent at once. Otherwise the group waits for the end of the event loop's
+   * turn, since callers that waited for the same commit tend to submit their next items together.
    */
   #schedule(): void {
     if (this.#scheduled || this.#ready.length === 0 || this.#sending === this.#options.width) return;

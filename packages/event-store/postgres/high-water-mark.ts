@@ -1,7 +1,7 @@
 import type { OutboxLane } from '../outbox.ts';
 import type { Database, Statement } from './database.ts';
 
-/** The table of each lane whose insert gives a row its position. */
+/** For each lane, the table in which an insert draws the next position from the sequence. */
 const TABLE: Record<OutboxLane, string> = { log: 'events', tasks: 'outbox_tasks' };
 
 /**
@@ -21,13 +21,11 @@ const createQuery = (lane: OutboxLane): Statement => ({
 const QUERIES = { log: createQuery('log'), tasks: createQuery('tasks') };
 
 /**
- * The position up to which every row that will ever be committed is visible.
- *
- * A transaction locks the table for writing before it gets a position, and keeps the lock until its rows are visible. So a
- * transaction that had a position at one reading has ended by the next reading, or is among the writers found there. Once
- * all of those have ended, their rows are visible or never will be, however long that takes.
- *
- * Transaction ids would not do: a snapshot names the id after the last that ended, and an open transaction may have it already.
+ * The position up to which every row that will ever be committed is visible. A transaction locks the table for writing
+ * before it gets a position, and keeps the lock until its rows are visible. So a transaction that had a position at one
+ * reading has ended by the next reading, or is among the lock holders found then. Once all of those have ended, their
+ * rows are visible or never will be, however long that takes. Transaction ids cannot replace the locks: a snapshot's
+ * `xmax` is the id after the last transaction that ended, and an open transaction may have that id already.
  */
 export class HighWaterMark {
   readonly #database: Database;

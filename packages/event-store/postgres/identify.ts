@@ -24,7 +24,7 @@ export async function identify(connection: Connection): Promise<DatabaseIdentity
   };
 }
 
-/** Makes the connection's appends fail once the table `events` is another one. `begin_append` checks that. */
+/** Makes the connection's appends fail once a restore has recreated the table `events`. `begin_append` checks that. */
 export async function pinEventsTable(connection: Connection): Promise<void> {
   await connection.query(
     `select set_config('tradewind.events_table', coalesce(to_regclass('events')::oid, 0)::text, false)`,

@@ -1,6 +1,9 @@
 import type { OutboxLane, Outbox } from '../outbox.ts';
 
-/** Tracks which lanes of an outbox a relay of this process leads: other processes need no hints about their rows. */
+/**
+ * Tracks the outbox lanes for which this process's relay holds the lease. New rows in those lanes need no wakeup of
+ * other processes.
+ */
 export function trackLeadership(outbox: Outbox): { outbox: Outbox; leads(lane: OutboxLane): boolean } {
   const led = new Set<OutboxLane>();
   const record = (lane: OutboxLane, leads: boolean): void => void (leads ? led.add(lane) : led.delete(lane));

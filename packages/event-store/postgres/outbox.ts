@@ -45,14 +45,15 @@ const PIN = {
 const DEFAULT_PARTS = { name: 'default-parts', text: 'select parts from relay_mode' };
 
 /**
- * Up to this many published events are listed beside the relay's position instead of moving it, which costs more than
- * all the rest of a step.
+ * Up to this many published events are noted in the array `relay_position.ahead` before the position itself is
+ * advanced. Advancing it costs more than all the rest of the `STEP` statement.
  */
 const MAX_LISTED = 64;
 
 /**
- * The events that `waiting_events` names, without `$4`; calling that function would double the cost of a step. The event of
- * a row is looked up by its key: with a plain join, a plan that was made for few events may read them all.
+ * Selects the unpublished events, as the SQL function `waiting_events` does, except the ids in `$4`. Calling that
+ * function would double the cost of `STEP`. Each outbox row's event is looked up by its key: with a plain join, a plan
+ * that was made for few events may read them all.
  */
 const WAITING_EVENTS = `
   select distinct on (id) * from (
@@ -69,9 +70,9 @@ const WAITING_EVENTS = `
   ) as waiting order by id, has_row desc limit $2`;
 
 /**
- * Takes published rows (`$4`) out of the outbox and returns the next ones, in one round trip; at least one row, which says
- * whether epoch `$3` leads. The lease row is locked, so that a removal and a change of leader never overlap. The commit does
- * not wait for the disk: if a crash undoes it, the rows are published again.
+ * Removes published rows (`$4`) from the outbox and returns the next ones, in one round trip. The result has at least
+ * one row, which says whether `$3` is still the lease's epoch. The lease row is locked, so that a removal and a change
+ * of leader never overlap. The commit does not wait for the disk: if a crash undoes it, the rows are published again.
  */
 const STEP: Record<OutboxLane, Statement> = {
   log: {

@@ -95,7 +95,9 @@ async function appendAndPublish(...streams: string[]): Promise<void> {
   }
 }
 
-/** Reads what the database stores beside the relay's position. */
+/**
+ * Counts the entries that track single events besides the relay's position: outbox rows, and ids noted as published.
+ */
 async function kept(): Promise<unknown> {
   const { rows } = await admin.query(`
     select (select count(*)::int from outbox_log) as rows, cardinality(ahead) as ahead,

@@ -99,8 +99,8 @@ export function namesToLock({ writes, levels }: PreparedAppend): string[] {
 }
 
 /**
- * Collects one part of each append as JSON objects, with the append's position in the group, counted from 1, as
- * `owner`.
+ * Collects one kind of JSON object, such as timers, from all appends of a group. Each object gets the field `owner`:
+ * the index of its append in the group, counted from 1.
  */
 function withOwner(group: PreparedAppend[], part: (append: PreparedAppend) => string[]): string[] {
   return group.flatMap((append, at) => part(append).map((json) => `{"owner":${at + 1},${json.slice(1)}`));
@@ -111,8 +111,7 @@ function list(items: string[]): string | null {
 }
 
 /**
- * Returns the advisory locks of these names, in the order to take them. Names that share a lock only wait for each
- * other.
+ * Hashes names to advisory lock keys, sorted in the order to take them. A hash collision only causes needless waiting.
  */
 export function lockKeys(names: string[]): number[] {
   return [...new Set(names.map(fnv1a))].sort((a, b) => a - b);

@@ -10,7 +10,7 @@ const ANSWER = {
     where (scope = $1 and key = $2) or (scope = $3 and key = $4) order by scope desc limit 1`,
 };
 
-/** Finds stored responses, and gives events the digests by which those can be recovered. */
+/** Finds stored responses, and adds to events the key digest by which a lost response can be recovered from the log. */
 export class PostgresResponses {
   readonly #database: Database;
   #digests: KeyDigests | undefined;
@@ -21,7 +21,7 @@ export class PostgresResponses {
     this.#database = database;
   }
 
-  /** Makes an append with a response put the digest of its key on its first event. */
+  /** Wraps `append`: if an append stores a response, its first event gets the digest of the idempotency key. */
   marking(append: EventStore['append']): EventStore['append'] {
     return (writes, effects) => {
       const response = effects?.response;

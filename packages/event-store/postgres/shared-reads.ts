@@ -7,7 +7,10 @@ import { findLevels, loadStreams } from './read.ts';
 const MAX_STREAMS = 50;
 const MAX_LEVELS = 1_000;
 
-/** Reads that come together share a round trip. Each is sent after it was called, so it sees all earlier commits. */
+/**
+ * Batches concurrent reads into one round trip. A read never joins a statement that is in flight already, so it sees
+ * all commits made before the call.
+ */
 export function shareReads(database: Database): Pick<EventStore, 'load' | 'findLevels'> {
   return {
     load: share(MAX_STREAMS, async (calls: StreamRead[][]) => {

@@ -81,8 +81,8 @@ function effectsOf({ inbox, responses, timers, tasks, levels }: PreparedAppend):
 }
 
 /**
- * The SQL condition that each level has enough, in this statement's snapshot. If that has changed since, the table's
- * own checks refuse the change.
+ * The SQL condition that no amount of a level becomes negative, in this statement's snapshot. If a level has changed
+ * since, the table's check constraints refuse the change.
  */
 const ENOUGH = `not exists (select from wanted w left join levels l on l.name = w.name where l.name is null
     or l.free + coalesce(w.free, 0) < 0 or l.held + coalesce(w.held, 0) < 0 or l.spent + coalesce(w.spent, 0) < 0)`;

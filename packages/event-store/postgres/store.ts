@@ -79,7 +79,7 @@ export async function openPostgresEventStore(
   return { ...createStore(database, notices, options), continuity: { identify: database.identify, bind } };
 }
 
-/** Creates a store on open connections. All that it remembers of the database is its own. */
+/** Creates a store on open connections. It shares no cached state with other stores on the same connections. */
 function createStore(
   database: Database,
   notices: WakeupBroadcast | undefined,

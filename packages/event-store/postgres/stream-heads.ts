@@ -1,7 +1,7 @@
 import type { Version } from '../port.ts';
 import type { PreparedAppend } from './prepare.ts';
 
-/** Records the versions at which an append found or left its streams. */
+/** Records the latest known version of each stream of an append, whether the append succeeded or conflicted. */
 export function recordHeads(append: PreparedAppend, heads: Version[]): void {
   for (const [place, { stream }] of append.writes.entries()) append.heads.set(stream, heads[place] ?? 0);
 }

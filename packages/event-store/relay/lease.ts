@@ -20,8 +20,8 @@ const SLOW_SHARE = 1 / 3;
 /** A publish counts as slow rather than hung until it has taken this many times as long as the previous one. */
 const PATIENCE = 4;
 /**
- * A publish holds the lease for at most this many lease durations, since the previous one may have waited out an
- * outage.
+ * The lease is renewed during one publish for at most this many lease durations. The previous publish alone is no safe
+ * measure, since it may have waited out an outage.
  */
 const MAX_LEASES = 5;
 /** A relay counts as cut off from its broker when its publishes have failed for this share of a lease. */
@@ -41,7 +41,7 @@ export class LaneLease {
   #publishMs = 0;
   /** When the current run of publishes that failed to reach the broker began. */
   #failingSince: number | undefined;
-  /** How long publishes must fail before the next release, and until when that holds. */
+  /** How long publishes must fail before the lease is released again. After `until`, the default wait applies again. */
   #nextRelease: { afterMs: number; until: number } | undefined;
 
   constructor(options: LaneLeaseOptions) {
@@ -64,8 +64,9 @@ export class LaneLease {
   }
 
   /**
-   * Renews the lease while a slow broker takes a page. Otherwise the lead would change during each publish, and relays
-   * would send the same page in turns without ever deleting it. A relay whose publish hangs still loses the lead.
+   * Renews the lease while a slow broker accepts a page of rows. Otherwise the lease would pass to another relay during
+   * each publish, and relays would send the same page in turns without ever deleting it. A relay whose publish hangs
+   * still loses the lease.
    */
   async holdDuring(publish: () => Promise<unknown>): Promise<void> {
     const { clock, ttlMs } = this.#options;

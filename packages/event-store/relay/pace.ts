@@ -5,9 +5,9 @@ export interface PaceSettings {
   maxPaceMs: number;
 }
 
-/** The interval between passes (the beat) is at most this many times as long as a pass takes. */
+/** The interval between passes over the outbox is at most this many times as long as a pass takes. */
 const PASSES_PER_BEAT = 4;
-/** This many rows are worth a pass of their own, since waiting for more saves little. */
+/** The interval between passes stops growing once a pass collects this many rows, since larger passes save little. */
 const ENOUGH_ROWS = 48;
 /** A lane is under load when at least so many rows come during one pass. */
 const LOADED_ROWS = 1;
@@ -15,9 +15,9 @@ const LOADED_ROWS = 1;
 const NEWEST_WEIGHT = 0.15;
 
 /**
- * Decides when a lane's next pass begins. A pass costs database, broker and consumers about the same for one row as for
- * twenty. Where they are short of processors, passes take longer; then the lane makes fewer and larger ones. A lane
- * without load does not wait, since no other row would come to share the pass.
+ * Decides when the relay's next pass over a lane of the outbox begins. A pass costs database, broker and consumers
+ * about the same for one row as for twenty. When those are short of CPU, passes take longer, and the relay makes fewer
+ * and larger ones. A lane without load does not wait, since no other row would come to share the pass.
  */
 export class Pace {
   readonly #settings: PaceSettings;
@@ -30,8 +30,7 @@ export class Pace {
   }
 
   /**
-   * Updates the averages. A pass that waited out a broker's outage, or the first after a pause, counts no more than a
-   * slow one.
+   * Updates the averages. Times are capped at `maxPaceMs`, so that an outage or an idle period does not distort them.
    */
   recordPass({ beganAt, endedAt, rows }: { beganAt: number; endedAt: number; rows: number }): void {
     const { maxPaceMs } = this.#settings;
@@ -43,8 +42,8 @@ export class Pace {
   }
 
   /**
-   * Milliseconds until the next pass may begin. Beats are doublings of the shortest, so the lanes of a process keep step:
-   * what they publish together is handled together, and its results share a commit.
+   * Returns the milliseconds until the next pass may begin. Intervals are `paceMs` times a power of two, so that the
+   * passes of a process's lanes coincide: messages published together are handled together, and share a commit.
    */
   delayAt(now: number): number {
     const { tookMs, rows, intervalMs } = this.#average;

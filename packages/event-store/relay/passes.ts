@@ -9,13 +9,16 @@ import type { RelayCounts } from './metrics.ts';
 import { isRefused, type PublishRows } from './publish.ts';
 import { ScanCursor } from './scan-cursor.ts';
 
-/** A pass logs this many of its blocked keys. A log that refuses the whole topic blocks every key, in every pass. */
+/**
+ * A pass logs at most this many keys whose rows the broker refused. A broker that refuses the whole topic would
+ * otherwise cause a log line for every key, in every pass.
+ */
 const MAX_LOGGED_KEYS = 3;
 
 export interface PassSettings {
   /** The most rows in one scan and one publish. */
   batch: number;
-  /** How far the scan trails what was seen: see `ScanCursor`. */
+  /** A scan begins at the highest id that had been seen this long ago: see `ScanCursor`. */
   trailMs: number;
   /** How often the whole outbox is scanned. */
   fullScanMs: number;
@@ -30,7 +33,7 @@ export interface PassOptions {
   clock: Clock;
   logger: Logger;
   settings: PassSettings;
-  /** Once it aborts, a pass ends after its page. */
+  /** Once this signal aborts, a pass ends after its current page of rows. */
   stopping: AbortSignal;
 }
 
@@ -69,9 +72,10 @@ export class OutboxPasses {
   }
 
   /**
-   * Publishes what waits, page by page. Up to the high-water mark no row can appear any more, so the next page is read while
-   * one is published. Beyond it, the pass ends after a page, and the next one begins at the cursor again: a row that was
-   * committed meanwhile may belong before what follows. That also holds behind rows that cannot be published.
+   * Publishes the waiting rows, page by page. Up to the high-water mark no new row can appear, so the next page is read
+   * while one is published. Beyond the mark, the pass ends after one page, and the next pass begins at the cursor
+   * again: a row that was committed meanwhile may have to be published before the following page. The same applies
+   * after rows that cannot be published.
    * @returns whether more rows may wait already.
    */
   async run(): Promise<boolean> {
@@ -99,7 +103,7 @@ export class OutboxPasses {
     return full;
   }
 
-  /** Deletes what was published. If that fails, the next scan finds it, and it is published again. */
+  /** Deletes the published rows. If that fails, the next scan finds them, and they are published again. */
   async deletePublished(): Promise<void> {
     if (!this.#published) return;
     const { epoch, ids } = this.#published;
@@ -138,15 +142,15 @@ export class OutboxPasses {
       lane,
       settings: { batch },
     } = this.#options;
-    // The mark is taken before the scan, since a later one may include rows that the scan missed.
+    // The high-water mark is taken before the scan, since a later mark may cover rows that the scan missed.
     const highWaterMark = this.#highWaterMark.id;
     const [, rows] = await Promise.all([this.deletePublished(), outbox.scan(lane, from, batch)]);
     return { rows: this.#lease.epoch === undefined ? [] : rows, highWaterMark };
   }
 
   /**
-   * Returns the id at which a pass begins. It is never beyond the last high-water mark, since rows may have appeared
-   * there that come first in their stream.
+   * Returns the id after which a pass begins. It is never beyond the previous pass's high-water mark: above that, rows
+   * may have been committed late that must be published before others of their stream.
    */
   async #startOfPass(): Promise<number> {
     const now = this.#options.clock.elapsed();

@@ -10,7 +10,8 @@ import type { OutboxRow } from '../outbox.ts';
 export type PublishRows = (rows: OutboxRow[]) => Promise<void>;
 
 /**
- * Derives further events from a stored one, to be published after it. They are repeated when it is, with the same ids.
+ * Derives further events from a stored event, to be published right after it. If the stored event is published again,
+ * so are the derived ones, with the same ids.
  */
 export type PartsOf = (row: LogRow) => Envelope[];
 type LogRow = Extract<OutboxRow, { lane: 'log' }>;

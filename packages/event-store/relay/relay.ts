@@ -47,7 +47,10 @@ export function startRelay(options: RelayOptions): Stoppable {
   return createRelay(options).start(options.outbox);
 }
 
-/** Creates a relay that can be started more than once, each time with nothing in memory. It keeps its metrics and its name. */
+/**
+ * Creates a relay that can be started more than once. Each start has fresh state, but the same metrics and the same
+ * name as lease holder.
+ */
 export function createRelay({ log, tasks, settings, partsOf, tracer = noTracer, ...options }: RelayOptions): {
   start(outbox: Outbox): Stoppable;
 } {

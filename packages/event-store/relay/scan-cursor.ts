@@ -1,8 +1,8 @@
 /**
- * The id from which the outbox is scanned, so that the scan skips the dead rows that an open snapshot elsewhere makes the
- * server keep. It trails what was seen by `trailMs`, since a transaction with a lower id may commit later; every
- * `fullScanMs` everything is scanned, for transactions that take longer. An outage does not count towards `trailMs`: rows
- * that were committed as it began are still to be seen.
+ * The id from which the outbox is scanned, so that scans skip deleted rows, which PostgreSQL keeps while any older
+ * snapshot is open. The cursor is the highest id that had been seen `trailMs` ago, since a transaction with a lower id
+ * may commit later. For transactions that take longer, everything is scanned every `fullScanMs`. An outage does not
+ * count towards `trailMs`, since rows that were committed just as it began have not been seen yet.
  */
 export class ScanCursor {
   readonly #trailMs: number;

@@ -22,7 +22,9 @@ interface Fault {
 }
 
 const WRITE_EVERY_MS = 50;
-/** The times of the fault, each at another point of the leader's renewals and of the standby's polls. */
+/**
+ * The times at which the fault begins. Each falls at another phase of the leader's renewals and the standby's polls.
+ */
 const MOMENTS_MS = Array.from({ length: 12 }, (_, n) => 6_000 + n * 170);
 
 test.each<[string, number, Fault]>([

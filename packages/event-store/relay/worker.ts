@@ -20,12 +20,18 @@ interface RelayWorkerOptions extends Omit<PassOptions, 'stopping'> {
   settings: RelaySettings;
 }
 
-/** Five pauses always outlast the second after which a relay gives up its lease. A sixth would make the takeover late. */
+/**
+ * The backoff after a failed publish. Five pauses always add up to more than a second, after which a relay that cannot
+ * reach its broker gives up its lease. If that took a sixth pause, another relay would take over late.
+ */
 const BACKOFF: Backoff = { firstMs: 65, maxMs: 2_000, jitter: 0.5 };
-/** Published rows wait this long for a scan that deletes them without a statement of their own. */
+/** The delete of published rows waits this long for the next scan, so that both share one statement. */
 const DELETE_DELAY_MS = 100;
 
-/** Decides when a lane gets its next pass: while this relay has the lease, on a hint or a poll, and later after a failure. */
+/**
+ * Decides when the relay makes its next pass over one lane of the outbox: only while it holds the lease, on a wakeup or
+ * a poll, and with backoff after a failure.
+ */
 export class RelayWorker {
   readonly #options: RelayWorkerOptions;
   readonly #passes: OutboxPasses;
@@ -93,7 +99,7 @@ export class RelayWorker {
         failures += 1;
         counts.failed(lane);
         logger.warn({ err: error, name, lane, failures }, 'the relay could not publish');
-        // A released lease stays free for longer than a poll, so that a relay that stands by finds it.
+        // After releasing the lease, this relay waits for two poll intervals, so that a standby relay can acquire it.
         const standBackMs = (await this.#lease.releaseIfCutOff()) ? 2 * settings.pollMs : 0;
         await clock.sleep(Math.max(pauseAfter(failures, BACKOFF, random), standBackMs), this.#stopping.signal);
       }
@@ -101,8 +107,8 @@ export class RelayWorker {
   }
 
   /**
-   * Waits until another pass is due: on a hint, or by polling. Published rows are deleted by the scan of a pass that
-   * follows soon, or before a longer wait.
+   * Waits for a wakeup or the next poll. Published rows are deleted together with the next scan if that follows soon,
+   * or else before the wait.
    */
   async #waitForNextPass(): Promise<void> {
     const { clock, settings } = this.#options;

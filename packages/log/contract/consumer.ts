@@ -28,7 +28,8 @@ export async function consume(log: Log, job: ConsumerJob): Promise<void> {
       await report({ type: 'suspends', records: batch.map(messageNumber) });
       suspend();
     }
-    // Nothing waits between here and the commit, so a suspended process finds out only by its commit.
+    // Nothing is awaited between here and the commit, so a process that was suspended learns that it has lost its
+    // partition only when the commit is refused.
     const refused = batch.filter((record) => !takesEffect(record, job));
     if (refused.length > 0) void report({ type: 'refused', records: refused.map(messageNumber) });
   });

@@ -8,7 +8,7 @@ export class KafkaLogs {
   readonly #defaults: () => Partial<KafkaLogOptions>;
   #opened: Log[] = [];
 
-  /** @param defaults asked for as each log is opened: the server may start later. */
+  /** @param defaults called each time a log is opened, since the broker may start after this constructor has run. */
   constructor(defaults: () => Partial<KafkaLogOptions>) {
     this.#defaults = defaults;
   }

@@ -16,7 +16,7 @@ interface FetcherOptions {
   batch: number;
   /** The polling interval when no wakeup arrives. */
   pollMs: number;
-  /** While records keep coming, fetches begin this far apart. */
+  /** Under steady traffic, the least time between two fetches, so that each returns more records. */
   gatherMs: number;
 }
 
@@ -65,7 +65,10 @@ export class Fetcher {
     this.#signal.raise();
   }
 
-  /** Hints can get lost, so each partition is also polled. The members of a process poll together, and share a statement. */
+  /**
+   * Wakeups can get lost, so each partition is also polled. The members of a process poll at the same moments, so that
+   * their fetches share a statement.
+   */
   #poll(): void {
     const { clock, pollMs } = this.#options;
     if (this.#untilPoll() > 0) return;

@@ -1,14 +1,15 @@
-/** Records have paused when none has come for this share of the interval. */
+/** Traffic counts as paused when no record has arrived for this share of the interval between batches. */
 const PAUSE_SHARE = 1 / 5;
 /**
- * This many records in all batches together count as load. A pause is then only the time between two passes of a relay.
+ * If the last batches had this many records in all, the member is under load, and ignores pauses in the traffic: they
+ * are then only the gaps between the publisher's batches.
  */
 const LOADED_RECORDS = 20;
 
 /**
- * Decides when a member's next batches begin. While records keep coming, batches begin once in an interval, and are larger
- * for it. The first record after a quiet time does not wait, and the last of a short series waits only until the pause
- * is noticed.
+ * Decides when a group member's next batches begin. Under steady traffic they begin once per interval, which makes them
+ * larger. The first record after a quiet time does not wait, and the last of a short burst waits only until the pause
+ * in the traffic is noticed.
  */
 export class Gathering {
   readonly #intervalMs: number;
@@ -25,7 +26,7 @@ export class Gathering {
     this.#arrivedAt = now;
   }
 
-  /** Notes that batches have begun. After a full one the next need not wait, since it cannot be larger. */
+  /** Notes that batches have begun. After a batch of the maximum size the next is not delayed, since it cannot grow. */
   recordBatches(now: number, { records, full }: { records: number; full: boolean }): void {
     this.#isLoaded = records >= LOADED_RECORDS;
     this.#handedAt = full ? -Infinity : now;

@@ -18,7 +18,7 @@ export interface GroupRuntime {
   /** A member without a heartbeat for this long loses its partitions. */
   leaseMs: number;
   pollMs: number;
-  /** The `gatherMs` of a subscription that has none. */
+  /** The default for subscriptions that do not set `gatherMs`. */
   lingerMs: number;
 }
 
@@ -155,7 +155,7 @@ export class GroupMember implements Subscription {
   async #beat(): Promise<void> {
     const { store, clock, leaseMs } = this.#runtime;
     const sent = clock.elapsed();
-    // A stopping member reads no topics: the others may acquire each partition as soon as it is released.
+    // A stopping member reports no topics, so that the others may acquire each of its partitions once it is released.
     const view = await store.heartbeat(
       this.#stopping ? { ...this.#membership, topics: [] } : this.#membership,
       leaseMs,

@@ -20,7 +20,7 @@ export interface PartitionConsumerContext {
 
 /** A position is committed within this time, together with those of other partitions. */
 const COMMIT_INTERVAL_MS = 250;
-/** A store that takes this long for a commit counts as busy, and gets fewer of them. */
+/** If a commit of the position takes this long, the store counts as busy, and positions are committed less often. */
 const SLOW_COMMIT_MS = 50;
 const SLOW_COMMIT_INTERVAL_MS = 4 * COMMIT_INTERVAL_MS;
 const FIRST_DELAY_MS = 50;
@@ -152,7 +152,7 @@ export class PartitionConsumer {
     return false;
   }
 
-  /** Advances to `next` at once, without waiting for the commit. If that is lost, records are delivered again. */
+  /** Advances to `next` at once, without waiting for the commit. If the commit is lost, records are delivered again. */
   #reached(next: number): void {
     this.#position = next;
     if (next !== this.#committed) this.#committing ??= this.#commitSoon();

@@ -25,7 +25,7 @@ export interface GroupView {
   claims: PartitionClaim[];
 }
 
-/** The right to read a partition for its group, until the next epoch. */
+/** A member's right to read a partition for its group. It ends when a new holder raises the epoch. */
 export interface Lease extends TopicPartition {
   group: string;
   member: string;

@@ -45,7 +45,7 @@ function targetOwners(
     Array.from({ length: count }, (_, partition) => partition).filter(
       (partition) => inHand.get(partitionName({ topic, partition })) === member,
     );
-  // Members that own more than the even share keep the remainder; what is left goes round.
+  // If the partitions do not divide evenly, the extra ones go first to members that own more than the even share now.
   const odd = new Set(
     [...among].sort((a, b) => Number(kept(b).length > least) - Number(kept(a).length > least)).slice(0, extra),
   );

@@ -28,7 +28,7 @@ export interface BrokerConnection {
   produce(request: ProduceRequest): Promise<(TopicPartition & BrokerResponse & { offset: number })[]>;
 
   fetch(request: FetchRequest): Promise<FetchedPartition[]>;
-  /** The first offset at or after a time, -1 where there is none; `EARLIEST` and `LATEST` are times too. */
+  /** Finds the first offset at or after a time; -1 where there is none. `time` may also be `EARLIEST` or `LATEST`. */
   listOffsets(
     wanted: (TopicPartition & { time: number })[],
     isolation?: Isolation,
@@ -76,7 +76,7 @@ export interface BrokerNode {
   port: number;
 }
 export interface ClusterMetadata {
-  /** The id of the controller, the broker that creates topics. Only a cluster on ZooKeeper insists on it. */
+  /** The id of the controller broker. On a ZooKeeper cluster, only the controller accepts requests to create topics. */
   controller: number;
   nodes: BrokerNode[];
   topics: {
@@ -126,7 +126,7 @@ export interface RawKafkaRecord {
   at: number;
   key: Buffer | null;
   value: Buffer | null;
-  /** Why the record cannot be read. It then stands for its whole batch. */
+  /** Why the record's batch cannot be decoded. If set, this record is a placeholder for the whole batch. */
   fault?: string;
 }
 export interface MemberIdentity {
@@ -176,7 +176,9 @@ export interface ClientCertificate {
   key: string;
 }
 
-/** The TLS options for Kafka. Both are read at each connection, so they may be renewed. */
+/**
+ * The TLS options for Kafka. They are read for each new connection, so certificates can be renewed without a restart.
+ */
 export interface KafkaTls {
   /** The authority that signs the brokers' certificates, as PEM. Default: those that Node.js trusts. */
   readonly ca?: string | undefined;

@@ -17,7 +17,7 @@ const SECOND_MS = 1_000;
 const kafka = () => new kafkajs.Kafka({ brokers: sharedServers().kafka, logLevel: kafkajs.logLevel.NOTHING });
 const upTo = (count: number) => Array.from({ length: count }, (_, n) => n);
 
-/** Creates a topic with one partition, as an operator would, whose broker compresses everything with this codec. */
+/** Creates a topic with one partition, as an administrator would, and has the broker compress it with this codec. */
 async function createPacked(topic: string, codec: string): Promise<void> {
   const admin = kafka().admin();
   await admin.connect();

@@ -12,7 +12,7 @@ export type GroupMembership =
   | { state: 'stable'; topics: string[]; assigned: TopicPartition[] }
   /** The group has no members, is rebalancing, or is not a group of consumers. */
   | { state: 'unsettled' }
-  /** The group does not exist in the protocol that was asked for. */
+  /** The group does not exist under the group protocol (classic or consumer) that the request was for. */
   | { state: 'absent' };
 
 type Description = BrokerResponse & { membership: GroupMembership };

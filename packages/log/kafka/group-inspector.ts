@@ -75,7 +75,7 @@ export class GroupInspector {
         throw toLogError(error);
       });
       count.records = page.records.filter(({ offset }) => offset >= count.to && offset < to).length;
-      // No batch comes where compaction has removed all of them.
+      // The response has no batch if compaction has removed all remaining records. The count then ends at `to`.
       count.to = Math.min(page.next ?? to, to);
     }
     return count;

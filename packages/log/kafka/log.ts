@@ -55,7 +55,9 @@ export interface KafkaLogOptions {
   /** The replication factor of topics that this log creates. Default -1: the broker's default. */
   replicationFactor?: number;
   watch?: WatchConnections | undefined;
-  /** Is asked if no broker answers at the start. With true the log opens all the same, and connects on later calls. */
+  /**
+   * Called if no broker answers at the start. If it returns true, the log opens anyway, and connects on later calls.
+   */
   mayOpenOffline?: (() => Promise<boolean>) | undefined;
 }
 
@@ -143,8 +145,9 @@ async function loadClient(client: 'kafkajs' | 'platformatic'): Promise<ConnectTo
 }
 
 /**
- * Commits a start offset for each partition in which the group has none, so that the group starts there even if its first
- * member gets there later. While the group has members, they commit it when a partition is assigned to them.
+ * Commits a start offset for each partition in which the group has none, so that records published before a member is
+ * assigned the partition are not skipped. If the group has members already, this commit is refused, and the member that
+ * gets the partition commits the offset.
  * @returns the start offsets, by partition name.
  */
 async function ensureStartOffsets(

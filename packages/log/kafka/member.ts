@@ -12,7 +12,7 @@ import { MEMBERSHIP_LOST_CODES, GroupSession, type KafkaGroupRuntime } from './s
 const PROTOCOL = 'tradewind-cooperative';
 const REJOIN_DELAY_MS = 250;
 const REFUSED_REJOIN_DELAY_MS = 5_000;
-/** Kafka starts no rebalance when partitions are added, so the leader of a group looks for them this often. */
+/** Kafka starts no rebalance when partitions are added, so the leader of a group counts them at this interval. */
 const RECOUNT_EVERY_MS = 10_000;
 const IDLE_HANDOVER_MS = 50;
 /** How long a leaving member waits to learn its id. A broker assigns that id at once. */
@@ -30,7 +30,7 @@ export class KafkaGroupMember implements Subscription {
   readonly #session: GroupSession;
   readonly #assigned: AssignedPartitions;
   readonly #rejoin: Signal;
-  /** The number of partitions, by topic, that this member assigned as the leader. */
+  /** The number of partitions of each topic when this member, as the group's leader, last assigned them. */
   #shared = new Map<string, number>();
   #joining = false;
   #left = false;
@@ -194,7 +194,7 @@ export class KafkaGroupMember implements Subscription {
     this.#assigned.loseAll();
   }
 
-  /** Handles an error of a heartbeat or a commit. A join that is running gets its own. */
+  /** Handles an error of a heartbeat or a commit. It is ignored during a join, whose own response reports any error. */
   #handleError(error: KafkaErrorCode): void {
     if (error === 'NONE' || this.#joining) return;
     if (MEMBERSHIP_LOST_CODES.has(error)) this.#lose();

@@ -94,7 +94,7 @@ export class PartitionQueue implements TopicPartition {
     }
   }
 
-  /** Returns half of a batch that was too large to the queue. */
+  /** Moves the second half of a batch that was too large back to the front of the queue. */
   splitBatch(): void {
     const later = this.batch.splice(Math.ceil(this.batch.length / 2));
     this.#waiting = [...later, ...this.#waiting.slice(this.#first)];

@@ -18,7 +18,7 @@ interface PrefetcherOptions {
   channel: string;
   /** Largest batch, in records. */
   batch: number;
-  /** While records keep coming, batches begin this far apart. */
+  /** Under steady traffic, the least time between the starts of two batches, so that each has more records. */
   gatherMs: number;
 }
 
@@ -31,13 +31,13 @@ const FETCH_TIMEOUT_MS = 5_500;
  */
 const MAX_FETCHES_PER_BROKER = 3;
 /**
- * The wait of the last fetch that is allowed. It is short, so that a partition that becomes ready after it does not
- * wait long.
+ * The long-poll time of a fetch that takes a broker's last free slot (`MAX_FETCHES_PER_BROKER`). It is short, so that a
+ * partition that becomes ready meanwhile soon gets a slot.
  */
 const LAST_FETCH_WAIT_MS = 50;
 /**
- * At this interval one fetch takes over the partitions of the others. Otherwise partitions that once drifted apart
- * would each cost a request for ever.
+ * At this interval, the concurrent fetches at a broker are merged into one. Otherwise partitions that once ended up in
+ * separate fetches would each cost a request for ever.
  */
 const MERGE_EVERY_MS = 5_000;
 const PARTITION_BYTES = 1_000_000;
@@ -52,7 +52,7 @@ interface PartitionBuffer extends TopicPartition {
   next?: number;
   waiting: LogRecord[];
   fetching: boolean;
-  /** The fetch in flight whose response counts for this partition. */
+  /** The fetch in flight that serves this partition. Responses of other fetches are ignored for it. */
   awaits?: { broker: number } | undefined;
   /** Whether a failure of this partition was logged since its last success. */
   failing?: boolean;
@@ -141,7 +141,9 @@ export class Prefetcher {
     return waiting.length > 0;
   }
 
-  /** Gives each consumer a batch, or schedules a turn for the time when the gathering ends. */
+  /**
+   * Gives each consumer a batch. If `Gathering` says to wait for more records, it schedules another attempt instead.
+   */
   #handOut(ready: PartitionBuffer[]): void {
     const { clock, batch } = this.#options;
     if (ready.length === 0) return;
@@ -202,7 +204,9 @@ export class Prefetcher {
     }
   }
 
-  /** Partitions that wait for another fetch from this broker, if a merge is due. */
+  /**
+   * If a merge is due, returns the partitions of this broker's other fetches in flight, for a new fetch to take over.
+   */
   #takeOver(broker: number): PartitionBuffer[] {
     const now = this.#options.clock.elapsed();
     if (now < (this.#mergedAt.get(broker) ?? -Infinity) + MERGE_EVERY_MS) return [];
@@ -229,8 +233,8 @@ export class Prefetcher {
   }
 
   /**
-   * Resumes at the nearest end of the log when the group's position is outside of it: retention has passed it, or the
-   * log has lost its end.
+   * Handles a position that is out of range. It resumes at the first record if retention has deleted the position, or
+   * at the partition's end if the log has lost its last records.
    */
   async #reset(buffer: PartitionBuffer): Promise<void> {
     const { cluster, logger } = this.#options;

@@ -34,7 +34,7 @@ const UNKNOWN_PRODUCER_CODES: ReadonlySet<KafkaErrorCode> = new Set<KafkaErrorCo
   'INVALID_PRODUCER_EPOCH',
   'INVALID_PRODUCER_ID_MAPPING',
   'PRODUCER_FENCED',
-  // The batch was written, at an offset that the broker no longer knows. Writing it again gives it one.
+  // Here the batch was written, but the broker no longer knows its offset. Writing it again yields an offset.
   'DUPLICATE_SEQUENCE_NUMBER',
 ]);
 const TOO_LARGE_CODES: ReadonlySet<KafkaErrorCode> = new Set<KafkaErrorCode>([
@@ -79,8 +79,8 @@ export class KafkaPublisher {
   }
 
   /**
-   * Returns a topic's partition queues. Without a number in `options` they stay as first made, so a running publisher
-   * never moves a key by itself.
+   * Returns a topic's partition queues. Without `options.partitions`, the cached partition count is used, so that a
+   * running publisher does not move keys when partitions are added.
    */
   async #open(topic: string, options: PublishOptions): Promise<PartitionQueue[]> {
     const { cluster } = this.#options;
@@ -106,7 +106,10 @@ export class KafkaPublisher {
     if (this.#ready.size > 0) this.#schedule(lingerMs);
   }
 
-  /** Sends after `ms`, or with 0 at the end of this turn of the event loop; that includes what was scheduled for later. */
+  /**
+   * Schedules a send after `ms`. With 0 it sends at the end of this turn of the event loop, and replaces a send that
+   * was scheduled for later.
+   */
   #schedule(ms: number): void {
     if (this.#sending || (ms > 0 && this.#lingering)) return;
     this.#lingering?.();

@@ -37,7 +37,9 @@ export class GroupSession {
   #leasedUntil = 0;
   #stopped = false;
 
-  /** @param onResponse called with the coordinator's responses to the current identity. */
+  /**
+   * @param onResponse called with the error code of each coordinator response for the current member id and generation.
+   */
   constructor(runtime: KafkaGroupRuntime, group: string, onResponse: (error: KafkaErrorCode) => void) {
     this.#runtime = runtime;
     this.#onResponse = onResponse;
@@ -76,7 +78,7 @@ export class GroupSession {
     this.#leasedUntil = 0;
   }
 
-  /** Passes on a response, unless the member has another identity by now. */
+  /** Passes a response to `onResponse`, unless the member's id or generation has changed since the request. */
   handleResponse(asked: MemberIdentity, error: KafkaErrorCode): void {
     if (this.isCurrent(asked)) this.#onResponse(error);
   }

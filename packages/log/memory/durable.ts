@@ -100,7 +100,7 @@ export class MemoryGroup {
   readonly leases = new Map<string, MemoryLease>();
   readonly members = new Map<string, { topics: string[]; expiresAt: number }>();
 
-  /** Gives the group a position where it has none. */
+  /** Sets the group's position in a partition, unless it has one there already. */
   begin(where: TopicPartition, position: number): void {
     const { topic, partition } = where;
     if (!this.leases.has(partitionName(where)))

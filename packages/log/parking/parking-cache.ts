@@ -3,14 +3,14 @@ import type { ParkingState } from './redelivery.ts';
 import type { RecordLocation, ParkingStatus } from './port.ts';
 
 /**
- * A member's cached view of the parking lot. A key cached as parked may be free by now, so the lot is asked before a
- * record is parked behind it. A key cached as free can be parked only because of another partition: what earlier
- * members parked from this one is loaded before its next record is handled (`continuesAt`).
+ * A group member's cached view of the parking lot. A key cached as parked may be free by now, so the lot is asked
+ * before another record of that key is parked. A key cached as free may have been parked only from another partition:
+ * the cache is reloaded whenever another member may have read this partition in between (`continuesAt`).
  */
 export class ParkingCache implements ParkingState {
   #keys = new Set<string>();
   #dropped = new Set<string>();
-  /** Keys parked here since the last refresh began, which its result may lack. */
+  /** The keys that this process has parked since the last refresh began. The result of that refresh may lack them. */
   #since = new Set<string>();
   #nextRefresh: Promise<ParkingStatus> | undefined;
   #lastRefresh: Promise<void> = Promise.resolve();
@@ -63,7 +63,10 @@ export class ParkingCache implements ParkingState {
     return status;
   }
 
-  /** Whether the batch starts where the last one handled here ended, so that no other member can have come between. */
+  /**
+   * Whether the batch starts where this process's last batch of the partition ended. If so, no other member has handled
+   * records in between.
+   */
   continuesAt([first]: LogRecord[]): boolean {
     return first !== undefined && this.#next.get(partitionKey(first)) === first.offset;
   }

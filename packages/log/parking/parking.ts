@@ -66,7 +66,10 @@ export class Parking {
     this.#maxKeys = maxKeys;
   }
 
-  /** Handles consecutive records of a partition, keys concurrently. Rejects only with outages. */
+  /**
+   * Handles consecutive records of a partition, different keys concurrently. It rejects only on an outage or a full
+   * parking lot: a record that fails is parked.
+   */
   async handleBatch(
     batch: LogRecord[],
     { width, cares = () => true }: { width: number; cares?: (record: LogRecord) => boolean },

@@ -20,14 +20,14 @@ export interface ParkingLot {
 
   /**
    * Requests that the records of a key, or of all keys, are handled again.
-   * @param by who asks. The events that follow name them.
+   * @param by who asks for the redrive. Events that result from it name this principal.
    * @returns how many records.
    */
   redrive(group: string, key?: string, by?: Principal): Promise<number>;
 
   /**
-   * Claims the first record of each key to redrive that no other holder has claimed, for `ttlMs`. Claims only avoid double
-   * work: a holder that outlives its claim may handle a record twice.
+   * Claims, for `ttlMs`, the oldest record of each key that awaits a redrive, unless another holder has claimed it.
+   * Claims only avoid double work: if a holder outlives its claim, a record may be handled twice.
    */
   claim(group: string, holder: string, options: { ttlMs: number; limit: number }): Promise<ParkedRecord[]>;
 
@@ -38,8 +38,8 @@ export interface ParkingLot {
   fail(group: string, id: string, failure: HandlingFailure): Promise<void>;
 
   /**
-   * Gives up a record permanently; it stays as evidence. The records behind it still wait for a redrive. Without any, the key
-   * is free.
+   * Gives up a record permanently; it stays stored as evidence. Later records of its key still wait for a redrive. If
+   * there are none, the key is no longer parked.
    * @throws CodedError `parked-unknown` where none is parked under that id
    */
   drop(group: string, id: string, drop: DropDetails): Promise<ParkedRecord>;
@@ -53,8 +53,8 @@ export interface ParkingLot {
   aside(group: string): Promise<ExcludedRecord[]>;
 
   /**
-   * Gives a parked or dropped record another place, after the log was filled again. No other record of the group may
-   * have that place. A negative offset says that the log no longer has the record.
+   * Changes the partition and offset of a parked or dropped record, after a recovery has republished events to the log.
+   * No other record of the group may have that position. A negative offset says that the log no longer has the record.
    */
   relocate(group: string, id: string, to: Omit<RecordLocation, 'topic'>): Promise<void>;
 

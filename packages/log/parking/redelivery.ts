@@ -3,7 +3,7 @@ import { CodedError } from '@tradewind/messages/errors.ts';
 import type { LogRecord } from '../port.ts';
 import type { RecordLocation } from './port.ts';
 
-/** How often a record is tried before it is parked. The delay between doubles. */
+/** How often a record is tried before it is parked. The delay between attempts doubles each time. */
 export interface RecordRetryPolicy {
   attempts: number;
   firstDelayMs: number;

@@ -26,8 +26,8 @@ const MAX_KEYS_IN_FLIGHT = 16;
 const CLAIM_MS = 30_000;
 
 /**
- * Handles parked records again on request: those of a key in order, one at a time, while new records of the key queue behind
- * them. The events that follow name who asked. Several replicas may run it.
+ * Handles parked records again on request: those of a key in order, one at a time, while new records of the key queue
+ * behind them. The resulting events name the principal who asked for the redrive. Several replicas may run a redriver.
  */
 export function startRedriver({ parking, clock, random, logger, everyMs = 1_000, handle }: RedriverOptions): Stoppable {
   const stopping = new AbortController();

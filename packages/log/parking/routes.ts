@@ -81,7 +81,7 @@ const parkedRecords = z
   .meta({ id: 'ParkedRecords' });
 const redriven = z.strictObject({ group: z.string(), records: z.int().min(0) }).meta({ id: 'Redriven' });
 
-/** Creates the operators' routes that list, redrive and drop the parked records of a consumer group. */
+/** Creates the admin routes that list, redrive and drop the parked records of a consumer group. */
 export function parkingRoutes(parts: ParkingRoutesOptions): Route[] {
   return [listRoute(parts), getRoute(parts), redriveRoute(parts), dropRoute(parts)];
 }

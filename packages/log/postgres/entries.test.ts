@@ -37,7 +37,7 @@ async function createTopic(): Promise<{ topic: string; id: number }> {
   return { topic, id: rows[0]!.id };
 }
 
-/** Publishes by the statement of release 0.2.0, and gives no hint. */
+/** Publishes with the SQL statement of release 0.2.0, and sends no wakeup. */
 const publishAsReleased = (id: number, one: Message) =>
   sql.query(`select log.publish($1, '{1}', $2, '{1}', '{0}')`, [[id], encodeMessage(one)]);
 

@@ -29,7 +29,7 @@ export interface PostgresLogOptions {
   leaseMs?: number;
   /** The polling interval when no wakeup arrives. Default 250 ms. */
   pollMs?: number;
-  /** While records keep coming, a member without `gatherMs` fetches this far apart. Default 2 ms. */
+  /** Under steady traffic, the least time between two fetches of a subscription without `gatherMs`. Default 2 ms. */
   lingerMs?: number;
   /** How often expired records are deleted. Default 60 s. */
   retentionEveryMs?: number;

@@ -15,7 +15,7 @@ const LAG = {
   where group_name = $1 order by name, partition`,
 };
 const GROUPS = { name: 'log-groups', text: 'select distinct group_name from log.leases order by group_name' };
-/** Removes members whose lease was granted while the clock was ahead: see `log.lasts`. */
+/** Deletes a group's members whose lease has expired, or was granted while the clock ran ahead: see `log.lasts`. */
 const FORGET = {
   name: 'log-forget',
   text: 'delete from log.members where group_name = $1 and not log.lasts(expires_at, $2)',

@@ -9,7 +9,8 @@ import type { StoredTopic } from './topics.ts';
 
 const PUBLISH = {
   name: 'log-publish',
-  // The condition is evaluated first, since it does not depend on the function's result.
+  // The `where` clause checks the template ids. It does not depend on the result of `log.append`, so PostgreSQL
+  // evaluates it first, and appends nothing if it fails.
   text: `
   select firsts, now_ms from log.append($1::int[], $2::int[], $3, $4::int[], $5::int[], $6::int[])
   where (select coalesce(sum(hashtext(template)), 0) from log.templates where template_id = any($4::int[])) = $7`,
@@ -82,8 +83,8 @@ export class PostgresPublisher {
 }
 
 /**
- * Returns the partitions in ascending order with their message counts; for each message the index of its partition
- * (from 1) and its index there (from 0).
+ * Returns the ids of the target partitions in ascending order, with their message counts. For each message, `slots` has
+ * the index of its partition in `ids` (from 1), and `places` its index among that partition's messages (from 0).
  */
 function groupByPartition(lots: PublishBatch[]): {
   ids: number[];

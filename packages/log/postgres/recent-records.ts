@@ -26,8 +26,9 @@ interface KeptRecord {
 }
 
 /**
- * The newest records of each partition that this process both publishes to and reads. Its members get them from here,
- * without a round trip. The records of a partition are consecutive, so a member can skip none that another process published.
+ * A cache of the newest records of each partition that this process both publishes to and reads, so that its group
+ * members get them without a round trip. The cached records of a partition have consecutive offsets, so a reader cannot
+ * miss a record that another process published.
  */
 export class RecentRecords {
   readonly #clock: Pick<Clock, 'elapsed'>;

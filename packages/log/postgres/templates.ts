@@ -1,7 +1,10 @@
 import { logErrors, type Message } from '../port.ts';
 import type { LogDatabase } from './database.ts';
 
-/** JSON has no raw control characters, so these two can mark places in it. The view `log.records` knows them too. */
+/**
+ * Markers in a stored body: one separates values, the other stands for the message's key. JSON has no raw control
+ * characters, so neither occurs in data. The view `log.records` uses the same two.
+ */
 const SEPARATOR = '\u0001';
 const KEY_MARK = '\u0002';
 /** Attributes that have one value, or very few, in all messages of a type. */
@@ -14,11 +17,11 @@ const CONSTANT_ATTRIBUTES: ReadonlySet<string> = new Set([
 ]);
 /** A message longer than this is not split: PostgreSQL compresses it. */
 const MAX_SPLIT_LENGTH = 8_000;
-/** A longer template might not fit into its index. */
+/** The longest template. A longer one might not fit into the unique index of `log.templates`. */
 const MAX_TEMPLATE_LENGTH = 800;
 /** A publisher whose messages are all different stores no more templates than this. */
 const MAX_TEMPLATES = 1_000;
-/** The tree of templates begins anew at this size, so that messages that are all different cannot fill the memory. */
+/** The tree of templates is cleared at this size, so that messages that are all different cannot fill the memory. */
 const MAX_BRANCHES = 10_000;
 
 const STORE_TEMPLATE = {
@@ -46,7 +49,10 @@ interface Branch {
   /** The attributes so far, as they stand in a template. */
   attributes: string;
   template?: string;
-  /** The next attribute, by its name, and then by its value if that is constant, or else by whether it is a string. */
+  /**
+   * The child nodes, by the next attribute's name. The inner key is the attribute's value if it is one of
+   * `CONSTANT_ATTRIBUTES`, or else whether the value is a string.
+   */
   next: Map<string, Map<string | boolean, Branch>>;
 }
 
@@ -55,7 +61,10 @@ export class MessageSplitter {
   #root: Branch = { attributes: '', next: new Map() };
   #branches = 0;
 
-  /** The body has the key, and then the other values, in which a mark stands for the key. */
+  /**
+   * The body is the message's key, followed by the values that vary. Where they contain the key, `KEY_MARK` replaces
+   * it.
+   */
   split({ key, envelope }: Message): { template: string; body: string } {
     if (this.#branches > MAX_BRANCHES) [this.#root, this.#branches] = [{ attributes: '', next: new Map() }, 0];
     let branch = this.#root;
@@ -101,8 +110,8 @@ function escapePercent(text: string): string {
 }
 
 /**
- * The templates that this process has stored. None is ever deleted or changed, but a database that went back lacks some,
- * and gives their ids to others. So each publish has the server check the ids that it uses.
+ * The templates that this process has stored. None is ever deleted or changed, but a database that was restored from a
+ * backup lacks some, and reuses their ids. So each publish has the server check the ids that it uses.
  */
 export class TemplateCache {
   readonly #database: LogDatabase;
@@ -147,7 +156,7 @@ export class TemplateCache {
     if (template.length > MAX_TEMPLATE_LENGTH || this.#ids.size >= MAX_TEMPLATES) return undefined;
     const [row] = await this.#database.rows(STORE_TEMPLATE, [template]);
     const id = Number(row?.[0]);
-    // If the id is known, the database has given it twice, and the template that had it must not use it any more.
+    // A known id means that the database was restored and has reused it, so the cached ids are no longer valid.
     if (this.#hashes.has(id)) throw this.invalidate();
     this.#ids.set(template, id);
     this.#hashes.set(id, Number(row?.[1]));

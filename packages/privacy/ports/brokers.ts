@@ -12,13 +12,14 @@ import type { Sealer } from '../sealer.ts';
 type Carrier = { envelope: Envelope };
 
 /**
- * Decorates the log, the work queue and the parking lot, so that they hold personal values only sealed. The reasons for
- * which a message is parked or dead are cleared of its personal values, since an error may quote them.
+ * Decorates the log, the work queue and the parking lot, so that they hold personal values only encrypted. A message's
+ * personal values are also removed from the reason for which it is parked or dead-lettered, since an error may quote
+ * them.
  */
 export class SealedBrokers {
   readonly #messages: PersonalMessages;
   readonly #sealer: Sealer;
-  /** The stored form of each envelope that was opened. */
+  /** The encrypted form of each envelope that was decrypted. */
   readonly #stored = new WeakMap<Envelope, Envelope>();
 
   constructor(messages: PersonalMessages, sealer: Sealer) {
@@ -43,7 +44,7 @@ export class SealedBrokers {
     };
   }
 
-  /** Operators see a parked record as the log has it. Only its handler gets it opened. */
+  /** The admin routes show a parked record encrypted, as the log has it. Only its handler gets it decrypted. */
   lot(lot: ParkingLot): ParkingLot {
     const claimed = new Map<string, Envelope>();
     const release = (group: string, id: string) => {

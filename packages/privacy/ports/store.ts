@@ -82,8 +82,9 @@ function inLevel<Level extends { name: string; data?: unknown }>(
 }
 
 /**
- * Seals a response with the keys of the people in its commit. The fingerprint is sealed too, since a hash of the
- * request would confirm a guess. The write token `after` stays readable for the ledger.
+ * Encrypts a stored response with the keys of the people in its commit. The request's fingerprint is encrypted too,
+ * since that hash would confirm a guess at the request. The read-your-writes token `after` stays readable for the
+ * ledger.
  */
 async function sealResponse(response: StoredResponse, subjects: string[], sealer: Sealer): Promise<StoredResponse> {
   const { scope, fingerprint, body } = response;
@@ -108,7 +109,10 @@ async function openResponse(stored: StoredResponse | undefined, sealer: Sealer):
   return { ...stored, ...opened };
 }
 
-/** Seals each snapshot with the keys of all people in its stream. After an erasure, the stream is folded anew. */
+/**
+ * Encrypts each snapshot with the keys of all people in its stream. After an erasure the snapshot is unreadable, and
+ * the state is rebuilt from the events.
+ */
 class SealedSnapshots {
   readonly #store: EventStore;
   readonly #messages: PersonalMessages;

@@ -15,11 +15,15 @@ export interface GroupConsumer {
   log: Log;
   store: EventStore | undefined;
   lot: ParkingLot | undefined;
-  /** Set if the consumer keeps its positions with its rows, as a view does. Otherwise its group's offsets count. */
+  /**
+   * Set if the consumer stores its log offsets in its own database, as a view does. Otherwise the broker's group
+   * offsets apply.
+   */
   positions: StoredPositions | undefined;
   /**
-   * Whether a message that caused an event of the service is known to have been handled by this group, and no part
-   * says so itself. That holds for a hand-written consumer that is the only one of its service with group offsets.
+   * Whether this group is known to have handled every message that an event of the service names as its cause, so that
+   * its inbox can be rebuilt from those events. That holds for a hand-written consumer that is the only one of its
+   * service with offsets at the broker.
    */
   ownsCauses: boolean;
 }
@@ -43,7 +47,7 @@ export function consumersOf(
   });
 }
 
-/** Whether a consumer stands beyond the end of a partition, and so has read records that the log no longer has. */
+/** Whether a consumer's offset is beyond the end of a partition, so that it has read records that the log has lost. */
 export async function isAhead({ group, log, positions }: GroupConsumer): Promise<boolean> {
   if (!positions) return (await log.lag(group)).some(({ committed, next }) => committed > next);
   const stored = await positions.list();

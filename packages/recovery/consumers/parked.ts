@@ -2,18 +2,18 @@ import type { ParkedRecord } from '@tradewind/log/parking/port.ts';
 import { endsOf, partitionPages, type Watch } from '../log/pages.ts';
 import type { GroupConsumer } from './consumer.ts';
 
-/** More records than a parking lot takes before its consumer stops. */
+/** A list limit that is high enough to return every record of a parking lot. */
 const ALL = 1_000_000;
 
-/** Takes the parked records out of the lot of a consumer that starts again, and so meets them in the log in their order. */
+/** Removes the parked records of a consumer that is being rebuilt: it will read them from the log again, in order. */
 export async function clearParked({ group, lot }: GroupConsumer): Promise<void> {
   for (const { id } of (await lot?.list(group, { state: 'parked', limit: ALL })) ?? [])
     await lot?.markHandled(group, id);
 }
 
 /**
- * Gives a group's parked and dropped records of a topic the offsets that their events have now. At their former offsets
- * they would stand for other events, which would be skipped.
+ * Updates the offsets of a group's parked and dropped records after events were republished to a topic. The old offsets
+ * now belong to other events, which the consumer would skip.
  */
 export async function relocateParked({ group, log, lot }: GroupConsumer, topic: string, watch: Watch): Promise<void> {
   if (!lot) return;

@@ -7,9 +7,12 @@ import { endsOf, partitionPages, storePages, type Watch } from '../log/pages.ts'
 import type { GroupConsumer } from './consumer.ts';
 
 const HOUR_MS = 3_600_000;
-/** Messages of this age still have their inbox rows, also a day later: those are pruned after seven days. */
+/**
+ * Messages up to this age can safely be read again: their inbox rows are kept for seven days, which leaves a day to
+ * spare.
+ */
 export const INBOX_COVERS_MS = 6 * 24 * HOUR_MS;
-/** A consumer is taken to have lagged this much at most when its database was saved. */
+/** The longest that a consumer is assumed to have lagged behind the log when its database was backed up. */
 export const MAX_LAG_MS = HOUR_MS;
 /** How long a group may take to lose a member that was killed. */
 const MEMBERS_LEAVE_WITHIN_MS = 20_000;
@@ -17,14 +20,18 @@ const RETRY_MS = 500;
 
 export interface Rewind {
   topic: string;
-  /** The group goes to the first event of this time or later in each partition, in epoch milliseconds. */
+  /** The group is moved to the first event of this time or later in each partition, in epoch milliseconds. */
   since: number;
-  /** Whether the topic was refilled, so that the group's offsets mean nothing. Otherwise it never goes forward. */
+  /**
+   * Whether lost events were republished to the topic, which invalidates the group's offsets. If not, the group is only
+   * ever moved backwards.
+   */
   refilled: boolean;
 }
 
 /**
- * Moves a group back in one topic. It goes by the times of the events, since a refilled record has the time of its refill.
+ * Rewinds a consumer group in one topic. It uses the events' own times, since the timestamp of a republished record is
+ * that of the recovery.
  * @throws CodedError `group-active` if the group still has members after 20 s
  */
 export async function rewindGroup(
@@ -49,8 +56,8 @@ export async function rewindGroup(
 }
 
 /**
- * Finds the offset of the first event since a time, or else the end.
- * @param unguarded gets the ids of the events from there on whose inbox rows may have been pruned.
+ * Finds the offset of a partition's first event at or after `since`, or else the partition's end.
+ * @param unguarded collects the ids of the events from that offset on whose inbox rows may have been pruned.
  */
 async function findStart(
   { log }: GroupConsumer,
@@ -69,7 +76,10 @@ async function findStart(
   return start ?? ends.next;
 }
 
-/** Writes the inbox rows again of those messages that an event of the consumer's store names as its cause. */
+/**
+ * Rewrites the pruned inbox rows of those messages that caused an event in the consumer's store, so that they are not
+ * handled twice.
+ */
 async function renewInbox(consumer: GroupConsumer, messageIds: Set<string>, watch: Watch): Promise<void> {
   if (!consumer.store || messageIds.size === 0) return;
   for await (const page of storePages(consumer.store, {}, watch))
@@ -80,8 +90,8 @@ async function renewInbox(consumer: GroupConsumer, messageIds: Set<string>, watc
 }
 
 /**
- * Writes the inbox rows that a hand-written consumer lost with its database: those of the messages that the service's
- * events in the log name as their causes since a time.
+ * Rebuilds the inbox rows that a hand-written consumer lost in a database restore: one for each message that an event
+ * of the service, in the log and not older than `since`, names as its cause.
  */
 export async function restoreInbox(consumer: GroupConsumer, since: number, watch: Watch): Promise<void> {
   const { service, log, store, ownsCauses } = consumer;

@@ -13,10 +13,12 @@ import { findNewestTime } from './newest-event.ts';
 import { planBatch, type Candidate, type Lane, type LeftOut, type PlanState } from './plan-batch.ts';
 import { openTopic, type PartitionReader } from './topic.ts';
 
-/** A dry run keeps the events that it would take back in memory, up to this many for each database. */
+/** A dry run keeps the events that it would recover in memory, up to this many for each database. */
 const DRY_RUN_EVENTS = 100_000;
 
-/** The events of one stream that the log has, and the store cannot take. */
+/**
+ * The events of one stream that the log has, but that cannot be stored: they follow a gap, or their versions are taken.
+ */
 interface Damage {
   why: LeftOut['why'];
   from: number;
@@ -46,7 +48,10 @@ export class DatabaseRecovery {
     this.#impliedBy = askParts(run, service);
   }
 
-  /** Takes back all that the log can give, and names the rest. The service stays refused. */
+  /**
+   * Stores the log's events that the database lacks, and reports the losses. The service keeps refusing work
+   * afterwards.
+   */
   async takeBack(): Promise<void> {
     const { store, name } = this.#service;
     this.#stored = await readMark(store);
@@ -66,7 +71,7 @@ export class DatabaseRecovery {
     await this.#holdIfCut(partitions);
   }
 
-  /** Notes that the recovery is whole, unless the database is held. */
+  /** Marks the recovery of this database as finished, unless it has lost events and no person has accepted that. */
   async finish(): Promise<void> {
     const { mark } = this.#stored;
     if (!mark.underway || this.#isHeld) return;
@@ -147,7 +152,8 @@ export class DatabaseRecovery {
     const events = taken.map(({ event }) => event);
     const { inbox, timers, tasks } = mergeImplied(taken.map(({ implied }) => implied));
     const responses = events.flatMap((event) => recoveredResponse(event) ?? []);
-    // A database that was written to after it went back has events that are newer than those that it lacks.
+    // A database that was written to after its restore has events newer than those that it lacks, so `since` is lowered
+    // to the oldest missing event.
     if (this.#since !== undefined)
       for (const { time } of events) this.#since = Math.min(this.#since, Date.parse(time) || this.#since);
     await this.#write({ ...this.#underway(), debts }, { events, levels, inbox, responses, timers, tasks });
@@ -185,7 +191,10 @@ export class DatabaseRecovery {
         this.#lose('overdrawn', name, `Its events give ${describeDebt(debt)}, which the level cannot show.`);
   }
 
-  /** Holds a database that lacks events which the log has dropped, unless a person accepts that. */
+  /**
+   * Keeps the service from serving (`held`) if events are missing from both the database and the log, unless
+   * `acceptLoss` is set.
+   */
   async #holdIfCut(partitions: PartitionReader[]): Promise<void> {
     const { acceptedUntil = -Infinity } = this.#stored.mark;
     const hasGap = [...this.#damaged.values()].some(({ why, time }) => why === 'gap' && time > acceptedUntil);
@@ -195,7 +204,10 @@ export class DatabaseRecovery {
     if (this.begunAt === undefined) await this.#write(this.#underway());
   }
 
-  /** Names the partitions of which retention may have dropped events that the database lacks. @returns whether any. */
+  /**
+   * Reports the partitions from which retention may have deleted events that the database lacks.
+   * @returns whether there are any.
+   */
   async #nameCuts(partitions: PartitionReader[], acceptedUntil: number): Promise<boolean> {
     let isCut = false;
     const from = this.#since === undefined ? 'from before' : `between ${toTime(this.#since)} and`;

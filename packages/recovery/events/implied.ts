@@ -6,7 +6,10 @@ import { qualifiedName } from '@tradewind/sagas/needs.ts';
 import { isSaga } from '@tradewind/sagas/saga.ts';
 import type { OpenService, Run } from '../run.ts';
 
-/** Returns the function that asks all parts of a service what an event's commit wrote besides events. */
+/**
+ * Returns a function that asks all parts of a service which effects were committed with an event: level changes, inbox
+ * rows, timers and tasks.
+ */
 export function askParts(run: Run, { hooks, name }: OpenService): (event: Envelope) => Implied {
   const sagas = run.services.flatMap(({ declared }) => declared.parts.filter(isSaga));
   const stepsOf = new Map(sagas.map(({ definition }) => [qualifiedName(definition), definition.steps]));

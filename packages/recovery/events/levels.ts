@@ -1,15 +1,16 @@
 import type { ImpliedLevel } from '@tradewind/declaration/recovery.ts';
 import type { Level, LevelAmounts, RecoveredBatch } from '@tradewind/event-store/port.ts';
 
-/** The amounts that stored levels cannot show, by name: those below zero, and those of a level that nothing has created. */
+/** By level name, the amounts that cannot be stored: negative ones, and those of a level that no event has created. */
 export type Debts = Record<string, LevelAmounts>;
 
 const AMOUNTS = ['free', 'held', 'spent'] as const;
 const NOTHING: LevelAmounts = { free: 0, held: 0, spent: 0 };
 
 /**
- * Applies the changes that recovered events imply. The log has no order across partitions, and may lack an event that
- * gave units back, so an amount may go below zero here. The store then gets zero, and the rest is kept as a debt.
+ * Applies the changes to levels, such as stock, that recovered events imply. The log has no order across partitions,
+ * and may lack an event that released units, so an amount may go below zero here. The store then gets zero, and the
+ * negative rest is kept in `Debts`.
  */
 export class Levels {
   readonly #stored: Map<string, Level>;

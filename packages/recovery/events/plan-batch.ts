@@ -2,7 +2,7 @@ import type { Implied } from '@tradewind/declaration/recovery.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { Levels } from './levels.ts';
 
-/** An event of the log, and what the store has at its place. */
+/** An event of the log, and what the store has at the same stream and version. */
 export interface Candidate {
   event: Envelope;
   /** The id of the event that the store has at this stream and version. */
@@ -28,23 +28,23 @@ export interface BatchPlan {
   /** The events to store, in this order. */
   taken: Candidate[];
   leftOut: LeftOut[];
-  /** How many candidates of each lane are settled. */
+  /** For each partition, how many of its candidates the plan has dealt with: stored, skipped or left out. */
   settled: number[];
 }
 
 export interface PlanState {
   levels: Levels;
   /**
-   * Streams of which the log's latest record is not in the store. Their next records continue another history than the
-   * store's, until one is in the store again.
+   * Streams whose last record read from the log could not be stored. Their later records are left out too, since they
+   * continue another history than the store's, until one matches an event in the store again.
    */
   astray: Map<string, LeftOut['why']>;
 }
 
 /**
- * Decides which events to take back, and in which order. Partitions keep their order, and are merged by the times of
- * their events. An event that its stream or a level does not allow yet lets those of other partitions go first. The plan
- * ends when a partition needs more records, since those may be earlier than the others'.
+ * Decides which events to recover into the store, and in which order. Partitions keep their order, and are merged by
+ * the times of their events. If an event's predecessor is missing or a level has too little for it, other partitions go
+ * first. The plan ends when a partition needs more records, since those may be older than the other partitions' next.
  */
 export function planBatch(lanes: Lane[], state: PlanState): BatchPlan {
   const planner = new Planner(state);
@@ -74,7 +74,10 @@ class Planner {
     this.#state = state;
   }
 
-  /** Settles a candidate that is not to be taken. @returns whether it is one. */
+  /**
+   * Skips a candidate that is stored already, or that diverges from the store's history.
+   * @returns whether it was skipped.
+   */
   pass(candidate: Candidate | undefined): boolean {
     if (!candidate) return false;
     const { event } = candidate;
@@ -92,7 +95,9 @@ class Planner {
     return this.#follows(candidate) && this.#state.levels.allow(candidate.implied.levels ?? []);
   }
 
-  /** Takes an event, even if it overdraws a level. One whose predecessor is missing cannot be stored. */
+  /**
+   * Adds an event to the plan, even if it makes a level negative. An event whose predecessor is missing is left out.
+   */
   take(candidate: Candidate): void {
     const { event, implied } = candidate;
     if (!this.#follows(candidate)) return this.#leaveOut(event, 'gap');

@@ -9,7 +9,7 @@ const PAGE = 500;
 
 /** Reads a service's own events from one partition of its topic, up to the end that it had when it was opened. */
 export class PartitionReader {
-  /** The events that have been read, and not yet settled. */
+  /** The events that have been read, and that the recovery has not yet stored or skipped. */
   readonly events: Envelope[] = [];
   readonly ends: PartitionEnds;
   readonly #log: Log;
@@ -32,7 +32,7 @@ export class PartitionReader {
     return Math.min(this.#next, this.ends.next) - this.ends.first;
   }
 
-  /** Reads on, unless half a page is left. */
+  /** Reads the next page, unless more than half a page of events is still buffered. */
   async fill(): Promise<void> {
     if (!this.hasMore || this.events.length > PAGE / 2) return;
     const page = await this.#read(this.#next, Math.min(PAGE, this.ends.next - this.#next));
@@ -41,8 +41,8 @@ export class PartitionReader {
   }
 
   /**
-   * Returns the time of the oldest record that the partition still has; undefined if it has none. In a partition that was
-   * filled again, an event is much older than its record.
+   * Returns the time of the oldest record that the partition still has; undefined if it has none. That is the earlier
+   * of event time and append time, since a republished event is much older than its record.
    */
   async beginsAt(): Promise<number | undefined> {
     const record = await this.oldest();
@@ -71,8 +71,8 @@ export async function openTopic({ name, ports }: OpenService): Promise<Partition
 }
 
 /**
- * Returns the time from which the log has all that a service has published; Infinity if it has nothing. A log that was
- * filled again has only what the store had, so the time of the filling counts, and not that of its events.
+ * Returns the time from which the log has all that a service has published; Infinity if it has nothing. It uses the
+ * records' append times, not the events' times: a topic that a recovery has refilled has only what the store still had.
  */
 export async function findCompleteFrom(service: OpenService): Promise<number> {
   const partitions = await openTopic(service);

@@ -3,7 +3,7 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 /** The clock of a service may be this far ahead of the log's. */
 const SKEW_MS = 60_000;
 
-/** The versions of one stream that the log has in order, from the first one that it has at all. */
+/** The consecutive versions of one stream that the log has, starting at the first one found there. */
 export interface LoggedRun {
   from: number;
   to: number;
@@ -18,12 +18,14 @@ export function extendRun(run: LoggedRun | undefined, version: number): LoggedRu
   return version > run.to ? { ...run, broken: true } : run;
 }
 
-/** What one partition lacks. It is told of the partition's events in the order of the store. */
+/**
+ * Works out which published events one partition lacks. Call `see` for each of its events, in the order of the store.
+ */
 export class PartitionDamage {
   readonly partition: number;
   /** The number of published events that the partition lacks, or has out of order. */
   missing = 0;
-  /** The position in the store of the first of them. */
+  /** The position in the store of the first missing event. */
   firstMissing = Infinity;
   #lastPresent = 0;
   #isOutOfOrder = false;
@@ -40,14 +42,14 @@ export class PartitionDamage {
     return this.#isOutOfOrder || this.#lastPresent > this.firstMissing;
   }
 
-  /** The position in the store from which the partition is to be filled. */
+  /** The position in the store from which events must be republished to the partition. */
   get start(): number {
     const hasNothing = this.#lastPresent === 0 && this.#retainedSince === undefined;
     return this.mustBeReplaced || hasNothing ? 1 : this.firstMissing;
   }
 
   /**
-   * Judges an event of the store by what the log has of its stream.
+   * Counts an event of the store as present in the log, missing, or expired, by what the log has of its stream.
    * @param waits whether the event is still in the outbox, so that the relay will publish it.
    */
   see(
@@ -68,7 +70,7 @@ export class PartitionDamage {
     if (run && (run.broken || version < run.from)) this.#isOutOfOrder = true;
   }
 
-  /** An event that retention has deleted happened before the first retained record was appended. */
+  /** Whether retention may have deleted this event: it is older than the append time of the first retained record. */
   #hasExpired(position: number, time: number): boolean {
     const followsPresent = this.#lastPresent > 0 && this.#lastPresent < position;
     return this.#retainedSince !== undefined && time <= this.#retainedSince + (followsPresent ? 0 : SKEW_MS);

@@ -8,7 +8,7 @@ import { topicOf } from '@tradewind/messages/names.ts';
 import { storePages, type StoredEvent, type Watch } from './pages.ts';
 import type { Publisher, TopicSurvey } from './survey.ts';
 
-/** How many events after a page are searched for the stored parts of its last commit. */
+/** How many events after a page are read too, to find derived events that were stored with the page's last commit. */
 const LOOK_AHEAD = 200;
 
 /** Notes in a store that the offsets of its topic are about to change. It does nothing if a refill has begun already. */
@@ -16,16 +16,16 @@ export async function beginRefill({ store }: Publisher, now: number): Promise<vo
   if ((await readRefillMark(store))?.done !== false) await writeRefillMark(store, { at: Math.floor(now), done: false });
 }
 
-/** Notes that a topic is whole, and that its consumers have their places in it. */
+/** Notes in a store that its topic is complete again, and that the consumers' offsets have been corrected. */
 export async function endRefill({ store }: Publisher, now: number): Promise<void> {
-  // The time changes again, since a reader may have got a cursor between an interrupted refill and this one.
+  // The refill time changes again, which invalidates log cursors that readers got while the refill was unfinished.
   if ((await readRefillMark(store))?.done === false)
     await writeRefillMark(store, { at: Math.floor(now) + 1, done: true });
 }
 
 /**
- * Publishes what a topic lacks, in the order of the store and as the relay would. `beginRefill` comes first, and the
- * service must not run meanwhile. After an interruption, a new survey finds the place to go on from.
+ * Republishes the events that a topic lacks, in the order of the store and as the relay would. Call `beginRefill`
+ * first; the service must not run meanwhile. After an interruption, `surveyTopic` finds where to resume.
  * @returns the number of published records
  * @throws CodedError `topic-differs` if the topic has too few partitions
  */
@@ -61,8 +61,8 @@ export async function fillTopic(
 }
 
 /**
- * Empties the partitions that were written to after the loss, and notes that in the store first.
- * @returns the mark, with the position after which the fill begins
+ * Empties the partitions that got new events after the log lost older ones, and notes that in the store first.
+ * @returns the refill's progress record, with the store position after which republishing begins
  */
 async function prepare(
   { service, store, log }: Publisher,
@@ -76,7 +76,8 @@ async function prepare(
   }
   const replaced = damaged.filter((each) => each.mustBeReplaced).map(({ partition }) => partition);
   const earlier = { at: 0, done: false, emptied: [], position: newest.position, ...(await readRefillMark(store)) };
-  // An interrupted publish may have left out derived events of a page whose stored events are all there.
+  // An interrupted refill resumes at its recorded position, even if no stored event is missing there: events that the
+  // relay derives from them may be.
   const position = Math.min(earlier.position, ...damaged.map(({ start }) => start - 1));
   const mark = { ...earlier, emptied: [...new Set([...earlier.emptied, ...replaced])], position };
   await writeRefillMark(store, mark);
@@ -84,7 +85,10 @@ async function prepare(
   return mark;
 }
 
-/** Returns a function that says whether a message is to be published. The survey sees no derived event, so each is. */
+/**
+ * Returns a function that says whether a message must be republished. Derived events always are, since `surveyTopic`
+ * cannot tell whether they are missing.
+ */
 function createChoice({ damaged, partitions }: TopicSurvey): (message: Envelope, position: number) => boolean {
   const starts = new Map(damaged.map(({ partition, start }) => [partition, start]));
   return ({ partitionkey, streamversion }, position) =>
@@ -92,8 +96,9 @@ function createChoice({ damaged, partitions }: TopicSurvey): (message: Envelope,
 }
 
 /**
- * Returns a function that derives events as the relay does. An outbox row said whether an event's parts were stored with
- * it, and is gone by now. So a part is left out if an event nearby has its type and its cause.
+ * Returns a function that derives events from a stored one, as the relay does. Only the deleted outbox row said whether
+ * they had been stored as events too. So a derived event is left out if a stored one nearby has the same type, cause
+ * and key.
  */
 function createDerivation(
   topic: string,

@@ -23,7 +23,7 @@ export interface Publisher {
 export interface TopicSurvey {
   /** Whether the topic exists. */
   exists: boolean;
-  /** Whether a refill has begun, and has not ended. */
+  /** Whether a refill (the republishing of lost events) has begun, and has not ended. */
   unfinished: boolean;
   /** The number of partitions over which the relay spreads its keys. */
   partitions: number;
@@ -33,14 +33,15 @@ export interface TopicSurvey {
   newest: { position: number; time: number };
 }
 
-/** Whether the offsets that consumers have in a topic may mean nothing any more. */
+/** Whether events must be republished to a topic, after which its consumers' offsets are no longer valid. */
 export function needsRefill({ damaged, unfinished }: TopicSurvey): boolean {
   return damaged.length > 0 || unfinished;
 }
 
 /**
- * Looks for the published events of a store that its topic lacks. It reads all of both, and is safe beside a running
- * service: the store's end is read first, then the outbox, then the log, so no event is between two of them.
+ * Finds the published events of a store that its topic lacks. It reads all of both, and is safe beside a running
+ * service: the store's end is read first, then the outbox, then the log, so an event in transit is found in one of
+ * them.
  */
 export async function surveyTopic(publisher: Publisher, watch: Watch, maxStreams = MAX_STREAMS): Promise<TopicSurvey> {
   const { service, store, log } = publisher;
@@ -111,7 +112,7 @@ async function countStreams(store: EventStore, { signal }: Watch): Promise<numbe
   return count;
 }
 
-/** Reads the first version of each stream that waits in the outbox. */
+/** Returns, for each stream with unpublished events in the outbox, the first such version. */
 async function readWaiting(outbox: Outbox, isMine: (stream: string) => boolean): Promise<Map<string, number>> {
   const waiting = new Map<string, number>();
   for (let rows = await outbox.scan('log', 0, PAGE_SIZE); rows.length > 0;) {

@@ -6,9 +6,10 @@ import { findNextInput, type NextInput, type Rules } from './next-input.ts';
 import type { Evidence, Trace } from './trace.ts';
 
 /**
- * Gives an open saga the answers that it has missed, in one commit, and sends the commands that it then waits for. A
- * participant that was written by hand may not answer a command a second time, so sending alone would not do.
- * @param asksAgain whether commands that have left no trace are sent again, also those of earlier commits.
+ * Gives an open saga the answers that it has missed, in one commit, and sends the commands that it then waits for. Only
+ * resending the commands would not do: a hand-written participant may not answer a command a second time.
+ * @param asksAgain whether to resend commands that are in no outbox or queue and have no answer, even if the saga has
+ *   missed nothing.
  */
 export async function catchUp(kind: SagaKind, saga: LoadedSaga, evidence: Evidence, asksAgain: boolean): Promise<void> {
   const { id, stream, version } = saga;
@@ -18,7 +19,8 @@ export async function catchUp(kind: SagaKind, saga: LoadedSaga, evidence: Eviden
   const unsent = findUnsent(kind, id, after, evidence);
   const commands = unsent.map(({ task }) => task);
   if (change) {
-    // The transitions have also made the commands of steps that are answered already.
+    // The replay has also made commands for steps that are answered already. Of step commands, only the unsent are
+    // kept.
     const tasks = [...commands, ...change.tasks.filter((task) => !isStepOf(kind, task))];
     await kind.append([change.write, ...change.ofSubject], { timers: change.timers, tasks });
     kind.repaired(id, 'continued', steps);
@@ -58,7 +60,10 @@ async function replay(kind: SagaKind, saga: LoadedSaga, { traces, trigger }: Evi
   }
 }
 
-/** Returns the commands that the saga waits for, or relies on, and that are nowhere. */
+/**
+ * Returns the commands to send again: those of pending steps, and of steps whose participant has lost its event, unless
+ * they are in an outbox or a queue, or have an answer.
+ */
 function findUnsent(kind: SagaKind, id: string, saga: SagaState, { traces, lostSteps }: Evidence) {
   const going = underway(saga);
   if (!going) return [];
@@ -75,7 +80,7 @@ async function doubtUnanswered(kind: SagaKind, id: string, saga: SagaState, trac
     if (!traces.some((each) => each.step === step && each.type === 'answer')) await kind.doubt(id, going, step);
 }
 
-/** Returns the steps whose compensation is to come, or may yet be. */
+/** Returns the steps that may have had an effect, and that the saga may still have to compensate. */
 function mayHaveRun(kind: SagaKind, saga: Underway): string[] {
   const done = saga.done.map(({ step }) => step);
   if (saga.status === 'running') return [...done, ...saga.pending.map(({ step }) => step)];

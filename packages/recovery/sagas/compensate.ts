@@ -17,8 +17,9 @@ const WHY = { reason: SAGA_LOST, detail: 'its events were lost in a restore' };
 const decider = { evolve, initial: absent };
 
 /**
- * Stores a lost saga anew, as one that is cancelled. The engine then undoes its steps as for any other. The stream also
- * keeps a client's retry from starting it again: its commands would get the answers from before they were undone.
+ * Recreates the stream of a saga that a restore has lost, as a cancelled saga, so that the engine compensates its
+ * steps. The stream also keeps a client's retry from starting the saga again, whose commands would be deduplicated and
+ * get the answers from before the compensation.
  * @returns whether the saga was stored.
  */
 export async function compensate(
@@ -39,7 +40,8 @@ export async function compensate(
   }
   const input = guessInput(definition, id, traces);
   const started = engine.SagaStarted({ input: kind.wrapInput(input, { isPartial: true }), plan: definition.plan });
-  // The data of a compensation may come from the answers, which a custom format does not keep.
+  // Compensations may need data from the steps' answers, so those are stored too. A custom event format cannot hold
+  // them.
   const answered = definition.format ? [] : plan.sent.flatMap((step) => doneEvent(step, traces));
   const known = fold(decider, [started, ...answered], absent) as Underway;
   const steps = await chooseCompensations(kind, { id, known, plan, traces });
@@ -61,7 +63,7 @@ interface Lost {
   traces: Trace[];
 }
 
-/** Returns the compensations whose commands can be built, last step first, and names the steps that stay. */
+/** Returns the compensations whose commands can be built, last step first. Steps that cannot be undone are reported. */
 async function chooseCompensations(kind: SagaKind, { id, known, plan, traces }: Lost): Promise<string[]> {
   const chosen: string[] = [];
   const possible = known.plan.steps.flat().filter((step) => [...plan.sent, ...plan.unseen].includes(step));
@@ -85,7 +87,8 @@ async function store(kind: SagaKind, id: string, input: unknown, decided: SagaEv
   const after = fold(decider, decided, absent) as Underway;
   const hasEnded = after.pending.length === 0;
   const events = hasEnded ? [...decided, engine.SagaEnded({ outcome: 'cancelled' })] : decided;
-  // A custom format would give its readers a start that lacks fields.
+  // The start is written in the engine's own format: in a custom format, its readers would get an event that lacks
+  // fields.
   const entries = events.flatMap((event) =>
     event.type === 'SagaStarted' ? [{ message: engine.events.SagaStarted, event }] : journal.write(event, id),
   );
@@ -110,7 +113,7 @@ async function store(kind: SagaKind, id: string, input: unknown, decided: SagaEv
   );
 }
 
-/** Returns the events that the saga announces, unless they need a field of the input that is lost. */
+/** Returns the contract events that the saga publishes, such as `Cancelled`; none if they need a lost input field. */
 function announce({ definition, journal }: SagaKind, decide: () => Decided<Named>): JournalEntry[] {
   try {
     return checkEvents(definition.contract, decide()).map((event) => journal.ofContract(event));

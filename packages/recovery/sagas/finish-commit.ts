@@ -18,8 +18,9 @@ interface Moment {
 }
 
 /**
- * Gives a saga whose events were taken back its timer. The relay publishes events one by one, so the log may have only
- * the beginning of a commit: the saga's end, its announcement and its subject's event are written if they are missing.
+ * Restores the timer of a saga whose events were recovered from the log, and completes its last commit. The log may
+ * have only the first events of that commit, so these are written if missing: the saga's end, its contract event such
+ * as `Confirmed`, and the event of its subject (the aggregate that it concludes).
  * @returns whether the saga is still open.
  */
 export async function finishCommit(kind: SagaKind, saga: LoadedSaga): Promise<boolean> {
@@ -54,7 +55,7 @@ function missingEnd({ journal }: SagaKind, { id, state }: LoadedSaga): JournalEn
 /** Returns the contract's events, such as `Confirmed`, that belong to the saga's last commit and that its stream lacks. */
 function missingAnnouncements({ definition, journal, parts }: SagaKind, history: Moment[]): JournalEntry[] {
   const cause = history.at(-1)?.event.causationid;
-  // A lost saga has only a part of its input, and has announced what that allows.
+  // A saga that a recovery recreated has only part of its input, and has already published the events that allows.
   if (cause === RECOVERY) return [];
   const commit = history.slice(history.findLastIndex(({ event }) => event.causationid !== cause) + 1);
   const stored = new Set(commit.map(({ event }) => parseWireType(event.type).type));
@@ -88,7 +89,10 @@ async function concludeSubject({ parts }: SagaKind, { id, state }: LoadedSaga, h
   return stored?.events.some((event) => event.causationid === causationid) ? nothing : { writes: [write], tasks };
 }
 
-/** Works out the timer that the saga's commits have left, each at its own time. A wait so ends when it was to end. */
+/**
+ * Recomputes the saga's timer by replaying its events at their original times, so that a wait keeps its original
+ * deadline.
+ */
 function replayTimer({ definition, parts }: SagaKind, id: string, history: Moment[]): AppendEffects['timers'] {
   let now = 0;
   const timers = new SagaTimers(definition, parts.commands, { now: () => now }, parts.settings);

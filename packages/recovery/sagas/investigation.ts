@@ -4,8 +4,8 @@ import type { SagaKind } from './kind.ts';
 import { wasSent, type Evidence, type Trace } from './trace.ts';
 
 /**
- * Gathers the evidence on the sagas of one kind. It keeps that of open and of lost sagas. Of all others it only notes
- * which steps have an answer, in a filter of a fixed size.
+ * Collects the commands and answers that show how far the sagas of one kind got. It keeps them for open and lost sagas.
+ * For all others it only notes which steps have an answer, in a Bloom filter.
  */
 export class Investigation {
   readonly kind: SagaKind;
@@ -48,7 +48,8 @@ export class Investigation {
 
   /**
    * Notes the events that start sagas which the store does not have.
-   * @param from a start before this time counts only if the saga has sent a command. Its consumer handles the others.
+   * @param from an event before this time counts only if its saga has sent a command. Otherwise it is left to the
+   *   saga's consumer.
    */
   async noteTriggers(events: Envelope[], from: number): Promise<void> {
     const { kind } = this;

@@ -15,7 +15,7 @@ import type { Loss, SagaRepair } from '../report.ts';
 import type { Run, StoringService } from '../run.ts';
 import type { Trace } from './trace.ts';
 
-/** The causation id of events that a recovery writes of its own accord. */
+/** The causation id of events that a recovery creates itself, rather than copies from the log. */
 export const RECOVERY = 'recovery';
 
 export interface LoadedSaga extends VersionedState<SagaState> {
@@ -63,18 +63,21 @@ export class SagaKind {
     return named && step && { id: named.id, step };
   }
 
-  /** Finds the command that caused an event. A request can have any id, so the events of requests do not count. */
+  /**
+   * Finds the saga command that caused an event. Events of HTTP requests with an idempotency key are excluded, since a
+   * client could choose a request id that looks like a command id.
+   */
   findCause({ causationid, source, keydigest }: Envelope): { id: string; step: CommandStep } | undefined {
     const named = keydigest === undefined ? this.findCommand(causationid) : undefined;
     return named && source === sourceOf(named.step.send.service) ? named : undefined;
   }
 
-  /** Opens the personal fields of messages, as the service's own code gets them. */
+  /** Decrypts the personal fields of messages, so that they look as they do to the service's own code. */
   async open(envelopes: Envelope[]): Promise<Envelope[]> {
     return (await this.parts.context.personal?.openAll(envelopes)) ?? envelopes;
   }
 
-  /** Returns what an event shows of sagas of this kind. */
+  /** Returns the steps, in sagas of this kind, that an event is an answer to. */
   tracesIn(envelope: Envelope): Trace[] {
     const cause = this.findCause(envelope);
     const traces = this.#read(envelope).flatMap((each): Trace[] => {
@@ -91,7 +94,7 @@ export class SagaKind {
     ];
   }
 
-  /** Returns the step with a command that an event of a saga's stream records as done. */
+  /** If an event of a saga's stream records a command step as done, returns that step. */
   stepDoneIn(envelope: Envelope): CommandStep | undefined {
     try {
       const event = this.journal.read(this.journal.decode(envelope));
@@ -154,8 +157,8 @@ export class SagaKind {
   }
 
   /**
-   * Tells a step's participant that it may have handled the step's command, and lost the commit.
-   * @returns whether the command may have had an effect outside.
+   * Tells a step's participant that it may have handled the step's command, and lost that commit in a restore.
+   * @returns whether the command may have had an effect on an external system, such as a payment provider.
    */
   async doubt(id: string, saga: Underway, name: string, message?: WireMessage): Promise<boolean> {
     const step = this.commandStep(name);

@@ -5,9 +5,15 @@ import { wasSent, type Trace } from './trace.ts';
 
 /** The plan for a lost saga: one that has sent commands, and is missing from its store. */
 export type LostSagaPlan =
-  /** The saga was confirmed, may have been, or undoes nothing. A person must settle its `steps`. */
+  /**
+   * The saga is not compensated: it was confirmed, may have been, or has no compensations. A person must settle
+   * `steps`.
+   */
   | { type: 'report'; why: string; steps: string[] }
-  /** `sent` steps have left a trace. `unseen` ones come next, and may have been sent. Neither was rejected. */
+  /**
+   * The steps to compensate. For `sent` steps a command or an answer was found. For `unseen` steps none was, but they
+   * may have been sent. Rejected steps are in neither list.
+   */
   | { type: 'compensate'; sent: string[]; unseen: string[] };
 
 /**
@@ -47,7 +53,9 @@ export function planLostSaga({ plan, steps }: SagaDefinition, traces: Trace[], l
   };
 }
 
-/** Makes as much of a lost saga's input as its commands and their answers have, by the names of their fields. */
+/**
+ * Reconstructs what it can of a lost saga's input, from the fields of the same names in its commands and their answers.
+ */
 export function guessInput(definition: SagaDefinition, id: string, traces: Trace[]): Record<string, unknown> {
   const forward = [...definition.steps.values()].flatMap((step) =>
     step.kind === 'command' && step.undoes === undefined ? [step] : [],

@@ -19,9 +19,9 @@ export interface NextInput {
 const CANCEL: SagaInput = { type: 'cancel', reason: SAGA_LOST, detail: 'its cancellation was lost in a restore' };
 
 /**
- * Returns the next input that a saga has missed, by what its participants show. A saga that has sent a compensation was
- * cancelled in a commit that is lost. It learns of the steps that were done, and is cancelled again in place of its
- * confirmation.
+ * Returns the next input that a saga has missed, judging by its commands and its participants' events. If a running
+ * saga has sent a compensation, the commit that cancelled it was lost. It is then told of the steps that were done, and
+ * is cancelled again instead of being confirmed.
  */
 export function findNextInput(saga: SagaState, traces: Trace[], rules: Rules): NextInput | undefined {
   const going = underway(saga);
@@ -49,12 +49,13 @@ function inputsFor(pending: PendingStep, saga: Underway, traces: Trace[], rules:
   const { kind } = rules.ruleOf(step);
   if (kind === 'command') {
     const commandId = rules.commandIdOf(saga, pending);
-    // An operator may have resumed the step since a rejection, and only the command's id tells.
+    // A person may have resumed the saga after a compensation was rejected. Only the command id tells whether a
+    // rejection answers the current command.
     return answers.filter(
       ({ input, trace }) => input.type === 'done' || trace.commandId === commandId || saga.status === 'running',
     );
   }
-  // A wait is over if the saga has sent a later step. Otherwise its timer or its consumer will end it.
+  // A waiting step is over if the saga has sent a later step's command. Otherwise its timer or its event will end it.
   const later = saga.stages.slice(saga.stages.findIndex((stage) => stage.includes(step)) + 1).flat();
   if (!traces.some((each) => wasSent(each) && later.includes(each.step))) return [];
   return [...answers, { input: { type: 'done', step } }];

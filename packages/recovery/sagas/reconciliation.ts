@@ -18,20 +18,23 @@ import { readDeadLetters, readOutbox, readQueue } from './waiting-commands.ts';
 
 /** This many sagas are loaded and repaired at once. */
 const WIDTH = 100;
-/** A saga's consumer may have been this far behind when its database was saved. */
+/** How far a saga's consumer is assumed to have lagged behind the log, at most, when its database was backed up. */
 const CONSUMER_LAG_MS = 60_000;
 
 /** The times that a reconciliation goes by, in epoch milliseconds. */
 export interface Times {
-  /** Running services may still be at work on what is younger. Infinity if none runs. */
+  /**
+   * A saga with messages from this time on is left alone, since services may still be working on it. Infinity if none
+   * runs.
+   */
   settledBefore: number;
   /** When the recovery began, also if that was in a run that was interrupted. */
   begunAt: number;
-  /** Returns the time to which a service's database had gone back. */
+  /** Returns the time to which a service's database was restored: that of its newest event before the recovery. */
   sinceOf(service: string): number;
 }
 
-/** Compares all sagas with what their participants have done, once the stores have all that the log can give. */
+/** Compares all sagas with what their participants have done, after the stores were brought up to date from the log. */
 export class Reconciliation {
   readonly #run: Run;
   readonly #times: Times;
@@ -71,7 +74,9 @@ export class Reconciliation {
     return this.#times.settledBefore === Infinity;
   }
 
-  /** Finds the open sagas by their timers, and finishes those whose events have just been taken back. */
+  /**
+   * Finds the open sagas by their timers, and completes the last commit of those that were just recovered from the log.
+   */
   async #findOpen(investigation: Investigation, sagas: Sagas): Promise<void> {
     const { kind } = investigation;
     const look = async (timer: Timer) => {
@@ -86,7 +91,7 @@ export class Reconciliation {
     }
   }
 
-  /** @returns the rows that wait, by the ids of their commands. */
+  /** @returns the outbox rows of unsent commands, by command id. */
   async #readOutboxes(): Promise<Map<string, { service: string; id: number }[]>> {
     const waiting = new Map<string, { service: string; id: number }[]>();
     for (const { name: service, store } of this.#run.storing) {
@@ -130,11 +135,15 @@ export class Reconciliation {
         for (const [investigation] of this.#all) await investigation.noteAnswers(page);
         if (this.#isAlone) page.forEach(noteSent);
       }
-    // An inbox row does not last for ever, so an old command could take effect a second time.
+    // Answered commands are removed: inbox rows get pruned, so an old command that is sent again could take effect
+    // twice.
     for (const [service, sentTasks] of this.#sent) await this.#run.storeOf(service)?.store.takeBack({ sentTasks });
   }
 
-  /** Reads the events that start sagas, and the sagas' own for answers that no participant has. */
+  /**
+   * Reads the events that start sagas. It also checks the sagas' own events for steps that are recorded as done, but of
+   * which the participant has no event.
+   */
   async #readSagas(investigation: Investigation, startedAt: number): Promise<void> {
     const { service, definition } = investigation.kind;
     const from = this.#times.sinceOf(service.name) - CONSUMER_LAG_MS;
@@ -168,7 +177,7 @@ export class Reconciliation {
     if (cases.size === 0) return;
     const logCompleteFrom = await findCompleteFrom(kind.service);
     const aside = (await kind.service.ports.lot?.aside(qualifiedName(kind.definition))) ?? [];
-    // The later messages of a saga must not overtake one that is parked, nor one that an operator has dropped.
+    // Sagas with a parked or dropped record are not repaired, since their later messages must not overtake that record.
     const parked = new Set(aside.map(({ key }) => key));
     const all = [...cases].filter(([id]) => !parked.has(id));
     for (let at = 0; at < all.length; at += WIDTH) {
@@ -186,7 +195,7 @@ export class Reconciliation {
     if (saga.version > 0 || trigger) {
       if (!this.#isMoving(saga, evidence)) await catchUp(kind, saga, evidence, this.#isAlone);
     } else if (traces.some(wasSent) && (await compensate(kind, id, traces, logCompleteFrom)))
-      // The lost saga may have begun to compensate.
+      // The lost saga may have sent compensations already, so the recreated one gets their answers.
       await catchUp(kind, await kind.load(id), evidence, false);
   }
 
@@ -197,8 +206,8 @@ export class Reconciliation {
 }
 
 /**
- * Repairs one saga. A conflict means that its service has moved it on. A fault of its data or its declaration is
- * reported, and keeps no other saga from its repair.
+ * Repairs one saga. A conflict is ignored: the saga's service has advanced it meanwhile. An error in the saga's data or
+ * declaration is reported as a loss, and does not stop the repair of other sagas.
  */
 async function attempt<T>(kind: SagaKind, id: string, repair: () => Promise<T>): Promise<T | undefined> {
   try {

@@ -20,7 +20,7 @@ export interface Evidence {
   traces: Trace[];
   /** The event that starts the saga, and the input that it gives, if the store has no such saga. */
   trigger?: { envelope: Envelope; input: unknown };
-  /** Steps that the saga has an answer to, and whose participant has no event of them. */
+  /** Steps that the saga has recorded as done, but of which the participant's store has no event. */
   lostSteps: string[];
 }
 

@@ -8,7 +8,7 @@ const DEAD_LETTERS = 10_000;
 const LOOK_INTERVAL_MS = 250;
 const GIVE_BACK_AFTER_MS = 1_000;
 const COPIES_WITHIN_MS = 0.9 * GIVE_BACK_AFTER_MS;
-/** A message that waits for its next attempt comes within this time. */
+/** Reading a queue ends after this long without a new message. Any delayed retry is delivered within this time. */
 const QUIET_MS = DEFAULT_RETRY.maxDelayMs + 5_000;
 
 /** Reads the tasks that wait in an outbox, with the ids of their rows. */
@@ -33,7 +33,7 @@ export async function readDeadLetters(tasks: Tasks, queue: string): Promise<Enve
 
 /**
  * Reads the messages that wait in a queue without other consumers. A broker shows a message only by delivering it, so
- * each is given back, and uses up no attempt.
+ * each is requeued, without using up an attempt.
  * @returns the messages, and how many more the queue seems to have.
  */
 export async function readQueue(
@@ -51,7 +51,8 @@ export async function readQueue(
     const key = `${envelope.time} ${envelope.id}`;
     const now = clock.elapsed();
     const { copies = 0, deliveredAt = [] } = seen.get(key) ?? {};
-    // A relay may publish one command twice. A delivery that comes before the last one can be back is such a copy.
+    // A relay may publish one command twice. If the same message arrives before the requeued one is due again, it is
+    // such a duplicate, and is counted.
     const recent = [...deliveredAt.filter((at) => now - at < COPIES_WITHIN_MS), now];
     if (recent.length > copies) [read, newsAt] = [read + 1, now];
     seen.set(key, { envelope, copies: Math.max(copies, recent.length), deliveredAt: recent });

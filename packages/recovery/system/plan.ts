@@ -12,12 +12,12 @@ export interface Findings {
   databases: DatabaseReport[];
   /** The survey of each service's topic, by the name of the service. */
   topics: Map<string, TopicSurvey>;
-  /** Why services have stopped taking writes, by their names. */
+  /** The reason why each service that refuses work does so, by service name. */
   held: Map<string, Mismatch['type']>;
   replaced: SystemReport['replaced'];
-  /** The groups that stand beyond the end of a partition. */
+  /** The consumer groups whose offset is beyond the end of a partition. */
   ahead: string[];
-  /** The services whose consumers a person wants to go back. */
+  /** The services whose consumers are to be rewound on request (the option `rewind`). */
   asked: readonly string[];
 }
 
@@ -26,9 +26,9 @@ export interface ConsumerPlan {
   consumer: GroupConsumer;
   /** Whether the consumer is built again from the start of the log, because its stored offsets are no longer valid. */
   rebuilds: boolean;
-  /** Where its group goes in each topic, if it keeps no positions of its own. */
+  /** The time to rewind the consumer group to in each topic; empty for a consumer that stores its own offsets. */
   rewinds: Rewind[];
-  /** The refilled topics that it reads. */
+  /** The consumer's topics to which lost events are republished. */
   refilled: string[];
 }
 
@@ -42,7 +42,8 @@ export function planConsumers(consumers: GroupConsumer[], findings: Findings): C
   return consumers.flatMap((consumer): ConsumerPlan[] => {
     const refilled = consumer.topics.filter((topic) => lost.has(topic));
     const isAstray = findings.ahead.includes(consumer.group) || findings.asked.includes(consumer.service);
-    // Stored positions go back with their database, so they need nothing when only that was put back.
+    // A consumer that stores its offsets in its own database needs nothing after a restore of that database alone: the
+    // offsets were restored together with its data.
     if (consumer.positions)
       return isAstray || refilled.length > 0 ? [{ consumer, rebuilds: true, rewinds: [], refilled }] : [];
     const covered = findings.now - INBOX_COVERS_MS;
@@ -56,7 +57,10 @@ export function planConsumers(consumers: GroupConsumer[], findings: Findings): C
   });
 }
 
-/** Returns the time from which a service may have forgotten what it has read; `Infinity` unless its database went back. */
+/**
+ * Returns the time from which a service must read the log again, because a database restore has undone its handling of
+ * those events; `Infinity` if its database was not restored.
+ */
 function restoredSince(service: string, { databases, held }: Findings): number {
   const database = databases.find((each) => each.service === service);
   if (!database || (database.state === 'current' && held.get(service) !== 'store-behind-log')) return Infinity;
@@ -80,7 +84,7 @@ export function toTopicReports({ topics }: Findings, published = new Map<string,
     }));
 }
 
-/** Says what a refilled log means for those that recovery cannot reach. */
+/** Returns the report's warning for external readers of a topic whose offsets have changed by republishing. */
 export function notesOf({ topics }: Findings): string[] {
   if (![...topics.values()].some(needsRefill)) return [];
   return [

@@ -21,7 +21,7 @@ import { notesOf, planConsumers, toConsumerReport, toTopicReports, type Consumer
 import type { SystemReport } from './report.ts';
 
 export interface SystemRecoveryOptions extends Omit<RecoveryOptions, 'onProgress' | 'isAlone' | 'isStalled'> {
-  /** Services whose consumers go back, and whose views are rebuilt, even if nothing shows that they must. */
+  /** Services whose consumers are rewound, and whose views are rebuilt, even if the recovery finds no need for that. */
   rewind?: readonly string[] | undefined;
   /**
    * Called once there is work to do, before anything is written. When it resolves, no service may run until the
@@ -34,13 +34,17 @@ export interface SystemRecoveryOptions extends Omit<RecoveryOptions, 'onProgress
 }
 
 export interface SystemProgress extends Omit<RecoveryProgress, 'phase'> {
-  /** `survey`: the store is compared with its topic. `fill`: the topic is filled. `rewind`: consumers get their places. */
+  /**
+   * `survey`: a store is compared with its topic. `fill`: lost events are republished. `rewind`: consumers' offsets are
+   * corrected.
+   */
   phase: RecoveryProgress['phase'] | 'survey' | 'fill' | 'rewind';
 }
 
 /**
- * Brings the databases of a system up to date from its log, the log from the databases, and the consumers to where they
- * skip nothing. It first only looks, and repairs nothing if all is well. After an interruption it can be run again.
+ * Brings the databases of a system up to date from its log, and the log from the databases, and rewinds the consumers
+ * so that they skip nothing. It checks first, and repairs nothing if all is well. After an interruption it can be run
+ * again.
  */
 export async function recoverSystem(options: SystemRecoveryOptions): Promise<SystemReport> {
   const recovery = new SystemRecovery(options);
@@ -75,7 +79,8 @@ class SystemRecovery {
     for (const each of publishers) {
       const mismatch = await findMismatch(each);
       if (mismatch) held.set(each.service, mismatch.type);
-      // The log has lost records, if only duplicates, so the offsets after them are used twice.
+      // The log has lost records. Even if those were only duplicates, their offsets get reused, so the topic is treated
+      // as one that needs a refill.
       if (mismatch?.type === 'log-behind-store') Object.assign(topics.get(each.service) ?? {}, { unfinished: true });
     }
     const ahead: string[] = [];
@@ -106,8 +111,8 @@ class SystemRecovery {
   }
 
   /**
-   * Each step comes before the one that removes the sign that it is needed, so a later run finds whatever is left. The
-   * services that it concerns take no write until the last step, even if they are started.
+   * Runs the repair. Each step comes before any step that would remove the evidence that it is needed, so a run after
+   * an interruption finds what is left to do. The affected services take no write until the last step, even if started.
    */
   async repair(found: Findings): Promise<SystemReport> {
     const { publishers, consumers } = this.#members;
@@ -119,7 +124,8 @@ class SystemRecovery {
     await this.#hold(found);
     for (const plan of planConsumers(consumers, { ...found, topics: new Map() })) await this.#place(plan);
     const databases = await recoverDatabases({ ...this.#options, dryRun: false });
-    // The topic of a held database has events that no store has. It stays as it is, since a newer backup may turn up.
+    // If a database has lost events for good (`held`), its topic has events that no store has. That topic is left as it
+    // is, since a newer backup may turn up.
     const isHeld = (name: string) =>
       databases.databases.some(({ service, state }) => service === name && state === 'held');
     const free = publishers.filter(({ service }) => !isHeld(service));
@@ -133,7 +139,10 @@ class SystemRecovery {
     return { ...this.report(findings, databases, published), needed: true };
   }
 
-  /** Notes the losses as reported, unless a database is held. If that fails, the next run reports them as new. */
+  /**
+   * Stores the losses as reported, unless a database's state is `held`. If that fails, the next run reports them as
+   * new.
+   */
   async finish(report: SystemReport): Promise<SystemReport> {
     const [first] = this.#members.publishers;
     if (first && !report.databases.some(({ state }) => state === 'held'))
@@ -150,7 +159,7 @@ class SystemRecovery {
     return surveys;
   }
 
-  /** Marks the stores of the services that the repair concerns. */
+  /** Makes the services that the repair affects refuse work, and notes which topics are about to be refilled. */
   async #hold(findings: Findings): Promise<void> {
     const concerned = new Set([
       ...findings.databases.filter(({ state }) => state !== 'current').map(({ service }) => service),
@@ -177,7 +186,8 @@ class SystemRecovery {
   async #place({ consumer, rebuilds, rewinds, refilled }: ConsumerPlan): Promise<void> {
     const watch = this.#watch('rewind', consumer.service);
     if (rebuilds) await clearParked(consumer);
-    // A consumer that was ahead may have dropped records whose offsets will be used again.
+    // A consumer that had read beyond the log's new end may have marked records as dropped whose offsets will be
+    // reused.
     for (const topic of rebuilds ? consumer.topics : refilled) await relocateParked(consumer, topic, watch);
     if (rebuilds) await consumer.positions?.forget();
     const since = Math.min(...rewinds.map((each) => each.since));

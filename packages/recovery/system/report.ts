@@ -1,13 +1,16 @@
 import type { RecoveryReport } from '../report.ts';
 
-/** What the recovery of a whole system did, or would do in a dry run: that of its databases, its log and its consumers. */
+/** What the recovery of a whole system (databases, log and consumers) did, or would do in a dry run. */
 export interface SystemReport extends RecoveryReport {
   /** The topics that lacked events, or did not exist. */
   topics: TopicReport[];
   consumers: ConsumerReport[];
   /** The services that had stopped taking writes. */
   held: string[];
-  /** The services that went on after their database was replaced, since it had all that the log has, and when. */
+  /**
+   * The services that found their database restored or replaced, and kept serving since it had all that the log has.
+   * `at` is when they found that.
+   */
   replaced: { service: string; at: string }[];
   /** What a person should know besides, in sentences. */
   notes: string[];
@@ -19,13 +22,19 @@ export interface TopicReport {
   missing: number;
   /** The number of records that this run published. */
   published: number;
-  /** The partitions that had been written to after the loss, and are emptied and filled whole. */
+  /**
+   * The partitions that got new events after older ones were lost. They are emptied, and all their events are
+   * republished.
+   */
   replaced: number[];
 }
 
 export interface ConsumerReport {
   group: string;
-  /** `rebuilt`: its rows are dropped, and it folds the whole log again. `rewound`: it reads the log again from `since`. */
+  /**
+   * `rebuilt`: the view's rows are dropped, and it reads the whole log again. `rewound`: the consumer reads the log
+   * again from `since`.
+   */
   action: 'rewound' | 'rebuilt';
   since?: string;
 }

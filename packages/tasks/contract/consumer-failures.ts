@@ -13,7 +13,7 @@ import {
 
 /**
  * The contract tests for consumers that fail.
- * @param use a test bed whose broker soon takes a silent process for dead.
+ * @param use a test bed whose broker soon declares a silent process dead.
  */
 export function consumerFailuresContract(use: () => TasksTestBed): void {
   const startWorker = (job: WorkerJob): Promise<RemoteWorker> => use().under.startWorker(job);

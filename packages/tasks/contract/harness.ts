@@ -11,7 +11,7 @@ export interface TasksUnderTest {
   clock: Clock;
   /** Opens one more client of the same broker. */
   client(): Promise<Tasks>;
-  /** Starts a worker in another process, or in what stands for one. */
+  /** Starts a worker in another process, or in a simulated one for the in-memory adapter. */
   startWorker(job: WorkerJob): Promise<RemoteWorker>;
   /** Closes the broker and its clients. */
   close(): Promise<void>;

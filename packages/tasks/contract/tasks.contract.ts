@@ -7,7 +7,7 @@ import { openTasksTestBed, type TasksTestBed, type TasksUnderTest } from './harn
 import { publishingContract } from './publishing.ts';
 import { retriesContract } from './retries.ts';
 
-/** How soon the broker takes a silent process for dead: within seconds, or too late to matter in a test. */
+/** How soon the broker declares a silent process dead: within seconds, or too late to matter in a test. */
 export type SessionTimeout = 'short' | 'long';
 
 /**

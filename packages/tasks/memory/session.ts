@@ -6,7 +6,7 @@ interface Options {
   durable: DurableTasks;
   /** A session without a heartbeat for this long is dead. */
   sessionMs: number;
-  /** Called when other clients took this session for dead, and a new one has begun. */
+  /** Called when other clients have declared this session dead, and a new one has begun. */
   onReplaced(): void;
   /** Called after this client has ended other sessions that had fallen silent. */
   onOthersExpired(): void;
@@ -69,8 +69,8 @@ export class MemorySession {
   }
 
   /**
-   * Ends the sessions that have fallen silent. If this one was silent itself, it cannot judge the others, and waits for
-   * their next heartbeat.
+   * Ends the sessions whose heartbeats are overdue. If this session's own heartbeat was overdue too, the others may
+   * have had the same outage, so they get until the next heartbeat.
    */
   #endSilentSessions(now: number, last: number): void {
     const { durable, sessionMs, onOthersExpired } = this.#options;

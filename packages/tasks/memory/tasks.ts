@@ -29,16 +29,15 @@ export interface MemoryTasksOptions {
   /** Wakeups between the clients that share `durable`, which has its own by default. */
   wakeup?: Wakeup;
   logger?: Logger;
-  /** A client without a heartbeat for this long is taken for dead, and its deliveries come again. Default 5 s. */
+  /** A client without a heartbeat for this long counts as dead, and its messages are redelivered. Default 5 s. */
   sessionMs?: number;
 }
 
 export interface MemoryTasks extends Tasks {
-  /** Ends this client without notice, as a broken connection does: its deliveries come again at once. */
+  /** Ends this client without notice, as a broken connection does: its messages are redelivered at once. */
   crash(): void;
   /**
-   * Makes the broker take this client for dead while it keeps running, so its deliveries are redelivered to any
-   * consumer.
+   * Makes the broker declare this client dead while it keeps running, so its messages are redelivered to any consumer.
    */
   expireSession(): void;
   /** Whether any handler is running. */
@@ -56,7 +55,7 @@ export const memoryTasksFeatures: TasksFeatures = {
 
 /**
  * Creates work queues in memory, as deterministic as their clock. Each operation is atomic; deliveries are timers of
- * the clock. A client whose clock stops is taken for dead by the others.
+ * the clock. The other clients declare a client dead if its clock stops.
  */
 export function memoryTasks(options: MemoryTasksOptions): MemoryTasks {
   const client = new MemoryTasksClient(options);

@@ -17,7 +17,7 @@ interface Options {
   sessionKeeper: SessionKeeper;
   fetchLoop: FetchLoop;
   topologies: TopologyCache;
-  /** A consumer that stops waits no longer than this for the server. */
+  /** The longest time that a stopping consumer waits for the server. */
   timeoutMs: number;
 }
 

@@ -1,9 +1,12 @@
 import { mapTransientErrors, sqlstate } from '@tradewind/chassis/postgres/errors.ts';
 import { tasksErrors } from '../port.ts';
 
-/** SQLSTATE that the functions of the first migration raise when others have ended the session. */
+/** The SQLSTATE that the queue's SQL functions raise if another process has ended this session as dead. */
 export const SESSION_OVER = 'TW001';
-/** SQLSTATE that a step raises when its messages were routed by an outdated topology. */
+/**
+ * The SQLSTATE that a fetch-loop statement raises if the messages that it publishes were routed by an outdated
+ * topology.
+ */
 export const TOPOLOGY_CHANGED = 'TW002';
 
 const toUnavailable = mapTransientErrors(tasksErrors, 'tasks-unavailable');

@@ -12,7 +12,7 @@ import type { TopologyCache } from './topology-cache.ts';
 
 const RECOVER = { name: 'tasks-recover', text: 'select tasks.recover($1, $2, $3) as stands' };
 
-/** The most settlements in one step of the fetch loop. */
+/** The most settlements (outcomes of deliveries) that one statement of the fetch loop writes. */
 const MAX_SETTLEMENTS = 1_000;
 /** After a step with fewer messages than this, the next waits a moment for more. */
 const LIGHT_STEP = 8;
@@ -20,7 +20,7 @@ const RETRY_AFTER_MS = 200;
 
 type PlannedFetch = QueueFetch & { consumed: ConsumedQueue };
 
-/** A publication that waits for the next step. */
+/** Messages that wait to be published by the fetch loop's next statement. */
 interface Handover {
   publication: Publication;
   resolve(waiting: Set<string> | undefined): void;
@@ -35,16 +35,19 @@ interface Options {
   topologies: TopologyCache;
   /** The polling interval of a queue when no wakeup arrives. */
   pollMs: number;
-  /** How long a step with few messages waits for more. */
+  /** After a statement with few messages, how long the next one waits for more. */
   lingerMs: number;
-  /** How long settlements wait for others, or for a step that fetches. No caller waits for them. */
+  /**
+   * How long the outcome of a delivery waits to be written together with others, or with a fetch. No caller waits for
+   * that.
+   */
   settleMs: number;
 }
 
 /**
- * Fetches and settles for all consumers of this process, one statement and one commit at a time. Each step settles what
- * consumers have finished since the last, and fetches as many messages as they have free slots. A step also publishes what this
- * process sends to its own consumers, so that they get it without another round trip.
+ * Fetches and settles messages for all consumers of this process, in steps of one statement and one commit. Each step
+ * writes the outcomes of finished deliveries, and fetches as many messages as the consumers have free slots. A step
+ * also publishes what this process sends to its own consumers, so that they get it without another round trip.
  */
 export class FetchLoop {
   readonly #options: Options;
@@ -99,8 +102,9 @@ export class FetchLoop {
   }
 
   /**
-   * Publishes with the next step, if `canHandOver` allows it.
-   * @returns the queues in which messages wait for a consumer, or undefined if nothing was stored and it must be routed again
+   * Publishes messages with the next step. Call it only if `canHandOver` allows it.
+   * @returns the queues in which messages wait for a consumer; undefined if nothing was stored, and the messages must
+   *   be routed again
    * @throws CodedError `tasks-unavailable`
    */
   handOver(publication: Publication): Promise<Set<string> | undefined> {
@@ -142,8 +146,8 @@ export class FetchLoop {
   }
 
   /**
-   * Returns the pause before the next step. A step costs much the same for one message as for fifty, so it waits if
-   * they come one by one.
+   * Returns the pause before the next step. A step costs much the same for one message as for fifty, so it waits for
+   * more while messages arrive one by one.
    */
   #pause(fetching: boolean): number {
     const { clock, lingerMs, settleMs } = this.#options;
@@ -255,8 +259,8 @@ export class FetchLoop {
   }
 
   /**
-   * Plans the fetches of the next step. The queues of a publication are fetched too, so that older messages and due
-   * retries come before the new ones.
+   * Plans the fetches of the next step. The queues that the step publishes to are fetched from too, so that older
+   * messages and due retries are delivered before the new ones.
    */
   async #planFetches(published: Set<string>): Promise<PlannedFetch[]> {
     const { topologies, clock } = this.#options;

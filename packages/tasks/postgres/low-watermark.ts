@@ -1,4 +1,4 @@
-/** A message whose publisher commits up to this much after it got its id is found by ordinary scans. */
+/** Ordinary scans find a message whose transaction commits at most this long after the message got its id. */
 const LATE_COMMIT_MS = 250;
 /** The interval of full scans, which find a message that was committed even later. */
 const FULL_SCAN_INTERVAL_MS = 1_000;
@@ -7,8 +7,8 @@ const FULL_SCAN_SPACING = 20;
 
 /**
  * The id up to which a queue has nothing left to fetch. Scans begin there, and so skip deleted rows, which stay in the
- * table until a vacuum, or for as long as a transaction anywhere in the database keeps them. Messages that are put back
- * lie in another table.
+ * table until a vacuum, or for as long as a transaction anywhere in the database keeps them. Requeued messages are not
+ * missed, since they are in another table, `tasks.waiting`.
  */
 export class LowWatermark {
   #passed = 0;

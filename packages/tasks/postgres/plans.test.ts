@@ -66,7 +66,7 @@ test('a step finds its rows by index, though its plans were made on empty tables
   await expect(rowsRead()).resolves.toBeLessThan(500);
 });
 
-/** Rows of the queue that were found by an index or read one after another, as far as is known. */
+/** Returns how many rows of the queue tables were read, by index or sequential scan, as PostgreSQL's statistics say. */
 async function rowsRead(): Promise<number> {
   const {
     rows: [found],

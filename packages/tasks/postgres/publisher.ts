@@ -56,7 +56,9 @@ export class PostgresTaskPublisher {
     });
   }
 
-  /** Sends at the end of this event loop turn, so that callers that one commit has released publish together again. */
+  /**
+   * Sends at the end of this event loop turn, so that callers that waited for the same commit share the next one too.
+   */
   #soon(): void {
     if (this.#busy || this.#calls.length === 0) return;
     this.#busy = true;
@@ -96,7 +98,10 @@ export class PostgresTaskPublisher {
     }
   }
 
-  /** @returns the queues in which messages wait for a consumer, or undefined if nothing was stored and it must be routed again */
+  /**
+   * @returns the queues in which messages wait for a consumer; undefined if nothing was stored, and the messages must
+   *   be routed again
+   */
   async #store(publication: Publication): Promise<Set<string> | undefined> {
     const { database, fetchLoop } = this.#options;
     if (fetchLoop.canHandOver(publication)) return fetchLoop.handOver(publication);

@@ -3,11 +3,11 @@ import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { TasksDatabase } from './database.ts';
 
 const BEGIN = { name: 'tasks-begin', text: 'insert into tasks.sessions default values returning id' };
-/** No retry waits longer, unless its queue's policy says so. */
+/** The longest delay of a retry, unless its queue's policy has a higher `maxDelayMs`. */
 const MAX_RETRY_WAIT_MS = 600_000;
 /**
- * The heartbeat statement. A heartbeat in the future, or a retry that is due later than any can be, was written by a
- * clock that ran ahead, and is reset to now.
+ * The heartbeat statement. It also repairs times written by a clock that ran ahead: a heartbeat in the future, and a
+ * retry that is due beyond the longest possible delay, are reset to now.
  */
 const BEAT = {
   name: 'tasks-beat',
@@ -39,7 +39,7 @@ interface Options {
   sessionMs: number;
   /** Called when a session has begun, first or as a replacement, to declare the temporary queues that go with it. */
   onBegin(session: ConsumerSession): Promise<void>;
-  /** Called with queues that have got messages back. */
+  /** Called with the queues into which the deliveries of an ended session were requeued. */
   onRelease(queues: string[]): void;
 }
 
@@ -114,8 +114,7 @@ export class SessionKeeper {
         sessionMs,
       ]);
       if (!row?.alive) await this.#replace(session);
-      // A session that was silent itself, as in an outage of the server, cannot judge others, and waits for their next
-      // beat.
+      // If this session's own heartbeat was overdue, as in a server outage, the others get until the next heartbeat.
       else if (row.punctual && row.silent)
         this.#release(await database.rows<{ queue: string }>(EXPIRE_SILENT, [sessionMs]));
       this.#failing = false;

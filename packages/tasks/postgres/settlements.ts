@@ -1,7 +1,7 @@
 import type { Settlement } from '../settlement.ts';
 import type { ClaimedDelivery } from './consumed-queue.ts';
 
-/** A settlement that is not in the database yet. `back` returns a delivery that was fetched but not begun. */
+/** A delivery's outcome that is not in the database yet. `back` requeues a delivery that no handler has started on. */
 export interface PendingSettlement {
   claimed: ClaimedDelivery;
   settlement: Settlement | { type: 'back' };

@@ -30,13 +30,13 @@ interface Step {
 }
 
 interface Row {
-  /** The index of the fetch, counted from 1. */
+  /** The index in `Step.fetches` of the fetch that claimed this row, counted from 1. */
   place: number;
   id: number;
   attempt: number;
   retries: number;
   redelivered: boolean;
-  /** Null for a message of the step's own publication. */
+  /** Null for a message that this same statement published, since the client has its content already. */
   task: Task | null;
 }
 
@@ -59,7 +59,7 @@ export async function runStep(database: Queryable, step: Step): Promise<ClaimedD
   ]);
   rows.sort((a, b) => a.id - b.id);
   return fetches.map(({ name, queue }, at) => {
-    // The session has claimed the first of the copies for the queue, and their ids rise in the order of publishing.
+    // Rows without a `task` are the first of the messages that this step published to the queue, in the same order.
     const copies = publication?.copies.filter(({ id }) => id === queue.id) ?? [];
     return rows
       .filter(({ place }) => place === at + 1)

@@ -23,13 +23,13 @@ export interface PostgresTasksOptions {
   /** Wakeups within this process, on `queue:NAME`. */
   wakeup: Wakeup;
   logger?: Logger;
-  /** A process that is silent for this long is taken for dead, and its deliveries come again. Default 5 s. */
+  /** A process without a heartbeat for this long counts as dead, and its messages are redelivered. Default 5 s. */
   sessionMs?: number;
   /** The polling interval of a queue when no wakeup arrives. Default 250 ms. */
   pollMs?: number;
-  /** How long messages that come one by one wait for others. Default 2 ms. */
+  /** Under light load, how long a fetch waits for more messages to arrive. Default 2 ms. */
   lingerMs?: number;
-  /** How long settlements wait for others, or for a fetch. Default 25 ms. */
+  /** How long the outcome of a delivery waits to be written together with others, or with a fetch. Default 25 ms. */
   settleMs?: number;
   /** Whether to exchange wakeups with other processes, over one more connection. Default true. */
   notify?: boolean;

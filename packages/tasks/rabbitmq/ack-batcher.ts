@@ -1,14 +1,14 @@
 import type { Channel, ConsumeMessage } from 'amqplib';
 
 /**
- * Settles the deliveries of one channel. Acknowledgements of one event loop turn go in one frame, where all deliveries
- * before them are settled too: a quorum queue writes each frame to its log.
+ * Settles the deliveries of one channel. Acknowledgements of one event loop turn are sent as one multiple-ack, as far
+ * as no earlier delivery is outstanding. That saves writes, since a quorum queue logs each ack frame.
  */
 export class AckBatcher {
   readonly #channel: Pick<Channel, 'ack' | 'nack'>;
   /** All deliveries up to this tag are settled. */
   #through = 0;
-  /** The deliveries beyond that tag that are settled, and those that are about to be. */
+  /** The tags above `#through` whose deliveries were settled singly, out of order. */
   readonly #settled = new Set<number>();
   readonly #pending = new Map<number, ConsumeMessage>();
   #isOpen = true;

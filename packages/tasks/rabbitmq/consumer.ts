@@ -51,8 +51,8 @@ interface ChannelDelivery extends InFlightDelivery {
 /** The largest prefetch count that AMQP can express. */
 const MAX_PREFETCH = 65_535;
 /**
- * How long to wait after the server cancels a consumer. It does so before it has deleted the queue, without a reason,
- * and a client that asks for the queue meanwhile loses its connection (541).
+ * How long to wait after the server cancels a consumer. When a queue is deleted, the server first cancels its consumers
+ * without giving a reason, and a client that asks for the queue before it is gone loses its connection (error 541).
  */
 const QUEUE_DELETION_MS = 500;
 
@@ -63,7 +63,7 @@ export class QueueConsumer {
   readonly #worker: DeliveryWorker<ChannelDelivery>;
   readonly #moving = new Set<Promise<void>>();
   readonly #leaving = new AbortController();
-  /** New deliveries that wait because their slots are still taken by deliveries of a lost channel. */
+  /** New deliveries that wait for a slot, because handlers are still running for deliveries of a lost channel. */
   #waiting: ChannelDelivery[] = [];
   #current: ConsumerChannel | undefined;
   #stopping: Promise<void> | undefined;
@@ -268,8 +268,8 @@ export class QueueConsumer {
   }
 
   /**
-   * Copies a message to its retry or dead-letter queue, retrying for as long as this consumer holds the original, which
-   * stays until the copy is safe.
+   * Copies a message to its retry or dead-letter queue, and retries for as long as this consumer holds the original.
+   * The original is acknowledged only once the copy is stored.
    */
   async #move(item: ChannelDelivery, settlement: Exclude<Settlement, { type: 'done' }>): Promise<void> {
     const { mover, clock, random, logger } = this.#options;

@@ -36,15 +36,15 @@ const MAX_TRIES = 20;
 const NEXT_TRY_MS = 25;
 
 /**
- * Reads dead letters by taking them and giving them back. Callers take turns, since the messages are invisible
- * meanwhile. This needs only the right to read, whereas for a passive declaration some servers want the right to create
- * and delete the queue.
+ * Reads dead letters by fetching them unacknowledged, and then letting the server requeue them. Callers take turns,
+ * since the messages are invisible meanwhile. This needs only the right to read, whereas for a passive declaration some
+ * servers want the right to create and delete the queue.
  */
 export class DeadLetterQueues {
   readonly #options: Options;
   /**
-   * The number of dead letters that each queue should have. The server returns them in order shortly after the channel
-   * closes; a nack would reverse it.
+   * The number of dead letters that each queue should have once the last read's messages are requeued. The server
+   * requeues them in order shortly after the channel closes; a nack would reverse their order.
    */
   readonly #expected = new Map<string, number>();
   #last: Promise<unknown> = Promise.resolve();
@@ -106,8 +106,9 @@ export class DeadLetterQueues {
   }
 
   /**
-   * Begins reading a queue's dead letters. It waits for those still being returned from an earlier read, unless another
-   * client seems to have taken them. Any that it took too early go back after them, and stay in that order.
+   * Begins reading a queue's dead letters. It tries a few times until those of an earlier read are requeued, and then
+   * assumes that another client has taken them. A message that was fetched too early is requeued after those, and keeps
+   * that place.
    */
   async #begin(queue: string): Promise<Browse> {
     for (let tries = 1; ; tries += 1) {

@@ -45,15 +45,15 @@ function serverMessage(message: string): string {
   return /with message "(?:[A-Z_]+ - )?(.*)"$/s.exec(message)?.[1] ?? message;
 }
 
-/** An argument in which what exists differs from what was declared. */
+/** An argument whose value on an existing queue or exchange differs from the declared one. */
 export interface Inequivalence {
   argument: string;
   current: string;
 }
 
 /**
- * Parses which argument differs from a refused declaration. The server cuts off long refusals, perhaps before its own
- * value.
+ * Parses the server's refusal of a declaration for the argument that differs. The server truncates long refusals, so
+ * the existing value may be missing.
  */
 export function inequivalenceOf(error: unknown): Inequivalence | undefined {
   const { code, message } = refusalOf(error);

@@ -2,16 +2,16 @@ import type { Options } from 'amqplib';
 import type { RetryPolicy } from '../port.ts';
 
 /**
- * The names of the server's objects for a queue Q: Q itself, Q.dead, a Q.retry.N for each length of delay that its
- * policy has or that was ever needed, and the exchange Q.moves, by which messages go from one to another. All names
- * begin with the queue's, so that one permission covers them all.
+ * The names of the server's objects for a queue Q: Q itself, Q.dead, a Q.retry.N for each bucket N of retry delays, and
+ * the exchange Q.moves, which routes messages between these queues. All names begin with Q, so that one permission
+ * covers them all.
  */
 export const deadQueue = (queue: string): string => `${queue}.dead`;
 export const movesExchange = (queue: string): string => `${queue}.moves`;
 
 /**
- * Routing keys of Q.moves. The encoded retry policy is one too: messages that the server dead-letters go by it to
- * Q.dead.
+ * The routing keys of the exchange Q.moves: `due` leads to Q, `dead` to Q.dead, and a number N to Q.retry.N. Messages
+ * that the server itself dead-letters reach Q.dead by one more key, the encoded retry policy.
  */
 export type MoveKey = 'due' | 'dead' | `${number}`;
 
@@ -19,8 +19,8 @@ const SMALLEST_BUCKET = 128;
 const LARGEST_BUCKET = 2 ** 31;
 
 /**
- * Returns the retry queue for a delay, named by the next power of two. Only the first message of a queue can expire, so
- * a message may wait for those ahead of it: for twice its delay at most, or for the smallest bucket's.
+ * Returns the bucket that names the retry queue for a delay: the next power of two, in ms. Only the first message of a
+ * queue can expire, so a message may wait for those ahead of it: at most twice its own delay, or `SMALLEST_BUCKET` ms.
  */
 export function bucketForDelay(delayMs: number): number {
   let bucket = SMALLEST_BUCKET;
@@ -47,7 +47,10 @@ export function ownerOfRetryQueue(name: string): string | undefined {
   return /^(.+)\.retry\.\d+$/.exec(name)?.[1];
 }
 
-/** Returns where to publish a message that moves. A temporary queue has no exchange of its own. */
+/**
+ * Returns where to publish a message to move it between a queue and its retry or dead-letter queues. A temporary queue
+ * has no exchange of its own.
+ */
 export function moveTarget(queue: string, key: MoveKey, temporary: boolean): { exchange: string; routingKey: string } {
   if (!temporary) return { exchange: movesExchange(queue), routingKey: key };
   if (key === 'due') return { exchange: '', routingKey: queue };
@@ -81,9 +84,9 @@ export function decodeRetryPolicy(code: string): RetryPolicy | undefined {
 export const exchangeOptions = { durable: true, autoDelete: false, internal: false } satisfies Options.AssertExchange;
 
 /**
- * How often a message may come back unsettled before it counts as one that kills its consumers. Up to 4.2 the server
- * enforces this. Since 4.3 it leaves out timeouts and returned deliveries, so the consumer checks the total, which that
- * server sends along.
+ * How often a message may be redelivered unsettled before it is dead-lettered as one that crashes its consumers. Up to
+ * RabbitMQ 4.2 the server enforces this. Since 4.3 the server's count leaves out timeouts and requeued deliveries, so
+ * the consumer checks the total in the header `x-acquired-count`.
  */
 export const DELIVERY_LIMIT = 50;
 

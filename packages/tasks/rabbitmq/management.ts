@@ -48,8 +48,8 @@ export class ManagementApi {
    * @throws CodedError `tasks-unavailable` · `tasks-credentials-refused` · `tasks-forbidden`
    */
   async listQueues(): Promise<ListedQueue[]> {
-    // Both lists avoid the statistics, which a server may not collect. Totals come only from queues that have a leader,
-    // so the other list names them all.
+    // Neither request needs the statistics, which a server may not collect. The list with totals omits queues without a
+    // leader, so a second list supplies all names.
     const [all, counted] = await Promise.all([
       this.#list('disable_stats=true'),
       this.#list('disable_stats=true&enable_queue_totals=true'),
@@ -75,8 +75,8 @@ export class ManagementApi {
   }
 
   /**
-   * Returns how many messages consumers have handled since the server began to count. They report it every 5 s, unless
-   * the server is set otherwise; one that keeps no statistics says 0.
+   * Returns how many messages a queue's consumers have handled since the server began to count. By default the figure
+   * is updated every 5 s. It is 0 on a server that keeps no statistics.
    * @throws CodedError as `countMessages`
    */
   async countHandled(queue: string): Promise<number> {

@@ -3,12 +3,12 @@ import { CONTENT_TYPE, type Envelope } from '@tradewind/messages/envelope.ts';
 import { encodeTask } from '../message.ts';
 import { MAX_TASK_BYTES, type DeadLetter, type Delivery, type Task } from '../port.ts';
 
-/** The headers of a moved message: where it was first published, and what has happened to it since. */
+/** The headers of a message that was moved to a retry or dead-letter queue: its original address, and its history. */
 interface Headers {
   exchange?: string;
   'routing-key'?: string;
   attempt?: number;
-  /** The number of retries, including the uncounted ones. */
+  /** The number of retries, including those that used up no attempt. */
   retries?: number;
   redelivered?: boolean;
   /** Why the message was moved the last time, and the first time. */
@@ -124,7 +124,7 @@ export function deadLetterId(message: Message): string {
   return headersOf(message).letter ?? String(message.properties.messageId);
 }
 
-/** Headers of a dead letter that is put back: its attempts are counted from the start. */
+/** Returns the headers for a dead letter that is redriven: its attempts are counted from the start. */
 export function redriveHeaders(message: Message): Headers {
   const { exchange, routingKey } = originalAddress(message, headersOf(message));
   return { exchange, 'routing-key': routingKey };

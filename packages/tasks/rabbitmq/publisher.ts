@@ -11,8 +11,8 @@ interface Options {
   /** The sender for exchanges that have accepted a message of this client. */
   sender: ConfirmedSender;
   /**
-   * The sender for other exchanges, one call at a time: when the server refuses a message, it closes the channel with
-   * all messages in flight.
+   * The sender for exchanges that have not accepted a message yet. It sends one call at a time, since a refusal closes
+   * the channel, and fails all messages in flight.
    */
   serialSender: ConfirmedSender;
   topologies: TopologyClient;

@@ -17,9 +17,10 @@ interface Options {
 type Count = number | null | undefined;
 
 /**
- * Counts queues that this client declared or consumes by a passive declaration, which some servers allow only to users
- * who may create and delete the queue. Other queues, and unsettled deliveries, are known to the management API only.
- * Without it this counts the client's own queues and deliveries, and a queue without a leader seems empty.
+ * Returns the depth of each queue. Queues that this client declared or consumes are counted by a passive declaration,
+ * which some servers allow only to users who may create and delete the queue. Other queues, and other clients'
+ * unsettled deliveries, need the management API. Without that API they are left out, and a queue without a leader seems
+ * empty.
  */
 export async function readQueueDepths({
   topologies,

@@ -58,7 +58,7 @@ export class ConfirmedSender {
       let failure: unknown;
       const cancel = this.#options.clock.after(this.#options.timeoutMs, () => {
         this.#abandon(channel);
-        // The messages are forgotten, so that if the caller resends them, the server's returns match the new ones.
+        // The timed-out messages are forgotten, so that after a resend a `basic.return` is matched to the new copy.
         for (const each of sent) this.#mandatory.delete(each);
         reject(this.#timeoutError());
       });

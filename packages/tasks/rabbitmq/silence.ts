@@ -5,9 +5,9 @@ const CHECKS_PER_TIMEOUT = 4;
 const MAX_SILENT_CHECKS = 6;
 
 /**
- * Ends a connection over which nothing has come for one and a half heartbeat timeouts; within one, a server sends
- * something. The driver itself waits for two to three. This counts checks, not time: a process that was busy first
- * reads what has come meanwhile.
+ * Closes a connection that has received nothing for one and a half heartbeat timeouts. A live server sends something
+ * within one, and the driver itself would wait for two to three. Checks are counted instead of time, so that a process
+ * that was busy first reads what has arrived meanwhile.
  */
 export function endWhenSilent(socket: Socket, clock: Clock, heartbeatS: number): void {
   let [received, silentChecks] = [socket.bytesRead, 0];

@@ -33,9 +33,8 @@ export interface RabbitTasksOptions {
   random: Random;
   logger?: Logger;
   /**
-   * The heartbeat timeout, in seconds. The server takes a silent process for dead after two to three of it; a silent
-   * server is left after one and a half. Below 5, servers and processes that are only busy are taken for dead. Default
-   * 5.
+   * The heartbeat timeout, in seconds. The server drops a silent client after two to three timeouts, and the client a
+   * silent server after one and a half. Below 5, servers and processes that are merely busy get dropped too. Default 5.
    */
   heartbeatS?: number;
   /**

@@ -29,7 +29,10 @@ export interface QueueSettings {
 }
 
 const POLICY_ARGUMENT = 'x-dead-letter-routing-key';
-/** A pseudo-argument for the owner of an exclusive queue, whose difference servers report by another error. */
+/**
+ * The argument name that is reported when an exclusive queue belongs to another connection. It is no real argument:
+ * servers report that case by a separate error.
+ */
 const OWNER = 'owner';
 
 /** Declares topologies, and remembers what this client declared or asked for. */

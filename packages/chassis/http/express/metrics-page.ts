@@ -13,7 +13,7 @@ export async function describeMetrics(
   if (!accept?.includes(OPEN_METRICS)) return { contentType: metrics.contentType, body: await metrics.metrics() };
   const page = new Registry<OpenMetricsContentType>();
   page.setContentType(Registry.OPENMETRICS_CONTENT_TYPE);
-  // A registry renames its counters for OpenMetrics, so it gets stand-ins instead of the real metrics.
+  // An OpenMetrics registry renames its counters, so it gets derived objects, and the real metrics stay unchanged.
   for (const metric of metrics.getMetricsAsArray()) page.registerMetric(Object.create(metric) as Metric);
   return { contentType: page.contentType, body: await page.metrics() };
 }

@@ -18,7 +18,7 @@ export function recordPaths(app: Express): MountedPaths {
   const recorder = new Proxy(app, {
     get(target, name): unknown {
       const member: unknown = Reflect.get(target, name);
-      // Routes that are added to the app's router cannot be seen from here.
+      // Routes that are added through `app.router` cannot be recorded, so any path may match from then on.
       if (name === 'router') patterns.push(ANY_PATH);
       if (!MOUNTING.has(name) || typeof member !== 'function') return member;
       return (...args: unknown[]): unknown => {
@@ -33,8 +33,8 @@ export function recordPaths(app: Express): MountedPaths {
 }
 
 /**
- * Creates a pattern that matches at least what Express matches with this path: in any case of letters, with or without
- * a slash at the end, and whatever follows the first parameter, wildcard, group or escape.
+ * Creates a pattern that matches at least the requests that Express matches with this path. It ignores case and a
+ * trailing slash, and accepts anything from the path's first parameter, wildcard, group or escape on.
  */
 function toPattern(path: unknown, isPrefix: boolean): RegExp {
   if (path instanceof RegExp) return path;

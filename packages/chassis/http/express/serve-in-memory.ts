@@ -90,7 +90,7 @@ async function readResponse(response: IncomingMessage): Promise<RawResponse> {
     if (size > MAX_RESPONSE_BYTES) throw new Error(`a router's response is larger than ${MAX_RESPONSE_BYTES} bytes`);
     pieces.push(piece);
   }
-  // Only `set-cookie` is a list, and no cookie would come back through the gateway.
+  // Headers with a list of values are dropped. That is only `set-cookie`, which the gateway would not pass on anyway.
   const headers = Object.entries(endToEndHeaders(response.headers)).filter(
     (header): header is [string, string] => typeof header[1] === 'string',
   );

@@ -14,7 +14,7 @@ export interface ExchangeOptions {
   closing(): boolean;
   /** Whether the handler gets a LightSignal in the place of a signal of Node's. */
   lightSignals?: boolean | undefined;
-  /** If given, the handler is called only when this function's promise resolves. */
+  /** If given, each request waits for this before its handler is called, to batch the work: see `createEndOfTurn`. */
   endOfTurn?: () => Promise<void>;
 }
 

@@ -77,7 +77,10 @@ export function createUndiciHttpClient({
   };
 }
 
-/** Listens to the sockets themselves: undici's event `disconnect` comes only after the requests of that turn have been sent. */
+/**
+ * Creates a connector that reports a hang-up as soon as the socket fails. undici's own `disconnect` event comes too
+ * late: after the requests of that event loop turn have been sent.
+ */
 function createWatchingConnector(timeout: number, onHangUp: (origin: string) => void): buildConnector.connector {
   const connect = buildConnector({ timeout });
   return (options, connected) =>

@@ -25,7 +25,9 @@ export class HttpExchange implements Dispatcher.DispatchHandler {
   #resolve!: (response: HttpResponse) => void;
   #reject!: (error: Error) => void;
 
-  /** @param endOfTurn a whole answer is handed over when its promise resolves. A failure is reported at once. */
+  /**
+   * @param endOfTurn awaited before a complete response is delivered, to batch the work. Failures do not wait for it.
+   */
   constructor(request: HttpRequest, onSettled: () => void, endOfTurn = () => Promise.resolve()) {
     this.#endOfTurn = endOfTurn;
     this.#request = request;

@@ -34,7 +34,10 @@ export function folderKeyStore(url: URL): KeyStore {
     });
     return found;
   };
-  /** Reads a person's erasure, and destroys a key that a crash has left beside it, or a copy of an older folder. */
+  /**
+   * Reads a person's erasure. If there is one, it destroys any key left over from a crash or from a restored older
+   * folder.
+   */
   const readErasure = async (name: string) => {
     const found = (await erased.read(name)).slice(0, 1);
     if (found.length > 0) await keys.destroy(name);
