@@ -36,8 +36,8 @@ export interface AttemptsOptions {
 }
 
 /**
- * The pause before retrying when there is no other endpoint. Connections still go to a replaced pod for a moment after
- * it has gone.
+ * The pause before a retry when there is no other endpoint. It is needed because connections are still routed to a
+ * replaced pod for a moment after the pod has gone.
  */
 const PAUSE_MS = 100;
 
@@ -106,8 +106,9 @@ export class Attempts {
   }
 
   /**
-   * Sends an attempt, and abandons it if the endpoint gets stuck. Leaving a hung endpoint is free, since it does no
-   * work and so no load is added. A failing one may just be slow like all the others, so leaving it costs a retry.
+   * Sends an attempt, and abandons it if the endpoint gets stuck. Abandoning a hung endpoint costs no retry budget:
+   * that endpoint does no work, so no load is added. A failing endpoint may just be slow like all the others, so
+   * abandoning it costs one retry.
    */
   #sendUnlessStuck(attempt: Attempt, call: Call): Promise<Attempted> {
     return new Promise((resolve, reject) => {
@@ -158,8 +159,8 @@ export class Attempts {
   }
 
   /**
-   * Records a response. A good one proves that earlier errors were the fault of their endpoints, and not of the
-   * request.
+   * Records a response. A response without an error proves that this request's earlier server errors were the fault of
+   * the endpoints that gave them, and not of the request.
    */
   #count(attempt: Attempt, response: HttpResponse): void {
     const end = isServerError(response) ? 'server-error' : isRefusal(response) ? 'refused' : 'answered';

@@ -17,11 +17,11 @@ import { FEW_WAITING, LivelyTime, seemsHung } from './silence.ts';
 import type { Candidate, Strategy } from './strategies/strategy.ts';
 
 /**
- * A timeout counts against an endpoint only if it had at least this long. With less, the caller's deadline was too
- * short.
+ * A timeout counts against an endpoint only if the endpoint had at least this long to answer. A quicker timeout means
+ * that the caller's deadline was too short.
  */
 const FAIR_MS = 200;
-/** This many answers without an error end the probation of a former outlier. */
+/** An endpoint that was ejected for its error rate is on probation until it has given this many error-free answers. */
 const PROBATION = 20;
 const SIGNS_OF_LIFE = new Set<HealthEvent>(['answered', 'probe-passed', 'draining']);
 
@@ -89,7 +89,7 @@ export class Balancer {
 
   /**
    * Chooses the endpoint for an attempt.
-   * @param key the client, for a strategy that keeps each at its endpoint.
+   * @param key identifies the client, for a strategy that always sends a client to the same endpoint.
    * @param tried origins that had this request already: they get it again only if there is no other.
    */
   choose(key: string, tried: ReadonlySet<string> = nobody): Attempt | undefined {
@@ -126,11 +126,11 @@ export class Balancer {
     this.#options.onChange?.(endpoint);
     // A replica that returns is measured anew: the latency of its outage would keep requests away from it for minutes.
     if (endpoint.health.status === 'active') endpoint.latency = unknownLatency;
-    // An outlier still answers, so the requests in flight stay with it.
+    // An endpoint that is ejected for its error rate still answers, so its requests in flight are not moved.
     else if (event !== 'outlier') tellWaiting(endpoint, event === 'unreachable' ? 'idle' : 'failing');
   }
 
-  /** Notes that an endpoint answered a request with a server error, and that another one answered it without. */
+  /** Counts a server error against an endpoint, because another endpoint answered the same request without an error. */
   blame(origin: string): void {
     const endpoint = this.#endpoints.get(origin);
     const peers = this.#all.filter((each) => each !== endpoint && isActive(each));
@@ -157,9 +157,9 @@ export class Balancer {
   }
 
   /**
-   * Notes that an endpoint has closed a connection without notice, which is the first sign of a process that dies. It
-   * gets no requests until it answers a probe, unless it is the last of its tier. Answers to requests prove nothing: it
-   * may have sent them before.
+   * Notes that an endpoint has closed a connection without notice, which is the first sign of a dying process. The
+   * endpoint gets no requests until it answers a probe, unless it is the last active one of its tier. Answers to
+   * requests prove nothing, since they may have been sent before the connection closed.
    */
   observeHangUp(origin: string): void {
     const endpoint = this.#endpoints.get(origin);
@@ -213,7 +213,7 @@ export class Balancer {
     return this.#endpoints.get(this.#options.strategy(candidates, key, tried.size > 0).id);
   }
 
-  /** Records a sign of life from an endpoint, which also reveals the others that stayed silent meanwhile. */
+  /** Records that an endpoint has answered, and marks other endpoints as silent if they seem to hang meanwhile. */
   #hear(endpoint: KnownEndpoint, sign: HealthEvent, now: number): void {
     if (sign !== 'answered') endpoint.hungUp = false;
     this.#lively.beat(now);

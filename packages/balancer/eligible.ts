@@ -11,11 +11,11 @@ export interface Replica {
 
 export interface EligibilityPolicy {
   /**
-   * If a smaller share of a tier is active, its ejected replicas are used too, since too few would be overloaded one by
-   * one.
+   * If less than this share of a tier's replicas is active, the tier's ejected replicas get requests too. Otherwise the
+   * few active ones would be overloaded one after another.
    */
   minActiveShare: number;
-  /** How long a replica of an earlier tier must be back before it takes over again, in ms. */
+  /** How long a recovered replica must stay healthy before it takes the traffic back from the standbys, in ms. */
   failbackMs: number;
 }
 

@@ -37,8 +37,8 @@ export interface EndpointStatus extends Required<Endpoint> {
 export type Stuck = 'idle' | 'failing';
 
 /**
- * A request that waits at an endpoint. Waiters are kept in an array: the tables that a Set outgrows keep their entries,
- * and with them whole requests, alive until a full garbage collection.
+ * A request that waits at an endpoint. Waiters are kept in an array, not in a Set: the hash tables that a growing Set
+ * discards would keep whole requests in memory until a full garbage collection.
  */
 export interface Waiter {
   tell(how: Stuck): void;
@@ -48,7 +48,8 @@ export interface Waiter {
 
 export interface KnownEndpoint extends EndpointStatus {
   /**
-   * The endpoint's last sign of life on the `LivelyTime` clock, or the last request that came while hardly any waited.
+   * The start of the endpoint's current silence, on the `LivelyTime` clock: its last answer, or the last request that
+   * was sent to it while fewer than `FEW_WAITING` were in flight.
    */
   heardAt: number;
   /** The endpoint's last sign of life, by `Clock.elapsed`. */
@@ -59,7 +60,10 @@ export interface KnownEndpoint extends EndpointStatus {
   hungUp: boolean;
   tally: Tally;
   suspicion: Suspicion | undefined;
-  /** The error-free answers that a former outlier must still give. Until then, one error of its own ejects it again. */
+  /**
+   * How many error-free answers the endpoint must still give after an ejection for its error rate. Until then, a single
+   * error that another endpoint does not repeat ejects it again.
+   */
   probation: number;
 }
 
@@ -84,7 +88,7 @@ export function newEndpoint({ origin, weight = 1, tier = 0 }: Endpoint): KnownEn
   };
 }
 
-/** From this share of its limit on, a replica gets fewer and fewer requests. */
+/** Once a replica reports this share of its concurrency limit in use, it gets fewer and fewer requests. */
 const BUSY = 0.7;
 const MIN_ROOM = 0.05;
 

@@ -2,7 +2,7 @@
 export type Health =
   | {
       status: 'active';
-      /** When the replica came back; -Infinity if it was never ejected. */
+      /** When the replica's last ejection ended; -Infinity if it was never ejected. */
       since: number;
       /** The numbers of consecutive failed requests and failed probes. */
       failures: number;
@@ -105,8 +105,8 @@ function eject({ draining, ejections }: Active, cause: EjectionCause, now: numbe
 }
 
 /**
- * Handles an event of an ejected replica. It returns after successful probes, but not before its time is over: one that
- * passes probes and fails requests must not flap.
+ * Applies an event to an ejected replica. The replica returns after successful probes, but not before its ejection time
+ * is over: one that passes probes and fails requests must not flap.
  */
 function whileEjected(health: Ejected, event: HealthEvent, now: number, policy: HealthPolicy): Health {
   const passed = event === 'answered' || event === 'probe-passed';

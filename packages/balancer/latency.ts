@@ -27,7 +27,7 @@ export function observeLatency({ log, answers }: Latency, ms: number, now: numbe
   return { log: log + (Math.log(ms + 1) - log) * share, answers: answers + 1, at: now };
 }
 
-/** Records a request that was abandoned after `ms`. It counts only for a replica that usually answers by then. */
+/** Records a request that was abandoned after `ms`. It counts only if `ms` exceeds the replica's usual latency. */
 export function observeAtLeast(latency: Latency, ms: number, now: number): Latency {
   return Math.log(ms + 1) > latency.log ? observeLatency(latency, ms, now) : latency;
 }
@@ -37,7 +37,7 @@ export function latencyMs({ log, answers }: Latency): number | undefined {
   return answers < FEW ? undefined : Math.exp(log) - 1;
 }
 
-/** Returns the share of its weight that each replica gets: 1 unless it is far slower than the better half. */
+/** Returns a factor for each replica's weight: 1, unless the replica is far slower than the median replica. */
 export function speeds(latencies: readonly Latency[], now: number): number[] {
   if (areAlike(latencies)) return latencies.map(() => 1);
   const known = latencies.filter(({ answers }) => answers >= FEW).sort((one, other) => one.log - other.log);

@@ -11,7 +11,7 @@ export interface Tally {
  */
 export interface Suspicion {
   ownErrors: number;
-  /** The tally of each replica, by origin, at the first of these errors. Only later answers are compared. */
+  /** The tally of each replica, by origin, when the first of `ownErrors` occurred. Only later answers are compared. */
   since: ReadonlyMap<string, Tally>;
 }
 
@@ -29,7 +29,7 @@ const SIGNIFICANT = 36;
 
 export const noAnswers: Tally = { answers: 0, errors: 0 };
 
-/** Adds an own error to the evidence against `suspect`. */
+/** Adds an error to the evidence against `suspect`: one on a request that another replica then answered. */
 export function addOwnError(suspicion: Suspicion | undefined, suspect: Counted, all: readonly Counted[]): Suspicion {
   if (suspicion && evidence(suspicion, suspect).answers < WINDOW)
     return { ...suspicion, ownErrors: suspicion.ownErrors + 1 };
@@ -46,8 +46,8 @@ export function isOutlier(suspicion: Suspicion, suspect: Counted, peers: readonl
 }
 
 /**
- * Returns the suspect's successes and own errors. Its other errors are left out: their requests may still be under way
- * elsewhere.
+ * Tallies the suspect's successes and the errors that are proven to be its own. Its other errors are left out, since
+ * their requests may still be in flight at another replica.
  */
 function evidence(suspicion: Suspicion, suspect: Counted): Tally {
   const { answers, errors } = tallySince(suspicion, suspect);

@@ -55,7 +55,7 @@ export class Prober implements Stoppable {
   }
 
   /**
-   * Probes an endpoint. After a failed probe the next follows at once, so the endpoint is soon either confirmed or
+   * Probes an endpoint. A failed probe is repeated at once, so that the endpoint is soon either found healthy or
    * ejected.
    */
   ask(origin: string): void {

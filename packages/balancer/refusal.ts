@@ -2,12 +2,15 @@ import type { HttpResponse } from '@tradewind/chassis/http/client.ts';
 import { generalProblems } from '@tradewind/chassis/http/problem.ts';
 
 const REFUSALS = [429, 502, 503, 504];
-/** All replicas give these problems alike, and an open breaker would hide their cause from the client. */
+/**
+ * Problem codes that do not count as refusals. All replicas of a service give them alike, and an open circuit breaker
+ * would hide their cause from the client.
+ */
 const OF_ALL_REPLICAS = ['store-behind-log', 'log-behind-store'];
 
 /**
- * Whether a replica refused the request for now, so that another one may take it. A problem of the service's own, such
- * as `read-model-behind`, says nothing about its replica.
+ * Whether a replica refused the request for now, so that another replica may take it. A problem code that the service
+ * itself defines, such as `read-model-behind`, is no refusal: it says nothing about the replica.
  */
 export function isRefusal(response: HttpResponse): boolean {
   if (!REFUSALS.includes(response.status)) return false;
@@ -25,7 +28,10 @@ export function isInternalError({ status }: HttpResponse): boolean {
   return status >= 500 && !REFUSALS.includes(status);
 }
 
-/** Whether an answer may show a broken replica. One that sheds load is not broken, and its ejection would overload the others. */
+/**
+ * Whether a response suggests a broken replica. A replica that sheds load is not broken, and ejecting it would overload
+ * the others.
+ */
 export function isServerError(response: HttpResponse): boolean {
   return isInternalError(response) || (isFailure(response) && problemCode(response) !== 'overloaded');
 }

@@ -128,7 +128,7 @@ export class ServiceCalls {
    */
   async send(request: HttpRequest): Promise<HttpResponse> {
     try {
-      // The signals of the attempts are of the same kind as that of the call.
+      // If the call's signal is a LightSignal, the signals that its attempts derive from it are too.
       const { deadline, signal = this.#lightSignals ? new LightSignal() : undefined, priority } = request;
       return await this.#admission.run((call) => this.#attempt(request, call), { deadline, signal, priority });
     } catch (error) {

@@ -136,7 +136,7 @@ class Peer {
   }
 
   send(request: HttpRequest): Promise<HttpResponse> {
-    // The breaker does not count these calls, so the first replica that is found gets requests at once.
+    // This rejection bypasses the breaker, which stays closed, so the first replica found gets requests at once.
     if (this.#endpoints.length === 0) return Promise.reject(noReplica(request.service));
     this.#prober?.noteCall(request.path);
     return this.#calls.send(request);

@@ -3,7 +3,7 @@ export const FEW_WAITING = 3;
 const SILENT_MS = 200;
 /** A replica counts as silent after this many times its usual latency. */
 const FAR_LONGER = 5;
-/** The most time that the interval between two signs of life counts for. */
+/** The most that `LivelyTime` advances between two answers, however much real time has passed. */
 const BEAT_MS = 25;
 
 /**
@@ -25,7 +25,10 @@ export class LivelyTime {
   }
 }
 
-/** Whether a replica hangs, as far as its requests tell: `silentMs` of lively time went by without an answer. */
+/**
+ * Whether a replica seems to hang: several requests wait, and it has answered none for too long.
+ * @param silentMs the time since its last answer, on the `LivelyTime` clock.
+ */
 export function seemsHung(
   silentMs: number,
   { inFlight, usualMs = 0 }: { inFlight: number; usualMs: number | undefined },

@@ -83,8 +83,8 @@ export function taskTopologyOf({ needs }: DeclaredService): Topology {
 }
 
 /**
- * Returns the durable queues of a service: one for each command on the exchange of commands, and those that its parts
- * name.
+ * Returns the durable queues of a service: one for each command that it gets through the shared command exchange, and
+ * those that its parts declare in `queues`.
  */
 export function queuesOf({ handles, queues }: ServiceNeeds): ServiceNeeds['queues'] {
   const own = handles

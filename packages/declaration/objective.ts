@@ -1,4 +1,4 @@
-/** A service level objective over 30 days. The chart gets recording rules, alerts and values for it. */
+/** A service level objective over 30 days. The Helm chart gets Prometheus recording rules, alerts and values for it. */
 export interface Objective {
   /** The value of the label `objective`, in lower-case words with hyphens. */
   name: string;

@@ -31,8 +31,8 @@ export interface Needs {
   /** Commands that the part consumes. The runtime declares their queues, unless they have an exchange of their own. */
   handles?: readonly CommandType[];
   /**
-   * Durable queues for commands that have an exchange of their own, each bound to it by its patterns. The runtime declares
-   * and measures them. A name starts with that of the service and a dot.
+   * Durable queues for commands that have an exchange of their own. Each queue is bound to its command's exchange by
+   * `patterns`, and its name starts with `SERVICE.`. The runtime declares the queues, and reports metrics for them.
    */
   queues?: readonly { name: string; command: CommandType; patterns: readonly string[] }[];
   sends?: readonly CommandType[];
@@ -48,7 +48,7 @@ export interface Needs {
   groups?: readonly { name: string; parks?: boolean }[];
   /** Set if the part uses no personal field of the events that it reads, so that its service needs no keys for them. */
   leavesSealed?: boolean;
-  /** The input of a saga, which the events of the part's streams embed. Its personal fields are sealed there. */
+  /** The type of a saga's input. Events in the part's streams embed the input, with its personal fields encrypted. */
   input?: EventType;
   /** The personal fields of the rows that the part keeps. */
   personalRows?: readonly PersonalField[];
@@ -95,7 +95,7 @@ export interface CreatedPart<Value = unknown> {
   unreadyReasons?(): Promise<string[]>;
   /** Further messages that the relay derives from a stored event, and publishes with it. */
   derivedEvents?: PartsOf;
-  /** For a consumer that stores its positions in the log with its rows: how `tradewind recover` has it start again. */
+  /** For a consumer that stores its log offsets with its own data: lets `tradewind recover` read and reset them. */
   positions?: StoredPositions;
   /** What the part does when databases are brought up to date from the log. */
   recovery?: PartRecovery;
@@ -103,14 +103,14 @@ export interface CreatedPart<Value = unknown> {
   aroundAppend?(append: EventStore['append']): EventStore['append'];
 }
 
-/** The positions that a consumer keeps in its own database, in the place of those of its group. */
+/** The log offsets that a consumer stores in its own database, instead of relying on its consumer group's offsets. */
 export interface StoredPositions {
   group: string;
   /** Returns the next offset to read in each partition that has one. */
   list(): Promise<{ topic: string; partition: number; next: number }[]>;
   /**
-   * Forgets the positions and all that was folded up to them, so that the next start reads the log from its beginning.
-   * No process of the service runs meanwhile.
+   * Deletes the offsets and all data that was built from the log up to them, so that the next start reads the log from
+   * its beginning. No process of the service runs meanwhile.
    */
   forget(): Promise<void>;
 }
@@ -130,7 +130,7 @@ export interface PartContext {
   readonly lot: ParkingLot;
   /** The client for calling other services. It is undefined only if all `calls` are optional and have no address. */
   readonly http: HttpClient | undefined;
-  /** Seals and opens personal data by hand; undefined if the service has no personal field. */
+  /** Encrypts and decrypts personal data explicitly; undefined if the service has no personal field. */
   readonly personal?: Personal | undefined;
   /** All parts of the service, for a part that serves others. */
   readonly parts: readonly Part[];

@@ -5,27 +5,31 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 /** The hooks by which a part takes part in a recovery from the log. The part is created for it, but not started. */
 export interface PartRecovery {
   /**
-   * Says what the commit of one of the service's events wrote besides events. It is asked about every event that is taken
-   * back, also those of other parts, and perhaps more than once, so it must do no I/O.
+   * Returns what an event's original commit wrote besides events, such as inbox rows and timers. It is called for every
+   * event that the recovery copies from the log into the store, also those of other parts, and perhaps more than once,
+   * so it must do no I/O.
    */
   implied?(event: Envelope, cause: EventCause): Implied;
   /**
-   * Learns of a saga's command that has no answer: the service may have handled it, and lost the commit.
-   * @returns whether the command may have had an effect outside that the part did not know of.
+   * Called with a saga's command that has no answer: the service may have handled it in a commit that was lost.
+   * @returns whether the command may have had an external effect that the part did not know of.
    */
   doubt?(command: DoubtfulCommand): Promise<boolean>;
-  /** Compares data that the log lacks with the events, once all stores are up to date. It runs in every recovery. */
+  /**
+   * Compares the part's data that is not in the log, such as its own tables, with the events. It runs in every
+   * recovery, once all stores are up to date.
+   */
   review?(review: Review): Promise<void>;
 }
 
 export interface EventCause {
-  /** The id of the message that caused the event; absent if its idempotency key shows that a request did. */
+  /** The id of the message that caused the event; absent if the event has the idempotency key of an HTTP request. */
   commandId?: string;
   /** For a compensation, the command that it undoes: its id, and its wire type without the version. */
   undoes?: { id: string; type: string };
 }
 
-/** What commits together with a recovered event. Tasks are sent again, so their receivers must recognise them. */
+/** The writes that commit with a recovered event. Tasks are sent again, so their receivers must deduplicate them. */
 export interface Implied extends Partial<Pick<RecoveredBatch, 'inbox' | 'timers' | 'tasks'>> {
   levels?: ImpliedLevel[];
 }
@@ -33,7 +37,7 @@ export interface Implied extends Partial<Pick<RecoveredBatch, 'inbox' | 'timers'
 /** One change of a level: the amounts to add or take, and its new data. It raises the level's revision by one. */
 export interface ImpliedLevel extends Partial<LevelAmounts> {
   name: string;
-  /** Returns the level's data from what it was; that is undefined for a level which this change creates. */
+  /** Computes the level's new data from its previous data, which is undefined if this change creates the level. */
   data?(before: unknown): unknown;
 }
 
@@ -48,14 +52,14 @@ export interface DoubtfulCommand {
 export interface Review {
   /** Whether the part must only report, and write nothing. */
   readonly dryRun: boolean;
-  /** Services may still be at work on events after this time, in epoch milliseconds. */
+  /** A time in epoch milliseconds. Running services may still be handling events with a later timestamp. */
   readonly settledBefore: number;
   /** Yields the stored events of a service, oldest first, in pages. It throws once the recovery is interrupted. */
   events(service: string): AsyncIterable<Envelope[]>;
   /** Whether `use` gives the real adapter of one of the service's ports. Otherwise it gives a simulated one. */
   isOpen(port: object): boolean;
   /**
-   * Reports what the part has made again, or would.
+   * Reports how many lost items the part has recreated, or would recreate in a dry run.
    * @param what a plural noun, such as `notifications`.
    */
   rebuilt(what: string, count: number): void;

@@ -53,8 +53,8 @@ export interface WorkloadDefinition {
    */
   setUp?(visitor: Visitor): Promise<unknown>;
   /**
-   * The users' sessions, by name. A seed plays each equally often, concurrently, while faults happen. A visit that
-   * throws is a breach.
+   * The users' sessions, by name. A simulation run plays each equally often, concurrently, while faults happen. A visit
+   * that throws fails the run.
    */
   visits: Record<string, (visitor: Visitor) => Promise<unknown>>;
   /** How many visits a seed plays, from 1 to 1,000. Default: 10 to 14. */

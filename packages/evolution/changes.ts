@@ -5,7 +5,7 @@ import type { MessageRecord } from './record.ts';
 
 /**
  * Judges the changes to one message.
- * @param everything all messages, among which it may have a new name.
+ * @param everything all messages, which are searched for a new name if this message is gone.
  */
 export function judgeChanges(parties: Parties, everything: Parties[]): Finding[] {
   const { checked, before, after } = parties.owner;

@@ -21,8 +21,8 @@ export interface Report {
 const LEVELS: Finding['level'][] = ['break', 'unknown', 'safe', 'note'];
 
 /**
- * Judges services as they are declared now against the records of what is deployed. A recorded service that is not given
- * is taken to stay as it is, unless it is named in `removed`.
+ * Checks the services' current declarations for compatibility with the records of their deployed releases. A recorded
+ * service that is not given is assumed to be unchanged, unless it is named in `removed`.
  */
 export function checkContracts(
   services: readonly DeclaredService[],
@@ -84,7 +84,10 @@ function noteCode({ message, owner }: Parties): Finding[] {
   );
 }
 
-/** Merges duplicate findings: one edit shows in both directions and beside each copy of its contract. */
+/**
+ * Merges duplicate findings. One schema change is found once for each direction (backward and forward), and once for
+ * each service that has a copy of the contract.
+ */
 function merge(findings: Finding[]): Finding[] {
   const merged = new Map<string, Finding>();
   for (const finding of findings) {

@@ -4,7 +4,7 @@ import type { MessageRecord } from './record.ts';
 import type { Schema } from './schema/describe.ts';
 import { findMisfits, type Misfit } from './schema/misfits.ts';
 
-/** `backward`: new code reads what the recorded code wrote. `forward`: the recorded code reads what new code writes. */
+/** `backward`: new code reads what the deployed code wrote. `forward`: the deployed code reads what new code writes. */
 type Direction = 'backward' | 'forward';
 
 /** A message as it is declared now, paired with its deployed form. */

@@ -10,8 +10,8 @@ export interface Precedence {
 }
 
 /**
- * Derives the deployment order: a message's receiver goes before its sender. That is the readers of an event, but the
- * owner of a command.
+ * Derives the deployment order: a message's receiver is deployed before its sender. An event's receivers are the
+ * services that read it; a command's receiver is the service that owns it.
  */
 export function precedencesOf(everything: Parties[]): Precedence[] {
   return everything.flatMap((parties) => {

@@ -50,7 +50,10 @@ export function partiesOf({ current, recorded }: Releases): Parties[] {
   });
 }
 
-/** Assumes an owner that agrees with the copies of its contract, if there is neither code nor a record of it. */
+/**
+ * Makes up the owning service of a message from other services' copies of its contract, for when there is neither code
+ * nor a deployment record of the owner.
+ */
 function presumeOwner(message: MessageRecord, users: Party[]): Party {
   const asOwned = (copies: (MessageRecord | undefined)[]) => {
     const [newest] = copies.filter((each) => each !== undefined).sort((a, b) => b.versions.length - a.versions.length);

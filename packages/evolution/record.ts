@@ -27,7 +27,8 @@ const messageRecord = z.object({
 });
 
 /**
- * The schema of a service's record: the messages that one release knows, its own and its copies of those that it uses.
+ * The schema of a service's deployment record. It lists the messages that one release knows: those of the service's own
+ * contract, and its copies of the messages that it uses from other contracts.
  */
 export const serviceRecord = z.object({ format: z.literal(1), service: z.string(), messages: z.array(messageRecord) });
 

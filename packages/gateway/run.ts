@@ -49,8 +49,8 @@ export function runGateway(
         (settings, { prefix }) =>
         (app) => {
           mountDocs(app, prefix);
-          // The console gives everyone an operator's token, so it is not served if callers need tokens of an identity
-          // provider.
+          // The console gives everyone a token with the role `operator`, so it is not served if callers need tokens of
+          // an identity provider.
           if (!settings.CONSOLE_URL || acceptsPlatformTokens(settings)) return;
           mountConsoleRedirect(app, prefix);
           mountConsoleProxy(app, settings.CONSOLE_URL);

@@ -225,8 +225,8 @@ function createAsk(http: HttpClient, { clock, logger }: ServiceRuntime) {
 }
 
 /**
- * Detects a service that distrusts the gateway. A 401 for a caller whose token the gateway has verified means that the
- * service does not trust the gateway.
+ * Throws if a service answers 401 to a caller whose token the gateway has verified. That means that the service does
+ * not trust the gateway.
  */
 function rejectDistrust({ status, rest }: HttpResponse, { role }: Caller): void {
   if (status !== 401 || role === 'anonymous') return;

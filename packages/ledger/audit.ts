@@ -8,10 +8,13 @@ import type { SagaProgress } from './saga-progress.ts';
 import type { LedgerSources, StoreRow } from './sources.ts';
 import type { KeptTable, StateTable } from './tables.ts';
 
-/** One or more hand-written invariants, for checks that a keyed fold cannot express. */
+/** One or more hand-written invariants, for checks that the per-key fold of `invariant()` cannot express. */
 export interface Audit extends SystemInvariant, AuditDefinition<readonly Contract[], Named> {
   readonly kind: 'audit';
-  /** The source text by which a state file knows the audit again. Default: that of `begin`. */
+  /**
+   * Source text that identifies this version of the audit. If it changes, the next check ignores its saved state and
+   * reads everything. Default: the source text of the function `begin`.
+   */
   readonly text?: string;
 }
 
@@ -23,8 +26,8 @@ interface AuditDefinition<From extends readonly Contract[], Event> {
   /** The name prefixes of the levels that the audit reads. */
   readonly levels?: readonly string[];
   /**
-   * Says that the audit can go on from an earlier check: it is then shown each event and record only once, and has in
-   * `context.keep` all that it needs of them later. A system with an audit that is not resumable is always read in full.
+   * Whether the audit can continue from an earlier check. It is then shown each event and record only once, and must
+   * store whatever it needs later in `context.keep`. If any audit is not resumable, every check reads all data.
    */
   readonly resumable?: boolean;
   /** Creates the audit's state, once for each check. */
@@ -35,13 +38,13 @@ export interface AuditContext extends Omit<LedgerSources, 'store' | 'stamps'> {
   readonly system: System;
   /** Creates a table for states. Only states in tables can be spilled to disk. */
   table<State>(): StateTable<State>;
-  /** Opens a table that a continued check takes over. Its name must be unique in the audit. */
+  /** Opens a table that is saved for the next check to continue from. Its name must be unique in the audit. */
   keep<State>(name: string): KeptTable<State>;
   /** Creates a list of breaches that can be spilled to disk. */
   breaches(): Breaches;
   /**
-   * In a continued check, a time in epoch milliseconds: what has an earlier timestamp was there for the last check to
-   * read. In a full check it is undefined.
+   * If this check continues an earlier one: a time in epoch milliseconds, such that the earlier check could read all
+   * data with an earlier timestamp. Undefined in a full check.
    */
   readonly continuedSince: number | undefined;
   /** Whether something with this timestamp (epoch ms) was certainly committed before the check began to read. */
@@ -56,7 +59,10 @@ export interface AuditContext extends Omit<LedgerSources, 'store' | 'stamps'> {
 }
 
 export interface AuditRun<Event = Named> {
-  /** Handlers for the data, called in this order: the acknowledged ids, each store as of one instant, the log. */
+  /**
+   * Handlers for the data, called in this order: the ids that clients were told are accepted, a snapshot of each store,
+   * the log.
+   */
   on?: Handlers<Event>;
   /**
    * Returns the audit's findings, once, after the log was read. Data further downstream, such as a read model, is read
@@ -78,8 +84,8 @@ export type Handlers<Event = Named> = {
   [Type in Observation['type']]?: (seen: Extract<Observation<Event>, { type: Type }>) => void;
 } & {
   /**
-   * Called with each id that a client was told is accepted. An audit with this handler checks these ids instead of the
-   * ledger.
+   * Called with each id that a client was told is accepted. If an audit has this handler, the ledger leaves the
+   * checking of these ids to that audit.
    */
   acknowledged?: (id: string) => void;
 };

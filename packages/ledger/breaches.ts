@@ -8,7 +8,7 @@ export const NAMED = 10;
 export interface Breach {
   subject: string;
   detail: string;
-  /** What tells this breach from another one of its subject, if that is not the detail. */
+  /** What distinguishes this breach from others with the same subject, for acknowledgements. Default: `detail`. */
   identity?: string;
 }
 
@@ -25,8 +25,8 @@ export class Breaches {
   /**
    * Records a breach.
    * @param subject the stream, key or id that is wrong.
-   * @param identity what an acknowledgement goes by, in the place of the detail. Give it if the detail has figures that
-   * change in ordinary use, or if it stays the same when the breach gets worse.
+   * @param identity the text that identifies the breach for an acknowledgement, instead of `detail`. Give it if the
+   * detail has figures that change in ordinary use, or if the detail stays the same when the breach gets worse.
    */
   add(subject: string, detail: string, identity?: string): void {
     if (this.count < MAX_ACKNOWLEDGED + NAMED)

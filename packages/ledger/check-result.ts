@@ -9,7 +9,7 @@ export interface CheckResult {
   inFlight: number;
   /** The result of each invariant: first those that always hold, then those that hold once work has settled. */
   invariants: InvariantResult[];
-  /** The parked records of each consumer group. Their keys are in flight until an operator redrives the records. */
+  /** The parked records of each consumer group. Their keys count as in flight until a person redrives the records. */
   parkedRecords: { group: string; keys: number; records: number }[];
   /** The number of log records that repeat an event. */
   duplicatesDelivered: number;
@@ -17,7 +17,7 @@ export interface CheckResult {
   summary: string[];
   /** The number of breaches that a person has acknowledged, if there are any. They break no invariant. */
   acknowledgedBreaches?: number;
-  /** How much a check with a state file has read. */
+  /** Whether the check read all data or continued from an earlier check. It is set only with a state file. */
   reading?: Reading;
 }
 

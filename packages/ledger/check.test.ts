@@ -276,7 +276,7 @@ test.each(['rooms', 'bookings'])(
     });
     const system = inn(onlyConfirmedHold, perRoom);
     bed.system = { ...system, services: first === 'rooms' ? system.services : system.services.toReversed() };
-    // Two sagas are listed before and after three stores are read, and then comes the log.
+    // A check reads eight times: two kinds of saga before and after the stores, three stores, and the log.
     const READS = 8;
     for (let starts = 0; starts < READS; starts += 1)
       for (let ends = starts; ends < READS; ends += 1) {

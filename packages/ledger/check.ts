@@ -30,16 +30,16 @@ export interface CheckOptions extends Continuing {
   states?: States;
   /** The breaches that people have settled. */
   acknowledgements?: readonly Acknowledgement[] | undefined;
-  /** Called with each breach that is not acknowledged, up to as many as could be. */
+  /** Called with each unacknowledged breach, up to about `MAX_ACKNOWLEDGED` for each invariant. */
   onBreach?: ((breach: OpenBreach) => void) | undefined;
-  /** Called with a few words whenever the check turns to something else. */
+  /** Called with a short description whenever the check begins another phase. */
   onProgress?: ((doing: string) => void) | undefined;
 }
 
 /**
  * Checks the general invariants and those that the system declares. Everything is read once, in the order in which data
- * flows: acknowledged ids, stores, log, views. So data that moves on meanwhile is either found further down, or was
- * seen waiting.
+ * flows: ids that clients were told are accepted, stores, log, views. So data that moves on during the check is either
+ * found at a later stage, or was seen waiting at an earlier one.
  * @throws CodedError `declaration-invalid`, and what a source throws when it does not answer.
  */
 export async function check(system: System, sources: LedgerSources, options: CheckOptions): Promise<CheckResult> {
@@ -49,7 +49,7 @@ export async function check(system: System, sources: LedgerSources, options: Che
   const { last, next, reading } = states.file
     ? await begin({ system, audits, file: states.file }, sources, options)
     : {};
-  // One margin is for what was not committed yet, and one for what the last check found too recent to judge.
+  // The margin counts twice: for data that was uncommitted at the last check, and for data too recent to judge then.
   const continuedSince = last && Math.floor(last.at - 2 * MARGIN_MS);
   const contextOf = (owner: string): AuditContext => ({
     ...sources,

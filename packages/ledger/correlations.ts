@@ -8,7 +8,10 @@ export interface KeyPage {
   pages: number;
 }
 
-/** The keys that the events of each correlation id belong to. An id may have any number of them, so they are paged. */
+/**
+ * Maps each correlation id to the invariant's keys that its events touched. An id may have any number of keys, so they
+ * are stored in pages.
+ */
 export class Correlations {
   readonly #table: StateTable<KeyPage>;
 

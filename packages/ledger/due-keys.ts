@@ -1,6 +1,9 @@
 import type { KeptTable } from './tables.ts';
 
-/** Lists the keys that are due in batches, so that a continued check can ask a database for just those. */
+/**
+ * Lists, in batches, the keys that this check must judge: those that changed, or that the last check left open. A
+ * continued check can so query a database for just those keys.
+ */
 export async function* dueKeys(table: Pick<KeptTable<unknown>, 'due'>, size: number): AsyncIterable<string[]> {
   let keys: string[] = [];
   for await (const [key] of table.due())

@@ -18,13 +18,13 @@ export interface Listener {
   levels?: readonly string[];
 }
 
-/** What one check reads, and for whom. */
+/** The inputs of one check's reading: its sources, and the handlers that get the data. */
 export interface Gathering {
   sources: LedgerSources;
   listeners: Listener[];
   /** The checkpoint that the check goes on from. */
   last?: Checkpoint | undefined;
-  /** The checkpoint to move on, if the check has a state file. */
+  /** The new checkpoint, which the reading advances; absent if the check has no state file. */
   next?: Checkpoint | undefined;
   responsesSince: number | undefined;
 }
@@ -54,8 +54,8 @@ function showLevel(seen: Extract<Observation, { type: 'level' }>, listeners: Lis
 }
 
 /**
- * Passes a service's topic to its listeners, up to the end that it had at the start, since a running system keeps
- * writing.
+ * Passes the records of a service's topic to the listeners. It stops at the offsets at which the topic ended when the
+ * reading began, since a running system keeps writing.
  */
 export async function gatherTopic(declared: DeclaredService, gathering: Gathering): Promise<void> {
   const { sources, listeners: all, last, next } = gathering;

@@ -31,7 +31,7 @@ interface Entry {
   problem?: string;
   /** A hash of the problem and the state after the key's latest event, if it has a problem then. */
   current?: number | undefined;
-  /** How often the key has been wrong in another way since, or has had an event that could not be folded. */
+  /** The number of further problems since the first: different breaches, and events that could not be folded. */
   later?: number;
 }
 
@@ -116,7 +116,10 @@ export class KeyedRun implements AuditRun {
     this.#entries.set(facts.key, nextEntry(before, state, this.#fold.always ? this.#findProblem(state) : undefined));
   }
 
-  /** Returns the keys that are the id of a saga which has not ended, or have an event of one. They become due. */
+  /**
+   * Returns the keys that are the id of an unfinished saga, or have an event of such a saga. It marks them as changed,
+   * so that this check reviews them.
+   */
   #findUnsettled(): StateTable<SagaProgress> {
     const unsettled = this.#context.table<SagaProgress>();
     const note = (key: string, progress: SagaProgress): void => {
@@ -156,7 +159,10 @@ export class KeyedRun implements AuditRun {
   }
 }
 
-/** The fold goes on after a breach, so that a later one does not hide behind the first once that is acknowledged. */
+/**
+ * Returns a key's entry after an event. Folding continues after a breach, so that acknowledging the first breach does
+ * not hide a later one.
+ */
 function nextEntry(before: Entry, state: unknown, problem: string | undefined): Entry {
   const current = problem === undefined ? undefined : hashOf([problem, state]);
   if (before.problem === undefined) return problem === undefined ? { state } : { state, problem, current };
@@ -164,7 +170,10 @@ function nextEntry(before: Entry, state: unknown, problem: string | undefined): 
   return { state, problem: before.problem, current, later: (before.later ?? 0) + Number(isNew) };
 }
 
-/** A sentence may stay the same while a breach gets worse, so an acknowledgement goes by the state too. */
+/**
+ * Returns the text that identifies a key's breach for acknowledgements. It covers the state or the number of later
+ * problems, since a breach can get worse while its message stays the same.
+ */
 function identityOf({ state, problem: first, later = 0 }: Entry, problem: string): string {
   return first === undefined ? `${problem} in ${hashOf(state)}` : `${later} after ${first}`;
 }

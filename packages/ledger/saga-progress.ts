@@ -3,7 +3,7 @@
  */
 export type SagaProgress = 'ended' | 'waiting' | 'in-flight';
 
-/** Combines the progress of two sagas. If one of them waits, there is no point in waiting for the other. */
+/** Combines the progress of two sagas. `waiting` wins, since the pair will not settle soon even if the other ends. */
 export function slower(a: SagaProgress | undefined, b: SagaProgress | undefined): SagaProgress {
   if (a === 'waiting' || b === 'waiting') return 'waiting';
   return a === 'in-flight' || b === 'in-flight' ? 'in-flight' : 'ended';

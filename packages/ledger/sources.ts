@@ -13,7 +13,7 @@ export interface LedgerSources {
   /** Lists the records that the consumer groups of all services have parked or dropped. */
   setAside(): AsyncIterable<ExcludedRecord & { group: string }>;
   open<Reader>(source: OwnSource<Reader>): Reader;
-  /** Returns a text for each database, which changes whenever the database may have gone back. */
+  /** Returns a fingerprint of each database, which changes whenever the database may have been restored. */
   stamps?(): Promise<Record<string, string>>;
 }
 
@@ -40,7 +40,7 @@ export interface StoreCursor {
   mark: number;
   /** The positions of the events above the mark that were read too. */
   ahead: number[];
-  /** The event with the highest position, by which the next check knows the store again. */
+  /** The event with the highest position. The next check looks it up, to verify that the store was not restored. */
   last?: { position: number; id: string } | undefined;
 }
 

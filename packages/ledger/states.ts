@@ -2,7 +2,7 @@ import { findRepeated, refuseDeclaration } from '@tradewind/messages/declaration
 import type { Counts, KeptTable, SavedTable, Spill, SpilledTable, StateFile, StateTable, Verdict } from './tables.ts';
 
 export interface StateLimit {
-  /** The most states that all tables together hold in memory. */
+  /** The most states (table entries) that all tables together hold in memory. */
   maxStates?: number;
   /** About how many bytes those states may have as JSON, with their keys. */
   maxBytes?: number;
@@ -13,13 +13,13 @@ export interface StateLimit {
   pause?(): Promise<void>;
 }
 
-/** The size of one state in so many is measured, and the limit of bytes is checked as often. */
+/** Only every nth state is measured for its size, and the limit on bytes is checked at the same interval. */
 const SAMPLE_EVERY = 16;
 /** What an entry takes in memory besides its text. */
 const ENTRY_BYTES = 50;
 const PAUSE_EVERY = 1_000;
 
-/** The tables of one check. Beyond the limit, the older half of the largest table is spilled. */
+/** The tables of one check. When they exceed the memory limit, the older half of the largest is spilled to disk. */
 export class States {
   /** The most states that were in memory at one time. */
   peak = 0;

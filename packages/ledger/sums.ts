@@ -1,9 +1,9 @@
 import type { Counts } from './tables.ts';
 
-/** The counts of one key as they are stored: each with the index of its name, since all keys have much the same names. */
+/** The stored form of one key's counts. An index stands for each count's name, since most keys use the same names. */
 type Pairs = [index: number, count: number][];
 
-/** The sums of the counts of all keys in a saved table. */
+/** The totals of the counts, such as `judged`, that all keys of a saved table got in their latest verdicts. */
 export class Sums {
   readonly #indexes = new Map<string, number>();
   readonly #sums: number[] = [];

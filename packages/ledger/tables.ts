@@ -8,8 +8,8 @@ export interface StateTable<State> {
 }
 
 /**
- * A table that a continued check takes over from the check before it. A key is due if this check has set it, or if the
- * last one left it open. In a full check every key is due.
+ * A table that is saved for the next check to continue from. A key is "due", and so must be judged, if this check has
+ * set it, or if the last check's verdict on it was `open`. In a full check every key is due.
  */
 export interface KeptTable<State> extends StateTable<State> {
   /** Lists the entries that are due. Meanwhile you may `set` the keys that were listed already. */

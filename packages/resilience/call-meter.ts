@@ -2,11 +2,11 @@
 export interface CallWindow {
   meanMs: number;
   perMs: number;
-  /** How many calls found no free slot at once. Only if most did does the limit determine latency and throughput. */
+  /** How many calls found no free slot at once. Latency and throughput reflect the limit only if this is `most`. */
   refused: 'none' | 'some' | 'most';
 }
 
-/** A window lasts until this many calls have ended or, for a slow service, until fewer have in a longer time. */
+/** A window ends once this many calls have ended. After `LONG_MS`, as with a slow service, `FEW_CALLS` are enough. */
 const ENOUGH_CALLS = 50;
 const MIN_MS = 20;
 const LONG_MS = 500;
@@ -34,7 +34,7 @@ export class CallMeter {
     else this.#refused += 1;
   }
 
-  /** Records how many calls have been in flight until now. */
+  /** Adds the time that `underWay` calls have spent in flight since the last update. */
   pass(now: number, underWay: number): void {
     if (now <= this.#countedUntil) return;
     this.#totalMs += underWay * (now - this.#countedUntil);

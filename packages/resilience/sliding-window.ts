@@ -6,7 +6,7 @@ export interface Tally {
 
 const SLICES = 10;
 
-/** Counts calls over the last `ms`, in steps of a tenth. */
+/** Counts the calls of the last `ms` milliseconds. The window advances in steps of a tenth of its length. */
 export class SlidingWindow {
   readonly #sliceMs: number;
   /** The counts of each time slice, with the latest last. */

@@ -15,7 +15,10 @@ export type RateLimit = {
   resetMs: number;
 } & ({ status: 'allowed' } | { status: 'limited'; retryAfterMs: number });
 
-/** Buckets are linked in the order of their use. To keep that order in the map would rebuild its table again and again. */
+/**
+ * One caller's token bucket. Buckets form a linked list in the order of their last use, since keeping that order in the
+ * Map, by deleting and inserting, would rebuild its hash table again and again.
+ */
 interface Bucket {
   caller: string;
   tokens: number;
@@ -32,7 +35,10 @@ export class TokenBuckets {
   #oldest: Bucket | undefined;
   #newest: Bucket | undefined;
 
-  /** @param maxCallers the least recently used bucket above this is dropped, so its caller starts with a full one again */
+  /**
+   * @param maxCallers the most buckets to keep. Beyond it the least recently used is dropped, and its caller starts
+   * again with a full bucket.
+   */
   constructor(rate: Rate, maxCallers: number) {
     this.#rate = rate;
     this.#maxCallers = maxCallers;

@@ -88,7 +88,7 @@ export interface LoadedSubject {
   /**
    * Returns the write and tasks that commit with the saga's outcome. The write expects the loaded version, even if it
    * has no events.
-   * @param lostInput what is known of the input, if the saga was lost with its database, and only its effects were left.
+   * @param lostInput what is known of the saga's input, if a restore removed the saga and only its effects remain.
    */
   conclude(
     conclusion: Conclusion,
@@ -98,23 +98,23 @@ export interface LoadedSubject {
 }
 
 /**
- * A custom storage format for a saga that other code stored before. It keeps writing the events that that code and its
- * readers know.
+ * A custom storage format, for a saga that replaces a hand-written implementation. The saga then keeps writing the
+ * events that the earlier code and its readers know.
  */
 export interface SagaFormat<Event extends Named = Named> {
   /**
-   * Returns the events to store for an engine event: some of the service's contract, and `event` itself if they cannot
-   * express all of it.
+   * Returns the events to store for an event of the saga engine: events of the service's contract, and also `event`
+   * itself if those cannot express all of it.
    */
   write(event: SagaEvent, id: string): (Event | SagaEvent)[];
   /** Translates a stored event of the contract into an engine event. */
   read(event: Event): SagaEvent | undefined;
   /**
-   * Returns the id and `subject` of a step's command, if they differ from the engine's. Its answers are then found by
-   * the step's `key`.
+   * Returns the id and `subject` of a step's command, if they differ from those that the engine would give it. The
+   * command's answers are then matched to the saga by the step's `key` field.
    */
   command(step: string, input: never, resumed: number): { id: string; subject: string } | undefined;
-  /** The reverse of `command`. Without it, a recovery does not find the effects of such sagas that were lost. */
+  /** The reverse of `command`. Without it, a recovery cannot find the effects of sagas that a restore has removed. */
   parseCommandId?(commandId: string): { id: string; step: string; resumed: number } | undefined;
   timerId(id: string): string;
 }

@@ -45,7 +45,10 @@ export class Journal {
     return message ? { message, event: engineDecoder.decode(envelope) } : this.ofContract(this.#own.decode(envelope));
   }
 
-  /** Returns the engine's event that an entry stands for; undefined for an announcement. */
+  /**
+   * Returns the engine event that a stream entry stands for; undefined for a contract event that only announces the
+   * saga's start or outcome.
+   */
   read({ message, event }: JournalEntry): SagaEvent | undefined {
     return message.service === engine.service ? (event as SagaEvent) : this.#definition.format?.read(event);
   }

@@ -39,13 +39,16 @@ export interface SagaOptions<C extends Contract, Schema extends z.ZodType, Start
   confirmed?(input: z.output<Schema>): Confirmed;
   cancelled?(input: z.output<Schema>, why: Cancellation): Cancelled;
   /**
-   * The names that fields of the input have in the saga's commands and answers, where those differ. A recovery makes the
-   * input of a lost saga from these messages, to compensate its steps.
+   * Maps fields of the input to their names in the saga's commands and answers, where those differ. If a restore has
+   * removed a saga, the recovery reconstructs its input from these messages, to compensate its steps.
    */
   inputAliases?: { [Field in keyof z.output<Schema>]?: string };
   subject?: Part<SagaSubject>;
   format?: SagaFormat<EventIn<C>>;
-  /** For a saga behind a switch. While this part's value is true, a saga that was never in use does not read the log. */
+  /**
+   * For a saga behind a feature flag. While this part's value is true, the saga does not read the log, unless some
+   * process has already used it.
+   */
   dormant?: Part<boolean>;
   /** `false` leaves out the routes under `/sagas/NAME`, for a service that has its own. */
   operatorRoutes?: boolean;
@@ -69,7 +72,10 @@ type AnswerOf<Command extends CommandType> = EventType<string, DataOf<EventType>
 interface CommandOptions<Done extends EventType, Rejected extends EventType> {
   done: OneOrMore<Done>;
   rejected?: OneOrMore<Rejected>;
-  /** The field with the saga's id in answers that the command does not cause itself, as after a callback. */
+  /**
+   * The field that holds the saga's id in answers that the command does not cause directly, such as events that follow
+   * a provider's callback.
+   */
   key?: TextField<DataOf<Done | Rejected>>;
   /** Extracts why the step was rejected. Default: the event's `detail` or `reason`, or else its name. */
   detail?(event: DataOf<Rejected>): string;
@@ -126,7 +132,7 @@ export class Saga<Input = unknown, Answers = unknown, Emits extends string = str
 
   /**
    * Compensates the previous step if the saga is cancelled. The command is sent until it is done; if it is rejected,
-   * the saga waits for an operator.
+   * the saga waits for a person to resume it.
    */
   undo<Command extends CommandType, Done extends AnswerOf<Command>, Rejected extends AnswerOf<Command> = never>(
     send: Command,
@@ -156,7 +162,10 @@ export class Saga<Input = unknown, Answers = unknown, Emits extends string = str
     return new Saga({ ...this.definition, section: 'afterwards', last: undefined });
   }
 
-  /** Starts a saga, once for each id, whenever `toInput` returns an input for such an event. Past events count too. */
+  /**
+   * Starts a saga, once for each id, whenever `toInput` returns an input for such an event. That includes events that
+   * were in the log before the saga was deployed.
+   */
   startOn<Event extends EventType>(
     event: Event,
     toInput: (event: DataOf<Event>, facts: { time: string }) => Input | undefined,

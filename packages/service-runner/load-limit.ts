@@ -6,8 +6,8 @@ import { AdaptiveLimit } from '@tradewind/resilience/adaptive-limit.ts';
 import type { Outcome } from '@tradewind/resilience/policy.ts';
 
 /**
- * The limits of a service's adaptive concurrency. It starts at what one gateway lets through, and has a floor, since
- * requests that wait for a version are slow without any load.
+ * The bounds of a service's adaptive concurrency limit. The limit starts at the number of requests that one gateway
+ * lets through. It has a high floor, since reads that wait for a write to appear are slow even without load.
  */
 const LIMITS = { initialLimit: 1_000, minLimit: 200, queue: 1_000 };
 const DEFAULT_TIMEOUT_MS = 10_000;

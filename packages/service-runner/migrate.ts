@@ -16,10 +16,10 @@ const { LOG_LEVEL, START_WITHIN_MS } = processConfig;
 const settingsSchema = z.object({ LOG_LEVEL, START_WITHIN_MS });
 
 /**
- * Migrates the databases of one service before the service starts; otherwise it does so itself. Processes that migrate at
- * the same time wait for each other. The process also waits for a server that does not answer: SIGTERM ends that wait, but
- * never a migration in flight. If it fails, one line on standard error says why: exit code 2 if another attempt would not
- * help, otherwise 1.
+ * Migrates the databases of one service ahead of its start. Without this, the service migrates them when it starts.
+ * Processes that migrate at the same time wait for each other. The process also waits for a server that does not
+ * answer: SIGTERM ends that wait, but never a migration in flight. On failure, one line on standard error says why:
+ * exit code 2 if another attempt would not help, otherwise 1.
  */
 export async function runMigration(declared: DeclaredService, env: Record<string, string | undefined>): Promise<void> {
   const { name } = declared;

@@ -20,8 +20,8 @@ import type { ServiceResources } from './resources.ts';
 import { runService, type RunOptions } from './run.ts';
 
 /**
- * The parsed settings of a declared service. `configOf` has only the variables of the ports that it needs, and no other
- * port is opened.
+ * The parsed settings of a declared service. Only the variables of the ports that the service needs are really present
+ * (see `configOf`), and no other port is opened.
  */
 type Config = ProcessConfig & PeersConfig & LogConfig & TopicsConfig & TasksConfig & SettingValues;
 

@@ -201,7 +201,7 @@ function createComponents<M extends RunnableService>({
   ];
 }
 
-/** Says whose `x-caller` the process believes. */
+/** Builds the settings that decide whether the process trusts the identity in a request's `x-caller` header. */
 function readCallerVerification(
   settings: Pick<ProcessConfig, 'CALLERS_SECRET' | 'CALLERS_SECRET_ACCEPTED' | 'CALLERS_EXEMPT'>,
   { logger }: ServiceRuntime,

@@ -183,7 +183,7 @@ test("a port of the system's own is refused and loses answers, with the errors t
     'sent',
     'lost',
   ]);
-  // Only the first call shows that the method returns a promise: it has had its effect by then.
+  // Only its first call reveals that the method is asynchronous. That call has taken effect, so it is not refused.
   expect(await run({ at: 0, kind: 'outage', target: 'port:mail', ms: 8_000 })).toEqual(['1 sent', 'lost', 'refused']);
 });
 

@@ -33,7 +33,7 @@ export function platformScenario(system: SimulatedSystem): Scenario<Plan> {
   };
 }
 
-/** Builds the scenario in which databases are put back or the log is lost, and an operator recovers them. */
+/** Builds the scenario in which databases are restored from backups or the log is lost, and a recovery is run. */
 export function restoresScenario(system: SimulatedSystem): Scenario<Plan> {
   return { ...platformScenario(system), createPlan: (seed) => createRestorePlan(seed, system) };
 }

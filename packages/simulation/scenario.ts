@@ -33,7 +33,10 @@ export interface SeedOutcome {
   optional?: string[];
 }
 
-/** Plays a plan. @returns its outcome if that still has the breach, and there are runs left */
+/**
+ * Runs a smaller plan during shrinking.
+ * @returns the outcome; undefined if the breach is gone, or shrinking has used up its runs
+ */
 export type Trial<P extends SeedPlan> = (plan: P) => Promise<SeedOutcome | undefined>;
 
 /** A simulation that can be run for any seed: it generates a plan and plays it. */

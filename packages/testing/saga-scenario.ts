@@ -83,7 +83,7 @@ export class SagaScenario<Input = unknown> {
     return this.#next('it is told to cancel', apply(this.#started(), { type: 'cancel', reason: 'requested' }));
   }
 
-  /** Retries a failed compensation, as an operator would. */
+  /** Retries a failed compensation, as a person would by the saga's resume route. */
   whenResumed(): SagaScenario<Input> {
     return this.#next('an operator resumes it', apply(this.#started(), { type: 'resume', by: 'test' }));
   }
@@ -145,8 +145,8 @@ export class SagaScenario<Input = unknown> {
   }
 
   /**
-   * Finds the command that an answer belongs to: one that the saga waits for, or else the last match, whose answer is
-   * late.
+   * Finds the sent command that an answer belongs to: the one that the saga waits for, or else the last one that fits,
+   * in which case the answer is a late one.
    */
   #findSent(name: string, { step }: WhichStep, fits: (sent: SentCommand) => boolean): SentCommand | undefined {
     const { run, story } = this.#moment;

@@ -14,8 +14,8 @@ export interface TracerOptions {
   /** The registry for the metric of spans that never reached a collector. */
   metrics?: Registry;
   /**
-   * Receives each recorded span, for the console of a platform whose services share their variables. Unless the
-   * environment says otherwise, only a few requests are recorded.
+   * Receives each recorded span, for the console. Setting it also means that several services share the environment
+   * variables. Unless those choose otherwise, only a few requests are recorded.
    */
   collect?: (span: FinishedSpan) => void;
 }

@@ -4,7 +4,10 @@ import type { z } from 'zod';
 
 /** The metadata of an event that the functions of a view get besides its data. */
 export interface ViewedEvent extends EventFacts {
-  /** Who caused the event: `customer:ID`, `operator:ID`, `service:NAME`, `anonymous`, `system` or `unknown`. */
+  /**
+   * The principal that caused the event: `customer:ID`, `operator:ID`, `service:NAME`, `anonymous`, `system` or
+   * `unknown`.
+   */
   by: string;
 }
 

@@ -66,8 +66,9 @@ export class Discovery {
   }
 
   /**
-   * Looks up one address. A name without addresses clears its endpoints, since the old ones may go to pods of another
-   * service. A failing name server or an empty file, which may be half written, changes nothing.
+   * Looks up one address. If a DNS name has no IP addresses, its endpoints are cleared, since the old IP addresses may
+   * be reassigned to pods of another service. A failing name server or an empty file, which may be half written,
+   * changes nothing.
    */
   async #look(address: ChangingAddress, source: Source): Promise<void> {
     const { look, logger } = this.#options;

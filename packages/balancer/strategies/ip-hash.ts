@@ -1,14 +1,17 @@
 import type { Random } from '@tradewind/chassis/random.ts';
 import type { Candidate, Strategy } from './strategy.ts';
 
-/** No replica takes more than this times its share of the requests in flight; its further clients go to their next choice. */
+/**
+ * A replica takes at most this multiple of its fair share of the requests in flight. Further requests go to their
+ * client's second-choice replica.
+ */
 const BOUND = 1.25;
 /** A client is never moved away from a replica with fewer requests in flight than this. */
 const ALWAYS_ROOM = 10;
 
 /**
- * Creates the strategy in which each client keeps its replica (rendezvous hashing): where one leaves, only its own
- * clients move; where one joins, it takes its share from all others.
+ * Creates the strategy that always sends a client to the same replica (rendezvous hashing). When a replica leaves, only
+ * its own clients move; a new replica takes its share of clients from all others.
  */
 export function ipHash(random: Random): Strategy {
   return (candidates, client) => {

@@ -2,8 +2,8 @@ import type { Random } from '@tradewind/chassis/random.ts';
 import type { Candidate, Strategy } from './strategy.ts';
 
 /**
- * With this many candidates or more, the better of two random ones is as good as the best of all, and clients do not
- * all choose the same.
+ * With this many candidates or more, the less loaded of two random ones is chosen. That is as good as the least loaded
+ * of all, and keeps callers from all choosing the same replica.
  */
 const MANY = 8;
 

@@ -40,7 +40,10 @@ export interface ExecutionContext {
   fresh: boolean;
 }
 
-/** A decision that is not committed yet. A write without events checks the version that it was made on. */
+/**
+ * The result of a command, not committed yet. A write without events only checks that the stream is still at the
+ * version on which the command was decided.
+ */
 export interface Execution {
   write?: StreamWrite;
   refusal?: Refusal;
@@ -68,7 +71,7 @@ const NO_RECEIPT: StoredReceipt = { revision: 0, receipt: {} };
 /**
  * Deduplicates commands before they reach aggregates and workers. It answers a repeated command without a second
  * effect, refuses a command whose compensation arrived first, and passes a compensation on only if there is something
- * to undo. Receipts are committed together with the events.
+ * to undo. For that it commits a receipt, the record of a command's outcome, with the command's events.
  */
 export class Guard {
   readonly #context: PartContext;
@@ -92,7 +95,7 @@ export class Guard {
       );
   }
 
-  /** Returns the change of a receipt that was committed with a recovered event. */
+  /** For an event that a recovery copies back from the log, returns the update of its command's receipt. */
   impliedBy(event: Envelope, { commandId, undoes }: EventCause): Implied {
     if (commandId === undefined || !this.#hasWritten(event.subject)) return {};
     const undone = undoes && this.#executors.has(undoes.type) ? undoes.id : undefined;
@@ -102,9 +105,9 @@ export class Guard {
   }
 
   /**
-   * Notes that a worker may have run a command whose receipt is lost, so that a compensation is passed on to it. If the
-   * command's data is known, it is run again first.
-   * @returns whether the command is that of a worker, and had no receipt.
+   * Notes that a worker may have run a command whose receipt a restore has lost, so that the worker also gets the
+   * command's compensation. If the command's data is known, the command is run again before the compensation.
+   * @returns whether a worker handles the command, and the command had no receipt.
    */
   async doubt({ id, type, message }: DoubtfulCommand): Promise<boolean> {
     if (!this.#executors.get(type)?.executor.actsOutside) return false;

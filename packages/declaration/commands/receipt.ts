@@ -10,7 +10,7 @@ export interface Receipt {
   /** The command, if a worker has begun it and may have had an external effect, but has not answered yet. */
   begun?: WireMessage;
   answer?: Answer;
-  /** The answer to each compensation, by its id. A compensation that an operator resumes gets a new id. */
+  /** The answer to each compensation, by the compensation's id. A compensation that a person resumes gets a new id. */
   undone?: Record<string, Answer>;
 }
 
@@ -61,7 +61,7 @@ export function recordEvent(receipt: Receipt, event: WireMessage, compensation?:
     return recordAnswer(receipt, event.data as Answer, compensation);
   const before = compensation ? receipt.undone?.[compensation.id] : receipt.answer;
   const events = before?.outcome === 'events' ? before.events : [];
-  // The answer to a repeated command has all events, and the log may give it before them.
+  // The log may deliver the answer to a repeated command, which embeds all its events, before those events.
   const isKnown = events.some((each) => JSON.stringify(each) === JSON.stringify(event));
   return recordAnswer(receipt, { outcome: 'events', events: isKnown ? events : [...events, event] }, compensation);
 }

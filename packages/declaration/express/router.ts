@@ -64,7 +64,7 @@ function toHandle(serve: ReturnType<typeof serveInMemory>): Route['handle'] {
   return async ({ raw, caller, deadline }) => {
     if (!raw) throw new Error('a router needs the request as it came');
     const response = await serve(raw, { caller, deadline });
-    // The gateway takes a 401 for a verified caller to mean that the service does not trust it.
+    // A verified caller gets 403 for 401, which the gateway would read as "the service does not trust the gateway".
     return response.status === 401 && caller.role !== 'anonymous' ? { ...response, status: 403 } : response;
   };
 }

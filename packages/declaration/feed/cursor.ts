@@ -6,8 +6,9 @@ import type { PartitionEnds } from '@tradewind/log/port.ts';
 export type Offsets = number[];
 
 /**
- * Creates the codec of a feed's cursors. A cursor names its service, so that it cannot be used on another topic, and the
- * topic's last refill. Decoding a cursor from before that throws Problem `cursor-gone`.
+ * Creates the codec for the cursors of a service's HTTP event feed. A cursor names the service, so that it cannot be
+ * used on another topic. It also has the time at which the topic was last refilled from the store: decoding a cursor
+ * from before that refill throws Problem `cursor-gone`.
  */
 export function createFeedCursor(service: string, refilledAt?: number): CursorCodec<Offsets> {
   const suffix = refilledAt === undefined ? '' : `@${refilledAt}`;

@@ -45,7 +45,7 @@ export async function readPage(log: Pick<Log, 'ends' | 'read'>, request: PageReq
     const batches = await Promise.all(behind.map(({ partition }) => log.read(topic, partition, at(partition), share)));
     // Retention may have deleted records since the ends were read.
     if (batches.some(([first]) => first && first.offset > at(first.partition))) resume(page.next, await readEnds());
-    // On Kafka the last offsets of a partition may belong to markers of transactions.
+    // On Kafka, a partition's last offsets may be transaction markers, which a read does not return.
     if (batches.every((batch) => batch.length === 0)) return { events: page.events, next: page.next, more: false };
     for (const record of oldestFirst(batches)) page.add(record);
   }

@@ -1,15 +1,18 @@
 import type { EventStore } from '@tradewind/event-store/port.ts';
 
-/** The mark is kept as a level, which is a named value of the store that no event has to carry. */
+/** The name under which the store keeps the refill mark. It is a level: a named value that needs no event. */
 const LEVEL = 'tradewind:refill';
 
 /** Says that a service's topic was filled again from its store, so that earlier offsets mean nothing in it. */
 export interface RefillMark {
   /** When the last refill began or ended, in epoch milliseconds. */
   at: number;
-  /** Whether the topic is whole, and its consumers have their places in it. */
+  /** Whether the refill has finished: the topic is complete, and its consumers' offsets are set. */
   done: boolean;
-  /** The partitions that an unfinished refill has emptied. What they lack has not expired. */
+  /**
+   * The partitions that an unfinished refill has truncated. Their missing records must not be taken for ones that
+   * retention has deleted.
+   */
   emptied?: number[];
   /** The position in the store up to which an unfinished refill has published. */
   position?: number;

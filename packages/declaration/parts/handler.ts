@@ -46,7 +46,7 @@ export function handler<Command extends CommandType>(
       const handle = create(context);
       return {
         start: () => consumeCommands(context, commands, handle),
-        // An event does not say which command caused it, so the command counts as handled on each of the queues.
+        // A recovered event has its command's id but not its type, so the id is marked as handled on every queue.
         recovery: {
           implied: (_, { commandId: messageId }) =>
             messageId === undefined ? {} : { inbox: commands.map(({ queue }) => ({ consumer: queue, messageId })) },

@@ -14,8 +14,8 @@ interface Keeping {
 }
 
 /**
- * Stores a refusal as the response for its idempotency key. Otherwise another attempt with that key, which a stalled
- * replica still holds, could succeed after the client was told that nothing was done.
+ * Stores a refusal as the response for the request's idempotency key. Otherwise an earlier attempt with that key, still
+ * waiting in a stalled replica, could succeed after the client was told that nothing was done.
  * @throws any other error as it is.
  */
 export async function keepRefusal(

@@ -5,8 +5,8 @@ import type { Part } from '../part.ts';
 
 export interface RouteOptions {
   /**
-   * The roles that may call the route; if empty, everyone may, without a token. Default: operators, and with `owner`
-   * customers too.
+   * The roles that may call the route; if empty, everyone may, without a token. Default: `operator`, and also
+   * `customer` if `owner` is set.
    */
   roles?: Extract<Role, 'customer' | 'operator'>[];
   /**

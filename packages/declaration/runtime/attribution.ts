@@ -13,14 +13,15 @@ interface Ports {
   tasks?: Tasks | undefined;
 }
 
-/** Makes a route act for its caller. */
+/** Wraps a route so that the events and commands that it writes name the request's caller as their principal. */
 export function attributeRoute(route: Route): Route {
   return { ...route, handle: (request) => actAs(toPrincipal(request.caller), () => route.handle(request)) };
 }
 
 /**
- * Wraps the ports of a service's parts, so that each event and command says who caused it. The handler of a command acts
- * for whoever sent it. A consumer of the log acts as the system, whoever caused the event that it reads.
+ * Wraps a service's ports so that each new event and command names its principal: the user or service that caused it.
+ * What a command handler writes gets the principal of the command. What a log consumer writes always gets the principal
+ * `system`.
  */
 export function attributePorts<Given extends Ports>(ports: Given): Given {
   const { store, log, tasks } = ports;
@@ -53,7 +54,7 @@ function attributeTasks(tasks: Tasks): Tasks {
   };
 }
 
-/** Adds the current principal to a message, unless its writer has named one. */
+/** Adds the current principal (the caller, or the system) to a message, unless the message already names one. */
 function stamp<Message extends NewEvent>(message: Message): Message {
   return message.authtype === undefined ? { ...message, ...currentPrincipal() } : message;
 }

@@ -31,9 +31,12 @@ import { guardPorts, type GuardedService } from './guarded-service.ts';
 /** The adapters that a topology gives a service. `accessOf` and `needs` say which of them are required. */
 export interface ServicePorts {
   store?: (EventStore & Outbox) | undefined;
-  /** Lets the service notice that its store went back in time. A store in memory needs none. */
+  /** Lets the service detect that its database was restored from a backup. An in-memory store needs none. */
   continuity?: Continuity | undefined;
-  /** Whether the service's database can be restored, so that its consumers must watch the positions that they store. */
+  /**
+   * Whether the service's database can be restored from a backup. If so, consumers that store their log offsets there
+   * check periodically whether those were rolled back.
+   */
   restorable?: boolean;
   log?: Log | undefined;
   /** Partitions of the topics that the service has to create. Default 4. */
@@ -41,7 +44,7 @@ export interface ServicePorts {
   tasks?: Tasks | undefined;
   /** The parking lot for records that cannot be handled. It is stored in the service's own database. */
   lot?: ParkingLot | undefined;
-  /** The keys of the system's people, for a service with personal data. */
+  /** The encryption key of each person, for a service with personal data. */
   keys?: KeyStore | undefined;
   http?: HttpClient | undefined;
   wakeup: Wakeup;
@@ -197,7 +200,10 @@ export function createParts(
   return [...created.values(), ...ofSealing];
 }
 
-/** Decorates the ports of a service with personal data. `ofSealing` is the part that comes with that. */
+/**
+ * Wraps the ports so that they encrypt and decrypt personal fields, if the service has any. `ofSealing` is then the
+ * extra part that the service needs for personal data.
+ */
 function sealPorts(
   { contract, personal: messages }: DeclaredService,
   ports: ServicePorts,

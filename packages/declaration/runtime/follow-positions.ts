@@ -8,8 +8,9 @@ const LOOK_INTERVAL_MS = 15_000;
 type LoadPosition = NonNullable<SubscribeOptions['loadPosition']>;
 
 /**
- * Makes a consumer that stores its own positions, such as a view, read again from there if its database went back. Under
- * load its next batch would show that, but a quiet partition has none.
+ * Makes a consumer that stores its own log offsets, such as a view, read again from those offsets after its database
+ * was restored from a backup. The offsets are polled: a busy consumer would notice the restore with its next batch, but
+ * a quiet partition has no next batch.
  */
 export function followStoredPositions(log: Log, runtime: ServiceRuntime): Log['subscribe'] {
   return async (options, handle) => {
@@ -46,12 +47,15 @@ export function followStoredPositions(log: Log, runtime: ServiceRuntime): Log['s
   };
 }
 
-/** Compares how far a member has read with the positions that its consumer has stored. */
+/** Compares how far this process has read each partition with the offsets that the consumer has stored. */
 class Progress {
   /** The next offset to read, by partition name. */
   readonly reached = new Map<string, number>();
   readonly #loadPosition: LoadPosition;
-  /** The positions from which the member has read again. A consumer that does not store every batch stays behind. */
+  /**
+   * The stored offset from which each partition was already read again. A consumer that does not store its offset after
+   * every batch always seems behind, and must not be rewound to the same offset at each poll.
+   */
   readonly #repeatedFrom = new Map<string, number>();
 
   constructor(loadPosition: LoadPosition) {

@@ -24,8 +24,8 @@ interface GuardedPorts {
 }
 
 /**
- * Wraps a service's ports so that it notices a database that went back in time.
- * @param servesAnyway whether it only reports that, and does not hold still.
+ * Wraps a service's ports so that the service detects a database that was restored to an earlier state.
+ * @param servesAnyway whether the service only reports a mismatch with the log, instead of refusing all work.
  */
 export function guardPorts<Ports extends GuardedPorts>(
   service: string,
@@ -47,15 +47,15 @@ export function guardPorts<Ports extends GuardedPorts>(
 }
 
 /**
- * Makes a service hold still while its guard says so: routes refuse, consumers leave their queues and groups, the relay
- * stops, and parts that have not started wait. All go on by themselves afterwards.
+ * Pauses a service while `guard` finds that its database and the log disagree: routes refuse, consumers leave their
+ * queues and groups, the relay stops, and parts that have not started wait. All resume by themselves afterwards.
  */
 export class GuardedService {
   readonly guard: ContinuityGuard;
   readonly #ports: ExaminedPorts;
   readonly #runtime: ServiceRuntime;
   #hasStarted = false;
-  /** Makes the topics once the log answers, if the service has started without it. */
+  /** Creates the topics once the log is reachable, if the service started while the log was down. */
   #makingTopics: Reopenable<Stoppable> | undefined;
 
   constructor(ports: ExaminedPorts, runtime: ServiceRuntime, setting: OnLogMismatch) {
@@ -64,7 +64,7 @@ export class GuardedService {
     this.#runtime = runtime;
   }
 
-  /** Makes the first check. */
+  /** Starts the guard, which compares the database with the log for the first time. */
   async start(): Promise<Stoppable> {
     await this.guard.start();
     return {
@@ -76,8 +76,8 @@ export class GuardedService {
   }
 
   /**
-   * Starts the parts: now, or in the background once the service is admitted to its database.
-   * @param start goes on with the part that failed, if it is called again.
+   * Starts the parts: now, or in the background once the guard allows the service to use its database.
+   * @param start starts the parts. When it is called again after a failure, it continues with the part that failed.
    */
   async startParts(start: () => Promise<void>): Promise<Stoppable> {
     const startRest = async () => {
@@ -121,7 +121,7 @@ export class GuardedService {
     };
   }
 
-  /** Consumers of temporary queues go on, since their queues would be deleted with them. */
+  /** Makes queue consumers pause with the service, except on temporary queues, which stopping would delete. */
   guardTasks(tasks: Tasks): Tasks {
     const temporary = new Set<string>();
     return {
@@ -140,7 +140,10 @@ export class GuardedService {
     };
   }
 
-  /** Runs the relay anew in each session, since its cursors and the ids of its rows hold for one database only. */
+  /**
+   * Runs the outbox relay, and restarts it whenever the guard begins a new session with the database: the relay's
+   * cursors and row ids may be invalid after a restore.
+   */
   startRelay(options: RelayOptions): Stoppable {
     const { guard } = this;
     const relay = createRelay({
@@ -162,7 +165,10 @@ export class GuardedService {
     };
   }
 
-  /** A service whose database is provably the same one starts although the log does not answer. */
+  /**
+   * Creates the topics. If the log is down and the database provably was not replaced, the service starts anyway, and
+   * the topics are created in the background.
+   */
   async #ensureTopics(ensure: () => Promise<void>): Promise<void> {
     try {
       await ensure();
@@ -173,13 +179,18 @@ export class GuardedService {
     }
   }
 
-  /** Wraps a handler so that it has no effect, even outside of the store, before the database is admitted. */
+  /**
+   * Wraps a handler so that it does not run, and so has no external effect, until the guard has accepted the database.
+   */
   #admitted<Input, Result>(handle: (input: Input) => Promise<Result>, onRefusal?: (error: unknown) => NoInfer<Result>) {
     return (input: Input): Promise<Result> =>
       this.guard.session ? handle(input) : this.guard.admit().then(() => handle(input), onRefusal);
   }
 
-  /** Pauses and resumes background work as `isWanted` changes. By default only a mismatch pauses it, not a pending check. */
+  /**
+   * Pauses and resumes background work as `isWanted` changes. By default it pauses only when database and log are found
+   * to disagree, not while they are still being compared.
+   */
   #follow(running: Reopenable<Stoppable>, isWanted = () => !isMismatch(this.guard.hold)): Stoppable {
     const follow = () => (isWanted() ? running.resume() : running.pause());
     const unwatch = this.guard.watch(follow);

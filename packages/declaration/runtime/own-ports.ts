@@ -6,7 +6,7 @@ import type { SettingValues } from './create-service.ts';
 
 /**
  * Opens the real adapters of a service's own ports, each after those that it uses.
- * @param open calls `port.open` with what the topology adds, and closes the adapter at the end.
+ * @param open calls `port.open` with the context that the topology provides, and arranges for the adapter's closing.
  */
 export async function openOwnPorts(
   { ports }: DeclaredService,

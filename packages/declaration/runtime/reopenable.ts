@@ -2,12 +2,15 @@ import type { ServiceRuntime, Stoppable } from '@tradewind/chassis/service.ts';
 
 const RETRY_MS = 1_000;
 
-/** Holds something that runs, such as a subscription, and stops it or opens it again on request, in the order of the requests. */
+/**
+ * Holds a running resource, such as a subscription, that can be stopped and opened again. Requests to open and to stop
+ * are carried out in order.
+ */
 export class Reopenable<Running extends Stoppable> {
   readonly #open: () => Promise<Running>;
   readonly #runtime: Pick<ServiceRuntime, 'clock' | 'logger'>;
   #running: Running | undefined;
-  /** Is aborted while it must not run. */
+  /** This controller is aborted whenever the resource should not run. */
   #wanted = new AbortController();
   #last: Promise<unknown> = Promise.resolve();
 
@@ -21,13 +24,16 @@ export class Reopenable<Running extends Stoppable> {
     return this.#running;
   }
 
-  /** Opens it once. @throws what `open` throws */
+  /**
+   * Opens the resource, without retrying.
+   * @throws what `open` throws
+   */
   open(): Promise<void> {
     this.#wanted = new AbortController();
     return this.#inTurn(async () => void (this.#running ??= await this.#open()));
   }
 
-  /** Opens it in the background, and tries again until that works or `stop` is called. */
+  /** Opens the resource in the background, and retries until that works or `stop` is called. */
   resume(): void {
     if (!this.#wanted.signal.aborted) return;
     const { clock, logger } = this.#runtime;
@@ -51,7 +57,7 @@ export class Reopenable<Running extends Stoppable> {
     });
   }
 
-  /** Stops it in the background. */
+  /** Stops the resource in the background. */
   pause(): void {
     this.stop().catch((err: unknown) =>
       this.#runtime.logger.warn({ err }, 'a part of the service did not stop cleanly'),

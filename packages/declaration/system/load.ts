@@ -59,7 +59,10 @@ function loadService(file: string): Promise<DeclaredService> {
   return loadDefault(file, 'service');
 }
 
-/** Loads a service from its own file, or else from that of the system which lists it in place. @throws as `loadSystem` */
+/**
+ * Loads the service called `name` from a file that declares either that service or a system that has it.
+ * @throws as `loadSystem`
+ */
 export async function loadNamedService(file: string, name: string): Promise<DeclaredService> {
   const { services } = await loadServices(file);
   return services.find((each) => each.name === name) ?? refuseDeclaration(`${file} has no service ${name} any more`);

@@ -13,7 +13,10 @@ const FORMATS: Record<string, fc.Arbitrary<string>> = {
   email: fc.emailAddress(),
 };
 
-/** Generates data of every shape that a schema allows, for property tests. It comes from the JSON Schema, and the schema itself checks it. */
+/**
+ * Generates data of every shape that a zod schema allows, for property tests. The data is generated from the equivalent
+ * JSON Schema, and then filtered by the zod schema.
+ */
 export function arbitraryOf<Type extends z.ZodType>(schema: Type): fc.Arbitrary<z.infer<Type>> {
   return candidatesOf(schema).filter((data) => schema.safeParse(data).success) as fc.Arbitrary<z.infer<Type>>;
 }

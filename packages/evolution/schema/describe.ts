@@ -49,7 +49,7 @@ export function describeSchema(schema: z.ZodType): Schema {
       delete node.readOnly;
     },
   }) as Schema;
-  // zod merges some unions and intersections, and drops the marks of their members.
+  // zod merges some unions and intersections, and drops their members' `x-formats` and `x-code` keywords.
   const text = JSON.stringify(json);
   const lost = [...marks].filter((each) => !text.includes(JSON.stringify(each)));
   mark(

@@ -41,7 +41,7 @@ class Comparison {
   readonly #writerDocument: Schema;
   readonly #readerDocument: Schema;
   readonly #parses: boolean;
-  /** The pairs being compared. A recursive schema meets its own pair again, which then adds nothing new. */
+  /** The pairs of schemas that are being compared. A recursive schema reaches the same pair again, which is skipped. */
   readonly #open = new Set<string>();
 
   constructor(writer: Schema, reader: Schema, parses: boolean) {
@@ -133,8 +133,8 @@ class Comparison {
 }
 
 /**
- * Returns why two schemas that differ cannot be compared by their keywords. A writer's refinement only makes it write
- * less.
+ * Returns why two different schemas cannot be compared by their keywords, if so. A refinement in the writer's schema is
+ * no obstacle, since it only narrows what is written.
  */
 function findObstacle(writer: Schema, reader: Schema): string | undefined {
   const writerTransforms = writer['x-code']?.some((each) => each.startsWith('transform'));
@@ -167,7 +167,10 @@ function nameOf(schema: Schema): string {
   return 'const' in schema ? JSON.stringify(schema.const) : (TYPE_NAMES[typeOf(schema)] ?? typeOf(schema));
 }
 
-/** Ranks a list of misfits: any harm weighs more than all ignored fields, and a certain one more than all doubts. */
+/**
+ * Scores a list of misfits for ranking. A definite misfit outweighs all `unknown` ones, and an `unknown` one outweighs
+ * all ignored fields.
+ */
 function weightOf(misfits: Misfit[]): number {
   return misfits.reduce((sum, { kind }) => sum + (kind === 'ignored' ? 1 : kind === 'unknown' ? 1e4 : 1e8), 0);
 }

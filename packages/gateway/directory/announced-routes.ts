@@ -35,8 +35,8 @@ export interface AnnouncedRoutesOptions {
 }
 
 /**
- * A source of the routes that the processes of other releases announce. During an upgrade it has those of both old and
- * new processes.
+ * Creates a route source that asks the pods of separately deployed services for their routes. During an upgrade it
+ * returns the routes of both old and new pods.
  */
 export function announcedRoutes({ findOrigins, http, clock }: AnnouncedRoutesOptions): RouteSource {
   const byOrigin = new Map<string, { routes: FoundRoute[]; askedAt: number }>();

@@ -11,7 +11,8 @@ const listeners = z.array(
 );
 
 /**
- * Parses the listeners' routes. Each listener serves reads at its path and beneath it.
+ * Parses the routes of listeners: programs outside of Tradewind that read the event log. Each listener serves reads at
+ * its path and beneath it.
  * @param text JSON, as the chart writes it.
  * @throws Error
  */

@@ -7,8 +7,8 @@ import type { PublicRoute } from '@tradewind/declaration/public-route.ts';
 /** A route that the gateway has discovered at run time. */
 export interface FoundRoute extends PublicRoute {
   /**
-   * Set if the route belongs to a listener rather than a Tradewind service. A listener checks no caller, so the gateway
-   * checks the role.
+   * Set if the route belongs to a listener: a program that reads the event log but is no Tradewind service. A listener
+   * checks no caller, so the gateway checks the role.
    */
   listener?: { origin: string; roles: Role[] };
 }
@@ -16,20 +16,23 @@ export interface FoundRoute extends PublicRoute {
 /** Returns the routes that a source currently knows. If it rejects, its previous routes stay. */
 export type RouteSource = () => Promise<FoundRoute[]>;
 
-/** The routes that change while the gateway runs, and the client for the listeners among them. */
+/** The routes that change while the gateway runs, and the HTTP client for those that listeners serve. */
 export interface Directory {
   /** All current routes, including those of the manifest. */
   readonly routes: readonly FoundRoute[];
   /**
-   * The HTTP client for listeners, addressed by origin. Its requests carry no proof with which a listener could call a
-   * service.
+   * The HTTP client for listeners, addressed by origin. Its requests carry no credential that a listener could reuse to
+   * call a service.
    */
   http: HttpClient;
 }
 
 const INTERVAL_MS = 2_000;
 
-/** The routes of the manifest, and those that sources add to them. A source cannot take a route or a name of the manifest. */
+/**
+ * Combines the manifest's routes with those that are discovered at run time. A discovered route cannot take over a
+ * route or a service name of the manifest.
+ */
 export class RouteDirectory {
   readonly #own: readonly PublicRoute[];
   readonly #sources: { find: RouteSource; found: FoundRoute[]; failing: boolean }[];
@@ -107,7 +110,7 @@ function admitRoutes(own: readonly PublicRoute[], found: FoundRoute[]): { added:
   return { added, refused };
 }
 
-/** Whether a request could match both. `{name}` matches one segment, and `{name+}` one or more. */
+/** Whether a request could match both routes. `{name}` matches one segment, and `{name+}` one or more. */
 function overlap(one: PublicRoute, other: PublicRoute): boolean {
   const [ours, theirs] = [one.path.split('/'), other.path.split('/')];
   const shorter = ours.length <= theirs.length ? ours : theirs;

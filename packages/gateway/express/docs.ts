@@ -33,7 +33,7 @@ export function mountDocs(app: Express, prefix?: PathPrefix): void {
   for (const name of ASSETS) app.get(`/docs/assets/${name}`, serveFile(path.join(swagger, name)));
 }
 
-/** Under a path prefix, serves the file with that prefix before each path that it names. */
+/** Serves a file of the API docs with the gateway's path prefix, if there is one, put before the paths in it. */
 function serveWithPrefix(place: string, prefix: PathPrefix | undefined) {
   return async ({ headers, socket }: Request, response: Response, next: NextFunction): Promise<void> => {
     const found = prefix?.of({ headers, remote: socket.remoteAddress });

@@ -5,9 +5,9 @@ import type { Registry } from 'prom-client';
 import { authenticate } from './authenticate.ts';
 
 /**
- * Serves the gateway's metrics about the replicas that it calls, to operators, for a console that cannot reach the
+ * Serves the gateway's load balancer metrics to callers with the role `operator`, for a console that cannot reach the
  * admin port.
- * @param id tells this gateway from others: each has its own counts
+ * @param id identifies this gateway process, since each process has its own counts
  */
 export async function describeCalls(
   { headers }: RawRequest,

@@ -36,7 +36,7 @@ function forwardedFor(element: string): string {
 function addressOf(hop: string): string {
   const node = hop.trim().replace(/^"(.*)"$/, '$1');
   const host = (/^\[([^\]]*)\]/.exec(node)?.[1] ?? node).replace(/%.*/, '');
-  // Without brackets, the last group of IPv6 is taken for a port only where the address would be invalid with it.
+  // Without brackets, a final `:NUMBER` is taken for a port only if the whole text is no valid IPv6 address.
   const address = ipaddr.IPv6.isValid(host) ? host : host.replace(/:[\w.-]*$/, '');
   return ipaddr.IPv6.isValid(address) ? ipaddr.process(address).toString() : address;
 }

@@ -15,8 +15,8 @@ const MAX_READERS_OF_CALLER = 100;
 /** The most pages that one gateway requests from a service at a time. Further readers queue here. */
 const PAGES_AT_A_TIME = 2;
 /**
- * For this long, readers get a service's last failure instead of a page. A service takes writes while its log is down,
- * and the failures of many readers would open its circuit breaker.
+ * After a service fails to serve a page, readers get that failure for this long without the service being asked. A
+ * service still takes writes while its log is down, and many failing reads would open its circuit breaker.
  */
 const FAILURE_KEPT_MS = 1_000;
 

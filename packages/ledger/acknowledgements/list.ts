@@ -8,7 +8,9 @@ const acknowledgement = signature.extend({
   id: z.int(),
   /** The number of breaches of each invariant. */
   invariants: z.record(z.string(), z.int()),
-  /** The subjects of the first breaches. Details are not kept, since they may quote stored data. */
+  /**
+   * The subjects (streams, keys or ids) of the first breaches. Details are not kept, since they may quote stored data.
+   */
   subjects: z.array(z.string()),
   /** The digest of each breach. A withdrawn acknowledgement has none. */
   digests: z.array(z.string()),
@@ -16,9 +18,9 @@ const acknowledgement = signature.extend({
 });
 const stored = z.object({ acknowledgements: z.array(acknowledgement) });
 
-/** Who did something, when and why. */
+/** Who made or withdrew an acknowledgement, when and why. */
 export type Signature = z.infer<typeof signature>;
-/** The word of a person that some breaches are settled. */
+/** A person's statement that some breaches are settled, so that they no longer fail a check. */
 export type Acknowledgement = z.infer<typeof acknowledgement>;
 
 /** A breach that a check has found, and that is not acknowledged. */

@@ -3,12 +3,15 @@ import { NAMED, type Breach, type Breaches } from '../breaches.ts';
 import type { InvariantResult } from '../check-result.ts';
 import type { Acknowledgement, OpenBreach } from './list.ts';
 
-/** The length of a digest in base64url: 72 bits, so that the most breaches that can be acknowledged fit into a ConfigMap. */
+/**
+ * The length of a breach's digest in base64url (72 bits). It is short so that `MAX_ACKNOWLEDGED` digests fit into a
+ * ConfigMap.
+ */
 const DIGEST_LENGTH = 12;
 
 /** Separates the breaches of one check into those that are acknowledged, and the others. */
 export class BreachSieve {
-  /** How many more breaches with each digest are acknowledged. A breach that happens once more is a new one. */
+  /** For each digest, how many acknowledged breaches are not matched yet. Any further breach with it counts as new. */
   readonly #left = new Map<string, number>();
   readonly #onOpen: ((breach: OpenBreach) => void) | undefined;
 

@@ -11,18 +11,21 @@ import type { Checkpoint, LastRecord } from './checkpoint.ts';
 const FORMAT = 2;
 
 export interface Continuing {
-  /** The age of the last full check at which a check is a full one again. Default: no limit. */
+  /** Once the last full check is this old, the next check reads all data again. Default: no limit. */
   fullEveryMs?: number | undefined;
-  /** A digest of the system's source files, since the text of an invariant does not show what it calls. */
+  /**
+   * A digest of the system's source files. It detects changes in code that an invariant calls, which the invariant's
+   * own source text does not show.
+   */
   code?: string | undefined;
 }
 
-/** Where a check with a state file begins. */
+/** The starting point of a check that has a state file: a full read, or the last check's checkpoint. */
 export interface Beginning {
   reading: Reading;
   /** The checkpoint to go on from; absent in a full check. */
   last?: Checkpoint;
-  /** The checkpoint that the check moves on while it reads. */
+  /** The new checkpoint, which this check advances while it reads. */
   next: Checkpoint;
 }
 

@@ -8,7 +8,7 @@ export interface Checkpoint {
   /** When this check began, and when the last full one did, in epoch milliseconds. */
   at: number;
   fullAt: number;
-  /** The stamp of each database, from before anything was read. */
+  /** A fingerprint of each database that changes with a restore (`LedgerSources.stamps`), taken before any reading. */
   stamps: Record<string, string>;
   /** The cursor of each service's store. It is missing if the store could not give one. */
   stores: Record<string, StoreCursor | undefined>;

@@ -4,8 +4,8 @@ import type { AuditContext, AuditRun, Handlers } from '../audit.ts';
 import type { Streams } from './streams.ts';
 
 /**
- * Checks that everything acknowledged exists once: the write that a stored response names as `after`, and the saga or
- * aggregate of each id that a client has.
+ * Checks that everything that a client was told is accepted exists exactly once: the write that a stored response names
+ * as `after`, and the saga or aggregate of each accepted id.
  * @param judgesIds false where an audit of the system judges those ids.
  */
 export function acknowledged(streams: Streams, context: AuditContext, judgesIds: boolean): AuditRun {
@@ -15,7 +15,7 @@ export function acknowledged(streams: Streams, context: AuditContext, judgesIds:
     response({ service, body, at }) {
       const { after } = (body ?? {}) as { after?: unknown };
       const write = typeof after === 'string' ? decodeWrite(after) : undefined;
-      // The store of another service may have been read before the write that this response passes on.
+      // A recent response may name a write in another service's store, which may have been read before that write.
       if (write?.version && (write.service === service || context.predatesCheck(at))) writes.set(String(after), write);
     },
     ...(judgesIds && { acknowledged: (id: string) => ids.set(id, true) }),

@@ -15,17 +15,21 @@ interface Logged {
 }
 
 /**
- * Checks that every committed event is in the log or still in the outbox, that each stream's first records have its
- * order and content, and that the log has no event that no store has. The same pass finds the gaps of the streams.
+ * Checks that every committed event is in the log or still in the outbox, that the log has each stream's events in
+ * order and unchanged (apart from duplicates), and that the log has no event that no store has. The same pass finds
+ * gaps in the streams' versions.
  */
 export class LogHoldsEvents implements AuditRun {
   /** The number of log records that repeat an event. It is known after `findings`. */
   duplicates = 0;
   readonly #streams: Streams;
   readonly #context: AuditContext;
-  /** The records whose event the store did not have when it was read, by their place. A later check may find it. */
+  /**
+   * The log records whose event was not in the store when that was read, by `topic/partition/offset`. A later check may
+   * find the event.
+   */
   readonly #unmatched: KeptTable<Logged | 'matched'>;
-  /** The records that skipped a version of their stream, by their place. */
+  /** The records that reached the log before the previous version of their stream, by `topic/partition/offset`. */
   readonly #early: StateTable<Breach>;
   /** The events that wait in an outbox. */
   readonly #unpublished: StateTable<true>;
@@ -48,7 +52,7 @@ export class LogHoldsEvents implements AuditRun {
     this.#unpublished = context.table();
   }
 
-  /** Compares the records that were ahead of their store in the last check, which come before all new ones. */
+  /** Matches the records whose events the last check did not find in a store. They precede all new records. */
   async afterStores(): Promise<void> {
     for await (const [place, logged] of this.#unmatched.due())
       if (logged !== 'matched' && this.#match(logged, place)) this.#unmatched.set(place, 'matched');
@@ -59,7 +63,7 @@ export class LogHoldsEvents implements AuditRun {
     for (const [, { subject, detail }] of this.#early.entries()) breaches.add(subject, detail);
     const { recent = 0 } = await this.#unmatched.review((logged, place) => {
       if (logged === 'matched') return { counts: {}, open: false };
-      // The event of a recent record may have been committed after its store was read, or be lost: a later check tells.
+      // A recent record's event may be lost, or just committed after the store was read. A later check decides.
       if (!this.#context.predatesCheck(logged.at)) return { counts: { recent: 1 }, open: true };
       breaches.add(logged.stream, `version ${logged.version} is in the log at ${place}, but in no store`);
       return { counts: {}, open: true };
@@ -83,7 +87,7 @@ export class LogHoldsEvents implements AuditRun {
     const missing = missingVersions(stream);
     const lost = missing.filter((version) => !this.#unpublished.get(`${service} ${version} ${name}`));
     const shown = lost.slice(0, 5).join(', ');
-    // The difference of the hashes stays the same while further events reach the log unchanged.
+    // The hashes' difference identifies the breach: it stays the same while further events reach the log intact.
     const difference = (stream.hash - stream.loggedHash) | 0;
     if (lost.length > 0)
       breaches.add(name, `version ${shown} is in the store, but neither in the log nor in the outbox`, lost.join());

@@ -8,8 +8,9 @@ import type { OwnSource } from '../sources.ts';
 const keyIds: OwnSource<KeyIds> = { postgres: (url) => keyIdsAt(url(PERSONAL_KEYS)), memory: ({ keys }) => keys };
 
 /**
- * Checks that the key of each sealed value exists, unless its person was erased. A continued check looks for all keys
- * too, since the key store may have gone back in time. Until something is sealed, it reads and reports nothing.
+ * Checks that the encryption key of each personal value exists, unless its person was erased. A continued check also
+ * verifies all keys, since the key store may have been restored from a backup. Until a value is encrypted, it reads and
+ * reports nothing.
  */
 export function personalKeysExist(context: AuditContext): AuditRun {
   const byService = new Map(context.system.services.map(({ name, personal }) => [name, personal]));

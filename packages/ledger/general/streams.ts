@@ -73,7 +73,10 @@ export class Streams {
     return { version, type, count: 0, ...(older && { newestKnown: older.definition.version }) };
   }
 
-  /** Judges the streams that are due. @returns the sums of all services. */
+  /**
+   * Judges each stream that has changed, or that the last check left open.
+   * @returns the counts, summed over all services.
+   */
   async review(judge: (stream: StreamState, name: string, service: string) => Verdict): Promise<Counts> {
     const sums: Counts = {};
     for (const [service, table] of this.#byService)

@@ -11,9 +11,10 @@ const WRITERS = `
 const PAUSE = 'select pg_sleep(0.02)';
 
 /**
- * Finds a position below which no event will be committed any more. A transaction locks `events` before it draws a
- * position, so that is the highest visible one, once the transactions that hold this lock now have ended.
- * @returns undefined if one of them stays open for two seconds.
+ * Finds a position in the table `events` below which no more events will be committed. It reads the highest visible
+ * position, and then waits for the transactions that are writing to `events` at that moment. That is enough, because a
+ * transaction locks the table before it takes a position.
+ * @returns undefined if one of those transactions stays open for two seconds.
  */
 export async function findHighWaterMark(url: string): Promise<number | undefined> {
   for await (const position of snapshot(url, waitForWriters)) return position;

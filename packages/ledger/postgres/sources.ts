@@ -9,8 +9,8 @@ const SET_ASIDE = `
   select group_name as "group", topic, partition, record_offset::float8 as offset, key, state
   from parking.records order by group_name, record_id`;
 /**
- * A database can go back in three ways, and each changes this text: another server process has it, it is created anew, or
- * its tables are.
+ * The query for a fingerprint that changes whenever the database may have been restored from a backup: when its server
+ * is restarted or replaced, when the database is recreated, or when its tables are.
  */
 const STAMP = `
   select concat_ws(' ', extract(epoch from pg_postmaster_start_time()),

@@ -7,7 +7,10 @@ import { firstRow, snapshot, type Snapshot } from './snapshot.ts';
 const RESPONSES = `
   select status, body, at::float8 as at from answers
   where status between 200 and 299 and ($1::bigint is null or at >= $1)`;
-/** In a store that no process of this version has opened yet, these tables are missing, and every event that waits has a row. */
+/**
+ * Finds out whether the store has the tables `relay_position` and `levels`. They are missing until a process of this
+ * release has opened the store, and until then every unpublished event has a row in `outbox_log`.
+ */
 const TABLES = `
   select to_regclass('relay_position') is not null as "hasPosition", to_regclass('levels') is not null as "hasLevels"`;
 const EVENTS = `

@@ -34,7 +34,7 @@ export function sqliteTable(database: DatabaseSync, name: string, onChange = '')
   };
 }
 
-/** Lists the rows of a statement that returns the page after a place. */
+/** Lists all rows of a paged query, whose parameter is the `place` column of the previous page's last row. */
 export function* pagedRows(list: StatementSync): Iterable<Record<string, unknown>> {
   for (let page = list.all(0); page.length > 0; page = list.all(Number(page.at(-1)?.place))) yield* page;
 }

@@ -6,7 +6,7 @@ import type { SavedTable, StateFile } from '../tables.ts';
 import { Sums } from '../sums.ts';
 import { CACHE_KIB, COLUMNS, openSqlite, PAGE, pagedRows, sqliteTable } from './sqlite-table.ts';
 
-/** The mark of a ledger's state, and its place in the header of an SQLite file. */
+/** The SQLite application id that marks a ledger state file, and its byte offset in the file's header. */
 const APPLICATION_ID = 0x54_57_4c_53;
 const APPLICATION_ID_AT = 68;
 /** SQLite's primary result codes. */
@@ -26,7 +26,7 @@ export async function withStateFile<Result>(path: string, use: (file: StateFile)
   claim(path);
   try {
     return await lend(path, use).catch((error: unknown) => {
-      // SQLite does not notice damage within a text, which then is no JSON.
+      // SQLite does not detect corruption within a text value, which shows as a JSON syntax error instead.
       if (!DAMAGED.includes(resultCode(error) ?? 0) && !(error instanceof SyntaxError)) throw error;
       for (const each of [path, `${path}-journal`]) rmSync(each, { force: true });
       claim(path);
@@ -92,7 +92,10 @@ function stateFile(database: DatabaseSync): StateFile {
   };
 }
 
-/** Each row has the counts of its last verdict, so that the next one can take their place in the sums. */
+/**
+ * Opens a table of the state file. Each row keeps the counts of its last verdict, so that they can be subtracted from
+ * the table's totals when the row is judged again.
+ */
 function savedTable(database: DatabaseSync, name: string): SavedTable & { saveSums(): void } {
   database.prepare('insert or ignore into kept (name) values (?)').run(name);
   const listed = database.prepare('select id, sums from kept where name = ?').get(name);

@@ -28,8 +28,9 @@ export function withoutEnded(roster: Roster, now: number): Roster {
 }
 
 /**
- * Chooses the plan for new sagas: that of the newest process whose steps every process knows. It is always a deployed
- * plan, never a mixture of two. Processes without the saga do not count: they read neither its events nor its timers.
+ * Chooses the plan of steps for new sagas: the newest process's plan among those whose steps all processes know. It is
+ * always a deployed plan, never a mixture of two. Processes without the saga do not count: they read neither its events
+ * nor its timers.
  */
 export function choosePlan(roster: Roster, saga: string): Plan | undefined {
   const all = abilitiesIn(roster, saga);
@@ -47,7 +48,7 @@ export function stepsOf({ steps, afterwards, undo }: Plan): string[] {
   return [...steps.flat(), ...afterwards.flat(), ...Object.values(undo)];
 }
 
-/** If no plan suits all processes, finds a step that another process gives its sagas and this one does not know. */
+/** If no plan suits all processes, finds a step that is in another process's plan and unknown to this process. */
 export function findClash(others: Roster, own: RosterEntry): { saga: string; step: string } | undefined {
   for (const [saga, { knows }] of Object.entries(own.sagas)) {
     if (choosePlan({ ...others, own }, saga)) continue;

@@ -23,7 +23,7 @@ export interface Underway {
   cancellation?: Cancellation;
 }
 
-/** A compensation, or a step after the confirmation, was rejected. The saga waits for an operator. */
+/** A saga whose compensation, or a step after its confirmation, was rejected. It waits for a person to resume it. */
 export interface CompensationFailed {
   status: 'compensation-failed';
   step: string;
@@ -47,7 +47,7 @@ export interface PendingStep {
   step: string;
   /** How often the step's command has been sent. Each attempt has the same command id. */
   attempt: number;
-  /** How often an operator has resumed the step. Each resumption gets a new command id. */
+  /** How often a person has resumed the step. Each resumption gets a new command id. */
   resumed: number;
 }
 
@@ -76,7 +76,7 @@ export function cancellationOf(state: SagaState): Cancellation | undefined {
   return (state.status === 'ended' ? state : underway(state))?.cancellation;
 }
 
-/** Returns the names of the steps that a saga is at, also while it waits for an operator. */
+/** Returns the names of the steps that a saga is at, also while it waits for a person to resume it. */
 export function stepsAt(state: SagaState): string[] {
   return pendingSteps(underway(state) ?? state).map(({ step }) => step);
 }

@@ -18,14 +18,14 @@ export type SagaInput =
   | { type: 'start'; input: WireMessage; plan: Plan }
   | { type: 'done'; step: string; answer?: WireMessage }
   /**
-   * A step was rejected. `resumed` says which resumption, if the answer tells. An `unclear` step may have had an
-   * effect.
+   * A step was rejected. `resumed` is how often the step had been resumed when its command was sent, if the answer
+   * shows that. An `unclear` step may have had an effect.
    */
   | { type: 'rejected'; step: string; detail: string; resumed?: number | undefined; unclear?: boolean }
   /** The saga's timer is due. It was set for the steps in `awaited`, of which those marked `expired` have timed out. */
   | { type: 'timeout'; awaited: (PendingStep & { expired: boolean })[] }
   | ({ type: 'cancel' } & Cancellation)
-  /** An operator resumes a saga whose compensation failed. */
+  /** A person resumes a saga whose compensation failed. */
   | { type: 'resume'; by: string };
 
 /** The properties of a step that transitions depend on. */
@@ -97,8 +97,8 @@ function decide(input: SagaInput, saga: SagaState, rules: SagaRules): SagaEvent[
 type Input<Type extends SagaInput['type']> = Extract<SagaInput, { type: Type }>;
 
 /**
- * Handles a completed step. An event that the saga will wait for counts even if it comes early, and so does a failed
- * compensation that succeeds after all.
+ * Handles a completed step. An awaited event counts even if it comes before the saga reaches its step. A late success
+ * of a compensation that had failed counts too.
  */
 function done({ step, answer }: Input<'done'>, saga: Underway | undefined, { ruleOf }: SagaRules): SagaEvent[] {
   if (!saga) return [];
@@ -144,7 +144,7 @@ function describeGivingUp({ step, attempt }: PendingStep, rule: StepRule): strin
 
 /**
  * Compensates the completed steps, last first. A step without an answer may still have been done, so it is undone too:
- * its service then finds something to undo, or rejects the step should it still arrive.
+ * the participant then either finds something to undo, or rejects the step's command if that arrives later.
  */
 function compensate(saga: Underway, why: Cancellation, rules: SagaRules, rejectedStep?: string): SagaEvent {
   const mayBeDone = (step: string) => isDone(saga, step) || saga.pending.some((each) => each.step === step);

@@ -40,7 +40,7 @@ interface Page {
   next?: Place | undefined;
 }
 
-/** Reads the sagas of one kind from their store, for operators. */
+/** Reads the sagas of one kind from their store, for the routes by which people inspect them. */
 export class SagaInspector {
   readonly #sagas: Sagas;
   readonly #store: EventStore;
@@ -144,7 +144,8 @@ export class SagaInspector {
   }
 
   /**
-   * Hands sagas to `take` in the order of their ids, until it refuses one or the limits of one answer are reached.
+   * Passes sagas to `take` in the order of their ids, until `take` returns false or one response's limits on streams
+   * and time are reached.
    * @returns the last saga that was taken, unless none is left after it.
    */
   async #scan(afterId: string, take: (saga: SagaSummary) => boolean): Promise<Place | undefined> {

@@ -37,7 +37,8 @@ const cursors = createCursorCodec<Place>({
 });
 
 /**
- * Creates the operators' routes that list sagas, show one with its history, and resume one whose compensation failed.
+ * Creates the routes for the role `operator`: list sagas, show one with its history, and resume one whose compensation
+ * failed.
  */
 export function operatorRoutes(context: PartContext, sagas: Sagas): Route[] {
   const { name } = sagas.definition;

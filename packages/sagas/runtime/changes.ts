@@ -22,7 +22,7 @@ export type Cause = Omit<Lineage, 'correlationid'>;
 export interface Change {
   /** The write to the saga's own stream. Without events, it only checks the version that the change was decided on. */
   write: StreamWrite;
-  /** The writes to the saga's subject, if the change decides the outcome. */
+  /** The writes to the aggregate that is confirmed or cancelled with the saga, if the change decides the outcome. */
   ofSubject: StreamWrite[];
   tasks: OutgoingTask[];
   timers: AppendEffects['timers'];
@@ -48,7 +48,7 @@ interface Occasion {
   cause: Cause;
   /** Data of the timer that is due, if that is the input. */
   timer?: TimerData | undefined;
-  /** The subject is loaded from the store, not from memory. */
+  /** Whether to load the saga's aggregate (`SagaSubject`) from the store instead of the cache. */
   fresh: boolean;
 }
 
@@ -87,7 +87,7 @@ export class SagaChanges {
     };
   }
 
-  /** Decides a transition. The subject is loaded only for a transition that confirms or cancels it. */
+  /** Decides a transition. The saga's aggregate is loaded only for a transition that confirms or cancels it. */
   async #decide(input: SagaInput, before: SagaState, { id, fresh }: Occasion) {
     const ruleOf = (step: string) => this.#parts.commands.stepOf(step);
     const result = transition(input, before, { ruleOf });
@@ -97,7 +97,10 @@ export class SagaChanges {
     return { subject, result: transition(input, before, { ruleOf, cancelledFor }) };
   }
 
-  /** Builds the commands of a transition. They are the system's, also in the commit of a request: the saga chose them. */
+  /**
+   * Builds the commands of a transition. Their principal is `system` even if a user's request caused the transition,
+   * since the saga chose to send them.
+   */
   #commandsOf({ after, asked }: Transition, { correlationid, causationid, traceparent }: Lineage): OutgoingTask[] {
     if (!('pending' in after) || asked.length === 0) return [];
     const lineage = { causationid, ...(traceparent !== undefined && { traceparent }), correlationid, ...SYSTEM };

@@ -14,7 +14,7 @@ export interface CommandName extends Pick<PendingStep, 'step' | 'resumed'> {
   id: string;
 }
 
-/** The `id` and `subject` of a command. `isOwn` if they are the engine's, and not those of a format. */
+/** The `id` and `subject` of a command. `isOwn` is true if the engine made them, and not a custom `SagaFormat`. */
 interface Address {
   id: string;
   subject: string;

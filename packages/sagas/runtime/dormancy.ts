@@ -8,7 +8,10 @@ interface Parts extends Pick<ServiceRuntime, 'clock' | 'logger'> {
   start(): Promise<Stoppable[]>;
 }
 
-/** Starts the consumer of a dormant saga as soon as the saga is in use, so that no process leaves a saga in flight alone. */
+/**
+ * Starts the consumer of a saga that is switched off (`dormant`) as soon as any process uses that saga, so that sagas
+ * in flight are never left without a consumer.
+ */
 export function startWhenInUse({ isInUse, start, clock, logger }: Parts): Stoppable {
   const stopping = new AbortController();
   const watch = async (): Promise<Stoppable[]> => {

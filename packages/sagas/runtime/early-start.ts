@@ -3,10 +3,11 @@ import { storeErrors, type AppendEffects, type EventStore, type StreamWrite } fr
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { Change } from './changes.ts';
 
-/** Sagas start early while the newest answer that the log brought is younger than this. */
+/** Sagas start early only while the timestamp of the last answer read from the log is at most this old. */
 const FLOWING_WITHIN_MS = 1_000;
 /**
- * Limit on the events that are remembered until they come from the log. Those that another replica reads never come.
+ * The most committed events that are remembered until this process reads them from the log. The limit is needed because
+ * another replica may read them instead.
  */
 const MAX_REMEMBERED = 5_000;
 
@@ -24,16 +25,17 @@ interface Parts {
 }
 
 /**
- * Starts a saga in the commit of the event that triggers it, which spares a commit and a way through the log. The event
- * reaches the log all the same, and starts the saga from there if it was not started here.
+ * Starts a saga in the same commit as the event that triggers it, which saves a commit and a round trip through the
+ * log. The event is still published, and starts the saga from the log if it was not started here.
  *
- * Only the first event of a stream does so, since an earlier one of its stream must be read before the saga starts. And
- * only while answers flow: a saga that starts while the log is down or far behind would time out, where its event waits.
+ * Only the first event of a stream starts a saga early, since earlier events of a stream must be handled first. Sagas
+ * also start early only while answers arrive promptly: with the log down or far behind, a started saga would time out,
+ * whereas an unread event just waits.
  */
 export class EarlyStart {
   readonly #parts: Parts;
   #answeredAt = -Infinity;
-  /** Whether a saga started early with an event, by the id of each event that this process has committed. */
+  /** For each trigger event that this process has committed, by its id: whether its saga started in the same commit. */
   readonly #committed = new Map<string, boolean>();
 
   constructor(parts: Parts) {
@@ -45,14 +47,20 @@ export class EarlyStart {
     this.#answeredAt = Date.parse(time);
   }
 
-  /** Whether the saga started with this event; undefined if another process has committed it. Each event is told once. */
+  /**
+   * Whether the saga started in this event's commit; undefined if this process does not remember committing the event.
+   * The event is forgotten afterwards.
+   */
   take({ id }: Envelope): boolean | undefined {
     const started = this.#committed.get(id);
     this.#committed.delete(id);
     return started;
   }
 
-  /** @param mustWait whether the consumer would hold this event back, as it does behind a parked one of its key. */
+  /**
+   * Wraps `append` so that it also starts the sagas that its events trigger.
+   * @param mustWait whether the consumer would hold an event back, as it does behind a parked record with the same key.
+   */
   around(append: EventStore['append'], mustWait: (event: Envelope) => boolean): EventStore['append'] {
     return (writes, effects = {}) => {
       const trigger = this.#findTrigger(writes);
@@ -70,8 +78,8 @@ export class EarlyStart {
   }
 
   /**
-   * Appends an event together with the start of its saga. A start that cannot be made, or that the store refuses, is
-   * left to the log: it never fails the append of its event.
+   * Appends an event together with the start of its saga. If the start cannot be prepared, or the store refuses it, the
+   * event is appended alone, and the log consumer starts the saga later.
    */
   async #append(append: EventStore['append'], { writes, effects }: Append, trigger: Envelope, isEarly: boolean) {
     const start = isEarly ? await this.#parts.prepare(trigger).catch(() => undefined) : undefined;

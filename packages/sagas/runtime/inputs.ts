@@ -96,13 +96,13 @@ export class SagaInputs {
     const answer = this.#decoder.parse(envelope).data as DataOf<typeof CommandAnswered>;
     if (answer.outcome === 'events') return this.#ofRepeated(step, answer.events);
     if (answer.outcome === 'rejected') return [{ type: 'rejected', step: step.name, detail: answer.detail }];
-    // A step with a key keeps waiting for the answer that comes later, as by a callback.
+    // A step with `key` keeps waiting: its real answer comes later, for example after a provider's callback.
     return answer.outcome === 'accepted' && hasKey(step) ? [] : [{ type: 'done', step: step.name }];
   }
 
   /**
-   * Handles the runtime's answer to a repeated command. It has all of the command's events, so only it can show that
-   * the step lists none of them.
+   * Handles the runtime's answer to a repeated command, which embeds all events that the command produced. Only this
+   * complete list can show that none of them is among the step's `done` or `rejected` events.
    */
   #ofRepeated(step: CommandStep, events: WireMessage[]): SagaInput[] {
     const inputs = events.flatMap((event) => this.#toInputs(step, event));

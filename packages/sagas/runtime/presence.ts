@@ -61,7 +61,7 @@ export class Presence {
     await this.#renew();
     const renewing = this.#keepRenewing();
     try {
-      // The other processes must have read the new roster before their sagas are counted.
+      // Wait until the others have seen this process, and no longer start sagas that it could not continue.
       if (knowsLess(this.#others, this.#sagas)) await clock.sleep(2 * READ_INTERVAL_MS);
       await this.#waitUntilSolved(() => this.#findStranded());
     } catch (error) {

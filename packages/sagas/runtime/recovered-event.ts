@@ -5,8 +5,9 @@ import { qualifiedName } from '../needs.ts';
 import { timerIdOf, type TimerData } from './timer.ts';
 
 /**
- * Returns what commits with a recovered event of a saga: the inbox row of its cause, and a timer that marks the saga.
- * The true timer depends on the whole stream, so the recovery works it out later, for each saga that is marked.
+ * Returns what to commit with a saga's event that is recovered from the log: the inbox row of the message that caused
+ * it, and a placeholder timer. The real timer depends on the whole stream, so the recovery computes it later for each
+ * saga with a placeholder.
  */
 export function impliedBySagaEvent(definition: SagaDefinition, { subject, causationid, time }: Envelope): Implied {
   const prefix = `${definition.name}-`;

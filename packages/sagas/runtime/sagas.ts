@@ -45,7 +45,10 @@ interface Handling extends InputOptions {
   /** The causation id of a message from the log, which may be the id of one of the saga's commands. */
   answerTo?: string;
   timer?: TimerData;
-  /** The stream nearly always begins here: the input is first decided without asking the store, and the append checks it. */
+  /**
+   * Set if the saga almost certainly does not exist yet. The input is then first decided without reading the store, and
+   * the append's version check catches the exception.
+   */
   begins?: boolean;
 }
 
@@ -54,7 +57,7 @@ interface Prepared {
   inbox: AppendEffects['inbox'];
 }
 
-/** Messages for one saga that wait for their turn together, and whether one commit has handled them all. */
+/** Messages that are queued for the same saga, and whether a single commit has handled them all. */
 interface Gathering {
   handlings: [Handling, ...Handling[]];
   handled: Promise<boolean>;
@@ -161,7 +164,7 @@ export class Sagas {
 
   /** Handles an event from the log. It takes effect once, however often it is delivered. */
   async handleEvent(envelope: Envelope): Promise<void> {
-    // Another process may have started the saga with its event, so that it is worth a look.
+    // This is undefined if another process committed the event. It may have started the saga, so the store is read.
     const startedEarly = this.#inputs.isOwnStart(envelope) && this.#earlyStart.take(envelope);
     if (startedEarly) return;
     const cause = causeOf(envelope);
@@ -180,8 +183,8 @@ export class Sagas {
   }
 
   /**
-   * Whether a timer belongs to this kind of saga. One without a saga name was set by the earlier code of a custom
-   * format.
+   * Whether a timer belongs to this kind of saga. A timer without a saga name was set by the hand-written code that a
+   * saga with a custom `format` replaces.
    */
   owns({ data }: Timer): boolean {
     const { saga } = Object(data) as TimerData;
@@ -213,7 +216,7 @@ export class Sagas {
     const { id, toInput } = this.#toStart(this.#parse(addressed.start));
     const before = this.#states.cachedOrInitial(this.#streamOf(id));
     if (before.version > 0) return undefined;
-    // The start is the system's, as it would be from the log, although it commits with a request.
+    // The start's principal is `system`, as for a start from the log, although it commits with a user's request.
     return this.#changes.prepare(toInput(), before, { id, cause: { ...causeOf(event), ...SYSTEM }, fresh: false });
   }
 
@@ -221,7 +224,10 @@ export class Sagas {
     await this.#queue.run([id], () => this.#commit(id, [handling]));
   }
 
-  /** Messages that come for a saga before its turn share a commit. If that fails, each is handled alone, and fails alone. */
+  /**
+   * Handles a message in one commit with the others that are queued for the same saga. If that commit fails, each
+   * message is handled separately, so that one bad message does not fail the others.
+   */
   async #handleTogether(id: string, handling: Handling): Promise<void> {
     const waiting = this.#gatherings.get(id);
     waiting?.handlings.push(handling);
@@ -274,8 +280,8 @@ export class Sagas {
   }
 
   /**
-   * Loads the saga's state for an input. The state may come from memory and be stale: an append checks it, and an input
-   * that writes nothing is decided again.
+   * Loads the saga's state for an input. The state may come from the cache and be stale. The append's version check
+   * detects that, and an input that writes nothing is decided again on the stored state.
    */
   async #loadFor(id: string, { inbox, begins }: Handling, again: boolean) {
     const stream = this.#streamOf(id);

@@ -28,7 +28,7 @@ export interface TimerData {
   parked?: Omit<FailedSaga, 'id'>;
   /** The trace context of the message that set the timer, so that a timeout continues the same trace. */
   traceparent?: string;
-  /** Set while a recovery has taken back events of the saga, and has not yet worked out its timer. */
+  /** Marks a placeholder: a recovery has copied the saga's events from the log, but not yet computed its real timer. */
   recovered?: true;
 }
 
@@ -80,8 +80,8 @@ export function longestTimeoutOf(step: StepDefinition, usualMs: number): number 
 }
 
 /**
- * Whether a step has timed out when its saga's timer fires. A command whose wait seems not to have begun was timed by a
- * clock that was ahead, and counts as expired. A wait for an event or a time never ends early.
+ * Whether a step has timed out when its saga's timer fires. A command that is due further ahead than its whole timeout
+ * was timed by a clock that ran ahead, and counts as expired. A wait for an event or a time never ends early.
  */
 export function isExpired({ dueAt, forMs = Infinity }: AwaitedStep, now: number, isCommand: boolean): boolean {
   return dueAt === undefined || dueAt <= now || (isCommand && dueAt - now > forMs);

@@ -26,8 +26,9 @@ export const defaultPatiencePolicy: PatiencePolicy = { lookEveryMs: 50, hungAfte
 export const nothingHeard: Silence = { holder: undefined, ms: 0 };
 
 /**
- * Updates the holder's silence with an observation. A busy machine is no reason to take over, so two times do not
- * count: when the holder waited for a CPU, and when the standby itself stalled and may have left answers unread.
+ * Updates how long the port's holder has been silent. A busy machine is no reason to take over, so the time in which
+ * the holder waited for a CPU does not count. Nor does the time in which the standby itself stalled, and may have left
+ * answers unread.
  */
 export function listenOn(
   silence: Silence,

@@ -12,6 +12,8 @@ export interface Breach {
    * them.
    */
   needsWorkload?: true;
-  /** Set if it says that an answer to a client was untrue. A restore that has lost the answer's commit excuses that. */
+  /**
+   * Set if the breach is an untrue response to a client. It is excused if a restore has lost that response's commit.
+   */
   ofAnswer?: true;
 }

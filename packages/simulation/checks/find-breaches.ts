@@ -10,8 +10,8 @@ import { checkViewOrder } from './view-order.ts';
 /**
  * Checks a finished simulation. Causes are reported before their possible effects: errors, then the ledger's
  * invariants, then the driver's checks.
- * @param restless the breach if the run did not settle. Work in flight is then no further breach, and the driver's
- * checks are skipped, unless the driver ignores this breach.
+ * @param restless the breach to report if the run did not settle. Work in flight is then not reported separately, and
+ * the driver's checks are skipped unless the driver ignores this breach.
  */
 export async function findBreaches(
   simulation: Simulation,

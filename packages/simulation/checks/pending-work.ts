@@ -50,7 +50,7 @@ function* pendingRebuilds({ system, durable }: Simulation): Generator<string> {
     }
 }
 
-/** Lists the consumer groups that have parked records, with the keys that wait for an operator. */
+/** Lists the consumer groups that have parked records, with the keys that wait to be redriven. */
 export function parkedKeysByGroup({ system, durable }: Simulation): { group: string; keys: string[] }[] {
   return system.targets.groups
     .filter(({ parks }) => parks)

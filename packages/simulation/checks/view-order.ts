@@ -8,8 +8,8 @@ import type { Breach } from './breach.ts';
 
 /**
  * Checks that no view depends on the order of events with different topics or keys, which the log does not guarantee.
- * Such a view is right in most runs, so this does not wait for the race: it folds each row with each of its keys first,
- * and with each last.
+ * Such a view is right in most runs, so this does not wait for the race. It folds each row several times, with the
+ * events of each partition key once first and once last.
  */
 export function* checkViewOrder({ system, durable }: Simulation): Iterable<Breach> {
   const views = system.services.flatMap(({ name, parts }) => parts.filter(isView).map((view) => ({ name, view })));

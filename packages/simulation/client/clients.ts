@@ -6,7 +6,7 @@ import { GatewayClient, type GatewayReply } from './gateway-client.ts';
 
 export const OPERATOR = 'operator:admin';
 
-/** The simulated users and operators of one run. The run has not settled while one of them has work. */
+/** The simulated users and human operators of one run. The run has not settled while one of them has work. */
 export class Clients {
   readonly gateway: GatewayClient;
   /** The names of all requests that shrinking may leave out. */
@@ -58,14 +58,19 @@ export class Clients {
     this.#sleepers.delete(sleeper);
   }
 
-  /** Whether shrinking has left out the request with this name, which must be the same in each run of a seed. */
+  /**
+   * Whether shrinking has removed the request with this name. A request must have the same name in each run of a seed.
+   */
   omits(name: string): boolean {
     if (this.#simulation.plan.omitted?.includes(name)) return true;
     this.optional.push(name);
     return false;
   }
 
-  /** A request whose stored answer a restore has lost counts as answered with 200. */
+  /**
+   * Reports a breach unless the response has one of the wanted statuses. `request-already-done`, which a retry gets
+   * after a restore has lost its stored response, counts as 200.
+   */
   expectStatus({ status, text, body }: GatewayReply, wanted: number[], what: string): void {
     if (!wanted.includes(body['code'] === 'request-already-done' ? 200 : status))
       this.report({ invariant: 'expected-answers', subject: what, detail: `${status}: ${text.slice(0, 300)}` });

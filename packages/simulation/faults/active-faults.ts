@@ -19,7 +19,10 @@ export interface ArmedFault {
 /** The fate of a port call. With `lost`, the call takes effect, but its caller gets an error. */
 export type CallOutcome = 'usual' | 'refused' | 'lost' | ArmedFault;
 
-/** One in `every` calls loses its answer. With `operation`, only its calls count, and only one answer is lost. */
+/**
+ * A fault by which one in `every` calls loses its answer. With `operation`, only the calls of that operation count, and
+ * only one answer is lost.
+ */
 interface AnswerLoss {
   every: number;
   operation?: string | undefined;

@@ -160,7 +160,7 @@ function injectDependencyFault(fault: DependencyFault, means: FaultContext): voi
 /** About the time from reading the first poison record to parking it. */
 const PARKING_DELAY_US = 15_000;
 
-/** Injects a poison record. An operator redrives it too early, and again after the upgrade that fixes it. */
+/** Injects a poison record. A simulated person redrives it too early, and again after the upgrade that fixes it. */
 function injectPoisonRecord(
   fault: Extract<Fault, PoisonRecordFault>,
   { simulation, supervisor, operators }: FaultContext,

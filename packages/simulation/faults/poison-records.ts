@@ -81,8 +81,8 @@ export class PoisonRecords {
   }
 
   /**
-   * Whether a poison hits a record. A poison that waits for the nth record picks its target here; only records that the
-   * service handles count.
+   * Whether a poison-record fault applies to a record. A fault that is aimed at the nth record picks its target here,
+   * counting only records of types that the service reads.
    */
   #hits(poison: ActivePoison, envelope: Envelope): boolean {
     const { type } = parseWireType(envelope.type);

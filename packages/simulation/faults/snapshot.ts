@@ -1,6 +1,6 @@
 /**
- * Notes the contents of mutable data, as a backup does. Fields that begin with `#`, and variables of closures, are not seen.
- * @returns a function that puts those contents back into the same objects, since adapters keep references to them.
+ * Takes a backup of mutable in-memory data. Private `#` fields and variables of closures are not included.
+ * @returns a function that restores the backup into the same objects, since adapters keep references to them.
  */
 export function takeSnapshot(...roots: unknown[]): () => void {
   const restorers: (() => void)[] = [];
@@ -37,7 +37,7 @@ function noteContents(value: object): { children: unknown[]; restore(): void } {
   }
   const fields = { ...value };
   const restore = () => {
-    // What was frozen after the backup has been stored as it was.
+    // An object that was frozen after the backup cannot be written, and is taken to be unchanged.
     if (Object.isFrozen(value)) return;
     for (const key of Object.keys(value)) Reflect.deleteProperty(value, key);
     Object.assign(value, fields);

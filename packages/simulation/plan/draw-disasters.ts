@@ -3,10 +3,13 @@ import { between, BURSTS_AT_MS, chance, drawInstant, oneOf, weighted } from './d
 import type { Disaster, Fault, Recovering } from './faults.ts';
 import type { FaultTargets } from './targets.ts';
 
-/** The relative frequency of what a seed loses. With `both`, the log is lost and filled again before a database goes back. */
+/**
+ * The relative frequency of each kind of data loss. With `both`, the log is lost and refilled before a database is
+ * restored from its backup.
+ */
 const WEIGHTS = { 'one-store': 50, 'any-database': 10, 'all-databases': 15, log: 15, both: 10 };
 
-/** Draws what a seed of the scenario `restores` loses, and how the operator recovers from it. */
+/** Draws the data losses for a seed of the scenario `restores`, and the timing of the recovery from them. */
 export function drawDisasters(random: Random, targets: FaultTargets): Fault[] {
   if (targets.stores.length === 0) return [];
   const owners = targets.databases.map((database) => database.slice(database.indexOf(':') + 1));
@@ -29,7 +32,7 @@ export function drawDisasters(random: Random, targets: FaultTargets): Fault[] {
 
 function drawRestore(random: Random, services: string[]): Fault & Extract<Disaster, { kind: 'database-restored' }> {
   const unpublished = chance(random, 0.5) && { unpublishedMs: oneOf(random, [0, 100, 400, 400]) };
-  // Where the log goes down in a burst, commands outlive their sagas.
+  // Losing unpublished events during a burst of requests removes sagas whose commands were already sent.
   const restoredAt = unpublished
     ? oneOf(random, BURSTS_AT_MS) + between(random, 20, 100)
     : drawInstant(random) + between(random, 20, 300);

@@ -75,8 +75,8 @@ function drawReplica(random: Random, service: string, replicas: Replicas): Repli
 }
 
 /**
- * Draws faults around a view's rebuild: the rebuild, crashes of the processes that do it, and an operator who changes
- * it.
+ * Draws faults around a view's rebuild: the rebuild itself, crashes of the processes that run it, and a person's
+ * requests to change it.
  */
 export function drawRebuilds(random: Random, replicas: Replicas, { rebuildable }: FaultTargets): Fault[] {
   if (rebuildable.length === 0 || chance(random, 0.5)) return [];
@@ -197,8 +197,8 @@ function drawTarget(random: Random, { databases, ports: used }: FaultTargets): D
 
 /**
  * Draws faults aimed at the system's own ports. Most bugs in users' code are at external effects, and a fault at a
- * random call rarely hits those few calls. So every other seed aims one at each such port: an answer is lost, or the
- * caller crashes right after the effect.
+ * random call rarely hits those few calls. So each such port gets a fault in half of the seeds: an answer is lost, or
+ * the caller crashes right after the effect.
  */
 export function drawPortFaults(random: Random, replicas: Replicas, { ports }: FaultTargets): Fault[] {
   return ports
@@ -212,7 +212,7 @@ export function drawPortFaults(random: Random, replicas: Replicas, { ports }: Fa
     });
 }
 
-/** Draws the poison records of a plan. Every other seed has none. */
+/** Draws the poison records of a plan. About half of the seeds have none. */
 export function drawPoisonRecords(random: Random, { groups }: FaultTargets): Fault[] {
   const parking = groups.filter(({ parks }) => parks);
   const count = parking.length === 0 || chance(random, 0.5) ? 0 : between(random, 1, 3);
@@ -233,8 +233,8 @@ export function drawPoisonRecord(
 }
 
 /**
- * Draws a crash that follows a poison record. Half of them follow a commit, where a record that is not parked yet would
- * be lost.
+ * Draws a crash that follows a poison record. Half of these crashes follow a commit of the consumer's offset, which
+ * would lose a record that is not parked yet.
  */
 function drawCrashAfterPoison(random: Random): NonNullable<PoisonRecordFault['crash']> {
   return chance(random, 0.5)

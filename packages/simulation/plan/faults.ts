@@ -51,21 +51,21 @@ export type UntimedFault =
   | { kind: 'relay-moved'; store: string; lane: OutboxLane }
   /** A group's leases end while its members believe that they hold them. */
   | { kind: 'leases-lost'; group: string }
-  /** An operator rebuilds the view at `path`, or starts over, goes back, or discards the rebuild. */
+  /** A person rebuilds the view at `path`. `how` asks for another action, such as a rollback or a discard. */
   | { kind: 'rebuild'; path: string; how?: RebuildAction }
   /** A message of an unknown type is in a queue. */
   | { kind: 'poison'; queue: string }
   | PoisonRecordFault
   | Disaster;
 
-/** A loss of durable data, which does not heal: an operator runs the recovery. Only the scenario `restores` has these. */
+/** A loss of durable data, which only `tradewind recover` repairs. Only the scenario `restores` has these faults. */
 export type Disaster = Recovering &
   (
     | { kind: 'log-lost' }
     /**
-     * A backup of these services' databases is taken, and put back after `ms`. With `restart`, their processes end then.
-     * The restore waits until all their events are published. With `unpublishedMs` it does not, and the log is down for
-     * that long before.
+     * These services' databases are backed up, and restored after `ms`. With `restart`, their processes crash at the
+     * restore. The restore waits until all their events are published. With `unpublishedMs` it does not wait, and the
+     * log is down for that long before it.
      */
     | { kind: 'database-restored'; services: string[]; ms: number; restart: boolean; unpublishedMs?: number }
   );
@@ -84,17 +84,15 @@ export function isDisaster(fault: Fault): fault is Fault & Disaster {
 export type Fault = { at: number } & UntimedFault;
 
 /**
- * A fault in which, for `ms`, a group's service cannot handle the events of one saga or aggregate: those of one type
- * have a version that it does not know yet, or a bug hits all of them. With `crash`, the process that reads the first
- * such record crashes that many port calls or position commits later. Without, the group's leases end soon after, and a
- * view is rebuilt meanwhile.
+ * A fault in which, for `ms`, a consumer group's service cannot handle the events of one saga or aggregate: either the
+ * events of one type have a version that the service does not know yet, or a bug hits all of them. With `crash`, the
+ * process that reads the first such record crashes `crash.calls` port calls or offset commits later. Without `crash`,
+ * the group's leases end soon after, and a view is rebuilt meanwhile.
  */
 export interface PoisonRecordFault {
   kind: 'poison-record';
   group: string;
-  /**
-   * The correlation id of the poisoned events; or a number n, to take that of the nth record that the service reads.
-   */
+  /** The correlation id of the poisoned events. A number n means the id of the nth record that the service reads. */
   of: string | number;
   /**
    * The events to poison: a wire type without its version, `its-type` for the type of the nth record, or `bug` for all.

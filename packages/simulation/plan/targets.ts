@@ -24,7 +24,7 @@ export interface FaultTargets {
   ports: { target: Dependency; service: string }[];
   queues: string[];
   groups: { name: string; service: string; parks: boolean; ofSaga: boolean }[];
-  /** Views and read models, by the path under which operators rebuild them. */
+  /** Views and read models, by the path of their rebuild routes. */
   rebuildable: { service: string; path: string }[];
 }
 

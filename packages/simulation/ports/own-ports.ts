@@ -39,7 +39,8 @@ export function ownAdapters(
   const adapters = plainAdapters(simulation, declared, runtime);
   for (const [port, adapter] of adapters) {
     const own = simulation.driven?.adapt?.(port, adapter, process);
-    // A crash closes nothing. Only a driver's adapter is closed then too, as its server notices that the connection is gone.
+    // A graceful stop closes the adapters. A crash closes only those that the driver wraps, as their server would
+    // notice the lost connection.
     process.atEnd(() => void ((own ?? process.hasStopped) && closeAdapter(adapter).catch(() => undefined)));
     adapters.set(port, own ?? intercept(adapter, createInterceptor(simulation, process, declared, port)));
   }
@@ -47,7 +48,7 @@ export function ownAdapters(
 }
 
 /**
- * Turns each call of a method that returns a promise into a port call that faults can hit. Other methods are left
+ * Turns each call of a method that returns a `Promise` into a port call that faults can hit. Other methods are left
  * alone.
  */
 function createInterceptor(

@@ -64,7 +64,7 @@ export function faultyStore(
       isHitByBug(simulation, writes, effects)
         ? Promise.reject(new TypeError(PLANTED_BUG))
         : faulty.append(writes, effects),
-    // A scan sees the effect of the removal before it: on a real connection, one follows the other.
+    // An outbox scan waits for the preceding removal of outbox rows, as it would on a real connection.
     scan(lane, floor, limit) {
       const removal = removals.get(lane);
       removals.delete(lane);
@@ -112,7 +112,8 @@ function withCommitsTold({ trace }: Simulation, store: EventStore & Outbox, serv
 }
 
 /**
- * Whether a simulated bug fails this append. It hits only a saga's consumer, since its retries and timers must go on.
+ * Whether a simulated bug fails this append. The bug hits only appends that a poisoned message causes, since the saga's
+ * retries and timers must go on.
  */
 function isHitByBug({ activeFaults }: Simulation, writes: StreamWrite[], { inbox }: AppendEffects = {}): boolean {
   return writes.some(({ stream, events }) =>

@@ -11,11 +11,14 @@ import { recover, retryRequests, type OperatorContext } from './operator.ts';
 
 type Restore = Extract<Disaster, { kind: 'database-restored' }>;
 
-/** A database is away for at least this long while it is replaced. That outlasts a call that is not slowed down. */
+/** A database is down for at least this long during a restore. That outlasts any call that no fault slows down. */
 const REPLACING_MS = 150;
 const POLL_MS = 5;
 
-/** Plays a disaster from its backup to its recovery. Disasters take turns: what two lose at once, nobody has. */
+/**
+ * Plays a data loss, from the backup to the recovery. Losses happen one after another: if a database and the log lost
+ * the same events at once, no copy would be left to recover from.
+ */
 export function injectDisaster(disaster: Fault & Disaster, context: OperatorContext): void {
   const { simulation } = context;
   const { restores, clock } = simulation;
@@ -71,7 +74,8 @@ async function restore(
   else await whileDown(simulation, ['log'], () => clock.sleep(unpublishedMs));
   await whileDown(simulation, databases, async () => {
     if (restart) for (const replica of replicas) supervisor.crash(replica, { silent: false, downMs: 2 * REPLACING_MS });
-    // A process that is stalled could publish from the former database after the check, which the services do not prevent.
+    // Wait for stalled processes: one could publish events of the old database after the restore check, a race that the
+    // services do not prevent.
     do await clock.sleep(REPLACING_MS);
     while (replicas.some(({ running, slowness }) => running?.process.paused || slowness > 1));
     const before = services.map((service) => ({ service, events: [...durable.of(service).store.events] }));
@@ -91,7 +95,7 @@ function noteRemoved({ durable, restores }: Simulation, service: string, removed
   if (removed.some(({ event }) => published.has(event.id))) restores.behind.add(service);
 }
 
-/** Empties the log under its running clients, as a broker does that comes back on a new volume. */
+/** Empties the log while its clients keep running, like a broker that restarts on an empty volume. */
 function loseLog(simulation: Simulation, disaster: Fault & Disaster): void {
   const { topics, groups } = simulation.durable.log;
   for (const partition of [...topics.values()].flatMap(({ partitions }) => partitions)) {

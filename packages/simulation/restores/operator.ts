@@ -26,12 +26,12 @@ interface CommandOptions extends Pick<RecoveryOptions, 'dryRun' | 'acceptLoss'> 
   interruptedAt?: number | undefined;
 }
 
-/** After a recovery that did not end, the services run for this long before the operator tries again. */
+/** After an unfinished recovery, the services run for this long before the simulated person tries again. */
 const AGAIN_AFTER_MS = 1_000;
 
 /**
- * Runs `tradewind recover` as docs/recovery.md says: a dry run, then the command until it comes to its end. If that leaves a
- * service held, the operator accepts the loss.
+ * Runs `tradewind recover` as docs/recovery.md tells a person to: a dry run, then the real command until it finishes.
+ * If a service still refuses to work after that, the command is run again with `acceptLoss`.
  */
 export async function recover({ interruptedAt }: Recovering, context: OperatorContext): Promise<void> {
   const { simulation, supervisor } = context;
@@ -50,7 +50,7 @@ export async function recover({ interruptedAt }: Recovering, context: OperatorCo
   }
 }
 
-/** Sends each request again whose stored answer a restore has removed, and whose events the log had. */
+/** Retries each request whose stored response a restore has removed, but whose events had reached the log. */
 export function retryRequests({ simulation: { restores }, clients }: OperatorContext): void {
   const recovered = new Set(restores.removed.filter(({ wasPublished }) => wasPublished).map(({ event }) => event.id));
   const keys = new Set(
@@ -88,7 +88,7 @@ async function runCommand({ simulation, supervisor }: OperatorContext, { interru
     portsOf(declared) {
       const { tasks, connection } = faultyTasks(simulation, process);
       connections.push(connection);
-      // The recovery decodes no record, so it reads the log without the poison that stands for a service's old release.
+      // The recovery decodes no record, so poison-record faults, which imitate a service's old release, skip it.
       return {
         ...storagePorts(simulation, process, declared, runtime),
         log: faultyLog(simulation, process, machine.name),

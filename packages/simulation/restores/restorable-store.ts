@@ -10,7 +10,10 @@ import type { Simulation } from '../runtime/simulation.ts';
 
 type Store = EventStore & Outbox;
 
-/** Creates the port by which a process notices a restore. Its commits are checked, and noted for the verdict. */
+/**
+ * Creates the port by which a process detects that its database was restored. Commits through this port are checked
+ * against writing before the recovery, and recorded for the checks at the end of the run.
+ */
 export function faultyContinuity(
   simulation: Simulation,
   process: SimulatedProcess,

@@ -3,7 +3,7 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { SystemReport } from '@tradewind/recovery/system/report.ts';
 import { mentions } from './mentions.ts';
 
-/** A commit that stored the answer to a request. */
+/** A commit that stored the response to a request under its idempotency key. */
 export interface KeyedCommit {
   service: string;
   scope: string;
@@ -18,7 +18,7 @@ export class RestoreRecord {
   /** The services whose stores lack events of the log, until a recovery has ended. */
   readonly behind = new Set<string>();
   readonly keyedCommits: KeyedCommit[] = [];
-  /** The commits of events that noted a message as handled. `message` is the key of its inbox row. */
+  /** The commits that stored events together with an inbox row. `message` is the key of that row. */
   readonly handlingCommits: { service: string; message: string; eventIds: string[] }[] = [];
   /** The reports of the recoveries that came to their end. */
   readonly reports: SystemReport[] = [];
@@ -46,12 +46,12 @@ export class RestoreRecord {
     return identity;
   }
 
-  /** Whether a text names a saga or aggregate of which an event has vanished. */
+  /** Whether a text names a saga or aggregate that has lost an event for good. */
   concernsVanished(text: string): boolean {
     return this.vanished.some(({ event }) => mentions(text, event.correlationid) || mentions(text, event.partitionkey));
   }
 
-  /** The events that no store and no log has any more. */
+  /** The events that are lost for good: a restore removed them before they were published. */
   get vanished(): { service: string; event: Envelope }[] {
     return this.removed.filter(({ wasPublished }) => !wasPublished);
   }

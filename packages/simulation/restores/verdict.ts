@@ -4,10 +4,13 @@ import type { Breach } from '../checks/breach.ts';
 import type { Simulation } from '../runtime/simulation.ts';
 import { mentions } from './mentions.ts';
 
-/** The kinds of loss that leave something for a person, so that an invariant may be broken for their subject. */
+/** The kinds of loss that a recovery leaves for a person to settle. Their subjects may break an invariant. */
 const LEFT_TO_A_PERSON: Loss['kind'][] = ['not-undone', 'effect', 'outside'];
 
-/** Checks that only events are missing which were never published, that the recovery has said so, and that no retry acted again. */
+/**
+ * Checks that only unpublished events are lost, that the recovery has reported each such loss, and that no retried
+ * request took effect twice.
+ */
 export function* checkLosses(simulation: Simulation): Iterable<Breach> {
   const { durable, restores, system } = simulation;
   const stored = new Set(
@@ -28,7 +31,10 @@ export function* checkLosses(simulation: Simulation): Iterable<Breach> {
   yield* checkDuplicates(simulation, stored);
 }
 
-/** A second delivery is rare in a run, so the inbox rows that would stop it are checked themselves. */
+/**
+ * Checks that no message or request can take effect twice after a recovery. A run rarely delivers a message again, so
+ * this checks directly that the inbox rows which would stop a duplicate exist.
+ */
 function* checkDuplicates({ durable, restores }: Simulation, stored: Set<string>): Iterable<Breach> {
   for (const { service, message, eventIds } of restores.handlingCommits)
     if (eventIds.every((id) => stored.has(id)) && !durable.of(service).store.inbox.has(message))
@@ -48,8 +54,8 @@ function* checkDuplicates({ durable, restores }: Simulation, stored: Set<string>
 }
 
 /**
- * Whether a breach follows from events that nobody has any more. What a client was told of those may be untrue. Any other
- * invariant must hold, unless the recovery has left its subject to a person.
+ * Whether a breach is excused by events that are lost for good. A response to a client about such events may be untrue.
+ * Any other invariant must hold, unless the recovery has reported the breach's subject for a person to settle.
  */
 export function isExcused({ restores }: Simulation, { subject, detail, ofAnswer }: Breach): boolean {
   const text = `${subject} ${detail}`;
@@ -60,7 +66,10 @@ export function isExcused({ restores }: Simulation, { subject, detail, ofAnswer 
   );
 }
 
-/** An event is named by its saga or stream, or by a time at which the report says that writes may be lost. */
+/**
+ * Whether a recovery's report covers a lost event: it names the event's saga or stream, or a period of possible losses
+ * that includes the event's timestamp.
+ */
 function isNamed({ restores, plan }: Simulation, service: string, { time, correlationid }: Envelope): boolean {
   if (plan.faults.some(({ kind }) => kind === 'clock-jump')) return true; // Times from a wrong clock cannot be compared.
   return restores.reports.some(({ databases, replaced, losses }) => {

@@ -5,8 +5,8 @@ import type { Operators } from '../client/operators.ts';
 import type { Simulation } from './simulation.ts';
 
 /**
- * All work must end within this much virtual time after the last fault, or after the system last only waited for
- * timers.
+ * All work must end within this much virtual time, counted from the last fault, or from the last moment at which the
+ * system only waited for timers.
  */
 export const LIVENESS_TIMEOUT_MS = 60_000;
 const POLL_INTERVAL_US = 250_000;
@@ -50,8 +50,8 @@ export function timeLimit({ clock }: Simulation, ms: number): () => boolean {
 }
 
 /**
- * Lets a run settle after its faults. Simulated operators redrive parked records and resume failed compensations. When
- * everything only waits for timers, the clocks jump forward.
+ * Lets a run settle after its faults. Simulated human operators redrive parked records and resume failed compensations.
+ * When everything only waits for timers, the clocks jump forward.
  */
 export class Drain {
   /** The total virtual time that clock jumps have skipped. */
@@ -98,7 +98,7 @@ export class Drain {
   }
 
   /**
-   * Does one round of operators' actions and clock jumps.
+   * Polls the run once: redrives parked records, resumes failed sagas, or jumps the clocks, as needed.
    * @returns whether the run has settled.
    */
   #look(): boolean {

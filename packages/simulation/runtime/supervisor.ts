@@ -14,7 +14,7 @@ const STOP_POLL_MS = 20;
 /** Starts the services' processes, and restarts them when they have ended, as Kubernetes does. */
 export class Supervisor {
   readonly #simulation: Simulation;
-  /** The replicas that an operator has stopped, and that are not restarted. */
+  /** The replicas that were stopped on purpose, and that are not restarted. */
   #stopped: Replica[] = [];
 
   constructor(simulation: Simulation) {

@@ -6,8 +6,8 @@ import type { Trace } from './trace.ts';
 const silentLogger = pino({ level: 'silent' });
 
 /**
- * Creates a logger that writes the services' log lines to the trace, if that keeps lines. Stack traces are left out,
- * since they differ between runs.
+ * Creates a logger that writes the services' log lines to the trace, if the trace keeps text lines. Stack traces are
+ * left out, since they differ between runs.
  * @param service the service whose errors also go into the failure report, unless they are transient.
  */
 export function createTraceLogger(trace: Trace, service?: string): Logger {

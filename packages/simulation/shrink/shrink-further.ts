@@ -5,7 +5,7 @@ import type { FaultTargets } from '../plan/targets.ts';
 import type { Trial } from '../scenario.ts';
 import { minimise } from './minimise.ts';
 
-/** Shrinking tries a fault at this many of the first calls of an operation that it hit. */
+/** When shrinking re-aims a fault at an operation, it tries each of that operation's first calls, up to this many. */
 const FIRST_CALLS = 4;
 const OPERATIONS_TRIED = 3;
 const TIMINGS_TRIED = 4;

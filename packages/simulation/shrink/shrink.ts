@@ -28,7 +28,8 @@ export async function shrink<P extends SeedPlan>(
     return { ...plan, faults: await minimise(plan.faults, (faults) => breaks({ ...plan, faults })) };
   };
   let plan = await fewerFaults(broken);
-  // A check that fails differently without any step depends on the steps, and would fail for each one that is left out.
+  // If the check also fails without any step, but with another detail, it needs the steps. They are then not shrunk,
+  // since leaving one out would fail the check for that reason alone.
   const idle = breach.needsWorkload && (await trial({ ...plan, steps: [], faults: [] }));
   if (idle && !idle.breaches.some(({ detail }) => detail === breach.detail)) return { plan, tried };
   plan = { ...plan, steps: await minimise(plan.steps, (steps) => breaks({ ...plan, steps })) };

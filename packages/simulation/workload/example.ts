@@ -6,8 +6,8 @@ type Schema = z.core.JSONSchema.JSONSchema;
 export interface ExampleOptions {
   random: Choices;
   /**
-   * Picks which of a field's few values a string takes, counted from 1. With few values, requests hit the same
-   * entities.
+   * Picks which of a field's few possible string values to use, counted from 1. Having few values makes requests hit
+   * the same entities.
    */
   numberOf(field: string): number;
 }

@@ -7,14 +7,14 @@ import { z } from 'zod';
 import { examplesOf, isId } from './example.ts';
 import type { PlayedWorkload } from './visits.ts';
 
-/** Matches the routes that the runtime adds. Simulated operators call them as part of the faults. */
+/** Matches the routes that the runtime adds. The workload skips them, since the injected faults call them. */
 const OF_THE_RUNTIME = /^\/(sagas|views|parked|log|personal-data)(\/|$)|\/(rebuild|retired)$/;
 /** The number of different values that each string field takes. */
 const FEW = 3;
 
 /**
- * Generates a workload for a system that declares none. The set-up sends each write that is answered at once, with each
- * of the few values. A visit sends one write, and then some of the requests beneath its path.
+ * Generates a workload for a system that declares none. The set-up sends `FEW` variants of each write that has no path
+ * parameter and starts no saga. A visit sends one write, and then some requests whose path has the same first segment.
  * @throws CodedError `declaration-invalid` if the system has no write
  */
 export function workloadFromRoutes({ name, services }: System): PlayedWorkload {
@@ -70,7 +70,7 @@ class GuessedRequest {
     this.#body = body && examplesOf(body);
   }
 
-  /** Whether a field needs a fresh value, as a saga's id does. Such an id is one that the request may leave out. */
+  /** Whether a field needs a value that is unique in the run: an optional id field of a request that starts a saga. */
   isNewId(field: string): boolean {
     const body = this.route.body instanceof z.ZodOptional ? this.route.body.unwrap() : this.route.body;
     const schema: unknown = body instanceof z.ZodObject ? body.shape[field] : undefined;

@@ -9,7 +9,7 @@ import type { Clock } from '@tradewind/chassis/clock.ts';
 const FEW = { atOnce: 10, everyMs: 3_000 };
 
 /**
- * Records every trace that a caller samples by `traceparent`, and a few of the other requests that are not mere reads.
+ * Records every trace that a caller marks as sampled in `traceparent`, and a few other requests except GET and HEAD.
  */
 export function traceFewRequests(clock: Pick<Clock, 'elapsed'>): { tracer: Tracer; close(): Promise<void> } {
   const root = new FewSampler({ ...FEW, clock });
@@ -25,7 +25,7 @@ interface FewSamplerOptions {
   clock: Pick<Clock, 'elapsed'>;
 }
 
-/** Samples few traces, and none that begins with a read. */
+/** Samples traces at a low rate, and none that begins with a GET or HEAD request. */
 export class FewSampler implements Sampler {
   readonly #options: FewSamplerOptions;
   #left: number;

@@ -39,8 +39,8 @@ export async function startConsumer(running: RunningView): Promise<Stoppable> {
 }
 
 /**
- * Folds log records into the live generation. It goes by the generation's stored position, not by what the log
- * delivers.
+ * Folds log records into a view's live generation. The offsets stored with the generation decide which record is next,
+ * not the offsets from which the log delivers.
  */
 export class LiveConsumer {
   readonly #running: RunningView;
@@ -51,7 +51,7 @@ export class LiveConsumer {
     this.#running = running;
   }
 
-  /** Folds consecutive records of one partition. It rejects only with outages. */
+  /** Folds consecutive records of one partition. It rejects only on an outage: a bad record is parked instead. */
   async handle(batch: LogRecord[]): Promise<void> {
     try {
       await this.#take(batch);
@@ -80,8 +80,8 @@ export class LiveConsumer {
   }
 
   /**
-   * Gets a partition's writer. The parking lot is read after the position, since another writer may have parked records
-   * while moving it.
+   * Gets a partition's writer. The parking lot is read after the stored offset, since another writer may have parked
+   * records while advancing that offset.
    */
   async #borrowWriter(first: LogRecord): Promise<GenerationWriter> {
     const kept = this.#writers.get(partitionName(first));
@@ -94,7 +94,8 @@ export class LiveConsumer {
 }
 
 /**
- * Folds a record that was parked. It waits until the position is past the record, so that it cannot overtake another.
+ * Folds a record that was parked. It throws `view-behind` until the view's stored offset is past the record, so that
+ * the record cannot overtake an earlier one.
  */
 async function redrive(running: RunningView, record: LogRecord): Promise<void> {
   const writer = await openLive(running);

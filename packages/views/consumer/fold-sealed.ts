@@ -2,7 +2,10 @@ import type { Personal } from '@tradewind/privacy/personal-data.ts';
 import { foldIntents, type Folded, type Intent, type Known } from '../fold/changes.ts';
 import type { Fold } from '../fold/fold.ts';
 
-/** Works like `foldIntents` for rows with personal fields: handlers see them opened, and the changes have them sealed. */
+/**
+ * Works like `foldIntents` for rows with personal fields: handlers see those fields decrypted, and the resulting
+ * changes have them encrypted.
+ */
 export async function foldSealed(
   intents: readonly (Intent | undefined)[],
   stored: Known,

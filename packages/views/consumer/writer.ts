@@ -19,15 +19,16 @@ export interface WriterParts {
   store: Pick<ViewStore, 'load' | 'commit' | 'positions'>;
   /** Batches that touch the same row take turns, so that only other processes cause conflicts. */
   turns: KeyedQueue;
-  /** Seals and opens rows, if they have personal fields. */
+  /** Encrypts and decrypts the personal fields of rows, if they have any. */
   personal?: Pick<Personal, 'rows'> | undefined;
   /** Called after each commit of records. */
   onFolded: ((folded: Folded) => void) | undefined;
 }
 
 /**
- * Folds records into one generation. Each commit checks the positions that this writer believes in, so a writer that
- * was overtaken changes nothing. Its methods then throw CodedError `view-overtaken`; after any error, open another.
+ * Folds records into one generation. Each commit checks that the stored log offsets are still those that this writer
+ * last saw, so a writer that another has overtaken changes nothing. Its methods then throw CodedError `view-overtaken`.
+ * After any error, open a new writer.
  */
 export class GenerationWriter {
   readonly #parts: WriterParts;
@@ -50,8 +51,9 @@ export class GenerationWriter {
   }
 
   /**
-   * Commits the records up to the first that cannot be folded. A record before its partition's position does not move it.
-   * @param leavesOut chooses records that only move the position.
+   * Commits the records up to the first that cannot be folded. A record below its partition's stored offset, such as a
+   * redriven one, does not move that offset.
+   * @param leavesOut selects records that are not folded, and only advance the offset.
    */
   write(records: LogRecord[], leavesOut?: (record: LogRecord) => boolean): Promise<Pick<Folded, 'count' | 'error'>> {
     const { view, store, turns, personal } = this.#parts;

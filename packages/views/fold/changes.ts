@@ -17,7 +17,7 @@ export interface Known {
   streams: Map<string, number>;
 }
 
-/** A value before and after a batch. A store applies it only if `before` is still true. */
+/** A value before and after a batch. A store applies the change only if the stored value still equals `before`. */
 export interface Change<Value> {
   key: string;
   before: Value;
@@ -41,8 +41,8 @@ export function streamOf(topic: string, stream: string): string {
 }
 
 /**
- * Works out what a record means for a view. Skipped events still advance their stream, because a write token may name
- * one. An event that the relay derived has no version, and counts as a stream of its own, by its id.
+ * Works out what a record means for a view. A skipped event still advances its stream's version, because a read may
+ * wait for that version. An event that the relay derived has no version, and counts as a stream of its own, by its id.
  * @returns undefined if nothing is to be remembered of the record
  */
 export function intentOf(fold: Fold, { topic, envelope }: Pick<LogRecord, 'topic' | 'envelope'>): Intent | undefined {
@@ -53,8 +53,8 @@ export function intentOf(fold: Fold, { topic, envelope }: Pick<LogRecord, 'topic
 }
 
 /**
- * Returns an event's step. An error is deferred until the step is applied, so that earlier events are folded, and a
- * duplicate is skipped.
+ * Returns an event's effect on its row. An error is deferred until the effect is applied, so that earlier events are
+ * still folded, and a duplicate is skipped without failing.
  */
 function stepOrFailure(fold: Fold, envelope: LogRecord['envelope']): Step | undefined {
   try {

@@ -68,8 +68,8 @@ function guarded<Result>(subject: string, work: () => Result): Result {
 }
 
 /**
- * Decodes an event as `guarded` does, but an event of an unknown newer version keeps its error code, since it needs a
- * release, not a fix.
+ * Decodes an event, and marks an error as permanent as `guarded` does. An event of an unknown newer version keeps its
+ * own error code, since it calls for deploying a newer release, not for a bug fix.
  */
 function upcast(subject: string, decode: () => unknown): unknown {
   try {

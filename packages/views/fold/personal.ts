@@ -8,8 +8,9 @@ import type { Fold, Step } from './step.ts';
 export type PlainFold = Pick<Fold, 'events' | 'topics' | 'stepOf'>;
 
 /**
- * Makes a fold refuse a row whose key or unmarked fields depend on personal data, which no erasure would reach. It folds
- * each event a second time with placeholders, and compares. So a rebuild after an erasure gives the same rows.
+ * Makes a fold refuse a row whose key, or a field not marked as personal, depends on personal data: an erasure would
+ * not remove it there. To detect that, each event is folded a second time with placeholders for its personal values,
+ * and the results are compared. So a rebuild after an erasure gives the same rows.
  * @throws CodedError `declaration-invalid`
  */
 export function withPersonalData(view: string, schema: z.ZodType, plain: PlainFold): Fold {

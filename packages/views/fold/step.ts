@@ -16,9 +16,11 @@ export interface Fold {
   stepOf(envelope: Envelope): Step | undefined;
   /** The personal fields of a row. */
   readonly personal: readonly PersonalField[];
-  /** Returns a row with the placeholder in the place of each personal value, sealed or not. */
+  /** Returns a row with each personal value, encrypted or not, replaced by the placeholder. */
   blank(row: string): string;
-  /** The same fold as if everybody were erased. It takes events as they are stored, and needs no key. */
+  /**
+   * The same fold with placeholders for all personal values. It takes events as stored, and needs no decryption key.
+   */
   readonly blind: Fold;
 }
 

@@ -21,7 +21,7 @@ const keyCursor = createCursorCodec<string>({
   read: (text) => (text.startsWith('k1.') && isKey(text.slice(3)) ? text.slice(3) : undefined),
 });
 
-/** The version whose live generation is read. */
+/** The version of the view whose live generation a read uses. */
 interface Source {
   version: number;
   by: readonly string[];
@@ -34,8 +34,8 @@ export interface Waiting {
 }
 
 /**
- * Reads the live generation of this version. Until that is built, it reads the one of another version, as far as
- * that has the index that is needed and rows that fit this version's schema.
+ * Reads the live generation of this process's version of a view. Until that generation is built, it reads another
+ * version's, provided that this has the needed index, and rows that fit the current schema.
  */
 export class Reader implements ViewReader {
   readonly #running: RunningView;
@@ -73,8 +73,8 @@ export class Reader implements ViewReader {
   }
 
   /**
-   * Waits for a write, and returns the view version to read. Both must use the same version, since two versions stand
-   * at different positions.
+   * Waits until the view has folded the write `after`, and returns the view version to read. The wait and the read must
+   * use the same version, since each version is at its own position in the log.
    */
   async #sourceAfter({ after, deadline = Infinity }: ReadOptions): Promise<Source> {
     const { view, store, runtime } = this.#running;

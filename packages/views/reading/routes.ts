@@ -25,8 +25,8 @@ const paging = {
 export const RESERVED_FIELDS = Object.keys(paging);
 
 /**
- * Creates a view's `GET` route. A path parameter that is in `by` filters. Another one at the end of the path is the key
- * of one row; without it, the route lists.
+ * Creates a view's `GET` route. A path parameter that is listed in `by` filters the rows. Any other parameter at the
+ * end of the path is the key of one row; without such a parameter, the route returns a list.
  * @throws CodedError `declaration-invalid`
  */
 export function readRoute(view: View, spec: RouteSpec): Part<unknown, never> {
@@ -42,7 +42,7 @@ export function readRoute(view: View, spec: RouteSpec): Part<unknown, never> {
   };
 }
 
-/** Creates the operators' route for a view's rows, which exists whether or not the service declares one. */
+/** Creates the route by which the role `operator` reads a view's rows. It exists even if the service declares none. */
 export function operatorRowsRoute(view: View, service: string, reader: ViewReader): Route {
   return { ...listRoute(view, toRouteSpec('get', `/views/${service}.${view.name}/rows`, {}), reader), tag: 'Views' };
 }

@@ -13,7 +13,7 @@ import { readByTime } from './read-by-time.ts';
 import { recordComparison, recordProgress, restartIfOutdated } from './state.ts';
 
 const PROGRESS_INTERVAL_MS = 500;
-/** How often the candidate catches up before the switch, to get within one batch of its target. */
+/** The most catch-up rounds in which the candidate tries to get within one batch of its target before the switch. */
 const MAX_ROUNDS = 10;
 
 /** Thrown when a build cannot continue as planned. The stored state says what comes next. */
@@ -22,8 +22,8 @@ export class BuildInterrupted extends Error {
 }
 
 /**
- * One attempt to bring the candidate up to date and make it live, by the process that has the claim. All progress is
- * stored, so the next attempt continues where this one ends.
+ * One attempt to bring the candidate generation up to date and make it live, by the process that holds the build lease
+ * (the claim). All progress is stored, so the next attempt continues where this one ends.
  */
 export class Build {
   readonly #running: RunningView;
@@ -59,7 +59,7 @@ export class Build {
     await this.#change((it) => switchOver(it, { ...it.rebuild, state: 'done', endedAt: runtime.clock.now() }));
   }
 
-  /** Builds a further generation up to the live one's positions, skipping the records that the live one has skipped. */
+  /** Builds a new generation up to the live generation's log offsets, skipping the records that that one skipped. */
   async #rebuild(live: string): Promise<void> {
     const { store, parking, runtime } = this.#running;
     const { departed, wanted } = await parking.lot.standing(parking.group);
@@ -123,8 +123,8 @@ export class Build {
   }
 
   /**
-   * Replays the log up to `targets`. Records are parked before the position passes them, so the lot is read after those
-   * positions.
+   * Replays the log up to the offsets `targets`. A consumer parks a record before it advances past it, so the parking
+   * lot is read after `targets` were, and has every record that the live generation skipped.
    */
   async #replay(writer: GenerationWriter, targets: Position[]): Promise<number> {
     const { log, parking } = this.#running;
@@ -135,7 +135,7 @@ export class Build {
       return unreadable ? refuseUnreadable(unreadable) : writer.writeAll(records, isAside);
     });
     for (const target of targets.filter((each) => writer.positionOf(each) < each.next)) {
-      // If the log has deleted the records, the comparison shows what is missing.
+      // If retention has deleted the records, they are skipped, and the later comparison shows the missing rows.
       const ends = (await log.ends(target.topic)).find(({ partition }) => partition === target.partition);
       if ((ends?.first ?? 0) < target.next)
         throw rebuildErrors.error('log-too-short', `${partitionName(target)} does not reach to ${target.next}`);
@@ -195,8 +195,8 @@ export class Build {
 }
 
 /**
- * Takes the parked records of a version without generations out of the lot. They are still in the log, where its next
- * build meets them in their order.
+ * Removes the parked records of a view version that has no generations. The records are still in the log, where the
+ * version's next build reads them in order.
  */
 export async function clearParked(lot: ParkingLot, group: string): Promise<void> {
   const list = () => lot.list(group, { state: 'parked', limit: 1_000 });

@@ -6,7 +6,7 @@ import { noGenerations, writableOf, type Generations } from './generations.ts';
 /** The most attempts to update a catalogue that other processes change at the same time. */
 const MAX_ATTEMPTS = 20;
 
-/** The stored generations of all versions of one view. */
+/** Reads and updates a view's catalogues. Each version of the view has one, which lists its generations. */
 export class Catalogues {
   readonly #store: ViewStore;
   readonly #view: Pick<View, 'name' | 'version'>;

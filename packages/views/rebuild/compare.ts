@@ -18,7 +18,7 @@ const MAX_EXAMPLES = 5;
 /**
  * Compares rows as they are stored. Both sides come in the order of their keys, so neither is kept in memory.
  * @param onRow awaited for each key; a rejection ends the comparison.
- * @param blank takes the personal values out of a row. Sealed ones differ each time that they are written.
+ * @param blank takes the personal values out of a row, since their ciphertext differs each time they are written.
  */
 export async function compareRows(
   live: AsyncIterable<StoredRow>,

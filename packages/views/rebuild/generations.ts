@@ -19,8 +19,8 @@ export interface Generations {
   by: string[];
   rebuild: RebuildState<Comparison>;
   /**
-   * The process that holds the claim to build. While it has `sealed` the live generation for the switch, consumers
-   * wait.
+   * The process that holds the build lease (the claim). While `sealed` is true, the live generation takes no writes, so
+   * that it can be switched, and consumers wait.
    */
   builder?: { holder: string; until: number; sealed: boolean } | undefined;
   /** When a process of this version was last seen. */
@@ -43,7 +43,10 @@ export function isEmpty({ live, candidate, retired }: Generations): boolean {
   return live === undefined && candidate === undefined && retired === undefined;
 }
 
-/** Whether a builder has work to do. A leftover claim must be taken over to lift its seal. */
+/**
+ * Whether a builder has work to do. That includes taking over a leftover claim, which may be blocking writes to the
+ * live generation.
+ */
 export function hasWork({ rebuild: { state }, builder }: Generations): boolean {
   return state === 'running' || state === 'discarding' || builder !== undefined;
 }

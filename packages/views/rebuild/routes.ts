@@ -73,8 +73,8 @@ const rebuildQuery = z.strictObject({
 });
 
 /**
- * Creates the operators' routes that show a view's state and rebuild it. A request is stored, and carried out in the
- * background.
+ * Creates the routes by which the role `operator` sees a view's state and rebuilds it. A request is stored, and carried
+ * out in the background.
  * @param operation part of the operation ids.
  */
 export function rebuildRoutes(running: RunningView, reconciler: RebuildReconciler, operation: string): Route[] {

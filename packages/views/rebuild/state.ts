@@ -1,8 +1,8 @@
 import { rebuildErrors } from './errors.ts';
 
 /**
- * What a rebuild starts from: the existing candidate, or an empty one if there is none; always an empty one; the
- * retired generation.
+ * What a rebuild starts from. `candidate`: the existing candidate, or an empty generation if there is none. `scratch`:
+ * always an empty generation. `retired`: the generation that was live before.
  */
 export const candidateSources = ['candidate', 'scratch', 'retired'] as const;
 export type CandidateSource = (typeof candidateSources)[number];
@@ -49,7 +49,7 @@ export const neverRebuilt: RebuildState<never> = {
   total: 0,
 };
 
-/** An operator's request for a rebuild. */
+/** A person's request for a rebuild. */
 export interface RebuildRequest {
   from?: CandidateSource;
   acceptDifferences?: boolean;
@@ -119,7 +119,7 @@ export function restartIfOutdated<C>(is: RebuildState<C>, departed: number): Reb
   return { ...is, departed, from: is.departed === undefined ? is.from : 'scratch' };
 }
 
-/** Restarts the rebuild from scratch, unless an operator has asked to discard it. */
+/** Restarts the rebuild from scratch, unless a person has asked to discard it. */
 export function restartFromScratch<C>(is: RebuildState<C>): RebuildState<C> {
   return is.state === 'running' ? { ...is, from: 'scratch' } : is;
 }
@@ -135,8 +135,8 @@ export function recordDiscard<C>({ startedAt }: RebuildState<C>, now: number): R
 }
 
 /**
- * Records the result of a comparison; the state `done` asks for the switch. It changes nothing if an operator has asked
- * to discard the rebuild.
+ * Records the result of a comparison; the state `done` asks for the switch. It changes nothing if a person has asked to
+ * discard the rebuild.
  * @param things what the comparison counts, for the error's text.
  */
 export function recordComparison<C extends Verdict>(

@@ -3,8 +3,8 @@ import type { RunningView } from '../running-view.ts';
 import { dropIfUnusedSince } from './generations.ts';
 
 /**
- * Offers a view's positions to `tradewind recover`. They are forgotten with the generations of all versions, since each
- * has positions in the same log. The next start builds the view as if it were new.
+ * Lets `tradewind recover` list and reset the log offsets that a view has stored. A reset drops the generations of all
+ * versions of the view, since each has offsets in the same log. The next start builds the view as if it were new.
  */
 export function storedPositions({ store, catalogues, parking }: RunningView): StoredPositions {
   return {

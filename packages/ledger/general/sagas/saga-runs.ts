@@ -34,7 +34,7 @@ export class SagaRuns {
   readonly #fold: ReturnType<typeof sagaFold>;
   readonly #prefix: string;
   readonly #runs: KeptTable<Run>;
-  /** The time of an event that starts a saga, by the id of that saga. */
+  /** The timestamp of each event that should start a saga, by the id of that saga. */
   readonly #triggered: KeptTable<number>;
   /** The sagas that started after their store was read, or are about to start. */
   readonly #starting: StateTable<true>;
@@ -53,7 +53,7 @@ export class SagaRuns {
   }
 
   async beforeStores(sources: LedgerSources, last: Checkpoint | undefined): Promise<void> {
-    // An end that the last check has read came before all that this one reads.
+    // A saga whose end the last check saw has ended before this check reads any store.
     for await (const [id, run] of this.#runs.due())
       if (run.endedAt) this.#runs.set(id, { ...run, before: run.endedAt });
     for await (const [id, before] of this.#listChanged(sources, last))
@@ -71,8 +71,9 @@ export class SagaRuns {
   }
 
   /**
-   * Finds the sagas that have started since their store was read, or are about to: a store that was read later may show
-   * their effects. @param unpublished whether an event waited in some outbox.
+   * Finds the sagas that have started since their store was read, or are about to start. They count as in flight, since
+   * a store that was read later may show their effects.
+   * @param unpublished whether an event waited in some outbox.
    */
   async afterStores(sources: LedgerSources, last: Checkpoint | undefined, unpublished: boolean): Promise<void> {
     let isBehind: boolean | undefined = unpublished || undefined;
@@ -120,7 +121,7 @@ export class SagaRuns {
       yield [stream.slice(this.#prefix.length), version];
   }
 
-  /** Lists all that is wrong with a saga. A report names the first, and an acknowledgement goes by all. */
+  /** Lists all that is wrong with a saga. A report shows the first problem; all together identify the breach. */
   #findProblems(id: string, { state, endedAt, againAt, doneTwice }: Run): string[] {
     const isStranded = state && !endedAt && !this.#timers.get(this.#saga.timerId(id));
     return [

@@ -8,7 +8,7 @@ import { SagaRuns } from './saga-runs.ts';
 
 /**
  * Checks that every saga ends once, and has a timer until then. The sagas' streams are also listed before and after the
- * stores are read, since all stores show all effects only of a saga that had ended before.
+ * stores are read: only if a saga had ended before that reading does every store show all of its effects.
  */
 export class Sagas implements AuditRun {
   readonly #all: SagaRuns[];

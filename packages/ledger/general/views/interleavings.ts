@@ -27,9 +27,9 @@ export function foldStep(fold: Fold, envelope: Envelope, row: Row, onFailure?: (
 }
 
 /**
- * Checks whether some order of a row's events gives the stored row. If there are too many orders to try, it tries the
- * order of time, and each partition as the last: if these agree, the order does not matter; if not, the answer is
- * `unknown`.
+ * Checks whether some order of a row's events gives the stored row. If there are too many orders to try, it tries only
+ * the order of timestamps, and one order with each partition last. If those all give the same row, the order is assumed
+ * not to matter; otherwise the answer is `unknown`.
  * @param start the row before these events.
  */
 export function explainRow(
@@ -71,8 +71,8 @@ function* eventsOf(lane: Lane): Iterable<Envelope> {
 }
 
 /**
- * Splits partitions by log key. Only the events of one key keep their order, since a parked key is overtaken by the
- * rest of its partition.
+ * Splits partitions by record key. Only the events of one key are sure to be handled in order, since the rest of a
+ * partition overtakes a key whose records are parked.
  */
 function byKey(partitions: Lane[]): Envelope[][] {
   return partitions.flatMap((lane) => [...Map.groupBy(eventsOf(lane), ({ partitionkey }) => partitionkey).values()]);

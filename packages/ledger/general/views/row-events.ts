@@ -5,7 +5,10 @@ import type { AuditContext } from '../../audit.ts';
 import type { StateTable } from '../../tables.ts';
 import type { Lane } from './interleavings.ts';
 
-/** Stores the events of some rows, each as a separate state, since one row may have more than fit into memory. */
+/**
+ * Stores the events of some view rows. Each event is a separate table entry that can be spilled to disk, since one row
+ * may have more events than fit into memory.
+ */
 export class RowEvents {
   /** For each row, how many events each partition has. */
   readonly #counts: StateTable<Record<string, number>>;

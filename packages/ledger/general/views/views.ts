@@ -21,16 +21,16 @@ type Tally = Pick<Finding, 'breaches' | 'judged' | 'inFlight'>;
 
 /** The stored and the recomputed row for one key of a view. */
 interface RowState {
-  /** The number of the check that this state is of. */
+  /** The sequence number of the check that wrote this state. */
   round: number;
-  /** The stored row at the last check, from which a continued check folds on. */
+  /** The row as the view had stored it at the last check. A continued check folds the new events onto it. */
   start?: Row;
   stored: Row;
-  /** The fold of the log up to the view's positions, one partition after the other. */
+  /** The row as recomputed from the log, up to the offsets that the view has stored, one partition after the other. */
   folded: Row;
   /** The event on which that fold failed, and why. */
   failure?: string;
-  /** Set if a record for this row lies beyond the view's positions. */
+  /** Set if the log has a record for this row that the view has not reached yet. */
   lags?: true;
   /** Set if a record for this row has a parked key, so the view may or may not have folded it. */
   parked?: true;
@@ -42,7 +42,7 @@ interface ViewProgress {
   generation: string;
   /** The next offset to fold, by partition. */
   offsets: Record<string, number>;
-  /** Whether no row was wrong and no record parked. Only then can the stored rows be folded on. */
+  /** Whether no row was wrong and no record parked. Only then can the next check start from the stored rows. */
   isSound: boolean;
 }
 
@@ -52,7 +52,7 @@ type Standing = 'folded' | 'lags' | 'parked';
 const SHOWN = 200;
 const KEYS_A_QUERY = 1_000;
 
-/** Checks that each view's rows are the fold of the log, up to the positions that were stored with them. */
+/** Checks that each view's rows equal the fold of the log, up to the log offsets that were stored with the rows. */
 export function viewsEqualFold(context: AuditContext): AuditRun {
   const views = context.system.services.flatMap(({ name, parts }) =>
     parts.filter(isView).map((view) => ({ name, view })),
@@ -150,7 +150,7 @@ class ViewCheck {
     return breaches.count === 0 ? counts : undefined;
   }
 
-  /** Returns a row's state, or a new one that starts from what the last check found stored. */
+  /** Returns a row's state in this check. On first use, that starts from the stored row that the last check saw. */
   #inThisRound(found: RowState | undefined): RowState {
     if (found?.round === this.#round) return found;
     const start = found?.stored ?? null;
@@ -173,8 +173,8 @@ class ViewCheck {
   }
 
   /**
-   * Judges the rows that are due. The view read its partitions concurrently, so a row that differs may be the fold of
-   * the same events in another order.
+   * Judges the rows that have changed, or that the last check left open. The view read its partitions concurrently, so
+   * a row that differs may be the fold of the same events in another order.
    */
   #judge(events: RowEvents, breaches: Breaches): Promise<Counts> {
     return this.#rows.review((state, key) => {

@@ -32,14 +32,14 @@ class Recent {
  */
 export function openBreakerProbesOnly({ probes, openMs, ...limits }: BreakerRuleOptions): CallRule {
   const { windowMs, minCalls, failureRate } = limits;
-  /** The breaker counts in steps of a tenth, so its window may be that much shorter. */
+  /** The breaker's window advances in steps of a tenth, so it may cover only 90 % of `windowMs`. */
   const isOpen = (failed: Recent, others: Recent, now: number): boolean => {
     const count = failed.count(now, 0.9 * windowMs);
     return count >= minCalls && count >= failureRate * (count + others.count(now, windowMs));
   };
   const successes = new Recent();
   let failures = new Recent();
-  /** The number of successes at the start of each call. A call that began before the last success says little. */
+  /** How many calls had succeeded when each call began. A failure is ignored if another call succeeded meanwhile. */
   const begunAfter = new WeakMap<ObservedCall, number>();
   let succeeded = 0;
   /** The calls that were let through since the breaker opened. */

@@ -21,7 +21,10 @@ export function withinRetryBudget(
   { share, reserve }: { share: number; reserve: number },
 ): CallRule & { left(): number } {
   let left = reserve;
-  /** The budget's cap is ignored here, because a retry is paid for before it is sent, and calls add to it meanwhile. */
+  /**
+   * The budget without its cap. The cap is ignored because a retry is charged some time before it is sent, and other
+   * calls refill the budget meanwhile.
+   */
   let earned = reserve;
   return {
     invariant: 'retries-within-budget',
@@ -48,7 +51,7 @@ function isLeft({ end }: ObservedAttempt): boolean {
 /** The rule that a service never has more concurrent calls than its bulkhead allows. */
 export function withinBulkhead(limit: number): CallRule {
   const underWay = new Set<ObservedCall>();
-  /** A call between two attempts counts as over, because its caller may be about to learn of its end. */
+  /** A call whose last attempt has ended counts as over, since its caller may be just about to get the result. */
   const isOver = ({ returned, attempts, deadline }: ObservedCall, now: number) =>
     returned || now >= deadline || attempts.at(-1)?.end !== undefined;
   return {
@@ -93,8 +96,8 @@ export function healthyGetsIt(endpoints: SeenEndpoints, budget: { left(): number
 }
 
 /**
- * The retry budget counts as available only when it is nearly full, since the network cannot see what it paid for
- * hedges that had no replica to go to.
+ * The retry budget counts as available only when it is nearly full. The simulated network cannot see the budget that
+ * was spent on hedged attempts for which there was no other replica.
  */
 const AMPLE_BUDGET = 150;
 

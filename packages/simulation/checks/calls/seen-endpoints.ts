@@ -87,8 +87,8 @@ export class SeenEndpoints {
   }
 
   /**
-   * Whether the replica has just been found gone. Its pending requests are then retried elsewhere, and their own
-   * connections may have broken as well.
+   * Whether the replica has just refused or broken a connection. The caller then retries the replica's pending requests
+   * elsewhere, and their connections may have broken as well.
    */
   justWent(origin: string, now: number): boolean {
     const { goneAt } = this.#endpoints.get(origin) ?? {};
