@@ -6,8 +6,8 @@ import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
 import { serveDns, type DnsRecords } from './small-dns-server.ts';
 
-// A program for a container whose resolver asks 127.0.0.1. It takes scenes as JSON, and prints for each step of each
-// the origins that discovery has after its next lookup.
+// A test program for a container whose DNS resolver is 127.0.0.1. It takes scenes as JSON, each a sequence of DNS
+// records. For each step of a scene, it prints the origins that service discovery has after its next lookup.
 
 export interface Scene {
   /** The host name, as a setting would give it. */

@@ -45,8 +45,8 @@ test.each(services)('the image of %s has every workspace that its code needs, an
 });
 
 test('no recipe is as long as another', () => {
-  // The Dockerfiles must differ in length: BuildKit takes one of the same length and time, as in a fresh checkout, for
-  // the previous one.
+  // The Dockerfiles must differ in length. BuildKit mistakes a Dockerfile for the previous one if both have the same
+  // size and modification time, and in a fresh checkout the times are equal.
   const lengths = services.map((folder) => recipeOf(folder).length);
   expect(new Set(lengths).size).toBe(lengths.length);
 });

@@ -44,14 +44,16 @@ const recordsOf = async (topic: string): Promise<LogRecord[]> =>
   (await Promise.all((await log.ends(topic)).map(({ partition }) => log.read(topic, partition, 0, 10_000)))).flat();
 const idsOf = async (topic: string) => (await recordsOf(topic)).map(({ envelope }) => envelope.id);
 
-/** Loses the log with its groups. With `anew`, empty topics take the place of the lost ones. */
+/** Wipes the log, including its consumer groups' offsets. With `anew`, the topics are created again, empty. */
 async function loseLog({ anew = true } = {}): Promise<void> {
   const names = [...bed.memory.log.topics.keys()];
   Object.assign(bed.memory.log, new DurableLog());
   if (anew) await log.ensureTopics(names.map((name) => ({ name, partitions: 4 })));
 }
 
-/** Starts the inn again, has it take a booking, and asks the ledger. */
+/**
+ * Starts the test system again, makes a booking, and asserts that the ledger finds no breach and no recovery is needed.
+ */
 async function expectWhole(): Promise<void> {
   await bed.open();
   await bed.book('later', 'attic');
@@ -292,7 +294,7 @@ describe('a hand-written consumer that counts cleanings by its inbox', () => {
     const { store } = bed.memory.of('tally');
     const saved = structuredClone({ ...store });
     await run(1);
-    // The last two counts were never published, so the log cannot give them back.
+    // The last two counts are removed from the log, as if never published, so a recovery cannot restore them.
     const published = bed.memory.log.topic('tradewind.tally').partitions.map(({ records }) => records.length);
     await run(2);
     bed.memory.log.topic('tradewind.tally').partitions.forEach(({ records }, at) => records.splice(published[at] ?? 0));

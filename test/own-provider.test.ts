@@ -26,7 +26,10 @@ let mails: Map<string, unknown>;
 /** How many of the next mails are refused. */
 let mailFailures: number;
 
-/** Fakes the two external services, for payment and mail. The payment method is the state that a charge begins in. */
+/**
+ * Fakes the two external services, for payment and mail. A new charge takes the request's `paymentMethod` as its state,
+ * so a test can choose that.
+ */
 function answer(url: URL, { method, headers, body }: RequestInit): [status: number, body?: unknown] {
   const sent = JSON.parse(String(body)) as { paymentMethod: string; amount: unknown };
   if (url.host === 'mail.example') return receiveMail(Object(headers)['idempotency-key'], sent);

@@ -4,7 +4,7 @@ import type { Order, Reply, RunningPlatform } from './running-platform.ts';
 /** The settings with which a platform lets customers choose any order id. */
 export const anyOrderIds = { CUSTOMER_ORDER_IDS: 'any', ORDER_LOCATION: 'plain' } as const;
 
-/** Places and cancels orders, and reads each write back without a pause: at its `Location`, `/events`, or `ETag`. */
+/** Places and cancels orders, and reads each write back at once: at its `Location`, at `/events`, or by its `ETag`. */
 export async function expectOwnWritesShown(running: RunningPlatform): Promise<void> {
   const { customerId: as, productIds } = await running.createShop({ stock: 100 });
   const lines = productIds.map((productId) => ({ productId, quantity: 1 }));

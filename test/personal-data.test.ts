@@ -47,7 +47,7 @@ const breaches = async () =>
 
 const deadLetters = async () => visits.ports.tasks!.deadLetters('visits.greet', 10);
 
-/** Prints all that the databases and brokers hold. */
+/** Returns everything that the databases and brokers hold, as one text. */
 async function atRest(): Promise<string> {
   const records = [];
   for (const topic of ['tradewind.patients', 'tradewind.visits'])
@@ -282,7 +282,7 @@ describe('a running system', () => {
     await startBoth();
     expect(await body(visits, 'GET /visits/v-p2')).toMatchObject({ input: { name: `${POISON} Hopper` } });
     expect(await atRest()).not.toMatch(/Lovelace|Hopper/);
-    // The worker takes the placeholder, so the saga can end.
+    // After the erasure the worker gets a placeholder instead of the name that made it fail, so the saga can end.
     await erase('p2');
     await bed.clock.until(async () => (await body(visits, 'GET /visits/v-p2'))['status'] === 'ended', 120_000);
     await bed.request(visits, 'POST /parked/visits.view.directory.v1/redrive', { body: {} });

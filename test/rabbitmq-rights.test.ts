@@ -25,8 +25,8 @@ import { openRabbitTasks } from '@tradewind/tasks/rabbitmq/tasks.ts';
 import { shop } from '@tradewind/shop/loaded.ts';
 import { startFakeAmqpServer, type FakeAmqpServer } from './brokers/fake-amqp-server.ts';
 
-// Servers from 4.2.6 on want the right to configure a queue or exchange (later ones: any right) even for a passive
-// declaration.
+// From 4.2.6 on, RabbitMQ requires a right even for a passive declaration of a queue or exchange: `configure`, or in
+// later versions any right.
 
 const queues = [...Object.values(commandQueues), notificationsQueue, refundNotificationsQueue];
 const { permissions } = rabbitDefinitions(shop, () => '') as { permissions: { user: string; configure: string }[] };

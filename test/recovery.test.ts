@@ -30,9 +30,9 @@ import { ShopTestBed } from './shop-test-bed.ts';
 const SETTINGS = { CORRECTIONS: 'true' };
 const CRASH = new Error('the recovery has crashed');
 
-/** A system whose databases can be saved, put back and recovered. */
+/** A system whose databases can be backed up, restored and recovered. */
 class RestoreTestBed extends ShopTestBed {
-  /** The log takes no event for which this is true, and none after it in the same call. */
+  /** The log refuses each event for which this returns true, and all later events of the same call. */
   withholds: (event: Envelope) => boolean = () => false;
   /** Services that `open` leaves out. */
   down: string[] = [];
@@ -52,7 +52,7 @@ class RestoreTestBed extends ShopTestBed {
     return replica;
   }
 
-  /** Saves the stores of these services. @returns a function that stops all services, and puts the stores back. */
+  /** Backs up the stores of these services. @returns a function that stops all services, and restores the backups. */
   save(...names: string[]): () => Promise<void> {
     const saved = names.map((name) => [name, copy(this.memory.of(name).store)] as const);
     return async () => {
@@ -82,7 +82,7 @@ class RestoreTestBed extends ShopTestBed {
     return { system: this.#system, runtime: this.runtime, portsOf, settingsOf: () => SETTINGS, ...more };
   }
 
-  /** Recovers, lets every service go on that is not held, and starts all. */
+  /** Runs a recovery, unblocks each service unless its database is `held` for lost events, and starts all services. */
   async recover(more: Partial<RecoveryOptions> = {}): Promise<RecoveryReport> {
     const report = await recoverDatabases(this.options(more));
     for (const { service: name, state } of report.databases) if (state !== 'held') await endRecovery(this.#pair(name));
@@ -91,7 +91,7 @@ class RestoreTestBed extends ShopTestBed {
     return report;
   }
 
-  /** Lets a service go on as a release without the check would. */
+  /** Unblocks a service whose database disagrees with the log, to imitate a release that has no restore check. */
   ignoreMismatch(name: string): Promise<void> {
     return endRecovery(this.#pair(name));
   }
@@ -100,7 +100,7 @@ class RestoreTestBed extends ShopTestBed {
     return (await findMismatch(this.#pair(name))) !== undefined;
   }
 
-  /** Runs a recovery that dies after this many writes to the stores. @returns whether it did. */
+  /** Runs a recovery that dies after this many writes to the stores. @returns whether it crashed. */
   async crashAfter(writes: number): Promise<boolean> {
     let left = writes;
     const dying =
@@ -156,7 +156,7 @@ const losses = (report: RecoveryReport) => report.losses.map(({ kind, subject })
 const repairs = (report: RecoveryReport) =>
   report.sagas.map(({ action, id, steps }) => [action, id, ...steps].join(' '));
 
-/** A value is sealed anew for each place where it is stored. */
+/** Serialises data without its ciphertexts, which differ in each place where the same sealed value is stored. */
 const withoutCiphertexts = (data: unknown) => JSON.stringify(data).replaceAll(/"\$sealed":"[^"]*"/g, '');
 
 let bed: RestoreTestBed;
@@ -167,7 +167,9 @@ describe('the shop', () => {
   const read = async (route: string) => (await bed.call(`GET ${route}`)).body;
   const product = (id: string) => bed.memory.of('inventory').store.levels.get(`product-${id}`);
 
-  /** Opens the shop, and places one order: the next one's saga then starts in that order's own commit. */
+  /**
+   * Opens the shop, and places a first order. After that, a new order's saga starts in the same commit as the order.
+   */
   async function open(): Promise<void> {
     bed = await new RestoreTestBed(shop).open();
     await bed.fill();
@@ -340,7 +342,7 @@ describe('the shop', () => {
     expect(losses(await bed.recover())).toEqual(['diverged product-mug', 'overdrawn product-tea']);
     expect([product('mug'), product('tea')]).toMatchObject([{ free: 60 }, { free: 0, spent: 18 }]);
 
-    // The delivery that makes up for the units is the first event that a second restore loses.
+    // A second restore loses the stock delivery that covers the overdrawn units, as the first event after its backup.
     const putBackAgain = bed.save('inventory');
     await bed.call('POST /products/tea/stock', { quantity: 9 });
     await bed.call('POST /products/mug/stock', { quantity: 7 });
@@ -604,7 +606,8 @@ describe('a declared system', () => {
 
     expect(repairs(await recoverDatabases(bed.options()))).toEqual(['asked-again open charge']);
     await bed.ignoreMismatch('bookings');
-    // The command that was sent again is lost too, so that only the receipt tells of the charge.
+    // The command that the recovery sent again is lost too, so the worker's receipt for the first command is the only
+    // record of the charge.
     bed.memory.of('bookings').store.outbox.tasks.clear();
     await bed.open();
     await bed.call('POST /bookings/open/cancel');

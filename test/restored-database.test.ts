@@ -87,7 +87,7 @@ async function sellAndPublish(count: number, showId?: string): Promise<void> {
   await published();
 }
 
-/** Sells 2 seats, takes a backup, and sells 3 more. @returns a function that puts the backup in the database's place */
+/** Sells 2 seats, takes a backup, and sells 3 more. @returns a function that restores the backup */
 async function sellPastBackup(): Promise<() => void> {
   await sellAndPublish(2);
   await bed.clock.sleep(11_000);
@@ -216,7 +216,8 @@ describe('a database that has all that the log has', () => {
     const restore = backUp();
     logFails = 'log-unavailable';
     await sell();
-    // Another process takes the lost event's version, so only the content tells the cached state from the stored one.
+    // After the restore, another process appends a different event at the lost event's version. The cached state and
+    // the stored one then have the same version, and differ only in content.
     restore();
     const [first] = bed.stored('seats') as [Envelope];
     const other = { ...first, id: 'other', data: { showId: 'a', number: 7 } };

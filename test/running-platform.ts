@@ -194,7 +194,9 @@ export class RunningPlatform {
     if (status !== 201 && status !== 200) throw new Error(`${target} answered ${status}: ${text}`);
   }
 
-  /** Places an order as the operator; a 202 is remembered for the verdict. */
+  /**
+   * Places an order with an operator's token. After a 202 its id is remembered, and the ledger checks that it exists.
+   */
   async placeOrder(order: NewOrder, asked: RequestOptions = {}): Promise<Reply<Order>> {
     const reply = await this.request<Order>('POST', '/orders', {
       body: { paymentMethod: 'card-ok', ...order },

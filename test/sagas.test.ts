@@ -135,7 +135,7 @@ async function stepsOf(tripId: string): Promise<string> {
   const story = storySchema.parse((await bed.request(api, `GET /sagas/trip/${tripId}`)).body);
   return story.progress.map(({ name, state }) => `${name} ${state}`).join(', ');
 }
-/** Lists a service's stored events, each with who caused it. */
+/** Lists a service's stored events, each with its principal. */
 const attributed = (name: string) =>
   bed.stored(name).map((event) => `${event.type.split('.').at(-2)} by ${formatPrincipal(event)}`);
 const charged = () => [...charges.values()];
@@ -558,7 +558,10 @@ test('a saga that runs its course leaves no inbox row, and its answers change no
   expect(bed.stored('trips')).toHaveLength(stored);
 });
 
-/** Notes the streams of each append of a service that has events, and the number of those. */
+/**
+ * Wraps a service's store to record each append that has events in `commits`, as `STREAM:COUNT` for each of its
+ * streams.
+ */
 function noteCommits(commits: string[], refuses?: (writes: StreamWrite[]) => boolean) {
   const ports = ({ store }: ServicePorts) => ({
     store: store && {

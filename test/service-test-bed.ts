@@ -134,7 +134,7 @@ export class ServiceTestBed {
     await Promise.all([this.ports.store.close(), this.ports.log.close(), this.ports.tasks.close()]);
   }
 
-  /** Sends commands as the order saga does: under an id that a resend keeps. */
+  /** Sends commands as the order saga does: a command that is sent again has the same message id. */
   async send(...commands: Directed[]): Promise<void> {
     await this.ports.tasks.publish(
       commands.map((command) => ({

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import type { ServiceAccess } from '@tradewind/declaration/access.ts';
 import type { Manifest } from '@tradewind/declaration/manifest.ts';
 
-// The manifest spares a test the time that the shop's code takes to load.
+// The services are read from the manifest, since loading the shop's code would slow each test down.
 const { services } = JSON.parse(
   readFileSync(new URL('../services/shop/manifest.json', import.meta.url), 'utf8'),
 ) as Manifest;

@@ -36,7 +36,7 @@ function toRecord(type: number, address: string): Buffer {
     type === AAAA
       ? words(...address.split(':').map((group) => parseInt(group, 16)))
       : Buffer.from(address.split('.').map(Number));
-  // The name points to the question's. The class is IN, and the time to live 0.
+  // The record's name is a compression pointer to the name in the question. The class is IN, and the TTL is 0.
   return Buffer.concat([words(0xc0_00 + HEADER_BYTES, type, 1, 0, 0, data.length), data]);
 }
 

@@ -27,7 +27,7 @@ interface StartOptions {
 }
 
 interface RequestOptions {
-  /** The person who acts as the operator `caller`. */
+  /** The name of the person behind the request, if `caller` is an operator. */
   actor?: string;
   caller?: string;
   key?: string;
@@ -88,7 +88,10 @@ export class SystemTestBed {
     return this.memory.of(service).store.events.map(({ event }) => event);
   }
 
-  /** Leaves a service with only those responses that its events can give back, as after a restore and a recovery. */
+  /**
+   * Drops a service's stored idempotent responses, except those that can be rebuilt from its events, as after a restore
+   * and a recovery.
+   */
   loseResponses(service: string): void {
     const { responses } = this.memory.of(service).store;
     responses.clear();

@@ -11,8 +11,8 @@ import { today, versionOf, type Version } from './harness/version.ts';
 
 const NOTIFICATIONS_QUEUE = 'notifications.orders';
 /**
- * The accepted outcomes. A saga that waited too long for the new platform gives up, which is as right as a
- * confirmation.
+ * The accepted outcomes of an order that was in flight. Its saga may time out while the new platform starts, which is
+ * as correct as a confirmation.
  */
 const FULFILLED = /^(confirmed|step-timed-out)$/;
 
@@ -24,7 +24,7 @@ const outcomeOf = ({ status, reason }: Order) => reason ?? status;
 
 /**
  * The run of each release. They run concurrently, each awaited by a test: with `test.concurrent`, jest would refuse
- * every dynamic import once the first has ended.
+ * every dynamic import once the first test has ended.
  */
 const runs = new Map<Release, Promise<void>>();
 
@@ -56,7 +56,10 @@ async function upgradeDataFolder(release: Release): Promise<void> {
   }
 }
 
-/** Runs a release until it has unfinished work of each kind, and kills it. @returns what the release showed */
+/**
+ * Runs a release until it has unfinished work of each kind, and kills it.
+ * @returns the release's responses, to compare with today's
+ */
 async function writeDataFolder(version: Version) {
   const running = await RunningVersion.start(version);
   try {
@@ -77,7 +80,7 @@ async function writeDataFolder(version: Version) {
 }
 
 /**
- * Makes a valid message fail until it is dead, so that a redrive has a visible effect.
+ * Makes a valid notification fail until it becomes a dead letter, so that a redrive has a visible effect.
  * @returns a function that repairs the cause
  */
 async function refuseNotification(running: RunningVersion, orderId: string) {
@@ -140,7 +143,8 @@ async function expectSameHistory(shop: Shop, { answer, settled, trail }: Written
     ...settled,
     updatedAt: expect.any(String),
   });
-  // The releases named the customer whoever had asked, which docs/compatibility.md lists as a corrected result.
+  // The releases named the customer as the actor, no matter who had sent the request; today's code says `unknown`.
+  // docs/compatibility.md lists this as a corrected result.
   const items = trail.items.map((item) => ({ ...item, actor: item.actor.replace(/^customer:.*/, 'unknown') }));
   expect((await shop.customer.get(`/orders/${settled.orderId}/events`)).body).toMatchObject({ ...trail, items });
 }

@@ -12,7 +12,7 @@ import { today, versionOf } from './harness/version.ts';
 const EXTENSION = { tenant: 'north' };
 
 /**
- * SQL that imitates a later release, by adding the attribute to each event and command that the service orders stores.
+ * SQL that imitates a later release, by adding an extension attribute to each event and command that `orders` stores.
  */
 const EXTEND_MESSAGES = `
   create function extend() returns trigger language plpgsql as $$

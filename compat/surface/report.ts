@@ -3,9 +3,7 @@ import { describeBreak } from './compare/exceptions.ts';
 
 export interface Report {
   lines: string[];
-  /**
-   * The exit code: 0 if every promise is kept, 1 for a break or a stale exception, 2 if a required check did not run.
-   */
+  /** The exit code: 0 if all is compatible, 1 for a break or a stale exception, 2 if a required check did not run. */
   exitCode: number;
 }
 

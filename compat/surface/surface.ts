@@ -1,6 +1,6 @@
 import { isObject, type Json, type JsonObject } from '@tradewind/evolution/json.ts';
 
-/** The kinds of things that a release promises. Each has a file in `compat/recorded/VERSION`. */
+/** The kinds of interfaces that a release guarantees. Each has a file in `compat/recorded/VERSION`. */
 export const kinds = [
   'openapi',
   'asyncapi',
@@ -25,11 +25,14 @@ export type Kind = (typeof kinds)[number];
 export interface Fact extends JsonObject {
   /** Set for an input that must be given: the subject that needs it, such as the command of a flag. */
   requiredBy?: string;
-  /** Set for a chart's value for one of its dependencies: that dependency's own value, and the value that holds all of them. */
+  /**
+   * Set for a value that a chart sets for a dependency. `value` names the dependency's own value that is overridden,
+   * and `within` the chart's key that holds all values for that dependency.
+   */
   overrides?: { value: string; within: string };
   /** The values that an input accepts; absent if it accepts any. The list may grow. */
   choices?: string[];
-  /** Defaults that were found in the source. They are compared only if some are found today. */
+  /** Defaults that were found in the source. They are compared only if today's source shows some too. */
   defaults?: string[];
   /** The JSON types that an output was seen with. The list may shrink. */
   types?: string[];
@@ -46,13 +49,13 @@ export interface Fact extends JsonObject {
 /** Facts by their subject, such as `orders place --watch`. */
 export type Facts = Record<string, Fact>;
 
-/** A JSON Schema, under the name of the way that its values take: a user sends them, receives them, or both. */
+/** A JSON Schema with the direction of its values: users send them, receive them, or both. */
 export interface DirectedSchema extends JsonObject {
   direction: 'sent' | 'received' | 'both';
   schema: JsonObject;
 }
 
-/** A release's promises of one kind. */
+/** A release's recorded interfaces of one kind. */
 export interface Part extends JsonObject {
   facts?: Facts;
   schemas?: Record<string, DirectedSchema>;
@@ -62,7 +65,7 @@ export interface Part extends JsonObject {
 
 export type Surface = Partial<Record<Kind, Part>>;
 
-/** One way in which today's code falls short of a promise. */
+/** One way in which today's code is incompatible with a release. */
 export interface Difference {
   what: string;
   how: string;

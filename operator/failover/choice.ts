@@ -40,12 +40,13 @@ export type Choice =
   | { state: 'nobody' };
 
 /**
- * A pod replaces a silent one only if it answered later by this fraction of `silentForMs`. Pods are probed four times
- * in that period, so if all stop answering at about the same time, it is the operator that is cut off.
+ * A standby replaces a silent active pod only if its last answer is newer than the active pod's by this fraction of
+ * `silentForMs`. Pods are probed four times in that period, so if all stop answering at about the same time, it is the
+ * operator that is cut off.
  */
 const LATER = 0.5;
 /**
- * Replaces `LATER` for a pod that has just become active. On a busy machine all pods are slow, and the active role
+ * Used instead of `LATER` while the active pod is new in its role. On a busy machine all pods are slow, and the role
  * would otherwise keep moving.
  */
 const LATER_THAN_NEWCOMER = 5;

@@ -81,7 +81,10 @@ export class FailoverReconciler implements Reconciler {
     await this.#status.write(service, describeActive(choice, active, this.#refusal));
   }
 
-  /** Deactivates a pod of another Deployment, which is still active if the resource named that Deployment before. */
+  /**
+   * Deactivates the formerly active pod if it belongs to another Deployment, as after the resource was edited to name a
+   * different Deployment.
+   */
   async #relieveStranger(name: string | undefined, { failover: { label }, deployment }: Pair): Promise<void> {
     const { api, pods } = this.#options;
     const pod = name === undefined ? undefined : pods.get(name);
@@ -138,7 +141,10 @@ export class FailoverReconciler implements Reconciler {
   }
 }
 
-/** Whether a pod belongs to the Deployment. A pod that was taken out counts too, since it may still be active. */
+/**
+ * Whether a pod belongs to the Deployment. A pod that the health check has detached from it counts too, since it may
+ * still be active.
+ */
 function isOwn(pod: Pod, deployment: Deployment): boolean {
   return isPodOf(pod, deployment) || isTakenOutOf(pod, deployment);
 }

@@ -31,7 +31,7 @@ interface Standing<Judged extends JudgedPod> {
   pods: readonly Judged[];
   /** The Deployment's desired number of replicas. */
   replicas: number;
-  /** The number of pods that were taken out and are not deleted yet. */
+  /** The number of unhealthy pods that were taken out (detached from the Deployment) and are not deleted yet. */
   takenOut: number;
 }
 
@@ -43,9 +43,9 @@ interface Measures<Judged extends JudgedPod> {
 }
 
 /**
- * Chooses which pods leave the traffic, which return, and which are replaced. At most half of the pods are out, counting
- * those whose replacements are not ready yet, and none leaves unless another pod answers. So if the operator's own network
- * fails, the other half stays.
+ * Chooses which pods stop getting traffic, which get it again, and which are replaced. At most half of the pods are out
+ * of the traffic, counting those whose replacements are not ready yet, and none is removed unless another pod answers
+ * probes. So if the operator's own network fails, the other half keeps serving.
  */
 export function chooseMeasures<Judged extends JudgedPod>(standing: Standing<Judged>): Measures<Judged> {
   const { pods } = standing;
@@ -55,13 +55,14 @@ export function chooseMeasures<Judged extends JudgedPod>(standing: Standing<Judg
   const recovered = pods.filter((pod) => pod.traffic === 'suspended' && answers(pod));
   const out = pods.filter((pod) => isCounted(pod) && pod.traffic !== 'serves' && !recovered.includes(pod));
   const unfit = silent.filter((pod) => pod.traffic === 'serves' && (pod.overdue || pod.maySuspend));
-  // A slow pod serves better than a hung or missing one, so it returns to the traffic to make room for suspending
-  // those.
+  // A slow pod is better than a hung or missing one. If too many pods would be out, suspended slow pods get traffic
+  // again, so that hung ones can be suspended within the limit.
   const lacking = out.length + unfit.filter((pod) => !pod.answersLate).length - allowed;
   const recalled = out.filter(isSlowReserve).slice(0, Math.max(0, lacking));
   const room = Math.max(0, allowed - out.length + recalled.length);
   const leaving = unfit.slice(0, room);
-  // While a silent pod still gets traffic, every pod that answers is needed, also as a successor of the active pod.
+  // While a silent pod still gets traffic, every recovered pod returns at once: it is needed to serve, or to take over
+  // from the active pod.
   const spare = silent.some((pod) => pod.traffic === 'serves' && !leaving.includes(pod)) ? 0 : room - leaving.length;
   const waiting = recovered.filter((pod) => !pod.mayReturn).slice(0, spare);
   return {

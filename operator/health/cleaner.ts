@@ -2,7 +2,10 @@ import { deletePod } from '../kubernetes/pods.ts';
 import type { Reconciler, ReconcilerOptions } from '../reconcile/reconciler.ts';
 import { isDue } from './taken-out.ts';
 
-/** Deletes pods that were taken out once their retention ends, even if their ResilientService is gone. */
+/**
+ * Deletes taken-out pods (unhealthy ones that were detached from their Deployment) once their retention ends, even if
+ * their ResilientService is gone.
+ */
 export class Cleaner implements Reconciler {
   readonly #options: Pick<ReconcilerOptions, 'api' | 'pods' | 'clock' | 'logger'>;
 

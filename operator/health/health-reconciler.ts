@@ -96,7 +96,7 @@ export class HealthReconciler implements Reconciler {
         ...replace.map((each) => this.#takeOut(care, each)),
         ...stranded.map((each) => this.#leaveBehind(care, each)),
       ]);
-    // After a change to a pod, the status is written by the reconcile that the watch event triggers.
+    // If a pod was just changed, the resource's status is left to the next reconcile, which that change triggers.
     if ([resume, suspend, replace, stranded].flat().length === 0) await this.#report(care, { own, takenOut });
   }
 

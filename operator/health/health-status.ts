@@ -5,7 +5,7 @@ import type { CrashLoop } from './crash-loops.ts';
 import type { TakenOutPod } from './taken-out.ts';
 
 export interface HealthFinding {
-  /** The Deployment's pods, without those that were taken out. */
+  /** The Deployment's pods, without those that the operator has detached from it. */
   pods: readonly AskedPod[];
   /** The Deployment's desired number of replicas. */
   replicas: number;

@@ -6,7 +6,10 @@ import { damp } from './damping.ts';
 import { isOverdue, judgeNode, type Witness } from './node-state.ts';
 import type { ObservedPod } from './observed-pods.ts';
 
-/** Decides which measures are allowed for one pod. The limit on how many pods may be out is applied later. */
+/**
+ * Decides whether one pod may be suspended, resumed or replaced. `chooseMeasures` later limits how many pods may be out
+ * of the traffic.
+ */
 export function judgePod(
   observed: ObservedPod,
   { health, failover }: ResilientService['spec'],

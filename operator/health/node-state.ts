@@ -5,7 +5,7 @@ export interface Witness {
   name: string;
   node: string | undefined;
   probe: PodState;
-  /** How long ago the pod last answered although it had been silent. */
+  /** How long ago the pod, while it counted as silent, last answered a probe after all, which proved it only slow. */
   slowAgoMs: number | undefined;
   takenOut: boolean;
 }
@@ -21,8 +21,8 @@ const BUSY_FOR_MS = 60_000;
 /** On a busy node, the time until an unresponsive pod is replaced is multiplied by this factor. */
 const BUSY_PATIENCE = 6;
 /**
- * The factor on a busy node for a pod that refuses connections. Usually the kubelet is restarting its container, which
- * takes minutes there.
+ * The factor on the time until replacement for a pod that refuses connections, on any node. Usually the kubelet is
+ * restarting its container, which takes minutes on a busy node.
  */
 const RESTART_PATIENCE = 30;
 

@@ -35,7 +35,7 @@ export class ObservedPods {
   #deployment: Deployment;
   /** When each pod was first seen scheduled to a node whose kubelet has not picked it up, by pod UID. */
   #ignored = new Map<string, number>();
-  /** UIDs of pods that were taken out, until the watch reports that change. */
+  /** UIDs of pods that this process has detached from the Deployment, until the watch reports that change. */
   #taken = new Set<string>();
   /** Status writes that the watch has not reported yet, by pod UID. */
   readonly #writes = new Map<string, Write>();
@@ -54,7 +54,9 @@ export class ObservedPods {
     });
   }
 
-  /** Returns the Deployment's own pods, without terminating ones, and the pods that were taken out of it. */
+  /**
+   * Returns the Deployment's own pods, without terminating ones, and the pods that the operator has detached from it.
+   */
   observe(deployment: Deployment): { own: ObservedPod[]; takenOut: ObservedPod[] } {
     this.#deployment = deployment;
     const all = this.#all();
@@ -67,7 +69,7 @@ export class ObservedPods {
     };
   }
 
-  /** Notes that a pod was taken out. */
+  /** Notes that a pod was detached from the Deployment, before the watch reports it. */
   take({ metadata: { uid } }: Pod): void {
     this.#taken.add(uid);
   }

@@ -8,16 +8,16 @@ export interface PlacedPod {
 }
 
 /**
- * How long a new pod may wait for its kubelet. A live kubelet picks it up at once unless the node is busy, and a busy
- * node is still reachable.
+ * How long a new pod may wait for its kubelet before it counts as stranded. The wait is longer if the node still
+ * answers connections, since it may only be busy.
  */
 const PATIENCE_MS = { unreachable: 1_000, reachable: 30_000 };
 
 /**
  * Finds pods that will never start because their node seems dead: every pod that ran there is silent. The scheduler
  * learns of a dead node only after 40 s.
- * @param takenOut pods that were taken out before. The more of them were stranded too, the longer the next pod may
- * wait.
+ * @param takenOut pods that were detached from the Deployment before. The more of them were stranded too, the longer
+ *   the next pod may wait.
  */
 export function findStranded<Placed extends PlacedPod>(
   pods: readonly Placed[],

@@ -14,7 +14,10 @@ interface TakeOutOptions {
   because: string;
 }
 
-/** How long a stranded pod is kept. By then Kubernetes knows that the node is dead, and schedules no pod there. */
+/**
+ * How long a pod that is stranded on a dead node is kept. By then Kubernetes knows that the node is dead, and schedules
+ * no pod there.
+ */
 const LEFT_BEHIND_FOR_MS = 60_000;
 
 /**

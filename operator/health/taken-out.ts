@@ -1,6 +1,9 @@
 import type { Deployment, Pod } from '../kubernetes/objects.ts';
 
-/** Key of the label that marks a pod as taken out, and of the annotation with the reason and the removed labels. */
+/**
+ * Key of the label that marks a pod as taken out, which means detached from its Deployment. The annotation with the
+ * same key holds the reason and the removed labels.
+ */
 const TAKEN_OUT = 'tradewind.dev/taken-out';
 /** Annotation with the time at which a pod that was taken out is deleted. Users can edit it to keep the pod longer. */
 const DELETE_AFTER = 'tradewind.dev/delete-after';

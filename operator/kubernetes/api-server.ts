@@ -71,7 +71,8 @@ export class ApiServer {
     });
     const deadline = new Timeout({ clock, ms: ANSWER_WITHIN_MS });
     const queue = () => new Bulkhead({ clock, limit: REQUESTS_AT_A_TIME, queue: Infinity });
-    // The deadline includes the queue, so that a change is not sent long after its leader has lost the Lease.
+    // The deadline includes the time in the queue, so that a change is not sent long after this process has lost the
+    // leader's Lease.
     const queued = this.#configure(compose(deadline, queue()), clock);
     this.apps = new AppsV1Api(queued);
     this.authorization = new AuthorizationV1Api(queued);

@@ -4,7 +4,9 @@ import { KubeConfig, type Cluster } from '@kubernetes/client-node';
 export interface Address {
   /** The API server's URL, such as `https://10.96.0.1:443`. */
   url: string;
-  /** Folder with `token` and `ca.crt`, as a pod has it. Without one there are no credentials, as for `kubectl proxy`. */
+  /**
+   * Folder with `token` and `ca.crt`, as a pod has it. Without one there are no credentials, as for `kubectl proxy`.
+   */
   account?: string | undefined;
 }
 

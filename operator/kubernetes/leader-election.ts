@@ -12,7 +12,7 @@ export type LeaderState =
   | 'leads'
   /** This process held the Lease, but its renewal was not confirmed in time. No other leader is known. */
   | 'unsure'
-  /** Another process is the leader, or may have been since this one was. */
+  /** Another process is the leader, or may have been the leader since this process last was. */
   | 'follows';
 
 interface LeaderElectionOptions {

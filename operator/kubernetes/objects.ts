@@ -13,7 +13,8 @@ import type {
   V2HorizontalPodAutoscaler,
 } from '@kubernetes/client-node';
 
-// The client's models also describe what is sent, so most fields are optional. This file adds what a stored object always has.
+// The client's models also describe objects that are sent, so most fields are optional. The types here make the fields
+// required that a stored object always has.
 
 type Always<Model, Field extends keyof Model> = Model & Required<Pick<Model, Field>>;
 

@@ -11,8 +11,8 @@ export function isReady({ status }: Pod): boolean {
 }
 
 /**
- * Whether a Deployment counts a pod as its own. Pods of Jobs, or of other Deployments, may have the same labels; a ReplicaSet is
- * named after its Deployment and template.
+ * Whether a pod belongs to a Deployment. Labels are not enough, since pods of Jobs or other Deployments may have the
+ * same. So its owner must also be a ReplicaSet that is named after the Deployment and the pod's template hash.
  */
 export function isPodOf(
   { metadata }: Pick<Pod, 'metadata'>,

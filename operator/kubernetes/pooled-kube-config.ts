@@ -12,11 +12,10 @@ const PLUGIN_PATIENCE_MS = 60_000;
 export const ANSWER_WITHIN_MS = 5_000;
 
 /**
- * A KubeConfig whose requests share connections. The client's own opens a TLS connection for each request, and runs a
- * credential plugin once for each request that finds the token expired.
- *
- * The connections speak HTTP/1.1, so that no request shares one with another. With HTTP/2, undici sends nothing after a
- * GOAWAY until the open streams have ended, and a dead connection outlives the requests that time out on it.
+ * A KubeConfig whose requests share connections. The client library's own KubeConfig opens a TLS connection for each
+ * request, and runs a credential plugin once for each request that finds the token expired. The connections speak
+ * HTTP/1.1, so each carries one request at a time. With HTTP/2, undici sends nothing after a GOAWAY until the open
+ * streams have ended, and a dead connection outlives the requests that time out on it.
  */
 export class PooledKubeConfig extends KubeConfig {
   readonly #clock: Clock;

@@ -1,5 +1,5 @@
 import { ListWatch, type KubernetesListObject, type Watch } from '@kubernetes/client-node';
-// The client's watches hand out plain JSON, and its index does not export what turns that into models.
+// The client's watches deliver plain JSON, and its main module does not export the serializer that makes models of it.
 import { ObjectSerializer } from '@kubernetes/client-node/dist/serializer.js';
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
@@ -49,10 +49,11 @@ export class WatchedCollection<Resource extends KubernetesObject> {
     this.#options = options;
     const watch: Pick<Watch, 'watch'> = { watch: (...request) => this.#watch(...request) };
     const path = options.kind.path(options.namespace);
-    // The informer would also pause after a watch that ended well, for up to 30 s in which changes go unseen.
+    // By default the informer pauses even after a watch that ended normally, and misses changes for up to 30 s.
     const noPause = { delayFn: () => Promise.resolve() };
     this.#informer = new ListWatch(path, watch as Watch, () => this.#list(), false, undefined, undefined, noPause);
-    // The informer calls back in the middle of applying a list. Listeners are told once all of it is in place.
+    // The informer calls back in the middle of applying a list. The microtask delays listeners until the cache is
+    // whole.
     this.#informer.on('change', (object) => queueMicrotask(() => this.#tell(object)));
     this.#informer.on('error', (error) => void this.#restart(error));
   }

@@ -35,8 +35,8 @@ export function findOverride({ metadata, spec }: Deployment, expected: number): 
   const owners = managedFields.filter(ownsReplicas);
   if (size === expected || owners.some(({ manager }) => manager === FIELD_MANAGER)) return undefined;
   const [owner] = owners;
-  // Scaling to 0 leaves the field without a manager, and further scaling records none. Applying a manifest would have
-  // recorded one.
+  // A field without a manager points to a command: scaling to 0 removes the manager, and further scaling records none,
+  // whereas applying a manifest would have recorded one.
   const isCommand = owner ? isCommandOf(owner) : managedFields.length > 0;
   return { from: expected, to: size, manager: owner?.manager, isCommand };
 }

@@ -18,7 +18,8 @@ export function topicsOfGroup(
 ): readonly string[] | undefined {
   // Consumers that choose their partitions themselves commit without being members.
   if (!subscribed) return known && union(known, committedIn);
-  // Members leave one by one. Those that remain of a stopped Deployment may subscribe to only a part of its topics.
+  // When a Deployment is scaled to zero, its members leave one by one, and the last ones may subscribe to only some of
+  // the group's topics. So the known topics are kept.
   return isStopped ? union(known ?? [], subscribed) : subscribed;
 }
 

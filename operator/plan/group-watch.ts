@@ -16,7 +16,9 @@ import {
   type PartitionOffsets,
 } from './partition-lag.ts';
 
-/** Interval for refreshing a group's members and the partitions' first offsets. Positions are polled more often. */
+/**
+ * Interval for refreshing a group's members and the partitions' first offsets. Committed offsets are polled more often.
+ */
 const REFRESH_MS = 1_000;
 /**
  * Shortest wait before an unread offset is presumed to be a transaction marker: three times most clients' commit
@@ -24,7 +26,10 @@ const REFRESH_MS = 1_000;
  */
 const LEAST_PATIENCE_MS = 15_000;
 const MOST_PATIENCE_MS = 3_600_000;
-/** Brokers log each refusal, so a topic that may not be read is seldom tried again. */
+/**
+ * The wait before fetching again from a topic that the operator may not read. It is long, since brokers log each
+ * refusal.
+ */
 const READ_AGAIN_AFTER_MS = 300_000;
 
 /**
@@ -33,7 +38,10 @@ const READ_AGAIN_AFTER_MS = 300_000;
  */
 export class GroupWatch {
   #topics: readonly string[] | undefined;
-  /** Partition tails restored from the resource's status. They are used until the partitions are first read. */
+  /**
+   * What an earlier leader saved in the status about the last offsets of unreadable partitions: whether they are
+   * records or transaction markers. It is used until the partitions' offsets are first read.
+   */
   #restoredTails: readonly PartitionTail[];
   #membership: GroupMembership = { state: 'unsettled' };
   #refreshedAt = -Infinity;
@@ -109,8 +117,9 @@ export class GroupWatch {
   }
 
   /**
-   * Returns the offset ranges whose records should be counted by fetching them. Fetching would delay scaling up, so a
-   * burst is fetched one reading later, unless it may be an aborted transaction or would wake a stopped Deployment.
+   * Returns the offset ranges to fetch, in order to count the real records in them. Fetching would delay scaling up, so
+   * a partition that has just grown a lot waits until the next reading, unless the growth may be an aborted transaction
+   * or would wake a stopped Deployment.
    */
   rangesToCount(now: number, isStopped = false): (TopicPartition & { from: number; to: number })[] {
     const mayRead = (topic: string) => now - (this.#readRefusedAt.get(topic) ?? -Infinity) >= READ_AGAIN_AFTER_MS;
@@ -136,7 +145,8 @@ export class GroupWatch {
 
   /**
    * Returns the lag of each partition, in which `next - committed` is the number of records that wait.
-   * @param presumes whether markers may be presumed in topics that cannot be read.
+   * @param presumes whether offsets that stay unread may be presumed to be transaction markers, in topics that the
+   *   operator may not read.
    */
   lag(now: number, presumes: boolean): GroupLag[] {
     return [...this.#partitions].map(([name, seen]) => {
@@ -149,7 +159,10 @@ export class GroupWatch {
     });
   }
 
-  /** Raises the wait before a marker is presumed to twice the longest time that the group took over a record. */
+  /**
+   * Lengthens the wait before an unread offset is presumed to be a transaction marker, to twice the longest time that
+   * the group has taken to handle a record.
+   */
   #learnPatience({ offsets: last, unchangedSince }: PartitionLag, offsets: PartitionOffsets, now: number): void {
     if (unchangedSince === undefined || offsets.next !== last.next || offsets.committed <= last.committed) return;
     this.#patienceMs = Math.min(Math.max(this.#patienceMs, 2 * (now - unchangedSince)), MOST_PATIENCE_MS);

@@ -72,7 +72,8 @@ describe('a target for the delay', () => {
 });
 
 test('a recorded load is followed up and down, once for each burst', () => {
-  // The recording has order events per second on kind: three orders a second, a pause, then `make demo`.
+  // The file has the order events per second, recorded on a kind cluster: three orders a second, a pause, then
+  // `make demo`.
   const file = new URL('../../test/recorded-load.json', import.meta.url);
   const recorded = JSON.parse(readFileSync(file, 'utf8')) as number[];
   const arriving = (second: number) => recorded[Math.floor(second) % recorded.length]!;

@@ -67,9 +67,9 @@ export function observeHandling(pace: Pace, from: Position, to: Position): Pace 
 }
 
 /**
- * Updates a replica's peak throughput. Only an interval that began with more backlog than it handled shows the peak; a
- * backlog at its end shows nothing, since a group that keeps up always has records in flight. A new replica's first
- * interval does not count, because it was still starting.
+ * Updates a replica's peak throughput. It is called only for an interval that began with more backlog than was handled
+ * in it, so that the replicas were saturated. A backlog at the end would not prove that, since a group that keeps up
+ * always has records in flight. The first interval does not count, because the replica was still starting.
  */
 function bestRate({ perReplica: best, atLeast }: Pace, rate: number, seconds: number): number | undefined {
   if (rate === 0) return best;

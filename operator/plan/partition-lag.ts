@@ -1,7 +1,7 @@
 import type { ReadableRange, RecordCount } from '@tradewind/log/kafka/group-inspector.ts';
 import type { GroupLag } from '@tradewind/log/port.ts';
 
-/** The offsets of a partition, and the group's position in it. */
+/** The offsets of a partition, and the consumer group's committed offset in it. */
 export interface PartitionOffsets extends GroupLag, ReadableRange {}
 
 /** The observed lag of one partition. Times are milliseconds on a monotonic clock. */
@@ -9,17 +9,22 @@ export interface PartitionLag {
   offsets: PartitionOffsets;
   /** When the group was last seen to commit in the partition. */
   committedAt: number;
-  /** Since when a live member has had the partition while neither its position nor its end moved. */
+  /**
+   * Since when the partition has been assigned to a live member, with no change to its committed offset or end offset.
+   */
   unchangedSince: number | undefined;
   /** The greatest offset that is known to be no transaction marker. */
   lastRecord: number;
-  /** The offsets from the position up to this one are presumed to be transaction markers. */
+  /** The offsets from the committed offset up to this one are presumed to be transaction markers. */
   markersUntil: number | undefined;
-  /** The number of real records that were found by fetching from the group's position. */
+  /** The number of real records, without transaction markers, that were found by fetching from the committed offset. */
   counted: (RecordCount & { at: number }) | undefined;
 }
 
-/** The most offsets at a partition's end that are presumed to be markers. Each concurrent transaction leaves one. */
+/**
+ * The most offsets at a partition's end that are presumed to be transaction markers. Each concurrent transaction leaves
+ * one.
+ */
 export const MOST_MARKERS = 10;
 /** A count of records expires after this time, because retention and compaction may remove them. */
 const COUNT_LASTS_MS = 30_000;
@@ -47,7 +52,7 @@ export function observePartition(
   // A partition shrinks only if its topic was created anew, or lost records.
   if (offsets.next < last.next) return beginPartition(offsets);
   const hasGrown = offsets.next > last.next;
-  // A marker ends an open transaction. Whatever is appended while none is open is a record.
+  // A transaction marker can only follow an open transaction. If none was open, the first new offset is a record.
   const lastRecord = hasGrown && last.stable === last.next ? last.next : before.lastRecord;
   if (offsets.committed !== last.committed) return { ...beginPartition(offsets), lastRecord, committedAt: now };
   const unchangedSince = isAssigned && !hasGrown ? (before.unchangedSince ?? now) : undefined;
@@ -58,10 +63,12 @@ function stillValid(counted: PartitionLag['counted'], now: number): PartitionLag
   return counted && now - counted.at < COUNT_LASTS_MS ? counted : undefined;
 }
 
-/** Returns the offsets that may hold unread records, and of which nothing more is known. */
+/**
+ * Returns the unread offsets that have neither been counted by fetching, nor been presumed to be transaction markers.
+ */
 export function unknownRange({ offsets, markersUntil, counted }: PartitionLag): { from: number; to: number } {
   const { committed, first, stable, next } = offsets;
-  // A group that has committed within an open transaction does not wait for transactions to end.
+  // A group that has committed past the last stable offset reads uncommitted records, so its lag runs to the log's end.
   const to = committed > stable ? next : Math.min(stable, next);
   return { from: Math.min(to, Math.max(committed, first, counted?.to ?? markersUntil ?? 0)), to };
 }
@@ -71,7 +78,9 @@ export function waitingRecords(partition: PartitionLag): number {
   return (partition.counted?.records ?? 0) + to - from;
 }
 
-/** Whether reading the partition could show that fewer records wait than its offsets say, and is worth the traffic. */
+/**
+ * Whether fetching from the partition could show that fewer records wait than its offsets say, and is worth the cost.
+ */
 export function isWorthCounting(partition: PartitionLag, now: number): boolean {
   const { offsets, counted, committedAt } = partition;
   const { from, to } = unknownRange({ ...partition, markersUntil: undefined });

@@ -6,7 +6,9 @@ export type Reading = (WorkReading | ({ signal: string } & Unreadable)) & { memo
 export interface Unreadable {
   state: 'unreadable';
   problem: string;
-  /** The replicas needed for the signal to become readable, as when consumers create their own queue. */
+  /**
+   * The replicas needed for the signal to become readable, as when a queue exists only once a consumer has declared it.
+   */
   replicas?: number;
 }
 

@@ -3,7 +3,10 @@ import { beginPace, observeArrivals, observeHandling, type Pace, type Position }
 /** The measured throughput of consumers whose progress is reported only periodically, as RabbitMQ does. */
 export interface ReportedPace {
   pace: Pace;
-  /** Whether the last sample was taken at a report. Throughput can be measured only from one report to another. */
+  /**
+   * Whether the consumers had just reported progress at the last sample. Throughput can be measured only between two
+   * such samples.
+   */
   isAtReport: boolean;
 }
 

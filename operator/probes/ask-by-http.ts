@@ -11,8 +11,8 @@ const MAX_BODY_BYTES = 10_240;
 const REDIRECTS = new Set([301, 302, 303, 307, 308]);
 
 /**
- * Makes an HTTP probe. A status from 200 to 399 is a success, and any certificate will do. Redirects are followed while they
- * stay at the pod's address.
+ * Makes an HTTP probe. A status from 200 to 399 is a success, and any certificate will do. Redirects are followed while
+ * they stay at the pod's address.
  * @param socket connected to the target
  * @throws saying what was wrong
  */

@@ -26,7 +26,10 @@ export interface Silence {
   reason: string;
   /** How long the pod has given no answer at all, not even a late one. */
   lifelessForMs: number;
-  /** Whether the node's kernel accepts or refuses connections. A busy node does, a dead one does not. */
+  /**
+   * Whether the node's kernel replies to connection attempts at all, even by refusing. A busy node does, a dead one
+   * does not.
+   */
   reachable: boolean;
   /** Whether the last connection was refused: no process listens there. */
   refuses: boolean;
@@ -39,7 +42,10 @@ export type PodState =
    */
   { state: 'unknown' } | { state: 'answers' } | Silence;
 
-/** The probe history of one container, from its start to its end. Times named `awake` are on `PodProbes#awakeMs`. */
+/**
+ * The probe history of one container, from its start to its end. Times with `awake` in their name are readings of
+ * `PodProbes#awakeMs`.
+ */
 interface Run {
   id: string;
   state: PodState['state'];
@@ -64,7 +70,10 @@ interface Run {
 /** This many probes of a pod keep waiting for a late answer. The others are cancelled after `silentAfterMs`. */
 const PATIENT_QUESTIONS = 2;
 const PATIENCE_MS = 30_000;
-/** A node counts as unreachable after this many failed connections. One may fail only because this process was busy. */
+/**
+ * A node counts as unreachable after this many failed connections in a row. A single failure may only mean that this
+ * process was busy.
+ */
 const UNREACHABLE_AFTER = 2;
 
 /** Probes each pod periodically and independently, and tracks which pods have stopped answering. */
@@ -73,8 +82,8 @@ export class PodProbes {
   readonly #closed = new AbortController();
   readonly #runs = new Map<string, Run>();
   /**
-   * The time during which this process could receive answers. A delayed round counts for less, so that a stall of the
-   * operator is not blamed on the pods.
+   * A clock that counts only the time in which this process could receive answers. A delayed round of probes advances
+   * it by less than the real time, so that a stall of the operator is not blamed on the pods.
    */
   #awakeMs = 0;
 
@@ -103,7 +112,9 @@ export class PodProbes {
     return this.#runs.get(podName)?.heard?.at;
   }
 
-  /** Returns when a pod last answered although it had been silent, by `Clock.elapsed`. */
+  /**
+   * Returns when a pod that counted as silent last answered after all, which proved it only slow, by `Clock.elapsed`.
+   */
   slowAt(podName: string): number | undefined {
     return this.#runs.get(podName)?.slowAt;
   }

@@ -6,7 +6,7 @@ export const SUSPENDED = 'SuspendedByTradewind';
 /** A readiness change within this time after a container's start may be left over from the previous container. */
 const SETTLED_AFTER_MS = 10_000;
 
-/** Whether the operator has marked a pod as not ready, which the kubelet considers ready. */
+/** Whether the operator has marked a pod as not ready, although the kubelet considers it ready. */
 export function isSuspended(pod: Pod): boolean {
   const condition = readyConditionOf(pod);
   return condition?.status === 'False' && condition.reason === SUSPENDED;

@@ -72,7 +72,7 @@ function explainMissingPort(port: number | string | undefined, { name }: Contain
 
 /**
  * Chooses the probe to imitate.
- * @returns undefined if a path is configured but the probes no longer show the application's port
+ * @returns undefined if a path is configured but Istio has rewritten the probes, which hides the application's port
  */
 function chooseProbe({ livenessProbe, readinessProbe }: Container, { port, path }: TargetChoice): Probe | undefined {
   if (port !== undefined) return path === undefined ? { tcpSocket: { port } } : { httpGet: { port, path } };

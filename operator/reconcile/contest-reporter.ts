@@ -18,7 +18,7 @@ export class ContestReporter {
   #expected: { uid: string; replicas: number } | undefined;
   /** Whether the replicas are contested; undefined until the resource is first reconciled. */
   #contest: Contest | undefined;
-  /** Whether an Event has been written for the current contest. */
+  /** Whether an Event has been written about the current conflict with another writer of the replicas. */
   #isReported = false;
 
   constructor(options: ReconcilerOptions) {
@@ -50,7 +50,8 @@ export class ContestReporter {
   }
 
   /**
-   * Writes the condition `ReplicasContested`. It appears with the first contest, and turns `False` when that ends.
+   * Writes the condition `ReplicasContested`. It appears when another writer first competes for the replicas, and turns
+   * `False` when that has stopped.
    * @throws when the API server refuses or does not answer
    */
   async report(service: ResilientService): Promise<void> {
@@ -80,7 +81,8 @@ export class ContestReporter {
   #advance(service: ResilientService, override: Override | undefined): Contest {
     const now = this.#options.clock.elapsed();
     const written = conditionOf(service);
-    // A contest that an earlier leader reported lasts until this leader has seen a whole quiet period.
+    // If an earlier leader reported the replicas as contested, they stay so until this leader has seen no other writer
+    // for `QUIET_MS`.
     if (!this.#contest && written?.status === 'True') {
       this.#contest = { state: 'contested', at: now, message: written.message };
       this.#isReported = true;

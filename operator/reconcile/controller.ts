@@ -89,7 +89,10 @@ export class Controller {
     return this.#leaderState === 'leads' ? this.#decisions : undefined;
   }
 
-  /** Names the reconciles that hang. The leader then fails its liveness probe, since it blocks the other replicas. */
+  /**
+   * Names the reconciles that hang. A leader that has any fails its liveness probe, since no other operator replica can
+   * take over while it holds the Lease.
+   */
   stuckReasons(): string[] {
     if (this.#leaderState !== 'leads') return [];
     const names = [...this.#loops].filter(([, loops]) => loops.some((loop) => loop.isStuck)).map(([name]) => name);

@@ -9,7 +9,10 @@ import type { SignalReaders } from '../signals/signal-source.ts';
 
 const COST = 'controller.kubernetes.io/pod-deletion-cost';
 const GREATEST_COST = 2 ** 31 - 1;
-/** The metric that counts a Kafka consumer's partitions. Deleting the pod with the fewest moves the fewest. */
+/**
+ * The metric that counts a Kafka consumer's partitions. Deleting the pod that has the fewest reassigns the fewest
+ * partitions.
+ */
 const PARTITIONS = 'log_partitions_assigned';
 
 interface DeletionCostOptions {

@@ -76,8 +76,8 @@ export class StatusWriter {
   }
 
   /**
-   * Writes the status without the saved state of consumer groups. Helm does not upgrade CRDs, and that of 0.2.0 refuses
-   * those fields.
+   * Writes the status without the saved state of consumer groups. Helm does not upgrade CRDs, and the CRD of release
+   * 0.2.0 refuses those fields.
    */
   async #sendToOlderDefinition(
     service: ResilientService,

@@ -1,6 +1,9 @@
 import { z } from 'zod';
 
-/** The operator applies this default itself, since Helm does not upgrade the definition of a resource. */
+/**
+ * The default of `replaceAfterSeconds`. The operator applies it itself, since Helm does not upgrade CRDs, and an older
+ * CRD lacks it.
+ */
 export const REPLACE_AFTER_SECONDS = 10;
 
 /** The schema of `spec.health`, which has unresponsive pods replaced. */

@@ -104,7 +104,9 @@ async function begin(topic: string, messages = records(1), producer = transactio
   };
 }
 
-/** Creates a consumer that commits only when told to, as one does that commits the offset after each handled record. */
+/**
+ * Creates a consumer that commits only when the test says so. It imitates one that commits after each handled record.
+ */
 async function join(groupId: string, topics: string[]) {
   const consumer = server.client.consumer({ groupId, maxWaitTimeInMs: 50, heartbeatInterval: 100 });
   await consumer.subscribe({ topics });

@@ -12,7 +12,10 @@ import type { Unreadable } from '../plan/plan.ts';
 import type { KafkaLagSpec } from '../resource/signals.ts';
 import { OpenedLate } from './opened-late.ts';
 
-/** The records that wait for a consumer group. `lag` is empty if the group has committed only in topics that do not count. */
+/**
+ * The records that wait for a consumer group. `lag` is empty if the group has committed only in topics that the signal
+ * ignores.
+ */
 export type GroupReading = { state: 'read'; lag: GroupLag[] } | Unreadable;
 
 export interface ConsumerGroup extends Pick<KafkaLagSpec, 'group' | 'fromBeginning' | 'topics' | 'threshold'> {
@@ -22,7 +25,9 @@ export interface ConsumerGroup extends Pick<KafkaLagSpec, 'group' | 'fromBeginni
   watch?: GroupWatch;
 }
 
-/** A log on PostgreSQL has no inspector, and no transaction markers either. */
+/**
+ * The log that lag is read from. `inspector` is Kafka's only: a log on PostgreSQL has no transaction markers to find.
+ */
 type LagSource = Pick<Log, 'lag' | 'ends' | 'close'> & { inspector?: GroupInspector };
 
 /** The fallback if a group's members cannot be described. It leaves the tracked state of the group unchanged. */
@@ -71,8 +76,8 @@ export class KafkaLagReader {
 }
 
 /**
- * Returns the partitions whose lag counts. With `fromBeginning`, the group stands at the first record wherever it has
- * not committed.
+ * Returns the partitions whose lag counts. With `fromBeginning`, a partition without a committed offset lags by all its
+ * records.
  * @param learned the topics that the group was seen to read.
  * @throws CodedError `topic-unknown` · `log-forbidden`, for a topic that the resource names.
  */

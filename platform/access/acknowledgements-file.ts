@@ -11,7 +11,8 @@ export function readAcknowledgements(file: string | undefined): Acknowledgement[
 }
 
 /**
- * Replaces the list with what `change` makes of it. The new file is also the lock, so that no other change is lost.
+ * Replaces the acknowledgements in a file with the result of `change`. The temporary file `FILE.new` doubles as a lock,
+ * so that a concurrent change is not lost.
  * @returns the new list
  * @throws Error in one line
  */

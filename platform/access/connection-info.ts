@@ -9,7 +9,10 @@ export type ConnectionInfo = ServerAddresses & {
 type ServerAddresses =
   /** On the embedded topology, the database `brokers` serves as both log and work queue. */
   | { topology: 'embedded'; databases: Record<string, string> }
-  /** Real servers, with one broker user for operators and a read-only one. The database users are read-only too. */
+  /**
+   * Real servers, with two broker users: `operator` for the people who run the platform, and the read-only `ledger`.
+   * The database users are read-only too.
+   */
   | {
       topology: 'compose' | 'environment';
       databases: Record<string, string>;
@@ -33,7 +36,10 @@ export interface BrokerCredentials {
     certFile?: string;
     keyFile?: string;
   };
-  /** The RabbitMQ connection. `url` includes user and password; `management` is the origin of the management API, or empty for a user who may not use it. */
+  /**
+   * The RabbitMQ connection. `url` includes user and password; `management` is the origin of the management API, or
+   * empty for a user who may not use it.
+   */
   rabbitmq: { url: string; management: string; caFile?: string };
 }
 

@@ -8,8 +8,8 @@ import type { Announcement } from './connection-info.ts';
 const ANNOUNCEMENT = 'platform.json';
 const LOCK = 'platform.lock';
 /**
- * A file that records which folder the lock was taken on, so that a copied lock is not honoured. It is separate because
- * earlier releases compare the whole lock file.
+ * A file that records which folder the lock was taken on, so that a copied lock is not honoured. It is not part of the
+ * lock file, since earlier releases compare that file's whole content.
  */
 const LOCKED_FOLDER = 'platform.lock.folder';
 /** The file in a data folder that names the system whose data it holds. */
@@ -136,7 +136,7 @@ function originIn(folder: string): string {
   return gateway === undefined ? '' : ` and serves ${gateway}/console`;
 }
 
-/** Moves a dead holder's lock away, and puts it back if another platform has replaced it meanwhile. */
+/** Removes a dead process's lock. If the removed file turns out to be another platform's new lock, it is restored. */
 function removeStaleLock(lock: string, stale: string, aside: string): void {
   try {
     renameSync(lock, aside);

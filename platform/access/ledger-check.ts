@@ -16,27 +16,31 @@ import { readAcknowledgements } from './acknowledgements-file.ts';
 import type { BrokerConnections } from './brokers.ts';
 
 /**
- * A breach counts only if it is still there after this time, since queue depths lag and can miss a message in flight.
+ * The wait before a failed check is repeated, if the broker's queue depths are not exact: they lag, and can miss a
+ * message in flight. Only the second result counts.
  */
 const DEPTHS_LAG_MS = 6_000;
-/** The most that the ledger's states take in memory, counted as JSON. The rest go to a file. */
+/** The memory limit for the state that a check builds up, measured as JSON. The excess is spilled to a file. */
 const MAX_STATE_BYTES = 2_000_000;
 
 export interface LedgerCheckOptions extends Pick<CheckOptions, 'onProgress'> {
-  /** The state file from which the check goes on, and which it leaves for the next one. */
+  /** The file with the ledger's checkpoint: the check resumes from it, and updates it for the next check. */
   state?: (Continuing & { file: string }) | undefined;
 }
 
 export interface LedgerChecks {
   check: (acknowledged?: () => Iterable<string>, options?: LedgerCheckOptions) => Promise<CheckResult>;
-  /** Checks in full, and returns the chosen breaches that are not acknowledged: at most one more than could be. */
+  /**
+   * Runs a full check, and returns the unacknowledged breaches that `choose` accepts. The list ends one past
+   * `MAX_ACKNOWLEDGED`, so that the caller can tell that there are too many.
+   */
   listBreaches: (choose: (breach: OpenBreach) => boolean) => Promise<{ result: CheckResult; breaches: OpenBreach[] }>;
 }
 
 /**
  * Creates ledger checks that read through their own connections. They run one after the other, so that the memory of
  * several does not add up.
- * @param url gives a database's URL, by the name that `accessOf` gives it.
+ * @param url gives a database's URL, by its name in `accessOf`.
  * @param acknowledgementsFile has the acknowledged breaches. Each check reads it anew.
  */
 export function createLedgerChecks(

@@ -4,8 +4,8 @@ import type { Platform } from './platform.ts';
 type LedgerCheck = Platform['checkLedger'];
 
 /**
- * Wraps a ledger check so that its verdicts are exported to Prometheus. They are timestamps, so that the newest of
- * several processes counts.
+ * Wraps a ledger check to export, for each verdict, the time of the last check that had it. With timestamps, Prometheus
+ * can pick the newest verdict among several processes.
  */
 export function recordVerdicts(check: LedgerCheck, metrics: Registry): LedgerCheck {
   const found = new Gauge({

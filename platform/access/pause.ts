@@ -5,8 +5,8 @@ import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { writeFileAtomically } from '@tradewind/host/atomic-write.ts';
 import { isProcessAlive } from '@tradewind/host/process-alive.ts';
 
-// A command asks a platform to stop its services by a file in the data folder, and the platform answers by another. Both
-// hold the command's pid, so the pause ends when the command dies.
+// A command asks a platform to stop its services by writing a request file into the data folder, and the platform
+// answers with a grant file. Both files hold the command's pid, so the pause ends when the command dies.
 const REQUEST = 'pause.request';
 const GRANT = 'pause.granted';
 const POLL_MS = 200;
@@ -18,7 +18,7 @@ export interface Pausable {
   resume(): Promise<void>;
 }
 
-/** Pauses the services of a platform whenever a command asks for it. After `stop`, it starts none again. */
+/** Pauses the services of a platform whenever a command asks for it. After `stop`, paused services are not resumed. */
 export function grantPauses(
   folder: string,
   services: Pausable,
@@ -39,7 +39,7 @@ export function grantPauses(
     say('The services run again');
   };
   const run = async () => {
-    // No command can have asked this platform yet, and the pid of an old request may be another process's by now.
+    // A request file at startup is left over from an earlier run, and its pid may belong to another process by now.
     rmSync(path.join(folder, REQUEST), { force: true });
     for (rmSync(grant, { force: true }); !signal.aborted; await wait()) {
       const pid = readPid(folder, REQUEST);
@@ -57,7 +57,7 @@ export function grantPauses(
   };
 }
 
-/** Asks the platform on a data folder for a pause, and ends it. Both wait for the platform's answer. */
+/** Returns `pause` and `resume` for the platform on a data folder. Each waits until the platform has done it. */
 export function requestPauses(folder: string, platformPid: number, signal: AbortSignal): Pausable {
   const request = path.join(folder, REQUEST);
   const isGranted = () => readPid(folder, GRANT) === process.pid;

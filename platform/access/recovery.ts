@@ -19,7 +19,10 @@ import type { Environment } from './local-config.ts';
 /** The key of the advisory lock that a recovery holds in a system's first database. The number is arbitrary. */
 export const RECOVERY_LOCK = 1_702_260_401;
 
-/** How to connect with the rights of a service. Its `operator` may also write and truncate every topic. */
+/**
+ * Returns connection details with a service's rights. The broker user `operator` in them may also write and truncate
+ * every topic.
+ */
 export type OwnerAccess = (service: string) => ConnectionInfo;
 
 export type RecoveryRequest = Omit<SystemRecoveryOptions, 'system' | 'runtime' | 'portsOf' | 'settingsOf'> & {
@@ -55,7 +58,8 @@ export async function recoverPlatform(
       const url = (variable: string) => requireDatabaseUrl(databases, access.databases[variable] ?? variable);
       const own = new ServiceResources(declared.name, { ...runtime, metrics: new Registry() }, noRetry);
       await resources.open(declared.name, () => Promise.resolve(own));
-      // A port without a database leads to the world outside, which a recovery leaves alone.
+      // A port without a database calls an external system, such as a payment provider, which a recovery must not
+      // touch.
       const stored = { ...declared, ports: declared.ports.filter(({ database }) => database) };
       const storage = await openStorage(stored, { url, settings: settingsOf(declared), embedded: true }, own);
       const { log, tasks } = await brokersOf(declared);
@@ -73,18 +77,26 @@ export async function recoverPlatform(
   }
 }
 
-/** Gives a work queue that was lost its queues back. A client of RabbitMQ also counts only those that it has declared. */
+/**
+ * Declares the services' queues, which the broker may have lost. It is also needed because a RabbitMQ client reports
+ * the depths only of queues that it has declared.
+ */
 async function declareQueues(ports: Map<DeclaredService, ServicePorts>): Promise<void> {
   for (const [declared, { tasks }] of ports) await tasks?.declare(taskTopologyOf(declared));
 }
 
-/** Reads the settings that are given. A required one may be missing, since it is for a port that is not opened. */
+/**
+ * Reads the settings that are set in `env`. Required ones may be missing, since a recovery does not open the external
+ * ports that need them.
+ */
 function readGivenSettings(declared: DeclaredService, env: Environment) {
   const settings = Object.fromEntries(Object.entries(declared.settings).filter(([name]) => env[name]));
   return { ...defaultsOf(declared), ...readSettings({ ...declared, settings }, env) };
 }
 
-/** Opens the brokers once for each user. A service without a user of the work queue gets the connections of another. */
+/**
+ * Opens the brokers once for each user. A service that has no work queue user borrows another service's connections.
+ */
 function shareBrokers({ services }: System, accessAs: OwnerAccess, resources: ServiceResources) {
   const opened = new Map<string, BrokerConnections>();
   return async (declared: DeclaredService): Promise<BrokerConnections> => {
@@ -97,7 +109,7 @@ function shareBrokers({ services }: System, accessAs: OwnerAccess, resources: Se
   };
 }
 
-/** Takes the lock on a connection of its own, so that it ends with this process. */
+/** Tries to take the recovery lock on a dedicated connection, so that the lock is released when this process ends. */
 async function tryLock(url: string): Promise<{ isLocked: boolean; close(): Promise<void> }> {
   const client = new PostgresClient({ url, queryTimeoutMs: 10_000 });
   client.on('error', () => undefined);

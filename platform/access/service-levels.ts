@@ -38,7 +38,7 @@ const declaredLevels: Levels = ({ percent, within }) => ({
 /**
  * Builds Prometheus recording rules for the burn rate of each objective's error budget; a rate of 1 uses it up in
  * exactly 30 days. Without any events, the rate is 0. Alerts and the dashboard read these series.
- * @param namespace of the series; empty outside of Kubernetes, which matches those without one.
+ * @param namespace the series' label `namespace`. Outside of Kubernetes it is empty, which matches series without it.
  */
 export function serviceLevelRules(objectives: Objective[], namespace = '', levelsOf = declaredLevels): RecordingRule[] {
   const here = `{namespace="${namespace}"}`;

@@ -19,7 +19,7 @@ function* listSources(folder: string): Iterable<string> {
   }
 }
 
-/** A folder that this user may not read, such as that of a database, has no source that the system could load. */
+/** Lists a folder. An unreadable one, such as a database's, counts as empty: the system cannot load sources from it. */
 function listFolder(folder: string) {
   try {
     return readdirSync(folder, { withFileTypes: true });

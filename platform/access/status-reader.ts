@@ -6,7 +6,10 @@ import type { BrokerConnections } from './brokers.ts';
 import { parks, readStatus, type StatusSources } from './read-status.ts';
 
 const COUNT_PARKED = "select count(*)::int as records from parking.records where state = 'parked' and group_name = $1";
-/** In a store that no process of this version has opened yet, every event that waits has a row. */
+/**
+ * Tests whether a store has the table `relay_position`. One that was not migrated yet lacks it, and has a row in
+ * `outbox_log` for each unpublished event.
+ */
 const HAS_POSITION = `select from pg_class where oid = to_regclass('relay_position')`;
 
 /** Reads the status that the console shows, through connections separate from the services'. */

@@ -6,7 +6,7 @@ const ROOT = new URL('../../', import.meta.url).href;
 const TOOLKIT = [`${ROOT}packages/`, `${ROOT}platform/`];
 const MODULE_SYNTAX = /^\s*(import|export)\s/m;
 
-/** The user's files that this process has imported or tried to import, each with its stamp at that time. */
+/** The user's files that this process has imported or tried to import, each with its `stampOf` at that time. */
 export const importedFiles = new Map<string, string>();
 
 /** Whether a file URL is of the user's code, and neither of a dependency nor of the toolkit. */
@@ -14,7 +14,9 @@ export function isUsersFile(url: string): boolean {
   return url.startsWith('file:') && !url.includes('/node_modules/') && !TOOLKIT.some((each) => url.startsWith(each));
 }
 
-/** Returns a stamp that changes whenever the file is written, replaced, created or removed. */
+/**
+ * Returns a file's stamp (inode, size and mtime), which changes whenever it is written, replaced, created or removed.
+ */
 export function stampOf(file: string): string {
   try {
     const { ino, size, mtimeMs } = statSync(file);

@@ -51,7 +51,9 @@ interface ApiOptions {
    * Set if the command continues where it stopped when run again, so that no advice about uncertain changes is needed.
    */
   resumable?: true;
-  /** The caller whose token is sent. Default: the operator `cli`, with the person as its actor. */
+  /**
+   * The caller whose token is sent. Default: the operator `cli`, with the name of the person at the shell as its actor.
+   */
   caller?: TokenSubject;
 }
 
@@ -68,7 +70,7 @@ export async function withApi<T>(
   const place = resolveTarget(command, terminal);
   const issuer = await openIssuer(place, terminal.env);
   const gateway = await openGateway(place, terminal.env);
-  // Everybody shares the name `cli`, and so its idempotency keys: a colleague can repeat a command without a second effect.
+  // All users call as `cli`, and so share idempotency keys: a colleague can repeat a command without a second effect.
   const token = cacheToken(() => issuer.issue(caller ?? { operator: 'cli', actor: operatorName(terminal.env) }));
   const client = new RetryingClient({ origin: () => gateway.origin, token, retryWindowMs });
   const outcome = new ChangeOutcome(key);

@@ -9,7 +9,7 @@ export interface CommandHelp {
   description?: string;
   /** Example command lines, without the leading `tradewind`. */
   examples: string[];
-  /** The meaning of each exit code. That of 2 is added to every command. */
+  /** The meaning of each exit code. The meaning of exit code 2 is added to every command. */
   exits: Record<number, string>;
   /** Whether the command asks the platform to change something. */
   changes?: true;
@@ -43,7 +43,7 @@ export function addCommand(
 
 /**
  * Creates the option `--key` for a command that changes something.
- * @param without says in the help what happens if it is left out
+ * @param without the help's text on what happens without the option
  */
 export function idempotencyKeyOption(without: string): Option {
   return new Option(

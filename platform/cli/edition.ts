@@ -10,6 +10,6 @@ export interface Edition {
     /** Returns the system's manifest, which avoids loading its services when only their names are needed. */
     manifest?(): Manifest;
   };
-  /** Commands that work whichever system is meant. The help lists them only with the edition's own system. */
+  /** Commands that are available with any system. The help lists them only when the default system is in use. */
   commands: AddCommand[];
 }

@@ -2,7 +2,7 @@ import { escapeControlsInLines } from '@tradewind/access/escape-controls.ts';
 import { CLEAR_LINE } from '@tradewind/client/progress.ts';
 import type { Terminal } from './terminal.ts';
 
-/** Text in one of the six plain colours, which ends on its line. */
+/** Matches text in one of the six basic ANSI colours, if the colour is reset on the same line. */
 // eslint-disable-next-line no-control-regex -- a colour is an escape sequence
 const COLOURED = /(\u001b\[3[1-6]m)([^\u001b\n]*)(\u001b\[39m)/;
 

@@ -21,7 +21,10 @@ export class MeantSystem {
   readonly #edition: Edition;
   readonly #file: string;
 
-  /** Chooses the system that runs on the data folder, or else that of the current folder, or else the default one. */
+  /**
+   * Chooses the system that runs on the data folder, or else the one that the current folder declares, or else the
+   * default system.
+   */
   constructor(edition: Edition, args: string[], env: NodeJS.ProcessEnv) {
     const options = { data: text, topology: text, context: text, namespace: text };
     const { values, positionals } = parseArgs({ args, options, strict: false });

@@ -64,7 +64,7 @@ function formatState({ ready, missing }: ServiceReport, now: number): string {
   return missing.map(({ reason, since }) => formatReason(reason, now - Date.parse(since))).join(', ');
 }
 
-/** A reason may end in advice after a colon. The age then comes before the advice. */
+/** Adds a duration to a reason: `CODE: ADVICE` becomes `CODE for AGE: ADVICE`. The advice is optional. */
 function formatReason(reason: string, ageMs: number): string {
   const [code, ...advice] = reason.split(': ');
   return [`${code} for ${formatAge(ageMs)}`, ...advice].join(': ');

@@ -59,7 +59,10 @@ const commands: ((program: Command, context: CommandContext, extension: Extensio
   completion,
 ];
 
-/** A system's commands.ts can extend these built-in commands. The others load it only for help and completion. */
+/**
+ * The built-in commands that a system's commands.ts can extend. Other built-in commands do not load that file, except
+ * for help and completion.
+ */
 const EXTENSIBLE = ['sagas', 'projections', 'dead-letters', 'parked', 'events'];
 
 const FAILED = 2;

@@ -7,7 +7,7 @@ import { INTERRUPTED } from './terminal.ts';
 
 const { env, stdout, stderr } = process;
 
-/** The prefix for each line of standard error, used where both streams end up in one. */
+/** The prefix for each line of standard error, set where standard output and error are merged, as in a pod's log. */
 const mark = env.MARK_ERRORS ?? '';
 const toStderr = (text: string): void => void stderr.write(text.replace(/^(?=.)/gm, mark));
 

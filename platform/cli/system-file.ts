@@ -39,7 +39,7 @@ export function resolveSystemFile(given: string): string {
 }
 
 /**
- * Returns the file that a command's argument names, or else that of the current folder, if it has one.
+ * Returns the file that a command's argument names, or else the system's file in the current folder, if any.
  * @throws UserError
  */
 export function chooseSystemFile(given: string | undefined): string | undefined {
@@ -47,8 +47,8 @@ export function chooseSystemFile(given: string | undefined): string | undefined 
 }
 
 /**
- * Returns the file of the system that a platform runs. If the platform does not report it, that of the current folder
- * is used.
+ * Returns the file of the system that a platform runs; the default system's if the platform reports no file. If no
+ * platform runs, the system's file in the current folder is preferred to the default.
  */
 export function systemFileOf(
   running: { system?: string; systemName?: string } | undefined,

@@ -17,7 +17,7 @@ export interface SystemNames {
   sagas: string[];
   /** The views, as `SERVICE.VIEW`. */
   views: string[];
-  /** The public routes, without those that sagas, views, consumer groups and topics come with. */
+  /** The public routes, without those that the runtime adds for sagas, views, consumer groups and topics. */
   routes: RouteName[];
 }
 
@@ -34,7 +34,7 @@ export function namesOf({ services, routes }: Pick<Manifest, 'services' | 'route
   };
 }
 
-/** Finds a system's sagas, views and consumer groups from the operator routes that each of them has. */
+/** Finds a system's sagas, views and consumer groups by the administration routes that the runtime adds for each. */
 export function partsIn(routes: readonly RouteName[]) {
   const find = (method: string, pattern: RegExp) =>
     routes.flatMap((route) => (route.method === method && pattern.exec(route.path)?.[1]) || []);

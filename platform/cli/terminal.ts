@@ -31,7 +31,10 @@ export interface DefaultSystem {
 export interface Wording {
   /** The system's word for the key that correlates its messages, such as `order`. Default: `key`. */
   keyName?: string | undefined;
-  /** For each field of a request, the options that it may come from, so that a refusal names the option. Default: the option of the same name. */
+  /**
+   * For each field of a request, the options that it may come from, so that a refusal names the option. Default: the
+   * option of the same name.
+   */
   fieldOptions?: Record<string, string[]> | undefined;
 }
 

@@ -38,7 +38,10 @@ export interface ClientRequest {
   key?: string;
   /** The `Accept` header. Default: JSON. */
   accept?: string;
-  /** Called when an attempt ends and it is unknown whether it took effect. A later answer under the same key settles that. */
+  /**
+   * Called when an attempt ends and it is unknown whether it took effect. A later answer under the same key settles
+   * that.
+   */
   onUncertain?: () => void;
 }
 

@@ -15,8 +15,8 @@ export interface ComposeConfig extends LocalConfig {
 export type KafkaClient = 'kafkajs' | 'platformatic';
 
 /**
- * Reads PROJECT, KAFKA_CLIENT, LISTENERS, the ports of the servers, and what `readLocalConfig` does.
- * @throws Error with one line, for a user, when one is wrong.
+ * Reads PROJECT, KAFKA_CLIENT, LISTENERS, the ports of the servers, and the variables of `readLocalConfig`.
+ * @throws Error with one line, for a user, when a variable is wrong.
  */
 export function composeConfig(system: System, env: NodeJS.ProcessEnv): ComposeConfig {
   const port = (name: keyof ServerPorts) =>

@@ -128,7 +128,7 @@ async function start({
     reach,
     folder,
     say,
-    // A Kafka that has lost its volume has lost its access lists too.
+    // The set-up is repeated after a pause: if Kafka has lost its volume, it has lost its ACLs too.
     beforeResume: () => setUpServers(system, access, generated.passwords, partitions),
   });
   held.announce({

@@ -4,7 +4,10 @@ import type { ServingTerminal } from '@tradewind/host/serve-until-signal.ts';
 import { composeConfig } from './config.ts';
 import { startCompose } from './platform.ts';
 
-/** Starts the system that a file declares on servers in containers, and serves until it is told to end. @throws Error in one line */
+/**
+ * Starts the system that a file declares on servers in containers, and serves until it is told to end.
+ * @throws Error in one line
+ */
 export async function serveCompose(
   file: string,
   env: Environment,

@@ -2,8 +2,8 @@ import type { DeadLetter, Tasks } from '@tradewind/tasks/port.ts';
 
 const PAGE_SIZE = 100;
 /**
- * The most dead letters that one request reads. A broker hands them out oldest first, so a later page or a search reads
- * all before it.
+ * The most dead letters that one request reads. A broker hands them out oldest first, so a later page or a search must
+ * read all earlier ones too.
  */
 const MAX_READ = 10_000;
 
@@ -11,7 +11,10 @@ interface DeadLetterPage {
   letters: DeadLetter[];
   /** The cursor of the next page: the number of dead letters before it. */
   nextCursor?: string;
-  /** The number of dead letters that were read, if the queue may have more that no page reaches. */
+  /**
+   * Set to the number of dead letters read if reading stopped at `MAX_READ`. The queue may have more, which no page
+   * shows.
+   */
   cutAt?: number;
 }
 

@@ -25,9 +25,12 @@ export interface ConsoleSources {
   brokers(): Promise<{ log: Pick<Log, 'ends' | 'read'>; tasks: Pick<Tasks, 'deadLetters' | 'redrive'> }>;
   status(): Promise<PlatformStatus>;
   ledger(): Promise<LedgerReport>;
-  /** Issues the token with which the page calls the public API, for the person whom events are to name. */
+  /**
+   * Issues the token with which the page calls the public API.
+   * @param actor the person to record in the events that the page's requests cause
+   */
   token(actor?: string): Promise<string>;
-  /** The person who presumably opens the page, until they give another name there. */
+  /** The default name of the person who uses the console. They can change it on the page. */
   operator?: string | undefined;
   /**
    * Returns the state of each service's replicas as their callers see it, if the services run as separate processes.
@@ -49,9 +52,9 @@ const TYPES: Record<keyof Bundle, string> = {
 };
 
 /**
- * Serves the console under /console, and leads there from /. It hands an operator's token to anyone who can open it: mount it where
- * only its users can connect, such as loopback. A request that names another host is refused, so that a
- * web site elsewhere cannot reach it through the browser by rebinding a name.
+ * Serves the console under /console, and redirects / there. The console hands an operator's token to anyone who can
+ * open it: mount it where only its users can connect, such as loopback. A request that names another host is refused,
+ * which keeps other web sites from reaching it by DNS rebinding.
  */
 export function mountConsole(app: Express, files: Bundle, sources: ConsoleSources): void {
   const file = (name: keyof Bundle) => (_request: unknown, response: Response) =>

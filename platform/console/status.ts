@@ -32,7 +32,7 @@ export interface ReplicaView {
   /** Whether the page can make replicas fail. */
   controllable: boolean;
   services: CalledService[];
-  /** The gateway that counted the requests, if another one may answer next time. */
+  /** The gateway whose request counts these are. It is set if the next poll may be answered by another gateway. */
   countedBy?: string;
   /** The gateways that share one port. Empty if there is only one, or if all of them serve. */
   gateways: GatewayStatus[];
@@ -110,7 +110,7 @@ export interface SeenEvent {
   /** The event's name in its contract; absent for an event of the runtime. */
   name?: string;
   correlationId: string;
-  /** Who caused the event, such as `operator:olga`. */
+  /** The principal who caused the event, such as `operator:olga`. */
   by: string;
 }
 

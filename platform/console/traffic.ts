@@ -3,7 +3,7 @@ import { logErrors, type Log, type LogRecord, type PartitionEnds } from '@tradew
 import { formatPrincipal } from '@tradewind/messages/principal.ts';
 import type { SeenEvent, Traffic } from './status.ts';
 
-/** Rates are averaged over this window, or over less if a partition has more records in it than are read. */
+/** Rates are averaged over this window, or over a shorter one if a partition got more than `MAX_READ` records in it. */
 const WINDOW_MS = 10_000;
 /** The most records that are read from one partition per measurement, which bounds the cost on a busy log. */
 const MAX_READ = 500;
@@ -19,7 +19,9 @@ interface Tail {
   knownSince: number;
 }
 
-/** Measures the events of each type by reading the end of the log. It reads only when it is asked, and joins no group. */
+/**
+ * Measures the events of each type by reading the end of the log. It reads only when it is asked, and joins no group.
+ */
 export class TrafficMeter {
   readonly #services: ServiceOutline[];
   readonly #tails = new Map<string, Tail>();

@@ -9,8 +9,8 @@ import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import type { ComposedService } from './compose-services.ts';
 
 /**
- * Creates the adjustable log levels of the services, which get their own loggers, and of the shared code, named
- * `platform`.
+ * Creates the registry of adjustable log levels, with the shared code's logger under the name `platform`. Each
+ * service's logger is added later.
  */
 export function createLogLevels(logger: Logger): LogLevels {
   const levels = new LogLevels(clock);

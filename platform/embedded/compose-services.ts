@@ -55,7 +55,7 @@ export class ServiceComposer {
     const { log, tasks, wakeup, databases, env } = this.#shared;
     const access = accessOf(declared);
     const settings = readSettings(declared, env);
-    // The server was just seen to answer, so nothing is retried.
+    // PostgreSQL has just answered, so opening a connection is not retried.
     const noRetry = { ...runtime, until: 0, signal: AbortSignal.abort() };
     const resources = new ServiceResources(declared.name, runtime, noRetry, wakeup);
     this.#opened.push(resources);

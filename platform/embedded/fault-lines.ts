@@ -69,8 +69,8 @@ function toErrorFault(entry: LogEntry): Fault | undefined {
 }
 
 /**
- * Names the handler that a log entry is about. These entries concern the user's handlers even if the stack has none of
- * their files, as for a result that fits no schema.
+ * Describes the failed handler that a log entry reports; undefined for other entries. Such a failure is the user's even
+ * if the stack has none of their files, as when a handler's result fits no schema.
  */
 function describeHandling({ message, fields: { queue, group } }: LogEntry): string | undefined {
   switch (message) {

@@ -20,7 +20,7 @@ export function mountMetrics(
   brokers.setDefaultLabels({ service: 'brokers' });
   const registries = [...served.map(({ metrics }) => metrics), brokers];
   app.get('/metrics', async (_request, response) => {
-    // Most services count the same things: `Registry.merge` would refuse a name that two of them have.
+    // Most services have metrics of the same names, which `Registry.merge` would refuse, so they are aggregated.
     const all = AggregatorRegistry.aggregate(await Promise.all(registries.map((each) => each.getMetricsAsJSON())));
     response.type(Registry.PROMETHEUS_CONTENT_TYPE).send(await all.metrics());
   });

@@ -3,8 +3,8 @@ import type { RunningServices } from '@tradewind/access/platform.ts';
 import { startInOneProcess, type OneProcessOptions } from './one-process.ts';
 
 /**
- * Starts a system in this process, and grants the pauses that a command asks for. A pause stops the gateway too, and all
- * start again on the ports that they had.
+ * Starts a system in this process, and pauses it when `tradewind recover` asks. A pause stops the services and the
+ * gateway; afterwards they start again on the same ports.
  */
 export async function startPausable(options: OneProcessOptions, say: (line: string) => void): Promise<RunningServices> {
   let running = await startInOneProcess(options);

@@ -42,7 +42,10 @@ export function formatWelcome({ origin, folder, manifest, inOneProcess }: Servin
   ].join('\n');
 }
 
-/** Whether a route is one that each consumer group, saga, view, topic or service with personal data comes with. */
+/**
+ * Whether a route is an administration route that the runtime adds: for parked records, sagas, views, the log or
+ * personal data.
+ */
 function isForOperators({ path: own, service }: PublicRoute, { services }: Manifest): boolean {
   const parking = services.flatMap(({ groups }) => groups.map(({ name }) => `/parked/${name}/`));
   return [...parking, '/sagas/', `/views/${service}.`, `/log/${service}/`, `/personal-data/${service}/`].some(

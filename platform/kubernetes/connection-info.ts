@@ -61,8 +61,8 @@ export function readAcknowledgementsFile(env: NodeJS.ProcessEnv): string {
 }
 
 /**
- * Reads the connection details of the Job `recover`. It has the database URLs of their owners, and each service's own
- * user of RabbitMQ, as `ORDERS_RABBITMQ_URL` and so on.
+ * Reads the connection details of the Job `recover`. The Job connects to each database as the service that owns it, and
+ * to RabbitMQ as each service, by `ORDERS_RABBITMQ_URL` and so on.
  * @throws CodedError `config-invalid`
  */
 export function readOwnerAccess(databases: { name: string }[], env: NodeJS.ProcessEnv): OwnerAccess {

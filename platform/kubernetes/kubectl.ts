@@ -10,7 +10,12 @@ export interface Cluster {
 
 const MAX_OUTPUT_BYTES = 64_000_000;
 
-/** Runs kubectl, which must be on the PATH. @param input for its standard input. @returns what it printed. @throws Error in one line */
+/**
+ * Runs kubectl, which must be on the PATH.
+ * @param input for its standard input.
+ * @returns what it printed.
+ * @throws Error in one line
+ */
 export function kubectl(cluster: Cluster, args: string[], input?: string): Promise<string> {
   return new Promise((resolve, reject) => {
     const child = execFile(

@@ -31,7 +31,7 @@ export interface SimulationReport {
   holds: boolean;
   /** The number of seeds that were played. */
   seeds: number;
-  /** How often each answer was given and each event was stored, as `POST /rooms 200` and `rooms.Added`. */
+  /** How often each route answered with each status (`POST /rooms 200`), and each event was stored (`rooms.Added`). */
   seen: Record<string, number>;
   /** The failure report as the terminal shows it, if a seed has a breach. */
   story?: string;

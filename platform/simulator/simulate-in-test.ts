@@ -9,22 +9,22 @@ export interface SimulateInTestOptions {
   from?: number;
   /** Plays this seed only, such as one that once had a breach. */
   seed?: number;
-  /** Puts databases back or loses the log in each seed, and runs the recovery. */
+  /** In each seed, restores databases from an earlier backup or loses the log, and then runs the recovery. */
   restores?: boolean;
 }
 
 export interface SimulatedInTest {
   /** The number of seeds that were played. */
   seeds: number;
-  /** How often each answer was given and each event was stored, as `POST /rooms 200` and `rooms.Added`. */
+  /** How often each route answered with each status (`POST /rooms 200`), and each event was stored (`rooms.Added`). */
   seen: Record<string, number>;
 }
 
 const COMMAND = fileURLToPath(new URL('../cli/tradewind', import.meta.url));
 
 /**
- * Plays seeds as `tradewind simulate` does. It starts a process of its own, so a test runner's modules, mocks and timers play
- * no part.
+ * Plays seeds as `tradewind simulate` does. It starts a process of its own, so a test runner's modules, mocks and
+ * timers play no part.
  * @param file of the system; a path is taken from the current folder.
  * @throws Error whose message is the story of the first breach, or the line that says why no seed could be played
  */

@@ -23,7 +23,10 @@ export type Verdict =
 /** The fewest seeds for which another thread pays off, since each thread loads the whole system. */
 const LEAST_SEEDS_A_THREAD = 10;
 
-/** Plays seeds until one has a breach, and shrinks that. @throws Error in one line if they cannot be played */
+/**
+ * Plays seeds until one has a breach, and shrinks that run to a smaller one with the same breach.
+ * @throws Error in one line if the seeds cannot be played
+ */
 export async function simulateSeeds(
   seeds: { from: number; count: number },
   options: SimulateOptions,
@@ -83,8 +86,8 @@ async function withThreads<T>(
   { file, scenarios, patches = [], progress }: SimulateOptions,
   work: (threads: SeedThread[]) => Promise<T>,
 ): Promise<T> {
-  // The young generation is enlarged: the command line starts with a small one, and nearly all objects of a run die
-  // young.
+  // V8's young generation is enlarged: the command line starts with a small one, and nearly all objects of a run are
+  // short-lived.
   setFlagsFromString('--max-semi-space-size=64');
   setFlagsFromString('--min-semi-space-size=32');
   const threads = Array.from({ length: count }, () => new SeedThread({ file, scenarios, patches }));

@@ -10,8 +10,8 @@ const PLACEHOLDER = 'my-system';
 /** Entries that a folder may contain and still count as empty. */
 const HARMLESS = ['.git', '.DS_Store'];
 /**
- * Names that a project may not have: a package cannot depend on its own name, and the command line takes the second for
- * the shop.
+ * Names that a project may not have: a package cannot depend on its own name, and the command line would mistake a
+ * system named `tradewind-shop` for the example shop.
  */
 const TAKEN = ['tradewind', 'tradewind-shop'];
 

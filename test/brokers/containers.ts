@@ -9,7 +9,7 @@ import { imageOf } from './images.ts';
 const execute = promisify(execFile);
 
 const READY_WITHIN_MS = 90_000;
-/** A port on which nothing listens. */
+/** The proxy port that a broker advertises when a test uses no proxy. Nothing listens on it. */
 const proxiedByNobody = 1;
 
 /** A server in a container of ours. Its ports stay the same when it is started again. */
@@ -109,8 +109,8 @@ export function saslSettings(passwords: { admin: string } & Record<string, strin
 }
 
 /**
- * Builds Kafka's listener settings. Transactions need the broker to reach itself, which takes its own listener, since
- * this machine's port does not exist in the container.
+ * Builds Kafka's listener settings. For transactions the broker must connect to itself, which needs a separate
+ * listener, since the advertised host port does not exist inside the container.
  */
 function listeners(port: number, through = proxiedByNobody): Record<string, string> {
   return {

@@ -22,7 +22,7 @@ export interface SecuredKafka {
   mutualTlsAndPlain: string[];
   /** The authority of the broker and its clients, as PEM. */
   ca: string;
-  /** A client of another library, as the administrator. */
+  /** A KafkaJS client that is logged in as the administrator. */
   client: kafkajs.Kafka;
   issue(name: string, flaw?: 'expired' | 'untrusted'): Promise<ClientCertificate>;
   addScramUser(user: KafkaSasl): Promise<void>;

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { ROOT, type InstallFolder } from './install-folder.ts';
 import { npmStart } from './npm-start.ts';
 
-/** Runs what the README of a new project promises, after its `npm install`. */
+/** Asserts that the commands in a new project's README work, after its `npm install`. */
 export async function expectProjectToWork(project: InstallFolder): Promise<void> {
   expect(project.run('npm', 'test')).toMatch(/^ℹ pass 5$/m);
   project.run('npm', 'run', 'check');
@@ -32,7 +32,7 @@ export function prepareForJest(project: InstallFolder): void {
   project.run('npm', 'pkg', 'set', 'jest.preset=tradewind');
 }
 
-/** Runs this repository's Jest there, on the first Node.js of the project's PATH. */
+/** Runs this repository's Jest in the project, on the first Node.js of the project's PATH. */
 export function expectJestToPass(project: InstallFolder, ...ofNode: string[]): void {
   const jest = [path.join(ROOT, 'node_modules/jest/bin/jest.js'), '--cacheDirectory=.cache', '--runInBand', '--json'];
   expect(JSON.parse(project.run('node', ...ofNode, ...jest))).toMatchObject({ numPassedTests: 5 });

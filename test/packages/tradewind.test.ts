@@ -14,7 +14,10 @@ beforeAll(() => {
 });
 afterAll(() => elsewhere.remove());
 
-/** The examples of docs/parts.md, and a router that throws a `Problem`, with a module for parts that are written by hand. */
+/**
+ * A user's system with the hand-written parts of docs/parts.md, and a router that throws a `Problem`. It also checks
+ * that a deep import of `tradewind/chassis` loads the same copy of Tradewind.
+ */
 const BY_HAND = `
 import { contract, Problem, router, service, system } from 'tradewind';
 import { Problem as OfChassis } from 'tradewind/chassis/http/problem.ts';

@@ -17,9 +17,9 @@ export interface Profile {
 type Folder = Record<string, unknown> | unknown[];
 
 /**
- * Applies a profile as skaffold does: it replaces a list or builder as a whole, and then its patches change single
- * fields.
- * @throws Error at a path that is not there
+ * Applies a profile as skaffold does: the profile's lists and builders replace the pipeline's as a whole, and then the
+ * profile's patches change single fields.
+ * @throws Error for a patch whose path does not exist
  */
 export function applied(config: Pipeline, { build, deploy, portForward, patches = [] }: Profile): Pipeline {
   const merged = structuredClone({

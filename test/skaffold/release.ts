@@ -1,9 +1,12 @@
 import type { Pipeline, Release } from './pipeline.ts';
 
-/** Tag of each image that was built, by its name; skaffold's on a cluster of this machine is the image's own id. */
+/** The tag of each built image, by image name. On a local cluster, skaffold uses the image's id as the tag. */
 export type Tags = Map<string, string>;
 
-/** Arguments of `helm install` or `helm upgrade`, but for the context. @throws Error at a template that names an image which is not built */
+/**
+ * Builds the arguments of `helm install` or `helm upgrade`, without the kube context.
+ * @throws Error for a template that names an image which is not built
+ */
 export function helmArgs(
   { name, chartPath, namespace, wait, valuesFiles = [], ...values }: Release,
   command: 'install' | 'upgrade',

@@ -4,7 +4,7 @@ import { euros, Shop, type Order } from './shop.ts';
 
 const words = (line: string) => line.split(' ');
 
-/** The checks of what scripts for every release do with the command line. */
+/** The checks of the command line's behaviour that users' scripts rely on, shared by the clients of all releases. */
 export const commandLineChecks: Checks = {
   async 'a script registers, orders and lists, and reads the JSON'(shop) {
     const [customer, product] = await Promise.all([

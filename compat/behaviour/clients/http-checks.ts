@@ -8,7 +8,7 @@ interface Page<Item> {
   nextCursor?: string;
 }
 
-/** The checks of what clients of every release do over HTTP. */
+/** The checks of the HTTP API's behaviour, shared by the clients of all releases. */
 export const httpChecks: Checks = {
   async 'a confirmed order uses the credit and sells the stock that were registered'(shop) {
     const customer = header(await shop.registerCustomer('grace', 10_000), 'location');

@@ -58,7 +58,7 @@ export async function publishPoison(running: RunningVersion, orderId: string, at
   expect(await runProgram(nodeOf(running.version), args)).toMatchObject({ code: 0 });
 }
 
-/** Polls a group's parked records until they fit, and returns them. */
+/** Polls a group's parked records until `fits` accepts them, and returns them. */
 export async function waitForParked(shop: Shop, group: string, fits: (records: ParkedRecord[]) => boolean) {
   const path = `/parked/${group}?state=parked`;
   const reply = await shop.operator.poll<{ records: ParkedRecord[] }>(path, (lot) => fits(lot.records));

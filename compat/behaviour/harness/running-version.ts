@@ -77,7 +77,7 @@ function hasExited({ exitCode, signalCode }: ChildProcess): boolean {
   return exitCode !== null || signalCode !== null;
 }
 
-/** Returns the file of `make start`, which the releases up to 0.2.0 have elsewhere. */
+/** Returns the file that `make start` runs. Releases up to 0.2.0 have it at another path. */
 function startFileOf({ root }: Version): string {
   const file = 'services/shop/start.ts';
   return existsSync(path.join(root, file)) ? file : 'platform/embedded/main.ts';

@@ -29,7 +29,7 @@ import { countWork, startNotingAppends, workOf } from './work.ts';
 
 const RUN = 'rolling';
 const PATIENCE_MS = 180_000;
-/** The work that each of two concurrent versions must do before the older one is stopped. */
+/** The units of work (see `workOf`) that each of two concurrent versions must do before the replaced one is stopped. */
 const WORK_SIDE_BY_SIDE = 20;
 /** This many orders must settle on one version alone. */
 const ORDERS_ALONE = 100;
@@ -101,7 +101,8 @@ test(`${release.name} is upgraded to today's service by service under load, and 
   expect(load.anomalies).toEqual([]);
   expect(followed.misses).toEqual([]);
   expect(fleet.deaths).toBe(0);
-  // A busy machine may shed a read, but no version may misunderstand one.
+  // On a busy machine a read may be shed or time out, but a 4xx, 500 or 502 would mean that the versions are
+  // incompatible.
   expect(Object.keys(load.reads.failed).filter((failure) => /: (4\d\d|50[02])\b/.test(failure))).toEqual([]);
   expect(counts).toMatchObject({ refused: 0, lost: 0, unexpected: 0, twice: 0 });
   expect(verdict).toMatchObject({ holds: true, inFlight: 0, parkedRecords: [] });

@@ -12,7 +12,9 @@ const NOTE_APPENDS = `
   end $$;
   create trigger note_append after insert on events for each row execute function note_append();`;
 
-/** The evidence that a service's process has worked: `samples` of a metric, or else the events in its store. */
+/**
+ * How each service's work is counted: by the metric lines that `samples` matches, or else by the events it has stored.
+ */
 export const workOf: Record<string, { unit: string; samples?: RegExp }> = {
   customers: { unit: 'events stored' },
   inventory: { unit: 'events stored' },

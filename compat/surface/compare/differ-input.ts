@@ -9,7 +9,10 @@ const ANY_OTHER = '(any other)';
 const VARIANTS = new Set(['oneOf', 'anyOf']);
 const UNUSED = new Set(['definitions', '$defs']);
 
-/** Schemas as the paths of an OpenAPI document: a request body for what is sent, a response for what is received. */
+/**
+ * Wraps schemas as the paths of an OpenAPI document, so that oasdiff can compare them: as a request body if users send
+ * the values, and as a response if they receive them.
+ */
 export function wrapSchemas(schemas: Record<string, DirectedSchema>): JsonObject {
   const paths = Object.entries(schemas).map(([name, { direction, schema }]) => {
     const content = { 'application/json': { schema: inlineReferences(schema) } };
@@ -70,7 +73,8 @@ function markOpenObject(schema: JsonObject): JsonObject {
   const pattern = isObject(schema.propertyNames) ? schema.propertyNames.pattern : undefined;
   if (typeof pattern !== 'string' || !Object.keys(properties).every((name) => new RegExp(pattern, 'u').test(name)))
     return { ...schema, properties: { ...properties, [ANY_OTHER]: {} } };
-  // oasdiff takes any new pattern for names as a break, though it only widens an object that was closed.
+  // oasdiff reports any new `propertyNames` pattern as a break, even if it only opens an object that was closed. So the
+  // pattern moves into the dummy property's name.
   const names = JSON.stringify(sortKeys(schema.propertyNames ?? null));
   return { ...schema, propertyNames: undefined, properties: { ...properties, [`(others named ${names})`]: {} } };
 }

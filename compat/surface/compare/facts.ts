@@ -1,7 +1,7 @@
 import { sortKeys, type Json } from '@tradewind/evolution/json.ts';
 import type { Difference, Fact, Facts } from '../surface.ts';
 
-/** Lists that may grow, with the word for one of their members. */
+/** The attributes of a fact that are lists which may grow, each with its singular for messages. */
 const GROWING: Record<string, string> = {
   labels: 'label',
   buckets: 'bucket',

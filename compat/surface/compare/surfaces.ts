@@ -33,8 +33,8 @@ async function compareSchemas({ schemas: before }: Part, { schemas: now = {} }: 
 }
 
 /**
- * Compares OpenAPI documents. A service's is recorded without the public operations, and an operation may have become
- * public since.
+ * Compares OpenAPI documents. A service's document is recorded without its public operations. Today's is merged with
+ * the gateway's, since an operation may have become public since the release.
  */
 async function compareApis({ apis: before = {} }: Part, { apis: now = {} }: Part, differ: Differ) {
   const differences: Difference[] = [];

@@ -9,7 +9,10 @@ import { withTree } from '../tree/with-tree.ts';
 import { plantedAdditions, plantedBreaks, type Edit } from './edits.ts';
 import { findMisjudgedChanges, schemaChangeCount } from './schema-changes.ts';
 
-/** `make compat-planted`: the check must name each break that is planted in one copy, and pass another with additions. */
+/**
+ * The script of `make compat-planted`. It plants breaking changes in one copy of the code, and the check must report
+ * each. It plants harmless additions in another copy, which must pass.
+ */
 await runMain(async (say) => {
   if (!hasHelm()) throw new Error('Planting a break in an alert needs helm.');
   say(`Trying the differ on ${schemaChangeCount} changes of a schema, in both directions…`);

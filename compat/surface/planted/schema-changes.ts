@@ -46,13 +46,17 @@ const CHANGES: [string, JsonObject, JsonObject, string][] = [
   ],
   ['a nullable object gains an optional property', orNull(closed({})), orNull(closed({ a: text })), ''],
   ['a nullable object loses a property', orNull(closed({ a: text })), orNull(closed({})), 'sent received'],
-  // oasdiff takes a sent enumeration that becomes a free string for one without values. That errs on the safe side.
+  // If an enumeration that users send becomes a free string, oasdiff reports its values as removed. That false alarm
+  // errs on the safe side.
   ['an enumeration becomes a free string', choice('a'), field(text), 'sent received'],
 ];
 
 export const schemaChangeCount = CHANGES.length;
 
-/** Gives the differ changes of a schema whose verdicts are known. @returns a line for each that it judges wrongly */
+/**
+ * Runs the schema comparison on `CHANGES`, whose correct verdicts are known.
+ * @returns a line for each change that it judges wrongly
+ */
 export async function findMisjudgedChanges(): Promise<string[]> {
   const cases = CHANGES.flatMap(([name, before, after, breaking], index) =>
     (['sent', 'received'] as const).map((direction) => ({

@@ -31,7 +31,8 @@ interface ChartFile {
 }
 
 /**
- * Marks the values under a dependency's name. A new one is not an addition, since it replaces the dependency's default.
+ * Marks the values that a chart sets for its dependencies. A new such value is not a harmless addition, since it
+ * replaces the dependency's default.
  */
 function markOverrides(facts: Facts, chart: string, { dependencies = [] }: ChartFile): void {
   for (const { name, alias = name } of dependencies) {

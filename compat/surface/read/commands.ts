@@ -37,7 +37,8 @@ function describeCommand(command: ProbedCommand, parents: string[]): Facts {
 }
 
 function describeOption(command: string, option: ProbedOption): Fact {
-  // If the action applies a default, only the help states it. One word is a value; more words are prose.
+  // A default that the command's own code applies appears only in the help, as `(default: X)`. It is recorded if X is
+  // one word; more words are prose.
   const told = /\(default: ([\w.-]+)\)/.exec(option.description)?.[1];
   return {
     takesValue: option.required || option.optional,

@@ -14,8 +14,8 @@ interface Manifest {
 }
 
 /**
- * Reads each import path and exported name of the packages that `make packages` packs, as a project that installs them
- * has them. Of the root package: its command, and the modules that its `types` declare.
+ * Reads the import paths and exported names of the packages that `make packages` packs, as seen by a project that
+ * installs them. For the root package, it reads the command and the modules that its `types` declare.
  */
 export async function readExports(tree: Tree): Promise<Part> {
   const { name, bin = {}, engines, types } = JSON.parse(tree.read('package.json')) as Manifest;
@@ -43,7 +43,10 @@ async function installPackages(tree: Tree, project: string): Promise<Manifest[]>
   return manifests;
 }
 
-/** Tries each way to name a packed file, and keeps those that Node.js resolves. @returns import paths with their files */
+/**
+ * Tries each way to name a packed file, and keeps those that Node.js resolves.
+ * @returns import paths with their files
+ */
 function findImportPaths(project: string, { name, exports = { '.': '' } }: Manifest): [string, string][] {
   const { resolve } = createRequire(path.join(project, 'index.js'));
   const files = globSync('**/*.js', { cwd: path.join(project, 'node_modules', name) });

@@ -21,7 +21,8 @@ export function readAsyncApi(tree: Tree): Part {
 }
 
 /**
- * Records which message travels on which channel, and who sends or receives it. The payloads are the kind `messages`.
+ * Records which message travels on which channel, and who sends or receives it. The payloads are recorded separately,
+ * by `readMessages`.
  */
 function describeAsyncApi(document: JsonObject): Facts {
   const facts: Facts = {};

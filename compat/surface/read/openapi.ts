@@ -5,7 +5,7 @@ import type { RunningProcess } from '../running/processes.ts';
 import { objectsIn, type Fact, type Part } from '../surface.ts';
 import { poll } from '../tree/poll.ts';
 
-/** Reads the public document as the gateway serves it, and of each service the operations that are not in that one. */
+/** Reads the public OpenAPI document from the gateway, and from each service the operations that are not public. */
 export async function readOpenApi(platform: RunningPlatform, processes: RunningProcess[]): Promise<Part> {
   const services = new Map<string, JsonObject>();
   for (const { name, api } of processes)

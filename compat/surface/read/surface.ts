@@ -77,7 +77,8 @@ async function readRunning(tree: Tree, read: Read): Promise<void> {
     });
   } finally {
     const ended = await platform.stop();
-    // The output of `start` is complete only now. It joins the facts that `output` holds.
+    // The output of `tradewind start` is complete only after the stop. `note` adds it to the facts that were already
+    // read as the kind `output`.
     if (session.has('start')) session.note('start', ended);
   }
 }

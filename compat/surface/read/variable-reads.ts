@@ -25,7 +25,7 @@ const READS = [
   String.raw`\$\{${NAME}:[-?]`,
 ].map((pattern) => new RegExp(pattern, 'gm'));
 
-/** Reads the environment variables that a source file reads. */
+/** Finds the places where a source file reads an environment variable. */
 export function findVariableReads(source: string): VariableRead[] {
   return READS.flatMap((pattern) => [...source.matchAll(pattern)]).map(({ groups = {} }) => {
     const fallback = groups.text ?? groups.number?.replaceAll('_', '');

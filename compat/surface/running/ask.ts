@@ -1,7 +1,8 @@
 import { randomUUID } from 'node:crypto';
 
 /**
- * Asks the public API as an operator. The tour waits and prepares with it, since a command costs a start of Node.js.
+ * Calls the public API with an operator's token. `tourCommands` uses it to set up and poll state, since each run of the
+ * command line costs a start of Node.js.
  * @param posted the body of a POST, or null for a POST without one
  */
 export type Ask = <Body>(path: string, posted?: object | null) => Promise<Body>;

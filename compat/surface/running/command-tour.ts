@@ -17,8 +17,8 @@ interface ParkedList {
 }
 
 /**
- * Runs every command on a new platform, in states that give each list some members. The tour waits until the
- * platform is at rest before it looks, so that each run sees the same shapes.
+ * Runs every command on a new platform, in states in which no printed list is empty. It waits until nothing is in
+ * flight before it records an output, so that each run sees the same JSON shapes.
  */
 export async function tourCommands(session: CommandSession): Promise<void> {
   const [printed] = await Promise.all([session.run('token', '--role operator --ttl 1h'), register(session)]);
@@ -81,8 +81,8 @@ async function readStatus(session: CommandSession): Promise<string> {
 }
 
 /**
- * Records the names of queues and consumer groups, since operators pass them to commands, and AsyncAPI does not have
- * them all.
+ * Records the names of queues and consumer groups, since users pass them to commands, and AsyncAPI does not have them
+ * all.
  */
 function noteNames(session: CommandSession, status: string): void {
   for (const [, kind, name] of status.matchAll(LASTING_NAME)) session.facts[`status lists the ${kind} ${name}`] = {};

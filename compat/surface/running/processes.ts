@@ -19,8 +19,9 @@ export interface RunningProcess {
 }
 
 /**
- * Starts each service and the operator as docs/configuration.md tells, on the databases of a platform, and ends them
- * after `use`. A server that knows no path stands where they expect a collector of traces, keys or Kubernetes.
+ * Starts each service and the Kubernetes operator as docs/configuration.md describes, on the databases of a platform,
+ * and stops them after `use`. A stub that always answers 404 stands in for the trace collector, the issuer's keys and
+ * the Kubernetes API.
  */
 export async function withProcesses<Result>(
   tree: Tree,

@@ -3,7 +3,10 @@ import path from 'node:path';
 
 const WORKSPACES = '@tradewind';
 
-/** Gives a copy the installed packages of its original. The links to workspaces are relative, so they lead into the copy. */
+/**
+ * Gives a copy the installed packages of its original. The links to workspaces are relative, so they lead into the
+ * copy.
+ */
 export function linkPackages(original: string, copy: string): void {
   const [from, to] = [path.join(original, 'node_modules'), path.join(copy, 'node_modules')];
   mkdirSync(to);

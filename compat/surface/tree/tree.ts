@@ -42,8 +42,8 @@ export class Tree {
     for (const name of readdirSync(original))
       cpSync(path.join(original, name), this.path(name), { recursive: true, verbatimSymlinks: true, filter });
     linkPackages(original, this.root);
-    // The install script is disabled, since each make target begins with it, and here it could install through the
-    // links into the original.
+    // The copy's install script is emptied. Each make target runs it first, and it could write through the copy's links
+    // into the original's node_modules.
     writeFileSync(this.path('scripts/install'), '#!/bin/sh\n');
   }
 

@@ -42,7 +42,7 @@ export function backup(program: Command, context: CommandContext): void {
   );
 }
 
-/** `tradewind restore`: makes a data folder of a backup. */
+/** `tradewind restore`: restores a backup into a data folder. */
 export function restore(program: Command, context: CommandContext): void {
   addCommand(program, 'restore <folder>', {
     summary: 'make a data folder of a backup',

@@ -26,7 +26,7 @@ interface Options {
   lines: number;
   follow?: true;
   json?: true;
-  /** The values of the system's own filters. */
+  /** The values of the filter options that the system's commands.ts adds. */
   [filter: string]: unknown;
 }
 

@@ -96,7 +96,9 @@ function checkWritable(file: string): void {
   }
 }
 
-/** Formats the file as a word of a shell command, after a space; empty if the command finds it by itself. */
+/**
+ * Formats the system's file as a shell argument with a leading space; empty if it is the file that is used by default.
+ */
 function toArgument(file: string | undefined): string {
   if (file === undefined || path.resolve(file) === findSystemFile('.')) return '';
   const word = file.startsWith('-') ? `./${file}` : file;

@@ -40,7 +40,7 @@ export function status(program: Command, context: CommandContext): void {
     const all = processes.status === 'fulfilled' ? addProcesses(summary, processes.value) : summary;
     // For a cluster, the Job has already set the exit code.
     if (place.type !== 'kubernetes' && findUnready(all).length > 0) context.exit(1);
-    // Each thing that the system counts is also a field of its own, as in `jq .bookings`.
+    // Each entry of `counts` is repeated at the top level of the JSON, so that `jq .bookings` works.
     if (Object.keys(all).length > 0)
       writeResult(context, json, { ...all.counts, ...all }, () =>
         colourStates(context, formatPlatformSummary(all, Date.now())),
@@ -76,7 +76,10 @@ async function askBrokers(command: Command, context: CommandContext): Promise<Pl
   return summary;
 }
 
-/** Runs the same command as a Job in the cluster, which reports the summary, and why a part is missing. */
+/**
+ * Runs `tradewind status --json` as a Job in the cluster, and parses its output. The Job itself prints why a part of
+ * the summary is missing.
+ */
 async function readSummaryInCluster(cluster: Cluster, context: CommandContext): Promise<PlatformSummary> {
   const lines: string[] = [];
   await runCommandInCluster(

@@ -6,7 +6,10 @@ const MAX_IN_HELP = 12;
 /** An option or an argument, with the values that completion offers for it. */
 export type Suggesting = (Option | Argument) & { suggestions?: string[] };
 
-/** Offers a system's names in help and completion. Other values are accepted too: only the running platform knows which are valid. */
+/**
+ * Offers a system's names in help and completion. Other values are accepted too: only the running platform knows which
+ * are valid.
+ */
 export function suggest<Taking extends Option | Argument>(taking: Taking, names: readonly string[]): Taking {
   // Only plain names are suggested, since a shell would expand others.
   const suggestions = names.filter((name) => /^[\w.-]+$/.test(name));

@@ -11,7 +11,7 @@ export function backoffMs(deaths: number): number {
   return Math.min(FIRST_MS * 2 ** (deaths - 1), LONGEST_MS);
 }
 
-/** Returns the number of consecutive crashes after one more. */
+/** Counts one more consecutive crash. The count starts again at 1 if the process had run for `HEALTHY_MS`. */
 export function deathsInARow(before: number, livedMs: number): number {
   return livedMs >= HEALTHY_MS ? 1 : before + 1;
 }

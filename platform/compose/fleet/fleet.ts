@@ -112,7 +112,8 @@ export async function startFleet(options: FleetOptions): Promise<Fleet> {
           replicas,
           control(name, action) {
             const found = services.find((each) => each.name === name);
-            // A gateway's fault is delayed, since the gateway must first pass on the response to this very request.
+            // A fault is injected into a gateway only after a delay, since the gateway must first forward the response
+            // to the request that asked for the fault.
             if (found) setTimeout(() => found.control(action), found.service === 'gateway' ? ANSWER_MS : 0);
             return found !== undefined;
           },
@@ -178,7 +179,8 @@ async function createProcesses(
   const secret = randomBytes(32).toString('base64url');
   const gatewayPort = port || (ports.at(-2) ?? 0);
   const gatewayHolder = (replicas.gateway ?? 1) > 1 ? path.join(folder, 'gateway-port.json') : undefined;
-  // In a copy of a data folder, this file names the original's gateway, which a standby would watch and might kill.
+  // The file is removed first. In a copied data folder it names the gateway of the original platform, which a standby
+  // gateway would watch and might kill.
   if (gatewayHolder) rmSync(gatewayHolder, { force: true });
   const placed = numbered.map((each, at) => ({
     ...each,
@@ -228,14 +230,15 @@ function localOrigin(port: number): string {
 }
 
 /**
- * Starts all processes at once, since each waits for its dependencies. The gateway is ready once one service has been.
+ * Starts all processes at once, since each waits for its dependencies. The gateway becomes ready as soon as any service
+ * is ready.
  */
 async function startAll(services: ServiceProcess[]): Promise<void> {
   for (const each of services) each.start();
   await Promise.all(services.map((each) => each.waitUntilReady(READY_WITHIN_MS)));
 }
 
-/** Pauses the services. The gateway goes on, and answers 503 meanwhile. */
+/** Makes the services pausable. The gateway keeps running during a pause, and answers 503. */
 function toPausable(processes: ServiceProcess[], { beforeResume }: FleetOptions): Pausable {
   const services = processes.filter(({ service }) => service !== 'gateway');
   return {

@@ -27,7 +27,7 @@ export interface ServiceProcessOptions {
   log: string;
   /** The file that Node.js runs, and its arguments. */
   program: string[];
-  /** File that says which of several processes has the port of `url`. */
+  /** The file that says which of several gateway processes currently listens on the port of `url`. */
   portHolder?: string;
   say(line: string): void;
   /** Called with each message that the process sends over its IPC channel. */
@@ -86,7 +86,7 @@ export class ServiceProcess {
     this.#spawn();
   }
 
-  /** Whether the process takes requests now, or would at once if the process that holds its port died. */
+  /** Whether the process serves requests, or is a standby that would take over at once if the serving process died. */
   async isReady(): Promise<boolean> {
     const { portHolder } = this.#options;
     const [serves, standsBy] = await Promise.all([
@@ -97,7 +97,7 @@ export class ServiceProcess {
   }
 
   /**
-   * Waits until the process is ready, or says that only `tradewind recover` can make it so.
+   * Waits until the process is ready. If it reports that it needs `tradewind recover`, this prints that and returns.
    * @throws Error in one line when it cannot start, or not in time.
    */
   async waitUntilReady(withinMs: number): Promise<void> {

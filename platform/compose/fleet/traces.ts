@@ -5,9 +5,9 @@ import { readTelemetryVariables } from '@tradewind/tracing/settings.ts';
 const TRUST = ['NODE_EXTRA_CA_CERTS', 'NODE_USE_SYSTEM_CA'];
 
 /**
- * Returns the tracing variables for a service's process: the same that a single process of all services would have. The
- * exception is `OTEL_TRACES_EXPORTER=otlp` without a collector. That traces to the console alone, which gets a
- * twentieth of the traces, so that it keeps up under load.
+ * Returns the tracing variables for a service's process, which are normally passed on unchanged. With
+ * `OTEL_TRACES_EXPORTER=otlp` but no collector, spans go to the console alone, and by default 5 % of the traces are
+ * sampled, so that the console keeps up under load.
  */
 export function tracingVariables(env: Environment): Record<string, string> {
   const given = { ...pickVariables(env, (name) => TRUST.includes(name)), ...readTelemetryVariables(env) };

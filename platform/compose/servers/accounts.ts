@@ -64,7 +64,7 @@ function deriveSalt(password: string, purpose: string, bytes: number): Buffer {
   return createHash('sha256').update(`${purpose}:${password}`).digest().subarray(0, bytes);
 }
 
-/** Hashes a password as RabbitMQ stores it: four bytes of salt, and the SHA-256 of both, in base64. */
+/** Hashes a password as RabbitMQ stores it: four bytes of salt, then the SHA-256 of salt and password, in base64. */
 export function hashRabbitPassword(password: string): string {
   const salt = deriveSalt(password, 'rabbitmq', 4);
   return Buffer.concat([salt, createHash('sha256').update(salt).update(password).digest()]).toString('base64');

@@ -127,7 +127,10 @@ function namesOf(certificate: X509Certificate): string[] {
   return certificate.getExtension(SubjectAlternativeNameExtension)?.names.items.map(({ value }) => value) ?? [];
 }
 
-/** Returns the certificate and key in the folder, if both exist, last long enough and fit. */
+/**
+ * Returns the certificate and key in the folder, if both exist, the certificate is not due for renewal, and `fits`
+ * accepts it.
+ */
 async function readValid(
   { folder, now }: CertificateFolder,
   name: string,
@@ -142,8 +145,8 @@ async function readValid(
 }
 
 /**
- * Writes a certificate and its key. Containers read them as other users, so the folder's mode protects them, not the
- * files'.
+ * Writes a certificate and its key. The files are readable by all, since containers run as other users; only the
+ * folder's permissions protect them.
  */
 function writeCertificate({ folder }: CertificateFolder, name: string, identity: CertificateAndKey): CertificateAndKey {
   mkdirSync(folder, { recursive: true, mode: 0o700 });

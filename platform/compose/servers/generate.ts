@@ -20,8 +20,8 @@ export interface GeneratedFiles {
 const LOCAL_HOSTS = ['localhost', '127.0.0.1'];
 
 /**
- * Fills a folder with certificates, passwords and users of the servers. Valid files stay unchanged.
- * Files are readable to the servers' own users, which differ by container; the folder is its owner's only.
+ * Fills a folder with certificates, passwords and users of the servers. Valid files stay unchanged. The files are
+ * readable by all, since each container runs as another user, but only the folder's owner can enter the folder.
  */
 export async function generateServerFiles(system: ServedSystem, folder: string, now: number): Promise<GeneratedFiles> {
   mkdirSync(folder, { recursive: true, mode: 0o700 });

@@ -12,7 +12,7 @@ export interface KafkaAcl {
   operations: ('read' | 'write' | 'describe' | 'describe-configs' | 'delete')[];
 }
 
-/** The user that the broker connects to itself as. Access lists do not apply to it and to `admin`. */
+/** The user as which the broker connects to itself. Like `admin`, it is a superuser and bypasses the ACLs. */
 const BROKER = 'broker';
 export const superUsers = [BROKER, 'admin'];
 

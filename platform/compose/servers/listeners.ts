@@ -26,7 +26,10 @@ export function parseListeners(system: System, text = ''): Listener[] {
   });
 }
 
-/** Writes `listeners/NAME.env` with all that a Kafka client needs: the keys of a listener's Secret in a cluster. */
+/**
+ * Writes `listeners/NAME.env` with each listener's Kafka connection settings. The variable names are the same as in a
+ * listener's Secret in a cluster.
+ */
 export function writeListenerFiles(folder: string, listeners: readonly Listener[], access: ServerAccess): void {
   const own = path.join(folder, 'listeners');
   rmSync(own, { recursive: true, force: true });
@@ -48,7 +51,7 @@ export function writeListenerFiles(folder: string, listeners: readonly Listener[
   }
 }
 
-/** Quotes a value for a shell if necessary, which only a path may be. */
+/** Quotes a value for a shell if it has special characters. Of the values written here, only a path can have any. */
 function quote(value: string): string {
   return /^[\w.,:/-]*$/.test(value) ? value : `'${value.replaceAll("'", "'\\''")}'`;
 }

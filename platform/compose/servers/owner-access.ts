@@ -8,8 +8,8 @@ import { openPasswords } from './accounts.ts';
 import type { ServerPorts } from './docker.ts';
 
 /**
- * Connects as each service, and to Kafka as its administrator. The passwords are in a folder that only the owner of the
- * data folder can read; the console and the other commands never get them.
+ * Builds the connection details for a recovery: each service's own users, and Kafka's administrator. The passwords are
+ * in a folder that only the owner of the data folder can read; the console and the other commands never get them.
  */
 export function composeOwnerAccess(system: System, dataFolder: string, ports: ServerPorts): OwnerAccess {
   const folder = path.join(dataFolder, 'compose');

@@ -42,10 +42,11 @@ export function rabbitDefinitions(system: System, passwords: Passwords): object 
     ],
     permissions: [
       ...services.map((each) => allowed(each.name, rabbitPermissions(each))),
-      // Queue depths come from the management API, which the tag allows: some servers let only a user who may delete a queue ask it for its depth.
+      // `operator` reads queue depths from the management API, which its tag `monitoring` allows. Over AMQP, some
+      // RabbitMQ versions tell a queue's depth only to a user who may delete the queue.
       allowed('operator', { configure: NOTHING, write: only(`${anyQueue}\\.moves`), read: only(anyQueue) }),
-      // AMQP cannot browse, so reading dead letters means taking them and returning them. Counting ready messages needs
-      // some permission on the queue, and `write` without an exchange to read allows nothing else.
+      // AMQP cannot browse, so reading dead letters means taking them and requeuing them. Counting ready messages needs
+      // some permission on the queue: `write` is harmless, since binding a queue also needs `read` on an exchange.
       allowed('ledger', {
         configure: NOTHING,
         write: only(...services.flatMap(({ needs }) => queuesOf(needs)).map(({ name }) => literal(name))),

@@ -38,7 +38,7 @@ export class ApiProblem extends Error {
 
 /**
  * Whether a failed request may still have taken effect.
- * @param before whether an earlier attempt was uncertain: not every refusal settles that.
+ * @param before whether an earlier attempt may have taken effect. A 401, 403 or 429 now does not rule that out.
  */
 export function isUncertain(error: unknown, before: boolean): boolean {
   return !(error instanceof ApiProblem) || error.status >= 500 || (before && [401, 403, 429].includes(error.status));
@@ -61,11 +61,13 @@ export function call<Body>(method: string, path: string, options: CallOptions = 
 export interface SendOptions extends CallOptions {
   /** A token to send instead of the operator's. */
   token?: string;
-  /** Asks for a trace with this id. Default: a write is traced, and a read is not, since most are the page's own polls. */
+  /**
+   * Asks for a trace with this id. Default: a write is traced, and a read is not, since most are the page's own polls.
+   */
   traceId?: string;
 }
 
-/** The page's token, and the person whom the events of its requests name. */
+/** The page's token, and the name of the person who is recorded as the actor of its requests. */
 interface Session {
   token: string;
   operator?: string;
@@ -81,7 +83,7 @@ export function openSession(): Promise<Session> {
   return session;
 }
 
-/** Makes further requests name this person, also after a reload. */
+/** Sets the name of the person who is recorded as the actor of further requests. It survives a reload. */
 export function changeOperator(name: string): void {
   [operator, session] = [name, undefined];
   try {

@@ -2,7 +2,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { MAX_OPERATOR_LENGTH } from '../status.ts';
 import { changeOperator, openSession } from './api.ts';
 
-/** The field in which a person says who they are, so that the events of their changes name them. */
+/** The field in which the console's user enters their name, which is recorded in the events that they cause. */
 export function Operator() {
   const [name, setName] = useState('');
   const show = () =>

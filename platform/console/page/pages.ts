@@ -12,7 +12,7 @@ import { TracesPage } from './traces/page.tsx';
 import { ViewsPage } from './views/page.tsx';
 
 export interface ListedPage extends ConsolePage {
-  /** Returns the number of items on this page that need an operator's attention. */
+  /** Returns the number of items on this page that a person must handle. */
   attention?(status: PlatformStatus): number;
 }
 

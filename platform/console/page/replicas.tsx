@@ -171,7 +171,10 @@ function Actions({ name, without }: { name: string; without?: ReplicaAction }) {
 }
 
 const RATE_OVER_MS = 1_000;
-/** How long request counts are kept, since several gateways take turns to answer and each has its own. */
+/**
+ * How long earlier request counts are kept for computing rates. Several gateways may answer the polls in turn, and a
+ * count can be compared only with an earlier one of the same gateway.
+ */
 const KEPT_MS = 10_000;
 
 /** Computes each replica's requests per second, over the last second. */

@@ -40,8 +40,8 @@ const SPAN_BYTES = 400;
 export class TraceStore {
   readonly #limits: TraceLimits;
   /**
-   * The stored traces, oldest first. Those with a correlation id are kept apart from the others, which may be mere
-   * reads.
+   * The stored traces, oldest first. Those with a correlation id have their own limit, so that the many traces of read
+   * requests do not evict them.
    */
   readonly #traces = { correlated: new Map<string, Trace>(), others: new Map<string, Trace>() };
   readonly #bySubject = new Map<string, Set<string>>();
@@ -74,7 +74,7 @@ export class TraceStore {
     return { spans: spans.sort((a, b) => a.startedAt - b.startedAt), dropped: this.#dropped };
   }
 
-  /** Summarises all stored traces, unsorted. Traces of reads, which are many, do not push out those with messages. */
+  /** Summarises all stored traces, unsorted. */
   recent(): TraceSummary[] {
     return Object.values(this.#traces).flatMap((traces) => [...traces].map(summarize));
   }

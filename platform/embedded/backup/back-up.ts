@@ -51,7 +51,10 @@ function findRunningServer(data: string): string | undefined {
   return announced.databases['brokers'];
 }
 
-/** Makes the folder for the files, which also keeps a second backup out. @returns whether `backup` itself is new */
+/**
+ * Creates the backup's subfolder for files, which also makes a concurrent backup into the same folder fail.
+ * @returns whether the folder `backup` had to be created too
+ */
 async function prepareFolder(backup: string, data: string): Promise<boolean> {
   if (`${backup}${path.sep}`.startsWith(`${data}${path.sep}`))
     throw new Error(`${backup} is in the data folder, and would be lost with it; name another folder`);
@@ -65,7 +68,7 @@ async function prepareFolder(backup: string, data: string): Promise<boolean> {
   }
 }
 
-/** Starts PostgreSQL alone for the time of the backup. */
+/** Backs up a stopped platform, by starting only its PostgreSQL for the duration of the backup. */
 async function writeStopped(system: string, options: BackupOptions): Promise<Contents> {
   const { release } = lockDataFolder(options.data, system);
   try {

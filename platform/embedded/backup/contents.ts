@@ -8,18 +8,18 @@ import { z } from 'zod';
 export const CONTENTS_FILE = 'backup.json';
 /** The folder of a backup that has the files. */
 export const FILES_FOLDER = 'files';
-/** The files of a data folder that no start writes anew, besides PostgreSQL's. */
+/** The files of a data folder, besides PostgreSQL's, that a backup needs because a start cannot regenerate them. */
 export const KEY_FILES = ['issuer-key.json', 'issuer-key.previous.json', ACKNOWLEDGEMENTS_FILE];
 
 const name = z.string().regex(/^\w[\w.-]*(\/\w[\w.-]*)*$/);
 const contentsSchema = z.object({
   format: z.literal(1),
   system: z.string().min(1),
-  /** The moment that the databases show. */
+  /** The point in time to which the backup restores all databases. */
   takenAt: z.iso.datetime(),
   /** Set if the data folder had personal keys, which are not in the backup. */
   needsKeys: z.literal(true).optional(),
-  /** Listed because some ways of moving a backup leave out empty folders. */
+  /** The backup's folders. They are listed because some ways of copying a backup leave out empty folders. */
   folders: z.array(name),
   files: z.array(z.object({ name, bytes: z.int(), sha256: z.string() })),
 });

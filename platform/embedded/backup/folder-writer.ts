@@ -5,7 +5,7 @@ import type { SystemAccount } from '../postgres/binaries.ts';
 import type { Contents } from './contents.ts';
 
 const CHUNK_BYTES = 1 << 20;
-/** The file system commits several files together when their syncs overlap. */
+/** The number of concurrent fsync calls. The file system commits several files together when their syncs overlap. */
 const SYNCS_AT_ONCE = 64;
 
 export interface Progress {
@@ -58,7 +58,7 @@ export class FolderWriter {
       if (`${name}/`.startsWith(`${folder}/`)) await chown(path.join(this.#root, name), uid, gid);
   }
 
-  /** Puts all that was written on the disk. */
+  /** Flushes all written files and folders to disk (fsync). */
   async sync(): Promise<void> {
     const names = [...this.#names(), '.'];
     while (names.length > 0) {
@@ -71,7 +71,10 @@ export class FolderWriter {
     return [...this.files.map(({ name }) => name), ...this.folders];
   }
 
-  /** @param next gives an empty chunk at the end. */
+  /**
+   * Writes a file chunk by chunk, and returns its checksum.
+   * @param next returns the next chunk; an empty one at the end.
+   */
   async #write(name: string, next: () => Promise<Buffer>): Promise<string> {
     const hash = createHash('sha256');
     let bytes = 0;
@@ -94,7 +97,7 @@ export class FolderWriter {
   }
 }
 
-/** Puts a file, or the entries of a folder, on the disk. */
+/** Flushes a file, or the entries of a folder, to disk (fsync). */
 export async function syncPath(target: string): Promise<void> {
   const file = await open(target);
   await file.sync().finally(() => file.close());

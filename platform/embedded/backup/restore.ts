@@ -14,14 +14,14 @@ import { FolderWriter, syncPath } from './folder-writer.ts';
 const RESTORED = [...KEY_FILES, 'postgres'];
 
 export interface RestoreOptions extends BackupOptions {
-  /** Whether data that the folder has may be set aside. */
+  /** Whether to restore even if the data folder already has data, which is then moved aside. */
   replace: boolean;
 }
 
 /**
- * Restores a backup into a data folder on which no platform runs. The folder's own data stays in place until the backup
- * has proved whole and PostgreSQL has opened it, and is then moved, not deleted.
- * @returns with `replaced`, the folder that now has the former data.
+ * Restores a backup into a data folder on which no platform runs. The folder's existing data stays in place until the
+ * backup's checksums are verified and PostgreSQL has opened it; the old data is then moved aside, not deleted.
+ * @returns in `replaced`, the folder that now has the former data.
  * @throws FolderInUse, or an Error in one line for a user
  */
 export async function restore(options: RestoreOptions): Promise<BackupSummary & { replaced: string | null }> {

@@ -5,13 +5,14 @@ import { fallbackPath } from './binaries.ts';
 import { stopOrphan } from './pid-file.ts';
 
 /**
- * Moves PostgreSQL's data into `folder` from /var/tmp, where earlier releases kept it for root when PostgreSQL's
- * account could not enter the data folder.
+ * Moves PostgreSQL's data from /var/tmp into `folder`. Earlier releases kept it there when they ran as root and
+ * PostgreSQL's account could not enter the data folder.
  */
 export async function adoptEarlierData(folder: string, say: (line: string) => void): Promise<void> {
   const earlier = fallbackPath(folder, 'data');
   if (existsSync(folder) || !existsSync(path.join(earlier, 'PG_VERSION'))) return;
-  // The issuer's key was always in the data folder, so a folder without it is a new one of the same name.
+  // Every release wrote the issuer's key into the data folder. A folder without that key was created anew at the same
+  // path, so the data in /var/tmp is not its own.
   if (!existsSync(path.join(path.dirname(folder), 'issuer-key.json')))
     return say(`${earlier} has the data of a data folder that is gone; remove it unless you need it`);
   await stopOrphan(earlier, say);

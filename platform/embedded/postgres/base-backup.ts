@@ -3,9 +3,12 @@ import { readdir, readFile, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
 
-/** Takes the parts of a base backup. Names are relative to PostgreSQL's data folder, and a folder comes before its files. */
+/**
+ * Receives the folders and files of a base backup. Names are relative to PostgreSQL's data folder, and a folder comes
+ * before its files.
+ */
 export interface BackupSink {
-  /** Is told roughly how many bytes will come. */
+  /** Called with an estimate of the backup's total size. */
   expect?(bytes: number): void;
   folder(name: string): Promise<void>;
   /** @throws an Error with the code `ENOENT` if `source` is gone */
@@ -13,26 +16,30 @@ export interface BackupSink {
   write(name: string, content: Buffer): Promise<void>;
 }
 
-/** The server fills these folders anew when it starts. The WAL that a backup needs is added at its end. */
+/**
+ * Matches folders that are backed up empty, since the server refills them when it starts. The WAL that the backup needs
+ * is copied separately, as the last step.
+ */
 const EMPTIED = /^pg_(wal|replslot|dynshmem|notify|serial|snapshots|stat_tmp|subtrans)$/;
 /** Files that belong to the running server, or that are written separately. */
 const SKIPPED = /^(postmaster\.(pid|opts)|\.s\.PGSQL\..*|pgsql_tmp.*|pg_internal\.init.*|backup_label.*|pg_control)$/;
 const CONTROL_FILE = 'global/pg_control';
 
 /**
- * Copies a running server by PostgreSQL's low-level backup API, since the embedded server comes without pg_basebackup. The
- * files change while they are read; a server that starts on the copy replays the WAL, and then has all databases as they
- * were at one moment.
+ * Copies a running server by PostgreSQL's low-level backup API, since the embedded server comes without pg_basebackup.
+ * The files change while they are read; a server that starts on the copy replays the WAL, and then has all databases as
+ * they were at one moment.
  * @param url of any database, as a superuser.
  * @param folder the server's data folder.
- * @returns that moment.
+ * @returns the moment that the backup restores to.
  */
 export async function takeBaseBackup(url: string, folder: string, sink: BackupSink): Promise<Date> {
   const client = new PostgresClient({ url, queryTimeoutMs: 0 });
   client.on('error', () => undefined);
   await client.connect();
   try {
-    // The slot keeps the WAL from being recycled. Slot and backup end with the session, however this process ends.
+    // The replication slot keeps the WAL from being recycled. The slot is temporary: like the backup mode, it ends with
+    // the database session, even if this process is killed.
     const slot = `backup_${randomBytes(8).toString('hex')}`;
     await client.query('select pg_create_physical_replication_slot($1, true, true)', [slot]);
     await client.query(`select pg_backup_start('tradewind', fast => true)`);
@@ -43,7 +50,7 @@ export async function takeBaseBackup(url: string, folder: string, sink: BackupSi
     const [{ label, last, at }] = rows as [(typeof rows)[number]];
     await sink.write('backup_label', Buffer.from(label));
     await copyWal(folder, sink, /\(file (\w{24})\)/.exec(label)?.[1] ?? '', last);
-    await client.query('select pg_drop_replication_slot($1)', [slot]); // proves that the slot has lasted
+    await client.query('select pg_drop_replication_slot($1)', [slot]); // This fails if the slot was lost.
     return at;
   } finally {
     await client.end();

@@ -20,7 +20,9 @@ export interface PostgresBinaries {
 
 const NOBODY: SystemAccount = { uid: 65534, gid: 65534 };
 
-/** Returns the account to run as, or undefined for the present one. */
+/**
+ * Returns the account that PostgreSQL runs as: `nobody` if this process is root, or else undefined for the current one.
+ */
 export function postgresAccount(): SystemAccount | undefined {
   return process.getuid?.() === 0 ? NOBODY : undefined;
 }

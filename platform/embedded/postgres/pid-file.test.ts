@@ -6,7 +6,10 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { findOrphan } from './pid-file.ts';
 
-/** Runs `look` with a process that looks like a server of `folder`, and a pid file in `named` that gives its pid. */
+/**
+ * Calls `look` while a fake PostgreSQL process runs in `folder`, and a `postmaster.pid` in the folder `named` has that
+ * process's pid.
+ */
 async function served<T>(folder: string, named: string, look: () => T): Promise<T> {
   const server = spawn(process.execPath, ['-e', 'console.log("up"); setInterval(() => {}, 1000)'], {
     argv0: 'postgres',

@@ -36,8 +36,8 @@ function isServerOf(pid: number, folder: string, recorded: string | undefined): 
 }
 
 /**
- * Makes the folder free for a new server: stops one that an earlier run left behind, clears a pid file
- * whose process is dead, a zombie, or something else by now.
+ * Frees the folder for a new server. It stops a server that an earlier run left behind, and removes a pid file whose
+ * process is dead, a zombie, or no longer PostgreSQL.
  * @throws Error when an orphan does not stop.
  */
 export async function stopOrphan(folder: string, say: (line: string) => void): Promise<void> {

@@ -49,7 +49,8 @@ const SERVER_SETTINGS: Record<string, string> = {
   checkpoint_timeout: '15min',
   jit: 'off',
   autovacuum_naptime: '15s',
-  // Rows are found by key. With the default, ANALYZE reads up to 240 MB of each table whenever it has grown by a tenth.
+  // Queries find rows by key, so coarse statistics are enough. With the default, ANALYZE reads up to 240 MB of a table
+  // whenever the table has grown by a tenth.
   default_statistics_target: '10',
   log_min_messages: 'fatal',
 };
@@ -112,8 +113,8 @@ function dataPathFor(folder: string, who: SystemAccount | undefined): string {
 }
 
 /**
- * Chooses how the server is reached: by a socket in its data folder, which only its account and root can enter and
- * which takes a fifth less CPU; or by loopback, if the path is too long for a socket.
+ * Chooses how the server is reached. A Unix socket in the data folder is preferred: it takes a fifth less CPU, and only
+ * PostgreSQL's account and root can enter that folder. If the path is too long for a socket, loopback TCP is used.
  */
 function createEndpoint(
   folder: string,

@@ -9,7 +9,8 @@ import { manifestOf } from '@tradewind/declaration/manifest.ts';
 import { startServices, toAnnouncement } from '../services.ts';
 import type { ChildMessage, StartMessage } from './messages.ts';
 
-// Runs one version of the user's files for `watchPlatform`. Node.js cannot unload a module, so each version has a process.
+// Runs one version of the user's files for `watchPlatform`. Node.js cannot unload a module, so each version has a
+// process.
 
 /** The timeout for stopping, which also applies if the supervisor was killed and PostgreSQL has gone with it. */
 const STOP_WITHIN_MS = 5_000;

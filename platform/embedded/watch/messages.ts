@@ -12,7 +12,8 @@ export interface Loaded {
 }
 
 /**
- * A message from a child to its supervisor. Each comes with the files that the child has imported, and their stamps.
+ * A message from a child to its supervisor. Each comes with the files that the child has imported, each with its
+ * `stampOf`.
  */
 export type ChildMessage = (Loaded | { type: 'up'; announcement: Announcement } | { type: 'failed'; line: string }) & {
   files: [file: string, stamp: string][];

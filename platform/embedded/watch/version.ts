@@ -5,7 +5,10 @@ import type { Environment } from '@tradewind/access/local-config.ts';
 import type { ChildMessage, Loaded, StartMessage } from './messages.ts';
 import type { WatchedFiles } from './watched-files.ts';
 
-/** A child that has not stopped after this time is killed. Its own timeout fails if the user's code keeps it busy. */
+/**
+ * A child that has not stopped after this time is killed. The child's own stop timeout cannot fire if the user's code
+ * blocks the event loop.
+ */
 const KILL_AFTER_MS = 7_000;
 
 /** One version of the user's files, in a process of its own. */

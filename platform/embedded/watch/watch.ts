@@ -79,7 +79,7 @@ class Watcher {
 
   /**
    * Restarts the services with the saved files.
-   * @param outdated ends the attempt, so that a version that hangs does not keep its correction waiting.
+   * @param outdated abandons this restart when it resolves, so that a version that hangs does not delay the next save.
    */
   async #restart(outdated: Promise<unknown>): Promise<void> {
     const version = this.#fork();

@@ -12,15 +12,17 @@ export class WatchedFiles {
 
   /**
    * Starts watching files.
-   * @param files each with the stamp that it had when it was read. Those that are watched already keep theirs.
+   * @param files each path with its `stampOf` at the time it was read. A file that is already watched keeps its old
+   *   stamp.
    */
   add(files: Iterable<readonly [file: string, stamp: string]>): void {
     for (const [file, stamp] of files) if (!this.#stamps.has(file)) this.#stamps.set(file, stamp);
   }
 
   /**
-   * Resolves once files have changed and have then been left alone for a moment, so that a save of several is one change.
-   * @returns the first of them; undefined if the signal came first.
+   * Resolves once files have changed and then stayed unchanged for a moment, so that saving several counts as one
+   * change.
+   * @returns the first file that changed; undefined if `signal` aborted first.
    */
   async nextChange(signal: AbortSignal): Promise<string | undefined> {
     let first: string | undefined;

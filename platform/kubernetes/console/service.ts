@@ -98,7 +98,9 @@ async function fetchCalledServices(
   };
 }
 
-/** Removes the Service's own address from the replicas, since it is only a standby for its pods. */
+/**
+ * Leaves the Kubernetes Service's DNS name out of the replicas if pod IPs are listed: it is only a fallback for them.
+ */
 function withoutStandby(called: CalledService): CalledService {
   const pods = called.replicas.filter(({ name }) => isIP(new URL(name).hostname.replace(/^\[|\]$/g, '')) > 0);
   return pods.length > 0 ? { ...called, replicas: pods } : called;

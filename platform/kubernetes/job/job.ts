@@ -38,7 +38,10 @@ export interface JobSettings {
   node?: string;
 }
 
-/** The volume in which scheduled Jobs keep their state. It may be attached to another node, so no other Job gets it. */
+/**
+ * The volume in which scheduled Jobs keep their state. One-off Jobs do not mount it, since it may be attached to
+ * another node.
+ */
 const STORAGE = 'tradewind-storage';
 
 /**

@@ -5,7 +5,7 @@ const IDS_FOLDER = '/acknowledged';
 const PART_CHARACTERS = 900_000;
 
 /**
- * Builds the Job for `tradewind ledger check`, with the ids of acknowledged orders mounted as files.
+ * Builds the Job for `tradewind ledger check`, with the ids of the orders that the API has accepted mounted as files.
  * @param wait a duration such as `60s`
  * @param options further options of the command
  */

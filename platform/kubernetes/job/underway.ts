@@ -6,7 +6,9 @@ interface ListedJob extends Job {
   status?: { conditions?: { type: string; status: string }[] };
 }
 
-/** Whether a Job that `runJob` has made from this CronJob, and whose program has this argument, has yet to end. */
+/**
+ * Whether an unfinished Job exists that was made from this CronJob and has `argument` among its container's arguments.
+ */
 export async function isJobUnderway(cluster: Cluster, cronJob: string, argument: string): Promise<boolean> {
   const { items } = await kubectlJson<{ items: ListedJob[] }>(cluster, ['get', 'jobs']);
   return items

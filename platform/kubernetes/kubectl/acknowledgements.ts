@@ -6,7 +6,7 @@ import {
 } from '@tradewind/ledger/acknowledgements/list.ts';
 import { kubectl, type Cluster } from '../kubectl.ts';
 
-/** The ConfigMap that the charts mount into the console and the ledger's Jobs. No release owns it. */
+/** The ConfigMap that the charts mount into the console and the ledger's Jobs. No Helm release owns it. */
 const NAME = 'ledger-acknowledgements';
 
 interface ConfigMap {
@@ -20,8 +20,8 @@ export async function readAcknowledgementsIn(cluster: Cluster): Promise<Acknowle
 }
 
 /**
- * Replaces the list with what `change` makes of it. The API server refuses that if somebody else has changed it
- * meanwhile.
+ * Replaces the cluster's acknowledgements with the result of `change`. The API server refuses the write if somebody
+ * else has changed them since they were read.
  * @returns the new list
  * @throws Error in one line
  */

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Pausable } from '@tradewind/access/pause.ts';
 import { kubectl, kubectlJson, type Cluster } from '../kubectl.ts';
 
-/** The annotation in which a stopped Deployment keeps its replicas, so that a later command can start it again. */
+/** The annotation that records a stopped Deployment's replica count, so that a later command can scale it up again. */
 const REPLICAS_BEFORE = 'tradewind.dev/replicas-before-recover';
 const OPERATOR = 'app.kubernetes.io/name=tradewind-operator';
 const SERVICES = 'app.kubernetes.io/component=service,app.kubernetes.io/part-of=tradewind';
@@ -14,7 +14,10 @@ interface Deployment {
   spec: { replicas?: number; selector: { matchLabels: Record<string, string> } };
 }
 
-/** Stops the Deployments of the services by scaling them to zero, and before them the operator, which would undo that. */
+/**
+ * Pauses the services by scaling their Deployments to zero. The Kubernetes operator is stopped first, since it would
+ * scale them up again.
+ */
 export function pauseDeployments(cluster: Cluster, signal: AbortSignal): Pausable {
   const list = async (selector: string) =>
     (await kubectlJson<{ items: Deployment[] }>(cluster, ['get', 'deployments', '--selector', selector])).items;

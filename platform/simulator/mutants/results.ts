@@ -14,8 +14,8 @@ export interface MutantResult {
 export type KeptResults = Record<string, { seeds: number; invariants: string[] }>;
 
 /**
- * Formats `results.json` in the order of the list. Bugs that were not played keep their entry in `before`; those that
- * no seed found are left out.
+ * Formats `results.json` in the order of `mutants`. Bugs that were not played keep their entry from `before`; those
+ * that no seed found are left out.
  */
 export function toJson(mutants: readonly Mutant[], results: readonly MutantResult[], before: KeptResults): string {
   const played = new Map(results.map((result) => [result.name, result.found]));

@@ -21,7 +21,8 @@ export function toBreachStory(seed: number, { breach, story }: Shrunk, replay: s
 }
 
 /**
- * Formats a breach for the terminal. A scenario without a story shows its plan and the end of its trace.
+ * Formats a breach for the terminal. If the scenario has no story (a readable account of the run), the run's plan and
+ * the end of its trace are shown instead.
  * @param page the file with the story's diagram.
  */
 export function formatBreach({ title, lines, finding, replay }: BreachStory, shrunk: Shrunk, page?: string): string[] {

@@ -3,7 +3,7 @@ import type { ScenarioResult } from '../threads/messages.ts';
 /** Statistics over many seeds. */
 export class SeedSummary {
   seeds = 0;
-  /** How often each answer was given and each event was stored, in all seeds. */
+  /** How often each route answered with each status, and how often each event was stored, over all seeds. */
   readonly seen = new Map<string, number>();
   readonly #threads: number;
   readonly #begun = performance.now();

@@ -2,7 +2,7 @@ import type { Breach } from '@tradewind/simulation/checks/breach.ts';
 
 /** Matches trace lines about faults, which every filtered trace includes. */
 const FAULT_LINE = /^\s*[\d.]+ {2}fault|crash-(before|after)|stalls/;
-/** Matches trace lines about starts and ends of processes, which a filtered trace includes from its first line on. */
+/** Matches trace lines about starts and ends of processes. `traceOf` includes those after the id's first mention. */
 const LIFECYCLE_LINE = /^\s*[\d.]+ {2}\S+ +(starts|has started|has ended|is told to stop|cannot start)/;
 
 /** Returns the lines about one saga or aggregate, with all faults; empty when the id is unknown. */

@@ -23,7 +23,8 @@ export async function examine(loaded: LoadedScenario, examination: Examination):
   const plan = loaded.scenario.createPlan(examination.seed);
   const first = await examination.run(plan, { traced: true });
   const second = await examination.run(plan, { traced: true });
-  // Moments hold the errors that the user's code threw, which may not be sent to another thread.
+  // `moments`, the raw material of the story, is dropped: it holds errors that the user's code threw, which may not be
+  // cloneable for another thread.
   const outcome = { ...first, moments: [] };
   const examined = { scenario: loaded.name, outcome };
   const differs = findDifference(...([first, second].map((each) => linesOf(loaded, each)) as [string[], string[]]));
@@ -66,7 +67,10 @@ function locate(error: unknown): string | undefined {
   return place && path.relative('.', place);
 }
 
-/** Returns the lines by which two runs are compared. The story has data that the trace's hash lacks. */
+/**
+ * Returns the lines by which two runs are compared: the trace's hash, and the story, which has data that the hash does
+ * not cover.
+ */
 function linesOf(loaded: LoadedScenario, outcome: SeedOutcome): string[] {
   return [...storyOf(loaded, outcome, true).map(({ who, text }) => `${who} ${text}`), `trace ${outcome.hash}`];
 }

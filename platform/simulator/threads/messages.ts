@@ -25,7 +25,7 @@ export interface ScenarioResult {
 export interface Examined {
   scenario: ScenarioName;
   outcome: SeedOutcome;
-  /** The first story line in which the two runs differ, from each of them. */
+  /** The first line at which the two runs' stories differ, as each run has it. */
   differs?: [string, string];
   /** The shrunk form of the first breach, if shrinking was asked for. */
   shrunk?: Shrunk;
@@ -35,7 +35,7 @@ export interface Shrunk {
   breach: Breach;
   /** The number of runs that shrinking took. */
   tried: number;
-  /** The smallest plan, a line for each of its parts. */
+  /** The smallest plan that still causes the breach, as lines of text. */
   plan: string[];
   /** The failure report. It is empty for a scenario without one, where `trace` is shown instead. */
   story: StoryLine[];

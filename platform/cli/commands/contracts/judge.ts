@@ -33,8 +33,8 @@ export async function checkFile(given: string | undefined, records: string | und
 }
 
 /**
- * Records the contracts in a system's file.
- * @returns the files that were written or removed; none at all if the report forbids it.
+ * Writes the records of the contracts that a system's file declares.
+ * @returns in `changed`, the files that were written or removed. It is absent if an incompatible change blocked that.
  * @throws UserError
  */
 export async function recordFile(

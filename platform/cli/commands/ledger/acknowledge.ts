@@ -20,13 +20,16 @@ interface Options extends Partial<SignatureOptions> {
   json?: true;
 }
 
-/** The breaches that the user means. Without subjects, that is all of the invariant, or of every invariant. */
+/**
+ * The breaches that the user selects. Without `subjects`, that is every breach of `invariant`; without an invariant
+ * too, every breach.
+ */
 interface Choice {
   invariant: string | undefined;
   subjects: string[];
 }
 
-/** `tradewind ledger acknowledge`: says that some breaches, as they are now, are settled. */
+/** `tradewind ledger acknowledge`: marks breaches as settled, so that they fail no check unless they change. */
 export function acknowledge(parent: Command, context: CommandContext): void {
   addCommand(parent, 'acknowledge [invariant] [subjects...]', {
     summary: 'say that breaches are settled, so that checks count them and no longer fail',

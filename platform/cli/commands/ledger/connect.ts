@@ -9,7 +9,7 @@ import type { CommandContext } from '../../terminal.ts';
 
 type Reachable = Exclude<PlatformTarget, { type: 'kubernetes' }>;
 
-/** The place of a platform's acknowledgements. */
+/** Reads and changes a platform's acknowledged breaches, which are in a local file or in a cluster's ConfigMap. */
 interface AcknowledgementStore {
   read(): Acknowledgement[] | Promise<Acknowledgement[]>;
   change(change: (list: Acknowledgement[]) => Acknowledgement[]): Acknowledgement[] | Promise<Acknowledgement[]>;

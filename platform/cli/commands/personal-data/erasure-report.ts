@@ -6,7 +6,10 @@ import { formatCount } from '../../number-format.ts';
 import { formatTable } from '../../table.ts';
 import type { Holding } from './search.ts';
 
-/** A shorter text occurs in other words by chance, so only a field that equals it counts as a copy. */
+/**
+ * The shortest personal value that is searched for inside other texts. A shorter one may occur there by chance, so it
+ * counts as copied only if a field equals it.
+ */
 const MIN_PART_LENGTH = 5;
 
 /** An event with personal data that no key protects. */
@@ -16,9 +19,9 @@ interface Remnant {
   stream: string;
   version: number | undefined;
   type: string;
-  /** The marked fields that were written in clear. */
+  /** The fields that are marked as personal, but were stored unencrypted. */
   fields: string[];
-  /** Whether a field without a mark has the text of a personal value. */
+  /** Whether a field that is not marked as personal contains a copy of a personal value. */
   copied: boolean;
 }
 
@@ -39,7 +42,7 @@ const OUT_OF_REACH = [
   'the id itself, and every field that is not marked as personal',
 ];
 
-/** Works out what the destruction of a person's key reaches, and what it does not. */
+/** Works out which of a person's data becomes unreadable when their key is destroyed, and which stays readable. */
 export function assess(subject: string, holdings: Holding[]): Omit<ErasureReport, 'dryRun' | 'erasure'> {
   const all = holdings.flatMap(({ service, found }) => found.map((each) => ({ service, ...each })));
   const texts = new Set(all.flatMap(({ personal }) => personal.flatMap(({ value }) => textsIn(value))));
@@ -56,7 +59,7 @@ export function assess(subject: string, holdings: Holding[]): Omit<ErasureReport
   return { subject, sealedEvents, notErased, outOfReach: OUT_OF_REACH };
 }
 
-/** Whether an event has personal texts more often than its marked fields account for. */
+/** Whether an event has a copy of a personal value outside of its fields that are marked as personal. */
 function hasCopy({ event, personal }: FoundEvent, texts: string[]): boolean {
   const isPersonal = (text: string) =>
     texts.some((each) => (each.length < MIN_PART_LENGTH ? text === each : text.includes(each)));

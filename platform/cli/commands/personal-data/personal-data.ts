@@ -82,7 +82,10 @@ function requireConfirmation(subject: string, confirm: string | undefined): void
     throw new UserError(`--confirm must repeat the id ${JSON.stringify(subject)}; nothing was erased`);
 }
 
-/** @throws UserError if nothing names the person, so that a mistyped id is not erased for ever. */
+/**
+ * Fetches what each service holds about a person.
+ * @throws UserError if no service has a key or data for this id, so that a mistyped id is not erased for ever.
+ */
 async function findHoldings(api: OperatorApi, subject: string, context: CommandContext): Promise<Holding[]> {
   const holdings = await withSearch(api, subject, context, async (search) =>
     inTurn((await search.places()).personal, (service) => search.inStore(service)),
@@ -94,7 +97,10 @@ async function findHoldings(api: OperatorApi, subject: string, context: CommandC
   return holdings;
 }
 
-/** Asks every service, so that each has recorded the erasure and dropped its caches when the command ends. */
+/**
+ * Sends the erasure to every service with personal data, so that each has recorded it and dropped its caches when the
+ * command ends.
+ */
 async function erase(api: OperatorApi, subject: string, holdings: Holding[]): Promise<Erasure | undefined> {
   const answers = await inTurn(holdings, ({ service }) =>
     api

@@ -11,7 +11,7 @@ export interface Holding extends Pick<FoundPage, 'key' | 'erasure'> {
   found: FoundEvent[];
 }
 
-/** Searches a running platform for a person, through its operators' routes. */
+/** Searches a running platform for a person's data, through the API routes that need an operator's token. */
 export class PersonSearch {
   readonly #api: OperatorApi;
   readonly #subject: string;
@@ -44,7 +44,7 @@ export class PersonSearch {
     }
   }
 
-  /** Searches the topic of any other service. */
+  /** Searches the topic of a service that declares no personal data, for events that mention the person's id. */
   async inTopic(service: string): Promise<Envelope[]> {
     const found = new Map<string, Envelope>();
     for (let cursor = {}, read = 0, more = true; more;) {

@@ -7,7 +7,9 @@ import { fetchRoutes, unknownName } from '../../served-routes.ts';
 import { partsIn } from '../../system-names.ts';
 import { UserError, type CommandContext } from '../../terminal.ts';
 
-/** A view, or a hand-written read model. Only the latter has a `group`: a view reports its own. */
+/**
+ * A view, or a hand-written read model. `group` is set only for the latter, since a view reports its consumer group.
+ */
 export type Projection = Omit<OwnProjection, 'group'> & { group?: string };
 
 /** The read models that commands can name. */

@@ -4,14 +4,15 @@ import { pauseDeployments } from '@tradewind/kubernetes/kubectl/pause.ts';
 import { runCommandInCluster, withoutTargetOptions } from '../../run-command-in-cluster.ts';
 import { INTERRUPTED, type CommandContext } from '../../terminal.ts';
 
-/** The exit code of a run that found something to recover, and did not begin. */
+/** The exit code of a run that found something to recover, but repaired nothing because the services still run. */
 export const NOT_DONE = 3;
-/** The flag of the Job that repairs. */
+/** The flag that tells the second Job that the services are stopped, so that it may repair. */
 const SERVICES_STOPPED = '--services-stopped';
 
 /**
- * Recovers a platform in a cluster. A first Job looks beside the running services. If it finds work, their Deployments
- * are scaled to zero, a second Job repairs, and they are scaled back. No Job has a right on the cluster's API.
+ * Recovers a platform in a cluster. A first Job checks for damage while the services run. If it finds any, their
+ * Deployments are scaled to zero, a second Job repairs, and they are scaled up again. This process does the scaling,
+ * since the Jobs have no rights on the Kubernetes API.
  */
 export async function recoverInCluster(
   cluster: Cluster,
@@ -33,9 +34,10 @@ export async function recoverInCluster(
   if (dryRun || found === 2 || found === INTERRUPTED) return context.exit(found);
   const signal = context.interrupted();
   const deployments = pauseDeployments(cluster, signal);
-  // Of two commands at once, the one whose Job ends last starts the services. Each has deleted its own Job by now.
+  // If two `recover` commands run at once, the one whose Job ends last starts the services. This command's own Job is
+  // deleted by now, so a Job that is underway belongs to the other.
   const resume = async (): Promise<boolean> => {
-    // If the Jobs cannot be listed, the services start: those under repair take no write anyway.
+    // If the Jobs cannot be listed, the services are started: a service that is being repaired refuses writes anyway.
     if (await isJobUnderway(cluster, 'recover', SERVICES_STOPPED).catch(() => false)) {
       context.err('Another `tradewind recover` is repairing, and starts the services when it ends.');
       return false;

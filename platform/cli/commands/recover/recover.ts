@@ -33,7 +33,7 @@ const PHASES: Record<SystemProgress['phase'], string> = {
   rewind: 'finding the places of its consumers',
 };
 
-/** `tradewind recover`: repairs a platform after a database or the log was put back or lost. */
+/** `tradewind recover`: repairs a platform after a database or the log was lost, or restored from a backup. */
 export function recover(program: Command, context: CommandContext): void {
   addCommand(program, 'recover [file]', {
     summary: 'repair the platform after a database or the log was put back or lost',

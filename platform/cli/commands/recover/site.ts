@@ -18,12 +18,12 @@ export interface Site {
   access: OwnerAccess;
   /** The URL of the personal keys of a platform on this machine. */
   personalKeys?: string | undefined;
-  /** Stops and starts its services; undefined if none runs. */
+  /** Stops and starts the platform's services; undefined if they are not running. */
   services?: Pausable | undefined;
   close(): Promise<void>;
 }
 
-/** There is something to recover, and this process cannot stop the services. */
+/** Thrown when there is something to recover, but the services are running and this process cannot stop them. */
 export class ServicesRun extends Error {
   override readonly name = 'ServicesRun';
 }
@@ -31,7 +31,8 @@ export class ServicesRun extends Error {
 const nothing = () => Promise.resolve();
 
 /**
- * Finds the platform that the options name. Unlike other commands, this one also takes a data folder on which none runs.
+ * Finds the platform that the options name. Unlike other commands, `recover` also accepts a data folder whose platform
+ * is stopped.
  * @throws UserError
  */
 export async function findSite(
@@ -69,7 +70,10 @@ async function openRunning(system: System, platform: LocalPlatform, context: Com
   return { system, access, services, close: nothing };
 }
 
-/** Locks a data folder, so that no platform starts on it meanwhile. An embedded one gets its PostgreSQL started. */
+/**
+ * Opens a stopped platform. It locks the data folder, so that no platform starts there during the recovery, and starts
+ * PostgreSQL if the topology is embedded.
+ */
 async function openStopped(
   folder: string,
   { file, topology }: { file: string | undefined; topology: string },

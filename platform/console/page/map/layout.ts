@@ -21,7 +21,8 @@ export interface MapLayout extends Size {
 const LABEL: Size = { width: 132, height: 38 };
 
 /**
- * Places services in ranks, senders of commands first, with a label on each link. Links of a service to itself are left out.
+ * Places services in ranks, senders of commands first, with a label on each link. Links of a service to itself are left
+ * out.
  * @param downwards whether the ranks follow each other from top to bottom, and not from left to right.
  */
 export function layOutMap(services: ({ name: string } & Size)[], all: Link[], downwards: boolean): MapLayout {

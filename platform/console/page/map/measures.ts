@@ -16,7 +16,7 @@ export function waitingOf({ queues }: Pick<Link, 'queues'>, status: PlatformStat
     .reduce((sum, { ready, unsettled, retrying }) => sum + (ready ?? 0) + (unsettled ?? 0) + (retrying ?? 0), 0);
 }
 
-/** Describes a service's dead letters and parked records, which need an operator; empty if it has none. */
+/** Describes a service's dead letters and parked records, which a person must handle; empty if it has none. */
 export function troubleOf({ queues, groups }: ServiceOutline, status: PlatformStatus | undefined): string {
   if (!status) return '';
   const counts = {

@@ -17,7 +17,8 @@ export function Lookup({ label, at }: LookupProps) {
 }
 
 /**
- * Filter fields whose values are stored in the address. Their elements survive a change of it, and so keep the focus.
+ * Filter fields whose values are stored in the URL. The inputs are not recreated when the URL changes, and so keep the
+ * focus.
  */
 export function Filter({ values, at }: FilterProps) {
   const form = useRef<HTMLFormElement>(null);

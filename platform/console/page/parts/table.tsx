@@ -34,7 +34,7 @@ export function Table({ label, columns, rows, empty }: TableProps) {
 }
 
 export function Pager({ cursor, next, at }: PagerProps) {
-  // Once shown, the links stay, so that the one that was followed keeps the focus while its page loads.
+  // Once shown, the paging links stay, so that the clicked link keeps the focus while the next page loads.
   const wasShown = useRef(false);
   wasShown.current ||= cursor !== undefined || next !== undefined;
   if (!wasShown.current) return null;

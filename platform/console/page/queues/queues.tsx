@@ -53,10 +53,7 @@ export function QueuesPage() {
   );
 }
 
-/**
- * Shows a count.
- * @param at the address of the page where an operator can handle the counted items.
- */
+/** Shows a count. @param at the address of the page where the user can handle the counted items. */
 function Count({ n, at }: { n: number | null | undefined; at?: string }) {
   if (!n) return <span class="quiet">{formatCount(n)}</span>;
   return at === undefined ? (

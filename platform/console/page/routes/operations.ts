@@ -15,7 +15,7 @@ export interface Operation {
   idempotent: boolean;
 }
 
-/** Whether a route is one that the runtime adds for operators. */
+/** Whether a route is an administration route that the runtime adds, such as those for sagas and parked records. */
 export function isForOperators(path: string): boolean {
   return /^\/(sagas$|(sagas|views|parked|log)\/)/.test(path);
 }

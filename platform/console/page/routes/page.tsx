@@ -9,7 +9,7 @@ import { usePolled } from '../poll.ts';
 import { RouteForm } from './form.tsx';
 import { isForOperators, operationsOf } from './operations.ts';
 
-/** The page that lists the public routes, with those for operators apart, and shows the form of the chosen one. */
+/** The page that lists the public routes, with the administration routes apart, and shows the chosen route's form. */
 export function RoutesPage({ query }: PageProps) {
   const { routes } = usePlatform().system;
   const { value: operations, error } = usePolled(

@@ -40,7 +40,7 @@ function SagaKind({ saga, state, cursor }: { saga: SagaOutline; state: string; c
   const { name, service } = saga;
   const read = (query: Record<string, string | undefined>) => call<SagaList>('GET', `/sagas/${name}${toQuery(query)}`);
   const { value: open, error: openError } = usePolled(() => read({ limit: '0' }), 1_000);
-  // Counting ended sagas makes the service read them all, so the more there are, the less often they are polled.
+  // To count ended sagas, the service must read them all, so the polling interval grows with their number.
   const { value: { ended } = {}, error: endedError } = usePolled(
     () => read({ limit: '0', countEnded: 'true' }),
     (last) => 2_000 + 20 * ((last.ended?.confirmed ?? 0) + (last.ended?.cancelled ?? 0)),

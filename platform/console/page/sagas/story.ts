@@ -15,7 +15,7 @@ interface EngineData {
 
 /** Summarises an event of the saga engine, using the system's own names. Other events get no summary. */
 export function describeEvent({ name, data }: { name: string; data: unknown }, system: Outline): string {
-  // A saga with a format of its own stores such events under the types of its contract.
+  // A saga that defines its own stored format has its contract's event names instead of `Saga…`, and gets no summary.
   if (!name.startsWith('Saga')) return '';
   const { step, attempt, answer, reason, detail, steps = [], by, outcome } = Object(data) as EngineData;
   return [

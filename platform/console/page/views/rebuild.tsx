@@ -38,8 +38,7 @@ function availableRequests({ state, generations, version }: Rebuild): (keyof typ
 }
 
 /**
- * The panel for a view's generations, from which an operator starts a rebuild and chooses between the old and the new
- * one.
+ * The panel for a view's generations, from which the user starts a rebuild and chooses between the old and the new one.
  */
 export function RebuildPanel({ base, load = () => call<Rebuild>('GET', `${base}/rebuild`) }: RebuildProps) {
   // Each response counts the rows, so the state is polled less often while no rebuild runs.
