@@ -6,7 +6,7 @@ import { measureInTurns, type Side } from './embedded/turns.ts';
 import { row, type BenchmarkRow, type Goal } from './result.ts';
 
 const PROGRAM = path.join(import.meta.dirname, 'embedded/tradewind.ts');
-/** The phase of each measurement, which spans one round of autovacuum. */
+/** The load and duration of each measurement, which is long enough for one round of autovacuum. */
 const PHASE = { window: 80, warmUpMs: 4_000, measureMs: 15_000 };
 const TEN_TIMES = 10;
 

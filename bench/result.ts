@@ -41,7 +41,10 @@ export interface BenchmarkResult {
   finding?: string;
   rows: BenchmarkRow[];
   headlines?: Headline[];
-  /** Sides whose own figures stand in another benchmark: `'ours'`, or names of peers. The page shows only their ratios. */
+  /**
+   * Sides whose absolute figures another benchmark shows: `'ours'`, or names of peers. The page shows only their
+   * ratios.
+   */
   ratiosOnly?: string[];
   /** Results that are told in words, as a table with a header row. */
   table?: string[][];

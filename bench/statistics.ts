@@ -20,9 +20,9 @@ export function summarize(values: number[]): Spread {
 }
 
 /**
- * Returns the factor by which ours is better than the peer: above 1 is in our favour. The middle is the ratio of the
- * medians. Sides with equally many runs took turns, so the bounds are those of the ratios within a turn, which leaves
- * out what the machine did to both. Otherwise, and if `unpaired`, the bounds pair the worst run of one side with the
+ * Returns the factor by which ours is better than the peer: above 1 is in our favour. `median` is the ratio of the
+ * medians. Sides with equally many runs took turns, so `min` and `max` are those of the ratios within a turn, which
+ * cancels machine noise that hit both. Otherwise, and if `unpaired`, they compare the worst run of one side with the
  * best of the other.
  */
 export function ratio(ours: number[], peer: number[], better: Better, unpaired = false): Spread {
@@ -44,7 +44,10 @@ export function interval(values: number[]): Spread {
   return { median: summarize(values).median, min: sorted[below] ?? NaN, max: sorted.at(-1 - below) ?? NaN };
 }
 
-/** Returns how many values to leave out at each end: the median is beyond them in at most 2.5 % of all cases. */
+/**
+ * Returns how many sorted values to drop at each end for a 95 % confidence interval: the true median lies beyond each
+ * remaining end with a probability of at most 2.5 %.
+ */
 function outside(count: number): number {
   let chance = 0.5 ** count;
   let sum = chance;

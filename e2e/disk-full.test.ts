@@ -82,7 +82,7 @@ test('a RabbitMQ whose disk is nearly full takes nothing more and says so; what 
     return Promise.resolve({ type: 'done' });
   });
   await waitUntil('what was published is worked on', () => worked.size >= published);
-  // This lifts the disk alarm, as if an operator had made room.
+  // This lifts the disk alarm, as if an administrator had freed disk space.
   await rabbit.exec('rabbitmqctl', 'set_disk_free_limit', '1MB');
   await waitUntil('it takes messages again', () =>
     publish(published + 1).then(

@@ -98,8 +98,8 @@ test(
     for (const each of consumers) await each.consume(QUEUE, { prefetch: 50 }, effects.handle);
     await tasks.publish(messages);
     await waitUntil('all have been tried', () => effects.seen.size === MESSAGES);
-    // With Mnesia, RabbitMQ stores declarations only after some seconds. If it is killed sooner, it loses new queues with
-    // their messages. Here, every retry queue is old enough.
+    // With Mnesia, RabbitMQ persists declarations only after some seconds. If it is killed sooner, it loses new queues
+    // with their messages. The wait makes every retry queue old enough.
     await systemClock.sleep(SETTLED_MS);
 
     for (let kill = 1; kill <= kills; kill += 1) {

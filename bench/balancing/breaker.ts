@@ -18,7 +18,7 @@ const BEHAVIOUR = { workers: 1_000, serviceMs: 5 };
 /** The gateway's breaker limits, which all sides use. */
 const LIMITS = { windowMs: 2_000, minCalls: 20, failureRate: 0.95, openMs: 500 };
 
-/** A caller of three replicas that has a breaker. */
+/** One contestant of the benchmark: a caller with a circuit breaker, and the three replicas that it calls. */
 interface Side {
   name: string;
   replicas: Replica[];
@@ -99,7 +99,9 @@ async function run({ replicas, send }: Side, { beforeMs, failingMs, afterMs }: t
   return { begun, failing, well, answers, seen };
 }
 
-/** Returns the time of the last request before the first pause. */
+/**
+ * Returns the time of the last request before the first long gap between requests, which shows that the breaker opened.
+ */
 function lastBeforePause(times: number[], since: number): number {
   const pause = 20_000 / PER_SECOND;
   return times.find((at, index) => (times[index + 1] ?? Infinity) - at > pause) ?? since;

@@ -5,7 +5,10 @@ import { BARE, EXPRESS, startBare, startExpress } from './proxies/node.ts';
 import { findReleasedGateway, OURS, withScratch } from './sides.ts';
 import { withStanding, type Standing } from './standing.ts';
 
-/** `node bench/balancing/counts.ts` prints what one request takes of each proxy on Node. The counts do not vary with the machine. */
+/**
+ * `node bench/balancing/counts.ts` prints the bytes and objects that one request costs each proxy on Node. The counts
+ * do not vary with the machine.
+ */
 const CLIENTS = 64;
 /** The warm-up lets V8 compile the code, which then allocates less. */
 const WARM_UP = 8_000;

@@ -9,7 +9,7 @@ const SECONDS = { short: 2, usual: 30, long: 600 };
 const CLIENTS = 32;
 const SLICE = 2_000;
 
-/** Measures whether a proxy takes healthy replicas for failing when the machine's processors are saturated. */
+/** Measures whether a proxy mistakes healthy replicas for failing ones when the machine's CPUs are saturated. */
 export const fullLoad: Benchmark = ({ short, long, say }) =>
   withScratch(({ folder }) => {
     const seconds = short ? SECONDS.short : long ? SECONDS.long : SECONDS.usual;

@@ -24,7 +24,7 @@ export interface Request {
 
 /**
  * Runs an open loop: it calls `begin` at this rate, whether or not earlier calls have ended.
- * @param begin is given its number, and when it was due
+ * @param begin gets the call's sequence number, and the time at which the call was due
  */
 export async function atRate<T>(
   { perSecond, forMs }: { perSecond: number; forMs: number },

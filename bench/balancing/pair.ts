@@ -17,8 +17,8 @@ const FULL = { rounds: 10, afterMs: 1_500 };
 const SHORT = { rounds: 1, afterMs: 1_000 };
 const CLIENTS = 4;
 /**
- * keepalived's takeover time by keepalived.conf(5): `advert_int` is 1 s, and the backup waits for three of them and its
- * skew time, (256 - priority) / 256 s.
+ * keepalived's takeover time according to keepalived.conf(5): the backup waits for three times `advert_int` (1 s) plus
+ * its skew time, (256 - priority) / 256 s.
  */
 const KEEPALIVED = { name: 'keepalived by its defaults, not measured', values: [3_609] };
 

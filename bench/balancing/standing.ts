@@ -60,8 +60,8 @@ export async function withStanding<T>(sides: StandingOptions[], use: (sides: Sta
 const ACTIVE_WITHIN_MS = 60_000;
 
 /**
- * Resolves when the proxy sends requests to this many of its replicas. The gateway takes new addresses with the next
- * request.
+ * Resolves when the proxy has this many active replicas. It keeps sending requests meanwhile, since the gateway picks
+ * up new addresses only with a request.
  */
 export async function untilActive({ name, proxy, clients }: Standing, count: number): Promise<void> {
   for (const until = now() + ACTIVE_WITHIN_MS; (await proxy.active()) !== count; await sleep(50)) {

@@ -4,8 +4,8 @@ import type { Release } from '../../compat/releases.ts';
 import type { Side } from './turns.ts';
 
 /**
- * Builds a side from a program.
- * @param file its path, relative to bench/
+ * Builds a side (one contestant of a benchmark) from a program.
+ * @param file the program's path, relative to bench/
  */
 export const side = (file: string): Side => ({ program: path.join(import.meta.dirname, '..', file) });
 

@@ -30,7 +30,7 @@ const METRICS = {
   kept: cost('disk kept per order', 'KB', (each) => each.counts?.keptKilobytes),
 } satisfies Record<string, Metric>;
 
-/** The metrics to show, each with its goals by the name of the peer in whose row they stand. */
+/** The metrics to show. Each maps a peer's name to the goal for that peer's row. */
 export type Shown = Partial<Record<keyof typeof METRICS, Record<string, Goal>>>;
 
 /**

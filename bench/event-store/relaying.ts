@@ -135,7 +135,7 @@ async function measurePhase(subjects: RelayTarget[], ms: number, openMs: number)
   return Promise.all(subjects.map(({ passages }) => passages.collect(idleMs)));
 }
 
-/** Keeps a transaction open that has written, but not to the event store. */
+/** Keeps a transaction open for `ms`, after it has written to a table outside the event store. */
 async function holdOpen(url: string, ms: number): Promise<void> {
   const client = new pg.Client({ connectionString: url });
   await client.connect();

@@ -15,7 +15,7 @@ export interface Scene {
 }
 
 export async function planScenes({ query }: ObservedPlatform): Promise<Scene[]> {
-  // The fault hits the replica that leads the outbox, so that another takes over.
+  // The fault hits the replica that leads the outbox relay, so that another replica takes over.
   const [leader] = await query('outbox_leader{service="orders", lane="log"} == 1');
   return [
     {

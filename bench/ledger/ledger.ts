@@ -14,7 +14,7 @@ const HOUR_MS = 3_600_000;
 const count = (value: number) => value.toLocaleString('en');
 
 interface Sizes {
-  /** The number of orders that are placed, and how many times they are there in the small and the large shop. */
+  /** The number of orders that are really placed. The `small` and the `large` shop hold that many copies of them. */
   placed: number;
   small: number;
   large: number;

@@ -1,7 +1,10 @@
 import pg from 'pg';
 import { COPY_MARK, ORDER_ID } from './place-orders.ts';
 
-/** A table that the ledger reads. A copy renames the ids in the columns `renamed`, and has `changed` in others. */
+/**
+ * A table that the ledger reads, and how to copy its rows: ids are rewritten in the columns `renamed`, and the columns
+ * in `changed` get new values.
+ */
 interface Copied {
   table: string;
   renamed: Record<string, 'text' | 'json'>;
@@ -25,7 +28,7 @@ const STORE: Copied[] = [
 ];
 const AFTER_STORE = 'update relay_position set position = (select max(position) from events)';
 
-/** What is copied in each of the shop's databases, and what must follow so that nothing seems to lag. */
+/** The tables to copy in each of the shop's databases, and the SQL to run afterwards so that nothing seems to lag. */
 const DATABASES: Record<string, { tables: Copied[]; after?: string }> = {
   ...Object.fromEntries(
     ['orders', 'customers', 'inventory', 'payments'].map((name) => [name, { tables: STORE, after: AFTER_STORE }]),
@@ -68,7 +71,7 @@ export class Multiplier {
     this.#url = url;
   }
 
-  /** Keeps the original rows beside their tables, each with the id of the order that it mentions. */
+  /** Saves the original rows of each table in a second table, each row with the id of the order that it mentions. */
   async prepare(): Promise<void> {
     for (const [database, { tables }] of Object.entries(DATABASES))
       for (const { table } of tables)
@@ -79,10 +82,10 @@ export class Multiplier {
         );
   }
 
-  /** Adds copies until there are so many. @param ageMs how long ago their rows seem to have been written. */
+  /** Adds copies until there are `copies` in all. @param ageMs how long ago the new rows seem to have been written. */
   async growTo(copies: number, ageMs: number): Promise<void> {
     for (const [database, { tables, after = '' }] of Object.entries(DATABASES)) {
-      // As for a replica, no trigger fires: inventory has some that would count the copied events again.
+      // The `replica` role turns triggers off: those of inventory would count the copied events again.
       const statements = ['set synchronous_commit = off', 'set session_replication_role = replica'];
       for (const copied of tables) {
         const listed = await this.execute(database, `select * from ${copied.table} limit 0`);
@@ -90,7 +93,7 @@ export class Multiplier {
         for (let k = this.copies; k < copies; k += 1) statements.push(copyStatement(copied, columns, k, ageMs));
       }
       await this.execute(database, [...statements, after].join(';'));
-      // Autovacuum would do this during a measurement.
+      // Vacuum now, since autovacuum would otherwise run during a measurement.
       if (copies > this.copies + 1) await this.execute(database, 'vacuum analyze');
     }
     this.copies = copies;

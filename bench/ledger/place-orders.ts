@@ -13,7 +13,7 @@ const WIDTH = 16;
 /** The time for the last notifications and records to arrive, after the last saga has ended. */
 const DRAIN_MS = 3_000;
 
-/** The text in the id of each customer and product that a copy replaces. */
+/** The marker in the id of each customer and product. Each copy of the data replaces it with a marker of its own. */
 export const COPY_MARK = 'copy0-';
 /** The form of the orders' ids, as a regular expression. */
 export const ORDER_ID = 'o-[0-9a-f]{32}';

@@ -7,14 +7,14 @@ import type { ShopCheckResult } from '@tradewind/shop/ledger/summary.ts';
 import { processTreeUsage } from '../embedded/process-usage.ts';
 
 const COMMAND_LINE = path.join(import.meta.dirname, '../../services/shop/cli.ts');
-/** The limits of a heap in a container of 256 MiB, and a module that reports what the process has used when it ends. */
+/** Node flags: the heap limits of a container of 256 MiB, and a module that prints the resource usage at exit. */
 const NODE_FLAGS = [
   '--max-old-space-size=256',
   '--max-semi-space-size=1',
   '--import',
   `data:text/javascript,process.on('exit', () => console.error(JSON.stringify(process.resourceUsage())))`,
 ];
-/** PostgreSQL counts the CPU time of a connection once its process has ended. */
+/** The wait for PostgreSQL's backend processes to exit, since their CPU time is counted for the server only then. */
 const BACKENDS_END_MS = 300;
 
 export interface CheckRun {

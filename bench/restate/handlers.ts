@@ -8,7 +8,7 @@ import { startRestate, type RestateServer } from './server.ts';
 export interface RestateEndpoint extends RestateServer {
   /** Calls a handler through the server. @param key calls with the same key have one effect */
   call(path: string, body: unknown, key?: string): Promise<void>;
-  /** Number of calls that have not ended. Waits some time for it to be 0. */
+  /** Returns the number of unfinished calls, after waiting some time for it to reach 0. */
   countInFlight(): Promise<number>;
 }
 

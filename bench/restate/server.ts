@@ -17,8 +17,8 @@ export interface RestateServer {
 }
 
 /**
- * The server's settings. Each log record is flushed before it is acknowledged, which is the default. `octocrab` is the
- * module that looks for newer releases.
+ * The Restate server's settings. Each log record is flushed before it is acknowledged, which is the default. The log
+ * filter silences `octocrab`, the module that checks for newer releases.
  */
 const SETTINGS = {
   RESTATE_LOG_SERVER__ROCKSDB_DISABLE_WAL_FSYNC: 'false',

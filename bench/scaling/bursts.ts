@@ -7,7 +7,7 @@ interface BurstOptions {
   bursts: number;
   /** The time that a scaler is given to react. */
   withinMs: number;
-  /** The node on which the one needed pod runs. */
+  /** The node that runs one pod of the consumer. Further pods stay unscheduled. */
   node: string;
   say(line: string): void;
 }

@@ -4,7 +4,7 @@ import { BURST, consumer, GROUP_PREFIX, scaler, type ScalerName } from './object
 import type { Size } from '../../e2e/kind/harness/deployment-sizes.ts';
 import type { TestCluster } from './test-cluster.ts';
 
-/** One scaling cycle, from a burst until all is as before, or for as long as it was watched. */
+/** One scaling cycle, from a burst until lag and replicas are back at their initial values, or until the time limit. */
 export interface Cycle {
   /** Seconds until the burst was worked off; undefined when it was not. */
   workedOff: number | undefined;

@@ -111,7 +111,7 @@ export function consumer(scaler: ScalerName, node?: string): object {
 }
 
 interface Behaviour {
-  /** Seconds that fewer pods must have been enough. */
+  /** The scale-down stabilisation window: for how many seconds fewer pods must have been enough. */
   calmSeconds: number;
 }
 

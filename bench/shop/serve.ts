@@ -9,7 +9,9 @@ import { createSimulatedProvider } from '@tradewind/payments/provider/simulated.
 import { serveMeasuredProgram } from '../embedded/measured-program.ts';
 import { shop, type SagaEngine, type ShopStore } from './http.ts';
 
-/** PostgreSQL with the platform's settings and more databases, and the simulated payment provider. */
+/**
+ * The infrastructure of a peer: a PostgreSQL server with the platform's settings, and the simulated payment provider.
+ */
 export interface Premises {
   url(database: string): string;
   provider: PaymentProvider;

@@ -14,7 +14,7 @@ const PLACE = 'place an order';
 const CONFIRM = 'get an order confirmed';
 const ACTIVITIES = [...Object.keys(READS), PLACE, CONFIRM];
 
-/** The longest time without a success in seconds, by fault and activity. */
+/** One turn's results: the longest time without a success in seconds, by fault and by client activity. */
 type Turn = Record<string, Record<string, number>>;
 
 /** Measures what clients cannot do, and for how long, after a programming error in payments. */

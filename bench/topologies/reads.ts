@@ -24,7 +24,7 @@ interface Order {
   status: string | undefined;
 }
 
-/** A way to answer the two questions. */
+/** A way to answer the benchmark's two queries, one order and a customer's orders: from the view, or by replay. */
 interface Reader {
   order(asked: Order): Promise<Order[]>;
   ofCustomer(asked: Order): Promise<Order[]>;
@@ -35,7 +35,7 @@ const QUESTIONS = [
   ['ofCustomer', 'a customer’s orders'],
 ] as const;
 
-/** Measures reads from the view beside a replay of events, and tries the rights of the reading side. */
+/** Compares reads from the view with a replay of events, and tests what order-history's credentials permit. */
 export const reads: Benchmark = async (options) => {
   const { measured, acknowledged } = await runTrial(startAsServices, options, async (trial) => ({
     turns: await measureReads(trial),

@@ -8,7 +8,7 @@ import { FULL_LOAD, inTurns, onBoth, SMALL_ORDER, turnsOf, type Trial } from './
 
 const LONG = { warmUpMs: 10_000, loadMs: 6_000, restingOrders: 12 };
 const SHORT = { warmUpMs: 1_000, loadMs: 2_000, restingOrders: 3 };
-/** Under full load, every so many orders one is watched. */
+/** Under full load, the delay is measured for one in this many orders. */
 const WATCH_EVERY = 5;
 const FAILURE_EVERY_MS = 200;
 
@@ -108,7 +108,10 @@ async function placeAndWatch(trial: Trial): Promise<number> {
   return timeUntilShown(trial, (await trial.orders.place(SMALL_ORDER)).orderId);
 }
 
-/** Waits for the view alone: with `minVersion`, order-history does not ask orders for what the view lacks. */
+/**
+ * Times how long an order takes to appear in the view. `minVersion` makes order-history wait for its view instead of
+ * asking the orders service.
+ */
 async function timeUntilShown({ orders }: Trial, orderId: string): Promise<number> {
   const begun = performance.now();
   await orders.read(`/orders/${orderId}?minVersion=1`);

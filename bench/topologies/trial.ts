@@ -23,7 +23,10 @@ export interface Trial<Started extends Topology = Topology> extends BenchmarkOpt
   client: RetryingClient;
   /** Clients that place `SMALL_ORDER`, and try again until it is accepted. */
   orders: Orders;
-  /** Registers products and customers for the load of the other benchmarks. `orders` must rest while that load runs. */
+  /**
+   * Registers products and customers for the load of the other benchmarks. The clients in `orders` must be stopped
+   * while that load runs.
+   */
   prepareLoad(onPlaced?: (orderId: string) => void): Promise<ClosedLoopLoad>;
   /** Waits until the first `count` acknowledged orders have settled. By default it waits for all. */
   settle(count?: number): Promise<void>;

@@ -40,7 +40,10 @@ const SIZES = `
   select (pg_current_wal_insert_lsn() - '0/0')::float8 / 1024 as wal,
     pg_database_size(current_database())::float8 / 1024 as size`;
 
-/** Reads how much a topology has stored: its WAL and its databases in KB, its events, and those of the longest topic. */
+/**
+ * Reads how much a topology has stored: the size of its WAL and databases in KB, the number of events, and the number
+ * of events in the longest topic.
+ */
 export async function readStored({ reach }: Topology): Promise<Record<string, number>> {
   const databases: { wal: number; size: number }[] = [];
   for (const url of Object.values(reach.databases))

@@ -49,7 +49,8 @@ const STACK_INTERVAL = '30s';
 const POINTS = 450;
 
 /**
- * Returns the scrape interval of each data source that kube-prometheus-stack makes from a file of values, or from none.
+ * Returns the scrape interval of each Grafana data source that kube-prometheus-stack creates.
+ * @param file the stack's Helm values; without it, the stack's defaults apply
  */
 export function readDataSourceIntervals(file?: URL): Record<string, string> {
   const { prometheus, grafana = {} } = (file ? parse(readFileSync(file, 'utf8')) : {}) as StackValues;
@@ -63,8 +64,9 @@ export function readDataSourceIntervals(file?: URL): Record<string, string> {
 
 /**
  * Returns the queries that Grafana 12 sends when somebody opens the dashboard. The browser computes an interval from
- * the panel's minimum, or else the data source's. The server (pkg/promlib/models) takes the query's own minimum for the
- * step and for the scrape interval in `$__rate_interval`, or else those of browser and data source.
+ * the panel's minimum interval, or else the data source's. If a query has its own minimum, the server
+ * (pkg/promlib/models) uses it both as the step and as the scrape interval in `$__rate_interval`. Otherwise the step is
+ * the browser's interval, and the scrape interval is the data source's.
  */
 export function planQueries(dashboard: DashboardModel, dataSourceInterval: string): RangeQuery[] {
   const rangeSeconds = toSeconds(dashboard.time.from.replace('now-', ''));

@@ -16,7 +16,9 @@ export const valuesFiles = [
   ['values-traces.yaml', 'values-scaling.yaml'],
 ];
 
-/** Returns a chart in a copy that all tests share, with its dependencies. */
+/**
+ * Returns a chart's folder within a temporary copy of charts/, which all tests share and whose dependencies are built.
+ */
 export function chartFolder(name: 'platform' | 'service' | 'operator'): string {
   const copy = oncePerRun('charts', (folder) => {
     cpSync(CHARTS, folder, { recursive: true, filter: (source) => !/\/(test|charts\/[^/]+\/charts)$/.test(source) });

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { stringify } from 'yaml';
 
-/** Series by their name and labels, as promtool writes values: one for each interval. */
+/** Input series for promtool: each key is a name with labels, and each value lists one sample for each interval. */
 export type GivenSeries = Record<string, string>;
 
 interface AlertTest {

@@ -12,7 +12,10 @@ import { acknowledgedOrders, countInFlight, type LoadRun } from '@tradewind/shop
 
 const POLL_INTERVAL_MS = 100;
 const SETTLE_TIMEOUT_MS = 180_000;
-/** In a steady state, responses take at most this long, and at most the orders of twice this time are in flight. */
+/**
+ * Defines the steady state: responses take at most this long, and no more orders are in flight than are placed in twice
+ * this time.
+ */
 const STEADY_STATE_MS = 1_000;
 
 /** The findings of an experiment, after its load has ended and everything has settled. */
@@ -52,7 +55,8 @@ export interface ClientImpact {
   /** The time from the fault's start until its target answers again. A server's health is checked every few seconds. */
   back: number;
   /**
-   * The longest times without an accepted order (at the first try, by the second, at any), and without a settled one.
+   * The longest gaps without an order that was accepted at the first try (`placingAtOnce`), within two tries
+   * (`placingAgain`) or at all (`placing`), and without a settled order (`settling`).
    */
   placingAtOnce: number;
   placingAgain: number;
@@ -116,8 +120,8 @@ export class FaultExperiment {
 
   /**
    * Waits until the steady state is back.
-   * @returns when it began.
-   * @throws Error when there was none until `until`
+   * @returns the time at which the steady state began.
+   * @throws Error if it is not back by `until`
    */
   async waitForSteadyState(since: number, until: number): Promise<number> {
     let usualFrom: number | undefined;

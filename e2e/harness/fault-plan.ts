@@ -14,7 +14,7 @@ export interface PlannedFault {
 
 const LONGEST_STOP_MS = 12_000;
 const LONGEST_PAUSE_MS = 8_000;
-/** One in `PAIR_EVERY` faults has two targets. After every `REST_EVERY`th, the next one waits for the steady state. */
+/** One in `PAIR_EVERY` faults has two targets. After every `REST_EVERY` faults, the plan waits for the steady state. */
 const PAIR_EVERY = 4;
 const REST_EVERY = 5;
 

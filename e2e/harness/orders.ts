@@ -15,7 +15,7 @@ export interface NewOrder {
 /** An order that the platform has acknowledged. Times are those of `performance.now()`. */
 export interface AcceptedOrder extends NewOrder {
   orderId: string;
-  /** When the attempt was sent that succeeded, and when its answer came. */
+  /** When the successful attempt was sent, and when its response arrived. */
   sentAt: number;
   at: number;
   /** Sends the same request with the same key again. @returns the id in the answer */

@@ -9,7 +9,10 @@ const NAMESPACE = path.join(import.meta.dirname, '../../k8s/namespace.yaml');
 const EXAMPLES = path.join(import.meta.dirname, '../../k8s/examples');
 const cluster = resolveCluster('kind', process.env);
 
-/** The dry run uses a separate namespace, since in the installed one it would be compared with the existing objects. */
+/**
+ * The dry run uses a separate namespace, since in the installed one the manifests would be compared with existing
+ * objects.
+ */
 test.each([
   'values.yaml',
   'values-failures.yaml',

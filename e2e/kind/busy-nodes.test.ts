@@ -9,7 +9,9 @@ import { startWatchedWeb } from './harness/watched-web.ts';
 import { WEB } from './harness/web.ts';
 
 const REPLICAS = 4;
-/** The default of `silentForMs`. */
+/**
+ * The default of `silentForMs`: the time without an answer after which the Kubernetes operator takes a pod for hung.
+ */
 const SLOW_MS = 600;
 
 const { short } = e2eConfig(process.env);

@@ -15,7 +15,10 @@ const PAUSED_MS = 30_000;
 const cluster = resolveCluster('kind', process.env);
 const { short } = e2eConfig(process.env);
 const times = short ? 1 : 10;
-/** A pod that took over within this time is given more time to answer. */
+/**
+ * For this long after a takeover, the Kubernetes operator gives the new active pod more time to answer. Tests wait it
+ * out.
+ */
 const NEWCOMER_MS = 10_000;
 
 let switchOff: () => Promise<void>;

@@ -36,8 +36,8 @@ const whole = () => endpoints.when('all pods are ready', (pods) => pods.length =
 const left = (gone: Pod[]) =>
   endpoints.when('they have left', (pods) => !gone.some(({ metadata: { name } }) => pods.includes(name)));
 /**
- * Whether these pods have been replaced. A suspended pod is in the Service for a moment whenever the kubelet writes its
- * status, so only new names prove it.
+ * Waits until these pods have been replaced. Only new pod names prove that, since a suspended pod reappears in the
+ * Service for a moment whenever the kubelet writes its status.
  */
 const replaced = (gone: Pod[]) =>
   endpoints.when('others have come', (pods) => {

@@ -13,7 +13,10 @@ import { DeploymentSizes } from './harness/deployment-sizes.ts';
 import { apiFaults, FaultyApiServer } from './harness/faulty-api-server.ts';
 import { applyCrd } from './harness/helm.ts';
 
-/** The test has two operators on this machine, a Deployment whose pods no node takes, and a signal that it sets. */
+/**
+ * The test runs two Kubernetes operators on this machine. They scale a Deployment of this name, whose pods are never
+ * scheduled, by a scaling signal that the test sets.
+ */
 const NAME = 'faults';
 const cluster: Cluster = { ...resolveCluster('kind', process.env), namespace: 'tradewind-faults' };
 const { short } = e2eConfig(process.env);
@@ -96,8 +99,8 @@ function start(name: string, env: Record<string, string> = {}): void {
 }
 
 /**
- * Sets the signal so that it asks for another size.
- * @returns milliseconds until the Deployment has it
+ * Sets the scaling signal so that it asks for this many replicas.
+ * @returns milliseconds until the Deployment has that size
  */
 async function follows(replicas: number, withinMs: number): Promise<number> {
   wanted = replicas;

@@ -27,7 +27,7 @@ const resource = (spec: object, name = NAME) => ({
 const { short } = e2eConfig(process.env);
 let testBed: KindTestBed;
 let switchOff: () => Promise<void>;
-/** The installation's own resource of that name, if it has one. */
+/** The ResilientService that the installation had before the tests replace it, if it had one. */
 let before: ResilientService | undefined;
 beforeAll(async () => {
   testBed = await openKindTestBed();

@@ -14,8 +14,8 @@ import { openKindTestBed, type KindTestBed } from './harness/kind-test-bed.ts';
 import { usageByWorkload, usageByPod } from './harness/usage.ts';
 
 /**
- * `make e2e-rate TOPOLOGY=kind`: finds the highest rate of orders that the cluster keeps up with, starting at LOAD, and
- * what pods use. Writes docs/capacity.md. Exit 0 it was measured, 1 it could not run.
+ * The script of `make e2e-rate TOPOLOGY=kind`. Starting at LOAD, it finds the highest rate of orders that the cluster
+ * sustains, and the pods' resource usage, and writes docs/capacity.md. It exits with 0, or with 1 if it could not run.
  */
 const PAGE = path.join(import.meta.dirname, '../../docs/capacity.md');
 const WARM_MS = 20_000;
@@ -41,7 +41,8 @@ async function measureIdle({ cluster }: KindTestBed): Promise<RateMeasurement> {
 }
 
 /**
- * Waits until this many orders have settled, so that the slowest count for their own rate, and do not burden the next.
+ * Waits until this many orders have settled, so that slow orders count for the rate at which they were placed, and do
+ * not burden the next measurement.
  */
 async function drain(client: RetryingClient, orders: number): Promise<void> {
   for (const end = Date.now() + DRAIN_MS; (await countSettledOrders(client)) < orders; await sleep(1_000))

@@ -21,8 +21,8 @@ import { podsOf } from './harness/pods.ts';
 import { build, deploy, loadArtifacts, pipelineFor, type SkaffoldTarget } from './harness/skaffold.ts';
 
 /**
- * These tests follow docs/tour.md with the values that skaffold.yaml names. An earlier release is rolled back to at the
- * end.
+ * These tests follow docs/tour.md with the values that skaffold.yaml names. If a release was installed before, they
+ * roll back to it at the end.
  */
 const target: SkaffoldTarget = { context: 'kind-tradewind', ...resolveCluster('kind', process.env) };
 const page = readFileSync(path.join(ROOT, 'docs/tour.md'), 'utf8');
@@ -50,7 +50,10 @@ afterAll(async () => {
   if (before !== undefined) await rollback(target, before);
 });
 
-/** Runs the command of a section of the page. @returns its output, and what a panel that the section names has shown since. */
+/**
+ * Runs the command in a section of docs/tour.md.
+ * @returns the command's output, and access to what the section's Grafana panels have shown since the command began.
+ */
 async function follow(heading: string) {
   const section = page.split(/^## /m).find((each) => each.startsWith(heading)) ?? '';
   const [, command = 'false'] = /^ {4}(\S.*)$/m.exec(section) ?? [];

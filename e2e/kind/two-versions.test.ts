@@ -22,7 +22,10 @@ const acknowledged: string[] = [];
 let platform: Platform;
 let client: RetryingClient;
 
-/** If the platform was installed with this tag of inventory, the upgrade also migrates the database beside old pods. */
+/**
+ * Deploys a released version of inventory. If the platform was first installed with that version, the later upgrade
+ * also migrates the database while old pods run.
+ */
 beforeAll(async () => {
   await loadImages(cluster, [await buildRelease(first, 'inventory')]);
   await upgrade(cluster, [`inventory.image.tag=${first.commit}`, OVERLAP]);

@@ -11,9 +11,9 @@ import { formatOutcomes, formatVerdict, showSteps } from '../restore/table.ts';
 import { configure, kill, query, startServer, startStandby, type Server } from './servers.ts';
 
 /**
- * Runs the shop, each service a process, and promotes an asynchronous standby that lacks the last seconds. The log and the
- * work queue are on a third server, which does not go back.
- * @returns whether that was noticed and recovered
+ * Runs the shop, each service a process, and promotes an asynchronous standby that lacks the last seconds of commits.
+ * The log and the work queue are on a third server, which loses nothing.
+ * @returns whether the loss was detected and recovered
  */
 export async function failOverToLaggingStandby(perSecond: number): Promise<boolean> {
   const data = mkdtempSync('/var/tmp/tradewind-failover-');

@@ -96,7 +96,7 @@ async function stockShop(orders: Orders): Promise<void> {
 
 interface Outcome {
   orders: number;
-  /** Time from the promotion to the first accepted order, and to the sending of the last failed attempt. */
+  /** The times from the promotion until the first order was accepted, and until the last failed attempt was sent. */
   firstAcceptedMs: number;
   lastFailedMs: number;
 }
@@ -133,7 +133,7 @@ function checkLedger(platform: RunningServices, { accepted }: Orders): Promise<C
   return waitUntilSettled(() => platform.checkLedger(() => accepted.keys()), { clock, waitMs: 20_000 });
 }
 
-/** Prints the outcome. @returns whether it is as promised */
+/** Prints the outcome. @returns whether the ledger holds, and orders were accepted again within `ACCEPTED_WITHIN_MS` */
 function report({ orders, firstAcceptedMs, lastFailedMs }: Outcome, verdict: CheckResult): boolean {
   const seconds = (ms: number) => `${(ms / 1_000).toFixed(1)} s`;
   const holds = verdict.holds && verdict.inFlight === 0;

@@ -1,18 +1,21 @@
 /** The shop's databases that have events. Each is named after its service. */
 export const STORES = ['customers', 'inventory', 'payments', 'orders'];
 
-/** One way in which a part of the shop goes back in time. */
+/** One test case, in which some of the shop's data is lost or restored from an older backup. */
 export interface Case<Site = never> {
   name: string;
-  /** The databases that go back, or `log`. */
+  /** The databases that are restored from a backup, or `log` if the log loses data. */
   lost: string[];
   /** Takes the backup. @returns the function that causes the loss */
   prepare(site: Site): Promise<() => Promise<void>>;
-  /** A run of `recover` before the one that ends well: a dry run, or one that gets this signal in the middle. */
+  /** An extra run of `recover` before the successful one: a dry run, or a run that is interrupted by this signal. */
   first?: 'dry-run' | 'SIGINT' | 'SIGKILL';
   /** Whether the case must lead to a saga that is lost and compensated. */
   losesSagas?: true;
-  /** Whether the services cannot see the loss, because they have lost their right to read the log with it. */
+  /**
+   * Set if the services cannot detect the loss, because their permission to read the log was lost together with the
+   * log.
+   */
   isHidden?: true;
 }
 
@@ -21,18 +24,21 @@ export interface Outcome {
   name: string;
   /** The number of acknowledged orders. */
   orders: number;
-  /** The time from the end of the restore until a service was unready with the reason; undefined if none has to be. */
+  /**
+   * The time from the end of the restore until the affected services reported the loss as their reason for being
+   * unready; undefined if no service has to.
+   */
   noticedMs: number | undefined;
-  /** The events that came back into a database or into the log. */
+  /** The number of events that `recover` copied back into a database or into the log. */
   recovered: number;
-  /** The partitions that were written to after the loss of the log, and so were emptied and filled whole. */
+  /** The number of partitions that `recover` emptied and refilled, since they were written to after the log's loss. */
   emptied: number;
   compensated: number;
   /** The acknowledged orders that neither the backup nor the log had. */
   lostOrders: number;
-  /** The charges that the provider's book has lost. Nothing in the platform can give them back. */
+  /** The number of charges that the payment provider's own records have lost. The platform cannot recover them. */
   lostCharges: number;
   recoverMs: number;
-  /** Each promise that was broken, as a sentence. */
+  /** A sentence for each guarantee that was violated. */
   problems: string[];
 }

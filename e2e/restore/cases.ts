@@ -35,7 +35,10 @@ function restoring(name: string, lost: string[]): Case<Site> {
   return { name, lost, prepare: (site) => site.backUp(lost) };
 }
 
-/** The last orders send commands but publish no event, so their commands outlive their sagas. */
+/**
+ * Backs up orders, and blocks the log shortly before the restore. The last orders then send commands but publish no
+ * event, so their commands outlive their sagas.
+ */
 async function backUpUnpublished(site: Site): Promise<() => Promise<void>> {
   const putBack = await site.backUp(['orders']);
   return async () => {
@@ -44,7 +47,9 @@ async function backUpUnpublished(site: Site): Promise<() => Promise<void>> {
   };
 }
 
-/** The databases are put back while no service runs, so the services must notice it at their start. */
+/**
+ * Backs up the databases, and restores them while no service runs, so the services must detect the restore at start.
+ */
 async function backUpForStop(site: Site): Promise<() => Promise<void>> {
   const putBack = await site.backUp(DATABASES);
   return async () => {

@@ -18,7 +18,10 @@ export interface Ended {
   err: string;
 }
 
-/** The commands that an operator gives. Only `recover` gets a process of its own, which can be sent a signal. */
+/**
+ * The `tradewind` commands that an administrator runs. Only `recover` gets its own process, so that it can be
+ * signalled.
+ */
 export class CommandLine {
   readonly #folder: string;
 
@@ -46,7 +49,8 @@ export class CommandLine {
   }
 
   recover(...flags: string[]): { ended: Promise<Ended>; kill(signal: NodeJS.Signals): void } {
-    // TOPOLOGY chooses the cases, and the data folder tells the command the same.
+    // TOPOLOGY is cleared: here it only selects the test cases, and the command learns the topology from the data
+    // folder.
     const env = { ...process.env, TOPOLOGY: '', DATA: this.#folder };
     const child = spawn(TRADEWIND, ['recover', '--json', ...flags], { env, timeout: RECOVER_WITHIN_MS });
     const ended = Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]).then(([out, err]) => ({

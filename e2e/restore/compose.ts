@@ -12,9 +12,12 @@ import type { Site } from './site.ts';
 const KAFKA_DATA = '/var/lib/kafka/log';
 
 export interface ComposeSite extends Site {
-  /** As `backUp`, but the copy is loaded into the database that is there, whose connections stay open. */
+  /** Like `backUp`, but the backup is loaded into the existing database, whose connections stay open. */
   backUpForLoadInPlace(database: string): Promise<() => Promise<void>>;
-  /** Copies Kafka's files while it is frozen, as a snapshot of its disk would. @returns a function that puts them back */
+  /**
+   * Copies Kafka's files while it is frozen, as a snapshot of its disk would.
+   * @returns a function that restores them
+   */
   backUpKafkaVolume(): Promise<() => Promise<void>>;
   /** Kills Kafka, empties its volume, and starts it again. */
   loseKafkaVolume(): Promise<void>;
@@ -68,7 +71,10 @@ function dump(postgres: ComposeContainer, databases: string[]): Promise<void> {
   );
 }
 
-/** Makes the databases anew from their dumps. Their owners cannot log in meanwhile, lest they write to half a database. */
+/**
+ * Recreates the databases from their dumps. Their owners cannot log in meanwhile, so that no service writes to a
+ * half-restored database.
+ */
 function replace(postgres: ComposeContainer, databases: string[]): Promise<void> {
   const names = databases.map((name) => `'${name}'`).join(', ');
   const setOwners = (right: string) =>

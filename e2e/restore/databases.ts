@@ -1,6 +1,6 @@
 import { PostgresClient } from '@tradewind/chassis/postgres/client.ts';
 
-// No route shows that a database was left alone, so these questions go to PostgreSQL. They only read.
+// No API route shows that a database was left unchanged, so these read-only queries go directly to PostgreSQL.
 
 /** Counts the events of a store that were made after a time. */
 export async function countEventsSince(url: string, since: Date): Promise<number> {
@@ -15,7 +15,9 @@ export async function countEventsBefore(urls: string[], before: Date): Promise<n
   return (await Promise.all(found)).flat().length;
 }
 
-/** Running processes renew their leases all the time, so a digest leaves those times out. */
+/**
+ * The SQL for a digest of each table. It leaves out lease and heartbeat times, which running processes keep renewing.
+ */
 const DIGESTS = `select name, (xpath('/row/digest/text()', query_to_xml(format($$
       select md5(coalesce(string_agg(r::text, '' order by r::text), '')) digest
         from (select to_jsonb(t) - 'expires_at' - 'beat_at' as r from %s t) as rows$$, name), false, true, '')))[1]::text as digest

@@ -13,7 +13,10 @@ import { Customer } from './customer.ts';
 import { countEventsBefore, countEventsSince, digestTables, findChangedTables } from './databases.ts';
 import { findLost, judge, type Evidence } from './judge.ts';
 
-/** How long the load goes on between the restore and `recover`, at least. In this time a unit would be sold again. */
+/**
+ * The least time that the load goes on between the restore and `recover`. It is long enough for a service that missed
+ * the restore to sell a unit of the scarce product twice.
+ */
 const EXPOSED_MS = 1_500;
 const NOTICED_WITHIN_MS = 60_000;
 const CASE_WITHIN_MS = 400_000;
@@ -54,7 +57,7 @@ class Drill {
   readonly #orders: Orders;
   readonly #customer: Customer;
   readonly #tradewind: CommandLine;
-  /** The stores that go back. */
+  /** The event stores that this case restores from a backup. */
   readonly #behind: string[];
 
   constructor(folder: string, played: Case, orders: Orders) {
@@ -105,7 +108,7 @@ class Drill {
     if (!holds) this.outcome.problems.push(problem);
   }
 
-  /** Checks that each service that has lost something is unready with the reason, and writes no event. */
+  /** Checks that each service that has lost data is unready, reports the loss as its reason, and writes no event. */
   async #checkHold(backedUpAt: Date): Promise<void> {
     const lostAt = performance.now();
     const isLog = this.#case.lost.includes('log');
@@ -116,7 +119,8 @@ class Drill {
       () => (this.outcome.noticedMs = performance.now() - lostAt),
       (error: Error) => this.outcome.problems.push(error.message),
     );
-    // What a store takes before it knows of a lost log is safe. What one takes that went back is not.
+    // A store may safely write events until it detects that the log has lost data. A store that was itself restored
+    // from a backup must write none at all.
     const since = isLog ? new Date() : backedUpAt;
     await sleep(EXPOSED_MS);
     const { code, processes = [] } = await this.#tradewind.status();
@@ -127,7 +131,7 @@ class Drill {
     }
   }
 
-  /** Asks each process which of its services are unready for a reason. */
+  /** Asks each process which of its services are unready for this reason. */
   async #findHeld(reason: string): Promise<string[]> {
     const reports = Object.values(this.#platform.admin ?? {}).map((origin) =>
       fetch(origin + STATUS_PATH, { signal: AbortSignal.timeout(5_000) })
@@ -150,7 +154,7 @@ class Drill {
     const begun = performance.now();
     const report = readReport(await this.#tradewind.recover().ended, [0, 1]);
     const recoverMs = performance.now() - begun;
-    // The stores are counted, since a report does not have what an interrupted run took back.
+    // The events are counted in the stores, since the report omits those that an interrupted run had recovered.
     const recovered = urls.length > 0 ? (await countEventsBefore(urls, now)) - had : countRecovered(report);
     const emptied = report.topics.flatMap(({ replaced }) => replaced).length;
     Object.assign(this.outcome, { recovered, emptied, compensated: report.counts.compensated, recoverMs });
@@ -164,7 +168,10 @@ class Drill {
     return report;
   }
 
-  /** Checks that a dry run finds work, and changes no row. All stores are held, so the shop itself comes to rest. */
+  /**
+   * Checks that a dry run finds work, and changes no row. All services with a store refuse work until the recovery, so
+   * the shop itself changes no rows meanwhile.
+   */
   async #dryRun(): Promise<SystemReport> {
     const digest = () => digestTables(this.#platform.databases);
     let before = await digest();
@@ -177,7 +184,7 @@ class Drill {
     return report;
   }
 
-  /** Sends `recover` a signal as soon as one store has got events back. */
+  /** Starts `recover`, and sends it a signal as soon as it has copied events back into one store. */
   async #interrupt(signal: NodeJS.Signals, backedUpAt: Date): Promise<void> {
     const running = this.#tradewind.recover();
     const url = this.#platform.databases[this.#behind[0]!]!;
@@ -203,8 +210,9 @@ class Drill {
   }
 
   /**
-   * Acknowledges what nothing can give back: charges that the provider's book has lost, if `recover` has named them.
-   * @returns their number
+   * Acknowledges the breaches that no recovery can repair: charges that the provider's own records have lost, if
+   * `recover` has reported them.
+   * @returns the number of these charges
    */
   async #acknowledgeLostCharges({ invariants }: CheckResult, { losses }: SystemReport): Promise<number> {
     const book = invariants.find(({ name }) => name === 'provider-book-agrees');

@@ -37,7 +37,10 @@ export async function openEmbeddedSite(): Promise<Site> {
   return site;
 }
 
-/** Locks the log's counters. The publishes that wait for them fail when the lock ends, as after a cut connection. */
+/**
+ * Blocks publishing by locking the log's table of partitions. The publishes that wait for the lock fail when it is
+ * released, as after a broken connection.
+ */
 async function blockLog(url: string): Promise<() => Promise<void>> {
   const client = new pg.Client({ connectionString: url });
   await client.connect();

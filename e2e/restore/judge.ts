@@ -2,11 +2,11 @@
 export interface Evidence {
   /** One entry for each idempotency key. */
   requests: {
-    /** The order in the first 202, and when that answer came, in epoch milliseconds. */
+    /** The order id in the first 202, and when that response arrived, in epoch milliseconds. */
     orderId: string;
     acknowledgedAt: number;
     productId: string;
-    /** The order in the answer to each retry. */
+    /** The order id in the response to each retry. */
     retried: string[];
   }[];
   /** The orders that a list or a notification has ever shown as confirmed. */
@@ -16,24 +16,27 @@ export interface Evidence {
   scarce: { productId: string; received: number; sold: number };
   /** The orders that `recover` has named as lost. */
   namedLost: Set<string>;
-  /** The time after which, says `recover`, a commit of orders may be lost without a trace; Infinity if none may. */
+  /** The time after which, according to `recover`, orders may be lost without a trace; Infinity if none can be. */
   knownUntil: number;
 }
 
-/** Returns the acknowledged orders that `recover` has given up: by their id, or by their time if they left no trace. */
+/**
+ * Returns the acknowledged orders that `recover` has reported as lost: by id, or, if they left no trace, because they
+ * were acknowledged after `knownUntil`.
+ */
 export function findLost({ requests, listed, namedLost, knownUntil }: Evidence): string[] {
   return requests
     .filter(({ orderId, acknowledgedAt: at }) => namedLost.has(orderId) || (!listed.has(orderId) && at >= knownUntil))
     .map(({ orderId }) => orderId);
 }
 
-/** Returns each promise to the customer that was broken, as a sentence. */
+/** Returns a sentence for each guarantee to the customer that was violated. */
 export function judge(evidence: Evidence): string[] {
   const lost = new Set(findLost(evidence));
   return [...judgeRequests(evidence, lost), ...judgeOrders(evidence, lost), ...judgeUnits(evidence)];
 }
 
-/** Each key has led to one order. That of a lost order may have led to one more, in its place. */
+/** Checks that each idempotency key has led to one order. If that order was lost, a retry may have placed one more. */
 function judgeRequests({ requests, listed }: Evidence, lost: Set<string>): string[] {
   return requests.flatMap(({ orderId, retried }) => {
     const live = [...new Set([orderId, ...retried])].filter((id) => !lost.has(id));

@@ -9,7 +9,7 @@ import { openEmbeddedSite } from './embedded.ts';
 import type { Site } from './site.ts';
 import { formatOutcomes, formatVerdict, showSteps } from './table.ts';
 
-// Puts the databases of a running shop back under load, and recovers them: `make e2e-restore`.
+// The script of `make e2e-restore`: it restores a running shop's databases from backups under load, and recovers them.
 
 /** Plays the cases that ONLY names, or all, one after the other on one platform. @returns the exit code */
 async function play<S extends Site>(open: () => Promise<S>, cases: Case<S>[]): Promise<number> {

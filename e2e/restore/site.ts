@@ -2,7 +2,7 @@
 export interface Site {
   /** The data folder, by which the command line finds the platform. */
   folder: string;
-  /** Saves databases while the services use them. @returns a function that puts the copies in their place */
+  /** Backs up databases while the services use them. @returns a function that restores the backups */
   backUp(databases: string[]): Promise<() => Promise<void>>;
   /** Keeps the log from taking records. @returns a function that ends this */
   blockLog(): Promise<() => Promise<void>>;

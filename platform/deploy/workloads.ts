@@ -14,7 +14,7 @@ export interface Image {
 export interface Workload {
   /** The workload's key in the chart's values. */
   name: string;
-  /** A `tool` and a `job` hold the whole system. A `job` has pods only while a command runs. */
+  /** A `tool` and a `job` load the code of the whole system. A `job` has pods only while a command runs. */
   kind: 'gateway' | 'service' | 'tool' | 'job';
   image: Image;
 }

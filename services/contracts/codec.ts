@@ -5,7 +5,7 @@ import { commands, events, type CommandName, type CommandOf, type EventName, typ
 const eventDecoder = new Decoder(Object.values(events));
 const commandDecoder = new Decoder(Object.values(commands));
 
-/** Encodes an event for its stream. The service made its data, so it is not validated again. */
+/** Encodes an event for its stream. The event's data comes from the service itself, so it is not validated again. */
 export function encodeEvent(event: EventOf<EventName>, attributes: EnvelopeAttributes): NewEvent {
   return encode(events[event.type].definition, event.data, attributes);
 }

@@ -1,2 +1,2 @@
-/** What a customer reads in the place of an operator's id, which may be a login or an address. */
+/** The actor that customers see instead of a shop operator's id, which may be a login or an email address. */
 export const STAFF = 'operator:staff';

@@ -15,8 +15,8 @@ const shape = {
 };
 
 /**
- * The settings that allow requests whose messages release 0.2.0 cannot read. Every process reads and handles such
- * messages once there are any, so the services may be switched one at a time, and back.
+ * The settings that allow requests whose messages release 0.2.0 cannot read. A process handles such messages whatever
+ * its own settings are, so the settings may be turned on one service at a time, and off again.
  */
 export const switches = settings(shape);
 export type Switches = z.output<z.ZodObject<typeof shape>>;

@@ -3,7 +3,7 @@ import { commands, events, type CommandName, type EventName } from './catalogue.
 import { inventory } from './inventory.ts';
 import { notifications } from './notifications.ts';
 
-// The names that follow from the contracts, for code that is bound to the shop: its ledger, its commands and its tests.
+// Topic, group and queue names derived from the contracts, for shop-specific code: its ledger, commands and tests.
 
 /** The topics of the log, by the service that writes each. */
 export const topics = Object.fromEntries(

@@ -33,7 +33,8 @@ const credit = handler(
     create({ use }) {
       const all = use(accounts);
       return (command, { lineage, inbox }) => {
-        // Credit can be used only while it is reserved, so the customer's state reveals a duplicate UseCredit.
+        // Credit can be used only while it is reserved, so a duplicate UseCredit changes nothing and needs no inbox
+        // row.
         const effects = () => (command.type === 'UseCredit' ? {} : { inbox });
         return all.change(command, { lineage: ofOrder(lineage, command.data), effects });
       };

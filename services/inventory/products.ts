@@ -67,7 +67,10 @@ export function levelChanges(events: readonly (ProductEvent | ReservationEvent)[
   }));
 }
 
-/** Makes an append fail if one of these lines could be reserved by now, or its product is no longer unknown. */
+/**
+ * Builds append conditions for a rejection: the append fails if one of these lines has enough stock by now, or its
+ * unknown product has been registered since.
+ */
 export function stillShort(lines: readonly Line[], products?: ReadonlyMap<string, KeptProduct>): LevelChange[] {
   return lines.map(({ productId, quantity }) => ({
     name: streamName.product(productId),

@@ -30,7 +30,10 @@ export class Stock {
   readonly #store: EventStore;
   readonly #world: { clock: Clock; random: Random };
   readonly #reservations: Aggregates<Reservation, ReservationEvent>;
-  /** Serialises the changes of each product. They need it as it was read, so orders for it wait. */
+  /**
+   * Serialises the changes of each product. A change fails if the product has changed since it was read, so orders for
+   * that product wait until the change is done.
+   */
   readonly #changing = new KeyedQueue();
   readonly #scarce = new ScarceProducts();
 
@@ -80,8 +83,9 @@ export class Stock {
   }
 
   /**
-   * Handles a command of the saga once: all lines of the order or none, in one append. A reservation never returns to
-   * an earlier state, so only a return, which is answered in any state, needs the inbox row of its message.
+   * Handles a command of the saga once: all lines of the order or none, in one append. A reservation never goes back to
+   * an earlier state, so its state reveals duplicates. Only `ReturnStock`, which is answered in any state, needs an
+   * inbox row.
    */
   async handle(command: StockCommand, lineage: Lineage, message: NonNullable<AppendEffects['inbox']>): Promise<void> {
     const inbox = command.type === 'ReturnStock' ? message : undefined;

@@ -10,9 +10,9 @@ import type { NotificationCursor, NotificationModel } from './model/port.ts';
 const PAGE = 1_000;
 
 /**
- * Compares the notifications with the events of orders. Those that the model lacks, since its database went back, are
- * stored and not sent again; one whose message still waits in a queue is sent when that is handled. Those whose event is
- * lost are reported: they may be the only trace of their order.
+ * Compares the stored notifications with the events of orders, in a recovery. A notification that is missing, because
+ * its database was restored from a backup, is stored but not sent again, unless its message still waits in a queue. A
+ * notification whose event is lost is reported: it may be the only trace of its order.
  */
 export async function rebuildLost(model: NotificationModel, review: Review): Promise<void> {
   const [stored, due] = [new BloomFilter(), new BloomFilter()];

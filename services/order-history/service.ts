@@ -39,7 +39,10 @@ const historySettings = settings({
   BATCH: count.default(1_000).describe('Most records folded in one transaction'),
 });
 
-/** The part that folds the log into the live read model. Its value wakes a waiting read when a version has arrived. */
+/**
+ * The part that folds the log into the live read model. It provides the `VersionWaiters`, which wake a waiting read
+ * when its order has reached the wanted version.
+ */
 const projection = part({
   uses: [readModel, historySettings],
   reads: Object.values(events),
@@ -72,8 +75,8 @@ const projection = part({
 });
 
 /**
- * The part with the read routes. A read asks the service orders for the events that its view lacks; without that
- * address, it shows the view as it is.
+ * The part with the read routes. A read asks the orders service for the events that the view lacks. If no address of
+ * that service is configured, the read shows the view as it is.
  */
 const reads = part({
   uses: [readModel, historySettings, projection],

@@ -29,7 +29,7 @@ interface Parts {
   count(events: OrderEvent[]): void;
 }
 
-/** Makes the response to store from the order after the append. `changed`: whether the append changed it. */
+/** Builds the response to store, given the order after the append and whether the append changed the order. */
 export type CreateResponse = (after: LoadedOrder, changed: boolean) => StoredResponse;
 
 /** Places, cancels and loads orders by id. */
@@ -80,8 +80,8 @@ export class Orders {
   /**
    * Cancels an order on request, and notifies its customer. Nothing happens if it is cancelled already. The saga learns
    * of it from the log.
-   * @param demands `owner`: the customer who asks, if it is one. `checkVersion` throws if this version must
-   *   not be changed.
+   * @param demands `owner`: the requesting customer; undefined if the caller is not a customer. `checkVersion` throws
+   * if this version must not be changed.
    * @throws Refusal `order-unknown` · `order-already-confirmed`
    */
   async cancel(

@@ -121,7 +121,7 @@ const make = ({ change = (store) => store, held = () => false, settings = {} }: 
     }),
 });
 
-/** A port with some calls replaced. */
+/** Returns a port with some of its methods replaced. */
 const differing = <Port extends object>(port: Port, calls: Partial<Port>): Port =>
   new Proxy(port, { get: (real, name) => Reflect.get(name in calls ? calls : real, name) as unknown });
 
@@ -428,7 +428,7 @@ test('facts that concern no saga cost no call of the store', async () => {
   const counting = (store: Store) =>
     differing(store, {
       load: (wanted) => (calls.push('load'), store.load(wanted)),
-      // The roster of sagas is renewed at any time, by an append without streams.
+      // Appends without streams are not counted: they renew the saga engine's roster, and can come at any time.
       append: (writes, effects) => (writes.length > 0 && calls.push('append'), store.append(writes, effects)),
     });
   await platform.start(make({ change: counting }));

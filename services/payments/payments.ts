@@ -56,11 +56,11 @@ export class Payments {
   take({ orderId, amount, paymentMethod }: CommandOf<'TakePayment'>['data'], context: CommandContext): Promise<void> {
     return this.#queue.run([orderId], async () => {
       const stream = streamName.payment(orderId);
-      // A charge nearly always begins its payment's stream. If it does not, the provider and the append both detect
-      // that.
+      // A charge is nearly always the first event of its stream, so an uncached stream is assumed to be empty. If it is
+      // not, the provider's idempotency key and the append's version check both detect that.
       const known = this.#payments.cachedOrInitial(stream);
-      // The cached state is not trusted to skip the call: a restored database has forgotten the charge, and would
-      // decline it.
+      // The provider call is never skipped on cached state alone: a database restored from a backup may have lost the
+      // charge, and would record it as declined.
       const { state } =
         context.redelivered || !needsProvider('TakePayment', known.state)
           ? await this.#payments.loadOne(stream, true)

@@ -13,7 +13,7 @@ const settlement: Objective = {
   summary: 'Orders settle late',
   measure({ namespace, withinSeconds }) {
     const settled = `sum(rate(order_settlement_seconds_count{namespace="${namespace}"}[5m]))`;
-    // Prometheus 3 writes the bound 10 as 10.0.
+    // Prometheus 3 writes a bucket's bound 10 as `le="10.0"`, so both forms are matched.
     const inTime = `sum(rate(order_settlement_seconds_bucket{namespace="${namespace}", le=~"${withinSeconds}([.]0)?"}[5m]))`;
     return { events: settled, errors: `${settled} - ${inTime}` };
   },

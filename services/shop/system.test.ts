@@ -4,7 +4,7 @@ import { accessOf, type ServiceAccess } from '@tradewind/declaration/access.ts';
 import { inspect, manifestOf, type PublicRoute } from '@tradewind/declaration/manifest.ts';
 import { loadSystem } from '@tradewind/declaration/system/load.ts';
 
-// The routes that the releases have. A service may be added, but what is listed here must not change.
+// The routes of the released versions. A service may be added, but what is listed here must not change.
 
 const releasedRoutes: PublicRoute[] = [
   { method: 'POST', path: '/orders', service: 'orders', idempotent: true, priority: 2 },

@@ -6,7 +6,7 @@ const [, , port = '0', , ...targets] = process.argv;
 const pools = targets.map((target) => new Pool(target, { pipelining: 1, headersTimeout: 0, bodyTimeout: 0 }));
 let turn = 0;
 
-// The replicas' `Keep-Alive` header is passed on, so clients count on that time.
+// The replicas' `Keep-Alive` header is passed on to clients, so this server must keep idle connections as long.
 createServer({ keepAliveTimeout: 65_000 }, ({ method = 'GET', url: path = '/', headers }, response) => {
   const chunks: Buffer[] = [];
   pools[turn++ % pools.length]?.dispatch(

@@ -34,5 +34,5 @@ app.use(
     agent: new Agent({ keepAlive: true, maxSockets: 64 }),
   }),
 );
-// The replicas' `Keep-Alive` header is passed on, so clients count on that time.
+// The replicas' `Keep-Alive` header is passed on to clients, so this server must keep idle connections as long.
 app.listen(Number(port), '127.0.0.1').keepAliveTimeout = 65_000;

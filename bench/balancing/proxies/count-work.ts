@@ -4,8 +4,9 @@ import { Socket } from 'node:net';
 import { GCProfiler, getHeapStatistics } from 'node:v8';
 
 /**
- * Loaded into a proxy: counts what it does between a message that names a counter and the message `stop`. Bytes are counted
- * apart from objects, since the hooks for those allocate, and leave the process slower for good.
+ * A message to this module, which is preloaded into a proxy: a counter's name starts counting, and `stop` ends it.
+ * Bytes and objects are counted separately, since the hooks that count objects allocate, and slow the process down
+ * permanently.
  */
 export type CountCommand = keyof typeof counters | 'stop';
 export type Counts = Record<string, number>;

@@ -10,8 +10,9 @@ const POLICY = { 'round-robin': 'ROUND_ROBIN', 'least-connections': 'LEAST_REQUE
 const FLUSH_MS = 50;
 
 /**
- * Starts Envoy with the same probes as ours. It ejects a host by its first error, and tries again on another one, as
- * its pages on retries and outlier detection advise. `per_try_timeout` takes a request back from a host that hangs.
+ * Starts Envoy with the same health checks as our gateway. It ejects a host at the first error, and retries on another
+ * host, as Envoy's documentation on retries and outlier detection advises. `per_try_timeout` retries a request whose
+ * host hangs.
  */
 export async function startEnvoy({
   replicas,

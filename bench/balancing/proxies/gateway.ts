@@ -11,7 +11,7 @@ const WATCH = path.join(import.meta.dirname, 'watch-requests.ts');
 const SERVICES = ['ORDERS', 'CUSTOMERS', 'INVENTORY', 'PAYMENTS', 'NOTIFICATIONS', 'ORDER_HISTORY'] as const;
 type ServiceVariable = `${(typeof SERVICES)[number]}_URL`;
 
-/** A path that the gateway passes to a service (inventory) for everyone. */
+/** A path that the gateway forwards to a service (inventory) without authentication. */
 export const ANONYMOUS_PATH = '/products';
 
 export interface GatewayOptions extends ProxyOptions {

@@ -20,7 +20,7 @@ export interface ProxyOptions {
 export interface Proxy {
   origin: string;
   pid: number;
-  /** Takes the addresses that the replicas have now, where the proxy can. */
+  /** Gives the proxy the replicas' current addresses. Missing if the proxy cannot change them while it runs. */
   renew?(): void;
   /** How many replicas get requests, as the proxy sees it. */
   active(): Promise<number>;

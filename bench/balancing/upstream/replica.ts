@@ -62,8 +62,8 @@ export class Replica {
 
   /**
    * Kills or freezes the replica.
-   * @returns when that took effect, in epoch ms: a killed process releases its memory before its connections close,
-   * which is the first sign of its death.
+   * @returns when that took effect, in epoch ms. For a kill, that is when a connection closes, the first sign that
+   * others can see; the process releases its memory before that.
    */
   async fail(signal: 'SIGKILL' | 'SIGSTOP'): Promise<number> {
     const socket = connect(this.#port, '127.0.0.1').on('error', () => undefined);

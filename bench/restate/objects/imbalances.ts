@@ -40,7 +40,10 @@ interface Account {
   gone: number;
 }
 
-/** Ids whose used amount is not what was due, or more than there was, or that still have something reserved. */
+/**
+ * Returns the ids of the customers or products whose used amount differs from the expected one or exceeds their credit
+ * or stock, or that still have something reserved.
+ */
 function wrong({ is, due }: { is: Map<string, Account>; due: Map<string, number> }): string[] {
   return [...new Set([...is.keys(), ...due.keys()])].filter((id) => {
     const { most, reserved, gone } = is.get(id) ?? { most: 0, reserved: 0, gone: 0 };

@@ -36,7 +36,7 @@ interface Answer {
 /** A Deployment of small servers of which one is active, and a client that asks its Service all the time. */
 export class ActivePassive {
   readonly answers: Answer[] = [];
-  /** The most pods that had the label, and the most addresses that the Service had, at any time. */
+  /** The most pods that had the active label at once, and the most addresses that the Service had at once. */
   readonly most = { labelled: 0, addresses: 0 };
   readonly #cluster: Cluster;
   readonly #name: string;

@@ -15,8 +15,8 @@ const KIND_LOAD = '10';
 const { load, keep, short } = e2eConfig({ ...process.env, LOAD: process.env.LOAD || KIND_LOAD });
 
 /**
- * Whether goals of time, and that no request fails, are asserted. The short form reports them: it may run where cluster,
- * platform and clients share two cores, and then requests fail for want of CPU.
+ * Whether tests assert the goals for times and for failed requests. The short form only reports them: it may run where
+ * cluster, platform and clients share two cores, and then requests fail for lack of CPU.
  */
 export const assertsGoals = !short;
 

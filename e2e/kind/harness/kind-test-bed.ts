@@ -84,8 +84,8 @@ interface ClusterLoadOptions {
 }
 
 /**
- * Runs a load as a Job. It is ended by SIGTERM from within the pod, which process 1 gets only because it listens for
- * that signal.
+ * Runs a load as a Job. A SIGTERM from within the pod ends the load; as PID 1, it gets that signal only because it has
+ * a handler for it.
  */
 function clusterLoad(
   cluster: Cluster,

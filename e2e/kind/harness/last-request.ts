@@ -4,9 +4,9 @@ import type { Pod } from './pods.ts';
 import { createRequestCounts, type RequestCounts } from './request-counts.ts';
 
 /**
- * A script that prints a caller's request counts. It runs in the caller's pod, since only Prometheus may reach its
- * admin port, and in bash, since a second Node.js would exceed the pod's memory. It outlives `kubectl`, so it ends by
- * itself after a given time.
+ * A script that prints a caller's request counts. It runs in the caller's pod, since only Prometheus may reach the
+ * admin port from outside, and in bash, since a second Node.js would exceed the pod's memory. The script outlives
+ * `kubectl`, so it ends by itself after a given time.
  */
 const PRINT_COUNTS = String.raw`
   while ((SECONDS < $0)); do
@@ -36,8 +36,8 @@ export interface PodFailure {
 }
 
 /**
- * Makes pods fail, and goes on counting what their callers send them. What goes to the name of their service counts too.
- * @returns once they failed, with the time until the last request, in ms
+ * Makes pods fail, and goes on counting the requests that callers send to them, or to their service's host name.
+ * @returns as soon as the pods have failed, with a promise of the time until the last such request, in ms
  */
 export async function failPods(
   cluster: Cluster,

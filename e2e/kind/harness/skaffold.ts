@@ -45,8 +45,8 @@ export async function loadArtifacts(target: SkaffoldTarget, tags: Tags): Promise
 }
 
 /**
- * Returns the pipeline that `skaffold dev` runs. If the existing release has three brokers, they are kept, so that
- * their data stays.
+ * Returns the pipeline that `skaffold dev` runs. If the existing release has three RabbitMQ nodes, values-failures.yaml
+ * is added, so that its brokers and their data stay.
  */
 export async function pipelineFor(target: SkaffoldTarget): Promise<Pipeline> {
   const config = pipeline();

@@ -51,7 +51,7 @@ export async function startWeb(cluster: Cluster, image: string, replicas: number
   const server = {
     ...container(image, WEB, SERVER),
     livenessProbe: { httpGet },
-    // The threshold is high, so that the operator, and not the kubelet, takes pods out.
+    // The threshold is high, so that our Kubernetes operator, and not the kubelet, takes pods out of the Service.
     readinessProbe: { httpGet, periodSeconds: 1, failureThreshold: 20 },
     lifecycle: { preStop: { sleep: { seconds: 1 } } },
     ...changes,

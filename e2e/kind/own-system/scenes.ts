@@ -35,7 +35,7 @@ export const scenes: Record<string, (stage: Stage) => Promise<string>> = {
     const old = await readyPodOf(cluster, 'rooms');
     const load = await underLoad(call, async () => {
       const deployed = await hotel.deploy();
-      // Helm ends when the new pod is ready, which is before the old one drains.
+      // Helm returns when the new pod is ready, which is before the old one has drained.
       await kubectl(cluster, ['wait', '--for=delete', `pod/${old.metadata.name}`, '--timeout=120s']);
       return deployed;
     });

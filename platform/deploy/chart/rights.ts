@@ -14,7 +14,8 @@ const PATHS_OF_THE_GATEWAY = ['calls', 'console', 'docs', 'health', 'metrics', '
 
 /**
  * Derives the permissions on all servers, as docs/compose.md describes them, in the formats of Strimzi, RabbitMQ's
- * definitions and PostgreSQL. The result holds no password. `names` and `paths` are those that no listener may take.
+ * definitions and PostgreSQL. The result holds no password. Its `names` and `paths` are the names and first path
+ * segments in use, which a listener (docs/listeners.md) may not take.
  */
 export function serverRights({ system, declared }: Pick<Project, 'system' | 'declared'>): object {
   const services = system.services.map(({ name }) => name);
@@ -88,8 +89,8 @@ function rabbitRights(system: System, isOwn: (user: string) => boolean): RabbitR
 }
 
 /**
- * Maps each database to the user that owns it, whose role name is written with `_`. PostgreSQL's exporter connects to
- * the `observed` one.
+ * Maps each database to the PostgreSQL role that owns it, whose name has `_` in place of `-`. `observed` is the
+ * database that PostgreSQL's metrics exporter connects to.
  */
 function databaseOwners(system: System): object {
   const databases = databasesOf(system);

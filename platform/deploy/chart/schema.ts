@@ -24,7 +24,7 @@ interface ObjectSchema {
  */
 const OF_THE_CHART = ['HOST', 'PORT', 'PORT_HOLDER_FILE', 'ADMIN_PORT', 'DRAIN_MS', 'STOP_WITHIN_MS'];
 
-/** The server values that remain for a release that is part of another system, by server. */
+/** The Helm values of each server that a release may still set if it uses the servers of another system (`partOf`). */
 const OF_A_PART: Record<string, string[]> = {
   postgres: ['enabled'],
   rabbitmq: ['enabled'],

@@ -71,7 +71,10 @@ function keyStoreOf(services: readonly DeclaredService[]): Record<string, string
   return seals ? { [KEYS_VARIABLE]: PERSONAL_KEYS } : {};
 }
 
-/** Gives the Job `recover` the key store as a service has it, since it makes a saga's commands of its sealed input. */
+/**
+ * Gives the Job `recover` a service's credentials for the store of personal keys. The Job needs them to build a saga's
+ * commands from the saga's sealed (encrypted) input.
+ */
 function keySecretOf(services: readonly DeclaredService[]): Values {
   const holder = services.find((each) => KEYS_VARIABLE in keyStoreOf([each]));
   return holder ? { [KEYS_VARIABLE]: { secret: `${holder.name}-credentials`, key: KEYS_VARIABLE } } : {};
@@ -134,7 +137,10 @@ function toolValues({ system, declared }: Project): Record<string, Values> {
   };
 }
 
-/** Lists the connection strings in a service's own Secret, by the variables in which the Job `recover` expects them. */
+/**
+ * Maps each variable in which the Job `recover` expects a service's connection string to its key in that service's
+ * Secret.
+ */
 function secretsOf({ name, databases, tasks }: ServiceManifest): [string, object][] {
   const keys = Object.entries(databases).map(([key, database]) => ({ variable: databaseVariable(database), key }));
   if (tasks) keys.push({ variable: rabbitmqVariable(name), key: 'RABBITMQ_URL' });

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { parse } from 'yaml';
 
-/** The value at a path, such as `global.image.registry`, in the last of these files that has it. */
+/** Returns the Helm value at a path, such as `global.image.registry`, from the last values file that sets it. */
 export type ValueReader = (...path: string[]) => unknown;
 
 /**

@@ -29,7 +29,7 @@ export type Customer = { barred: string[] } & (
       used: number;
       /** Set if the credit is revolving, so that a paid order frees its credit. */
       revolving?: true;
-      /** The ids of the refunds that have been answered. */
+      /** The ids of the refunds whose `RestoreCredit` command has been answered. */
       restored?: string[];
     }
 );

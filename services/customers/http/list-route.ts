@@ -47,7 +47,7 @@ export function listRoute({
     async handle({ query: { cursor, limit } }) {
       const after = streamName.customer(cursor === undefined ? '' : customerCursor.decode(cursor));
       const ids = (await store.listStreams(PREFIX, after, limit)).map(({ stream }) => stream.slice(PREFIX.length));
-      // An order of an unknown customer leaves a stream that has only its rejection.
+      // An order by an unknown customer creates a customer stream with only a rejection. Such streams are not listed.
       const sealed = (await customers.loadAll(ids)).flatMap((each) =>
         each.state.status === 'absent' ? [] : [toCustomerBody(each.stream.slice(PREFIX.length), each)],
       );

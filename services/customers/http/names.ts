@@ -1,7 +1,10 @@
 import { customers } from '@tradewind/contracts/customers.ts';
 import type { PartContext } from '@tradewind/declaration/part.ts';
 
-/** Seals a customer's name on its way in, and opens it on its way out. Without `SEAL_NAMES=true`, new names stay in clear. */
+/**
+ * Encrypts (seals) customers' names before they are stored, and decrypts (opens) them for responses. Without
+ * `SEAL_NAMES=true`, new names are stored in clear.
+ */
 export class Names {
   readonly #personal: PartContext['personal'];
 

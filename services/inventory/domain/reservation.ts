@@ -10,7 +10,10 @@ export type ReservationEvent = EventOf<
 
 type StockRejectionReason = EventOf<'StockRejected'>['data']['reason'];
 
-/** The stock of one order. `barred` is a tombstone: the release came first, so that the reservation is refused when it comes. */
+/**
+ * The stock reservation of one order. `barred` is a tombstone: the release arrived first, so the reservation is refused
+ * when it arrives.
+ */
 export type Reservation =
   | { status: 'absent' | 'rejected' | 'barred' | 'released' }
   | { status: 'reserved'; lines: Line[] }
@@ -76,8 +79,8 @@ function reject(orderId: string, reason: StockRejectionReason, products: [string
 }
 
 /**
- * Releases an order's stock. It always answers, because the saga waits. An order without a reservation releases no
- * lines, and is barred.
+ * Releases an order's stock. If the order has no reservation, it still answers the waiting saga, with no lines, and a
+ * later reservation is refused.
  */
 function release(orderId: string, state: Reservation): StockDecision {
   if (!['absent', 'rejected', 'reserved'].includes(state.status)) return NO_CHANGE;
@@ -91,8 +94,8 @@ function sell(orderId: string, state: Reservation): StockDecision {
 }
 
 /**
- * Takes refunded units back. It always answers, because the saga waits. The service orders ensures that refunds never
- * exceed what was sold.
+ * Returns refunded units to stock. Even if nothing was sold, it answers the waiting saga. The orders service ensures
+ * that refunds never exceed what was sold.
  */
 function takeBack(refund: CommandOf<'ReturnStock'>['data'], state: Reservation): StockDecision {
   if (state.status === 'sold' && state.returned?.includes(refund.refundId)) return NO_CHANGE;

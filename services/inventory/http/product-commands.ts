@@ -87,7 +87,10 @@ function register(parts: Parts, answers: Answers): Route {
   });
 }
 
-/** Only the response to a registration can be made again: the others show units that orders were changing meanwhile. */
+/**
+ * Rebuilds the response to a product's registration from its event, for a recovery. Other responses cannot be rebuilt:
+ * they show stock counts that orders were changing at the same time.
+ */
 function remakeRegistered({ events: [first] }: RecoveredRequest): RouteResponse {
   const event = decodeEvent<'ProductRegistered'>(first);
   const { productId } = event.data;
@@ -177,8 +180,8 @@ function writeOff(parts: Parts, answers: Answers): Route {
 interface ProductChange {
   command: ProductCommand;
   /**
-   * The change's name in a refusal, if it needs `CORRECTIONS=true`. A repeated request gets its first answer without
-   * that setting.
+   * Set if the change needs `CORRECTIONS=true`: its name in the refusal, such as `A write-off`. A repeated request gets
+   * its stored response even if that setting is off by then.
    */
   correction?: string;
   status: number;

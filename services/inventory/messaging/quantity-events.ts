@@ -14,7 +14,7 @@ const BY_LINE: Partial<Record<EventName, 'QuantityReserved' | 'QuantityReleased'
 
 /**
  * Derives an event for each line of a reservation, for consumers that read the log by product.
- * @param wanted whether to derive them; undefined leaves it to the store
+ * @param wanted whether to derive them; if undefined, the `parts` mark of each stored event decides
  */
 export function quantityEventMaker(wanted: boolean | undefined): PartsOf {
   return ({ envelope, parts }) => {

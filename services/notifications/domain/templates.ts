@@ -31,7 +31,8 @@ const templates: Record<NotifyCustomer['kind'], (about: NotifyCustomer) => Notif
 
 /**
  * Renders the subject and text that the customer reads.
- * @param by who caused it. Earlier releases give `requested-by-customer` whoever asked, so that reason alone is not believed.
+ * @param by the principal who caused the notification. Earlier releases set the reason `requested-by-customer` even if
+ * shop staff cancelled, so that reason is shown only if `by` is a customer.
  */
 export function renderNotification(about: NotifyCustomer, by: Partial<Principal> = {}): NotificationText {
   const isDoubtful = about.reason === 'requested-by-customer' && by.authtype !== 'app_user';

@@ -46,7 +46,7 @@ export function generationsContract(under: () => { model: ReadModel; other(): Pr
       return site;
     };
     const names = async () => (await generations.list()).map(({ name }) => name);
-    /** Moves the positions past the events without folding them. */
+    /** Corrupts a projection: moves its log positions past the events without folding them. */
     const spoil = async (told: PublishedEvent[], projection: Projection = model): Promise<void> => {
       for (const topic of Object.values(topics))
         await projection.apply(fold([], new Map()), {

@@ -21,7 +21,10 @@ export function findActor(event: DomainEvent, envelope: Envelope): Attribution {
   return by === 'unknown' ? { actor: presumeActor(event, envelope) } : { actor: toStorableText(by), stated: true };
 }
 
-/** Returns the actor that releases up to 0.2.0 store, so that a rebuild from their events equals what they folded. */
+/**
+ * Guesses the actor of an event that has no principal, exactly as releases up to 0.2.0 did, so that a rebuild gives the
+ * same audit entries as those releases stored.
+ */
 function presumeActor(event: DomainEvent, envelope: Envelope): string {
   switch (event.type) {
     case 'OrderPlaced':
@@ -38,7 +41,10 @@ function presumeActor(event: DomainEvent, envelope: Envelope): string {
   }
 }
 
-/** Returns the actor of a stored entry. A customer whom the event did not name was a guess: an operator may have asked. */
+/**
+ * Returns the actor to show for a stored audit entry. A customer who was only guessed, and not named by the event, is
+ * shown as `unknown`, since shop staff may have made the request.
+ */
 export function readActor({ actor, stated }: Attribution): string {
   return !stated && actor.startsWith('customer:') ? 'unknown' : actor;
 }

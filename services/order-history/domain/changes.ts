@@ -3,8 +3,8 @@ import type { CancelReason, OrderLine, OrderStatus, SagaState } from './order-vi
 import type { StreamKind } from './order-stream.ts';
 
 /**
- * The state that a read model keeps for a stream. Only the order's stream has a `status`, and only the saga's has
- * `saga`.
+ * The state that a read model keeps for an event stream. `status` is set only for an order's own stream, and `saga`
+ * only for the stream of its saga.
  */
 export interface ProjectedStream {
   version: number;

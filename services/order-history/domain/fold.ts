@@ -59,7 +59,11 @@ function foldEvent(batch: FoldState, event: RecordedEvent): void {
   addAuditEntry(batch, event, at);
 }
 
-/** Adds the event to the change of its order. @returns the new state of its stream */
+/**
+ * Folds an event into the batch's pending update of the order's view. Only events of the order's own stream and of its
+ * saga change the view.
+ * @returns the new projected state of the event's stream
+ */
 function foldOrderChange(
   batch: FoldState,
   event: RecordedEvent,
@@ -82,8 +86,8 @@ function foldOrderChange(
 }
 
 /**
- * Updates the status counts for an order's event, and records how long it took to settle.
- * @returns the new state of its stream
+ * Updates the status counts for an order's event, and records how long the order took to settle.
+ * @returns the new projected state of the order's stream
  */
 function countOrder(
   { tally, settlements }: FoldState,

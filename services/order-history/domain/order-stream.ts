@@ -1,7 +1,10 @@
 import type { EventName } from '@tradewind/contracts/catalogue.ts';
 import { streamName } from '@tradewind/contracts/ids.ts';
 
-/** The streams that have events of an order, in the order in which they start. Read models store their places in this list. */
+/**
+ * The kinds of stream that hold events of an order, in the sequence in which they start. Read models store a kind as
+ * its index in this list.
+ */
 export const streamKinds = ['order', 'saga', 'customer', 'reservation', 'payment', 'refunds'] as const;
 export type StreamKind = (typeof streamKinds)[number];
 

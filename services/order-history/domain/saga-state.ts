@@ -4,7 +4,7 @@ import type { SagaState } from './order-view.ts';
 
 type Step = EventOf<'SagaStepDone'>['data']['step'];
 
-/** For each step, the state of the saga during it, and its words in an audit trail. */
+/** For each saga step, the saga's state while the step runs, and the text that describes the step in an audit trail. */
 export const sagaSteps: Record<Step, { state: SagaState; text: string }> = {
   'reserve-credit': { state: 'reserving-credit', text: 'reserving credit' },
   'reserve-stock': { state: 'reserving-stock', text: 'reserving stock' },

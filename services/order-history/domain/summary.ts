@@ -5,7 +5,10 @@ import { sagaSteps } from './saga-state.ts';
 
 type Summaries = { [Name in EventName]?: (data: EventOf<Name>['data']) => string };
 
-/** The stored text for any cancellation on request. `correctRequester` replaces it where it is not known to be true. */
+/**
+ * The summary text that is stored for any cancellation on request. `correctRequester` replaces it when a trail is read,
+ * unless the customer is known to have asked.
+ */
 export const CUSTOMER_ASKED = 'the customer asked for it';
 
 const REASON_TEXTS = {
@@ -24,7 +27,10 @@ const REASON_TEXTS = {
   'refunded-before-taken': 'it was refunded before',
 };
 
-/** Whether an amount is zero. A release or refund of 0 found nothing to give back, and bars the late command. */
+/**
+ * Whether an amount is zero. A release or refund of 0 found nothing to undo, so the reservation or charge is refused if
+ * it arrives later.
+ */
 const isZero = (amount: Money): boolean => amount.amount === 0;
 
 const summaries: Summaries = {

@@ -47,7 +47,10 @@ export function timeline(chunks: AuditChunk[], order: { orderId: string; custome
   return correctRequester(events);
 }
 
-/** Takes the earliest next event whose cause is not pending; the earliest of all if causes form a circle. */
+/**
+ * Takes the earliest of the streams' next events whose causing event is not still pending. If each one waits for its
+ * cause (a cycle), it takes the earliest of all.
+ */
 function takeNext(threads: StreamEntries[], pending: Set<string>): { kind: StreamKind; entry: AuditEntry } | undefined {
   let best: { thread: StreamEntries; entry: AuditEntry; waits: boolean } | undefined;
   for (const thread of threads) {

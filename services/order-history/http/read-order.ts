@@ -11,8 +11,8 @@ import { waitForVersion, type VersionWaitParts } from './wait-for-version.ts';
 /** The longest time that a read without `minVersion` spends on asking orders and on waiting for the view, together. */
 const CATCH_UP_MS = 500;
 /**
- * While the service orders does not answer, the view gets this long to show an order before the order counts as
- * unknown.
+ * While the orders service does not answer, a read waits this long for an order to appear in the view before it reports
+ * the order as unknown.
  */
 const GRACE_MS = 250;
 
@@ -71,9 +71,10 @@ async function readAtVersion(
 }
 
 /**
- * Reads an order's current state. A settled order is final, so its view is current. For any other, the service orders
- * reports which events the view lacks. The read waits for the view first, so that the list and the saga's state agree
- * with its answer. If the view is too far behind, the read folds those events itself: it never fails for that.
+ * Reads an order's current state. A settled order is final, so its view is current. For any other order, the orders
+ * service reports which events the view lacks. The read first waits for the view to catch up, so that the order list
+ * and the saga's state agree with the response. If that takes too long, the read folds the missing events itself
+ * instead of failing.
  */
 async function readCurrent(parts: ReadOrderParts, read: OrderRead): Promise<PlainRead> {
   const { orderId, caller, traceparent } = read;

@@ -3,7 +3,7 @@ import type { OrderView } from '../domain/order-view.ts';
 import type { VersionWaiters } from '../messaging/version-waiters.ts';
 import type { ReadModel } from '../read-model/port.ts';
 
-/** The polling interval of a waiting read. Another process may fold the order, and that wakes nothing here. */
+/** The polling interval of a waiting read. It must poll, since it is not woken if another process folds the order. */
 const POLL_INTERVAL_MS = 50;
 
 export interface VersionWaitParts {

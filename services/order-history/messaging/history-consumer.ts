@@ -15,7 +15,7 @@ import type { Projector } from './projector.ts';
 /** The consumer group, and the name of its parking lot. */
 export const HISTORY_GROUP = consumerGroups.history;
 
-/** Under load, changes may show this much later, so that they share statements. */
+/** How long the consumer may gather records under load, so that more of them share one SQL statement. */
 const GATHER_MS = 50;
 
 interface Parts {

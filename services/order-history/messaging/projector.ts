@@ -8,12 +8,12 @@ import { acceptAll, type RecordFilter } from './record-filter.ts';
 
 /** The number of records read at a time to close a gap before a batch. */
 const GAP_BATCH_SIZE = 1000;
-/** How often another consumer may overtake a batch before it fails. */
+/** The most attempts to fold a batch. An attempt fails if another consumer has moved the partition's position first. */
 const MAX_ATTEMPTS = 20;
 
 /**
- * Folds the log into a read model. The model's own position decides, not what the log delivers: the projector skips
- * records that the model has, and first reads those that it lacks.
+ * Folds the log into a read model. The offset stored in the model decides what to fold, not what the log delivers: the
+ * projector skips records that the model has, and first reads any missing records before the batch.
  */
 export class Projector {
   readonly #projection: Projection;
@@ -53,7 +53,10 @@ export class Projector {
     });
   }
 
-  /** Reads a partition's stored position. If that is before the one in memory, the database went back. */
+  /**
+   * Reads the next offset to fold in a partition from the database. If it is lower than the cached offset, the database
+   * was rolled back to an earlier state, and the cached offset is dropped.
+   */
   async loadPosition(topic: string, partition: number): Promise<number> {
     const stored = (await this.#projection.position(topic, partition)) ?? 0;
     const key = `${topic}/${partition}`;

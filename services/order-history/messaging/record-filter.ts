@@ -12,7 +12,7 @@ export type RecordFilter = (records: LogRecord[]) => Promise<RecordedEvent[]> | 
 
 export const acceptAll: RecordFilter = (records) => decodeOrderEvents(records.map(({ envelope }) => envelope));
 
-/** Leaves out records that wait behind a parked one of their order, and dropped records. */
+/** Creates a filter that skips dropped records, and records that must wait behind a parked record of the same order. */
 export function createParkingFilter(parking: Parking): RecordFilter {
   return async (records) => {
     if (parking.canHandleAll(records)) return acceptAll(records);
@@ -23,8 +23,8 @@ export function createParkingFilter(parking: Parking): RecordFilter {
 }
 
 /**
- * Leaves out all records in the parking lot. For a rebuild, which reads only what the live consumer has passed: every
- * record that had to wait is in the lot by then.
+ * Creates a filter that skips all records in the parking lot. That is enough for a rebuild, which reads only offsets
+ * that the live consumer has passed: every record that had to wait is in the lot by then.
  */
 export function createSetAsideFilter(lot: Pick<ParkingLot, 'aside'>, group: string): RecordFilter {
   return async (records) => {

@@ -48,7 +48,7 @@ export interface GenerationSize {
  */
 export interface CandidateBuild extends Projection {
   /**
-   * Prepares the candidate that the stored state asks for in `from`, and stores that it exists.
+   * Prepares the candidate from the source that the stored rebuild state names in `from`, and records that it exists.
    * @throws CodedError `nothing-retired`
    */
   prepare(): Promise<void>;

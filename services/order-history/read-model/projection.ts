@@ -11,9 +11,9 @@ export interface Projection {
   projectedStreams(strands: OrderStream[]): Promise<ProjectedStreams>;
 
   /**
-   * Writes the changes of a batch of one partition with its new position, all or none, in one round trip. It compares
-   * the old position first: a consumer that was overtaken changes nothing, and what `projectedStreams` returned is
-   * still true, because a stream belongs to one partition.
+   * Writes the changes of one partition's batch and the new position atomically, in one round trip. It writes only if
+   * the stored position is still `advance.from`. So a consumer that was overtaken changes nothing, and otherwise the
+   * states from `projectedStreams` are still current, because a stream belongs to one partition.
    * @throws CodedError `position-moved` (canRetry: fold again from the new position) · `store-unavailable` (canRetry)
    */
   apply(changes: Changes, advance: Advance): Promise<void>;

@@ -72,7 +72,9 @@ export class CatchUp {
     );
   }
 
-  /** Reads the ends of the log's partitions. Their beginning matters only for partitions without a position. */
+  /**
+   * Reads the first and last offsets of the log's partitions, only for topics in which some range has no start offset.
+   */
   async #ends(stretches: OffsetRange[]): Promise<Map<string, PartitionEnds[]>> {
     const unknown = new Set(stretches.flatMap(({ topic, from }) => (from === undefined ? [topic] : [])));
     return new Map(await Promise.all([...unknown].map(async (topic) => [topic, await this.#log.ends(topic)] as const)));
@@ -99,8 +101,8 @@ export class CatchUp {
   }
 
   /**
-   * Handles a range whose remaining records the log does not have. If it has later ones, it has dropped these, and the
-   * comparison will show it.
+   * Handles a range whose remaining records are not in the log. If the log has later records (`goesOn`), it has deleted
+   * the missing ones: they are skipped, and the comparison of the generations will show the gap.
    */
   async #beyond({ topic, partition, from, to }: OffsetRange, goesOn: boolean): Promise<void> {
     if (!goesOn) throw rebuildErrors.error('log-too-short', `${topic}/${partition} does not reach to ${to}`);

@@ -20,7 +20,8 @@ import {
 import type { RebuildState } from '../read-model/comparison.ts';
 
 /**
- * How soon another process continues the rebuild of one that died, and how often a rebuild retries during an outage.
+ * The interval at which the stored rebuild state is polled. It decides how soon a replica takes over the rebuild of a
+ * dead process, and how often a rebuild retries during an outage.
  */
 const POLL_INTERVAL_MS = 5_000;
 /** The most attempts to update the stored state, which other processes may change at the same time. */
@@ -145,7 +146,7 @@ export class RebuildWorker {
     if (state === 'discarding') return discardCandidate({ build: site, clock });
     if (state !== 'running') return;
     const { departed, wanted } = await lot.standing(HISTORY_GROUP);
-    // A pending redrive goes first, since the candidate would lack its records.
+    // A pending redrive of parked records goes first, since the candidate would lack those records.
     if (wanted || !(await this.#begunSince(departed))) return;
     const stale = async (): Promise<boolean> => {
       const now = await lot.standing(HISTORY_GROUP);

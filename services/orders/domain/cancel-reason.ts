@@ -3,14 +3,14 @@ import { SAGA_LOST, toDetail } from '@tradewind/declaration/commands/engine-even
 import type { CancelReason } from './order.ts';
 
 /**
- * The detail of a cancellation that somebody other than the customer asked for. Its reason is `requested-by-customer` all
- * the same, since released messages have no other for a request.
+ * The `detail` of a cancellation that somebody other than the customer asked for. The reason is still
+ * `requested-by-customer`, since the released message format has no other reason for a cancellation on request.
  */
 export const BY_THE_SHOP = 'by the shop';
 
 /**
- * Maps a cancellation's reason to the closed list in released messages. A lost saga is reported as one that timed
- * out, and any other reason as a declined payment. The detail then names the reason.
+ * Maps a cancellation's reason to the fixed set that the released message format allows. A lost saga is reported as
+ * `step-timed-out`, and any other unlisted reason as `payment-declined`. `detail` then names the real reason.
  */
 export function toReleasedReason({ reason, detail }: { reason: string; detail?: string }): {
   reason: CancelReason;

@@ -32,7 +32,7 @@ export function notifyCustomerMessages(events: (OrderEvent | RefundEvent)[]): No
       }
       case 'OrderCancelled': {
         const { orderId, customerId, reason, detail } = event.data;
-        // With the reason, readers of earlier releases would tell customers that they had asked.
+        // The reason is omitted if the shop cancelled: earlier releases would tell the customer "as you asked".
         const why = detail === BY_THE_SHOP ? {} : { reason };
         return [
           {

@@ -94,7 +94,7 @@ function priceLine({ productId, quantity }: Units, wanted: Units[], left: Line[]
   throw new Refusal('refund-too-large', `${quantity} of ${productId} cannot be refunded. Left to refund: ${all}.`);
 }
 
-/** Ends a pending refund. @param rejection why no money went back, if none did. */
+/** Ends a pending refund. @param rejection why the refund was rejected; undefined if it was paid. */
 export function concludeRefund(
   refundId: string,
   rejection: string | undefined,

@@ -3,8 +3,8 @@ import { requestInvalid } from '@tradewind/chassis/http/validation.ts';
 import { z } from 'zod';
 
 /**
- * The rule for the order ids that a customer may choose, in a space that all customers share. With `uuid` an id cannot
- * be guessed, so a customer can neither take nor probe the ids of others; with `any` they can do both.
+ * The rule for the order ids that a customer may choose. All customers share one id space. With `uuid` an id cannot be
+ * guessed, so a customer can neither take nor probe the ids of others; with `any` they can do both.
  */
 export type CustomerOrderIds = 'uuid' | 'any';
 

@@ -132,7 +132,7 @@ async function placeOrder(
   return answer(after);
 }
 
-/** Makes the response to a placement or a cancellation again, from the order as that request left it. */
+/** Rebuilds the response to a placement or a cancellation for a recovery, from the order as that request left it. */
 function remakeResponse({ orders, orderLocation }: Parts): RemakeResponse {
   return async ({ events: [{ partitionkey: orderId }], version }) =>
     toOrderResponse(202, orderId, await orders.loadAt(orderId, version), orderLocation);

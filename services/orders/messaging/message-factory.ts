@@ -30,7 +30,10 @@ export class MessageFactory extends EventWriter {
   }
 }
 
-/** Builds the notifications that were committed with an event. The log cannot tell whether they were sent. */
+/**
+ * Rebuilds the notifications that were committed with an event, for a recovery. The log does not show whether they were
+ * sent.
+ */
 export function notificationsSentWith(
   event: Envelope,
   runtime: Pick<ServiceRuntime, 'clock' | 'random'>,

@@ -134,7 +134,7 @@ function toAccepted({ data }: { data: object }): RouteResponse {
 }
 
 /**
- * Waits until the order's own saga has used the credit and sold the stock, since only then can they come back.
+ * Waits until the order's own saga has used the credit and sold the stock, since a refund can return them only then.
  * @throws Refusal `order-not-settled`
  */
 async function waitUntilSettled({ use, runtime }: PartContext, orderId: string): Promise<void> {

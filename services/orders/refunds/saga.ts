@@ -36,8 +36,8 @@ const subject = part<SagaSubject>({
 const dormant = part({ uses: [switches], create: ({ use }) => ({ value: use(switches).CORRECTIONS === 'false' }) });
 
 /**
- * The saga of a refund. Money that went back cannot be taken again, so it never gives up on the provider, and undoes
- * nothing.
+ * The saga of a refund. Refunded money cannot be charged again, so the saga retries the provider without limit, and has
+ * no compensations.
  */
 export const refundSaga = saga(orders, 'refund', {
   input: orders.RefundRequested.definition.schema,

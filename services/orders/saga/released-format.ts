@@ -9,7 +9,7 @@ import { toReleasedReason } from '../domain/cancel-reason.ts';
 type Terms = DataOf<typeof orders.SagaStarted>;
 type Stored = EventIn<typeof orders>;
 
-/** The plan assumed for a saga that has no stored plan, as those of earlier releases. */
+/** The steps assumed for a saga that has no stored plan, which is the case if an earlier release started it. */
 const releasedPlan: Plan = {
   steps: [['reserve-credit'], ['reserve-stock'], ['take-payment']],
   afterwards: [['use-credit', 'sell-stock']],

@@ -40,8 +40,8 @@ export const orderAsSubject = part<SagaSubject>({
 });
 
 /**
- * Returns why an order counts as cancelled, if it does. One that the store does not have, as after a restore, is never
- * confirmed.
+ * Returns why an order counts as cancelled; undefined if it does not. An order that is missing from the store, as after
+ * a restore from a backup, counts as cancelled, so that it is never confirmed.
  */
 function cancelledFor(state: Order): string | undefined {
   if (state.status === 'cancelled') return state.reason;
@@ -49,8 +49,8 @@ function cancelledFor(state: Order): string | undefined {
 }
 
 /**
- * Cancels an order that was lost together with its saga. Its customer may have had a 202, and is told. The event also
- * keeps the id from being placed again: that order would find its saga ended.
+ * Cancels an order that a restore has lost together with its saga. The customer may have had a 202, and so is notified.
+ * The event also prevents a new order with the same id, whose saga would already have ended.
  */
 function cancelLost({ version }: LoadedOrder, command: OrderCommand, lostTerms: unknown): OrderEvent[] {
   const { orderId, customerId } = Object(lostTerms) as { orderId?: string; customerId?: string };

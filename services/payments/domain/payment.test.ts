@@ -69,8 +69,8 @@ test('a provider that forgot a charge is not taken at its word', () => {
 });
 
 /**
- * A fake provider that keeps its port's promises: one outcome for each key, and a refund that finds nothing closes the
- * key.
+ * A fake provider with the guarantees of its port: one outcome for each key, and a refund that finds no charge closes
+ * the key.
  */
 class Provider {
   status: 'none' | 'taken' | 'declined' | 'refunded' | 'closed' = 'none';

@@ -26,7 +26,7 @@ export type PaymentCommand =
 /** The payment of one order. `barred`: the refund arrived before the charge, which is declined when it arrives. */
 export type Payment =
   | { status: 'absent' }
-  /** The payment was taken. `returns` has the minor units that went back for each answered refund. */
+  /** The payment was taken. `returns` has the refunded amount in minor units, by refund id. */
   | { status: 'taken'; amount: Money; reference: string; returns?: Record<string, number> }
   | { status: 'declined'; amount: Money }
   | { status: 'barred' }
@@ -74,7 +74,7 @@ function take(
 function refund({ orderId, result }: { orderId: string; result: RefundResult }, state: Payment): PaymentEvent[] {
   switch (state.status) {
     case 'absent':
-      // The charge's handler may have stopped, or may still be waiting, between the provider's answer and the append.
+      // The provider may have a charge that is not recorded here: its handler may have crashed, or not appended yet.
       return result.status === 'refunded'
         ? [taken(orderId, result.amount, result.reference), refunded(orderId, result)]
         : nothingTaken(orderId, result);

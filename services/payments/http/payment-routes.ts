@@ -61,7 +61,10 @@ function reportCharge(payments: Payments): Route {
   });
 }
 
-/** Creates the callback route for a custom provider, which has no token. Its adapter decides what to believe. */
+/**
+ * Creates the callback route for a custom provider. Callbacks carry no token, so the provider's adapter must verify
+ * them.
+ */
 export function providerCallbackRoute(payments: Payments, { readCallback }: Required<ProviderAdapter>): Route {
   return defineRoute({
     method: 'POST',

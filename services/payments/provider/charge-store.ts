@@ -17,10 +17,10 @@ export interface ChargeStore {
   /** Allows a refund that was refused before. */
   allowRefund(key: string): Promise<void>;
 
-  /** The refunds of parts of a charge, oldest first. */
+  /** Lists the partial refunds of a charge, oldest first. */
   partRefunds(chargeKey: string): Promise<PartRefundRecord[]>;
 
-  /** Records a refund of a part, unless the charge has one of that number. @returns whether it was recorded. */
+  /** Records a partial refund, unless the charge already has one with that number. @returns whether it was recorded. */
   addPartRefund(entry: PartRefundRecord): Promise<boolean>;
 
   /** Records in the order of their keys, after `after`. */
@@ -34,7 +34,7 @@ export interface PartRefundRecord {
   /** The refund's number among those of its charge, counted from 1. */
   number: number;
   key: string;
-  /** Minor units that went back; 0 if the refund was refused. */
+  /** The refunded amount in minor units; 0 if the refund was refused. */
   amount: number;
   outcome: PartRefundOutcome;
   /** When the refund was recorded, in epoch milliseconds. */

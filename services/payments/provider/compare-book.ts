@@ -5,14 +5,17 @@ import { paymentKey, type ProviderAdapter } from './port.ts';
 
 /** The provider is asked about this many payments at most. */
 const NEWEST = 10_000;
-/** A book that went back lacks a run of entries. The search ends after this many payments in a row that it has. */
+/**
+ * The comparison ends after this many consecutive payments agree with the provider's records. If those were restored
+ * from a backup, the missing entries are consecutive.
+ */
 const AGREEING = 200;
 
 type Status = 'taken' | 'refunded';
 
 /**
- * Reports the payments that the provider's book lacks, as when that has itself gone back. Nothing is charged again: only
- * the provider can tell whether the money has moved.
+ * Reports the payments that the provider's own records (its book) lack, as when the provider has restored a backup.
+ * Nothing is charged again: only the provider can tell whether the money has moved.
  */
 export async function compareBook(provider: Pick<ProviderAdapter, 'lookup'>, review: Review): Promise<void> {
   let agreeing = 0;
@@ -21,7 +24,7 @@ export async function compareBook(provider: Pick<ProviderAdapter, 'lookup'>, rev
     const key = paymentKey(orderId);
     const found = await provider.lookup(key).catch(describeFailure);
     if (typeof found === 'string') return review.disagrees(key, `The provider cannot be asked (${found}).`);
-    // A refund is in the book before it is an event.
+    // The provider records a refund before we append its event, so `refunded` there is no disagreement.
     const agrees = found.status === status || found.status === 'refunded';
     if (!agrees) review.disagrees(key, `The payment is ${status}, but the provider's book says: ${found.status}.`);
     agreeing = agrees ? agreeing + 1 : 0;
@@ -30,7 +33,7 @@ export async function compareBook(provider: Pick<ProviderAdapter, 'lookup'>, rev
   if (payments.length === NEWEST) review.disagrees('provider', `Only the newest ${NEWEST} payments were compared.`);
 }
 
-/** Returns the status of the payments that moved money last, by order, oldest first. */
+/** Returns the status of the `NEWEST` most recently charged or refunded payments, by order id, oldest first. */
 async function readNewest(review: Review): Promise<Map<string, Status>> {
   const newest = new Map<string, Status>();
   const note = (orderId: string, status: Status) => {

@@ -38,8 +38,8 @@ export interface PaymentProvider {
 /** The adapter that the payments service needs for a provider. An external provider sends its callbacks over HTTP. */
 export interface ProviderAdapter extends Omit<PaymentProvider, 'onCallback'> {
   /**
-   * Finds out what a request to `POST /payments/provider-callbacks` reports. Anybody can send one, so believe only what the
-   * provider confirms, or has signed in the body.
+   * Reads the charge outcome from a request to `POST /payments/provider-callbacks`. Anybody can send such a request, so
+   * trust only what the provider confirms, or has signed in the body.
    * @returns undefined if it reports no outcome of a charge of this shop.
    */
   readCallback?(request: { body: Buffer; headers: Record<string, string> }): Promise<ProviderCallback | undefined>;

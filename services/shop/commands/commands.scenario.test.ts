@@ -457,7 +457,7 @@ test('status says what is ready and how much is where, in colour on a terminal t
   );
 });
 
-/** Runs a command on the same platform, with some addresses in its announcement replaced. */
+/** Runs a command on the same platform, with some addresses in its `platform.json` replaced. */
 async function tradewindTold(changed: Partial<Announcement>, ...args: string[]): Promise<CommandResult> {
   const folder = mkdtempSync(path.join(tmpdir(), 'tradewind-cli-'));
   const announced = readAnnouncement(running.platform.folder);

@@ -23,7 +23,10 @@ export function OrderState({ order: { status, saga, reason } }: { order: Order }
   );
 }
 
-/** An operator's cancellation has the reason `requested-by-customer` too. The order's events say who asked. */
+/**
+ * Returns the label of a cancellation reason. `requested-by-customer` is shown as "on request", since cancellations by
+ * shop staff have that reason too.
+ */
 function nameReason(reason: string): string {
   return reason === 'requested-by-customer' ? 'on request' : reason;
 }

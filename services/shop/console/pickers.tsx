@@ -32,8 +32,8 @@ interface ProductProps {
 function useChoice({ chosen, taken, choose }: ProductProps, search: Search<Product> | undefined, text: string) {
   const { matches = [] } = search ?? {};
   const proposed = matches.find(({ productId }) => !taken.includes(productId)) ?? matches[0];
-  // The user's own choice is kept. A mere proposal follows the search, which may yet find the product with this exact
-  // id.
+  // A product that the user picked stays selected. A proposed one changes with the search results, which may yet
+  // include the product whose id was typed.
   const isOwnChoice = useRef(false);
   const isFinal = search !== undefined && search.state !== 'searching';
   useLayoutEffect(() => {

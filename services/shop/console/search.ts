@@ -25,7 +25,7 @@ const TYPING_MS = 150;
 
 /**
  * Finds the items that have all words of the text in their name or id, by reading the list page by page. A failed read
- * is tried again from where it failed. A search that has ended is repeated, and its result stays until the next has ended.
+ * is retried from the same page. A finished search is repeated, and its result stays until the repeat has finished.
  */
 export function useSearch<Item extends { name: string }>(catalogue: Catalogue<Item>, text: string) {
   const advance = useMemo(() => createSearch(catalogue, text), [text]);
@@ -51,7 +51,7 @@ function createSearch<Item extends { name: string }>({ path, idOf, most }: Catal
   }: NonNullable<typeof running>): Promise<NonNullable<typeof running>> => {
     const { items, nextCursor } = await readPage<Item>(path, { limit: '100', cursor });
     const all = [...matches, ...items.filter(isMatch)].sort((one, other) => +isExact(other) - +isExact(one));
-    // Among many matches, the one with this very id may still come.
+    // Even with enough matches, the search goes on until it finds an item whose id equals the text.
     const isEnough = all.length > most && (text.trim() === '' || all.some(isExact));
     const state = nextCursor !== undefined && !isEnough ? 'searching' : all.length > most ? 'more' : 'whole';
     return { matches: all.slice(0, most + 1), seen: seen + items.length, state, cursor: nextCursor };

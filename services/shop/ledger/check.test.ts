@@ -110,7 +110,7 @@ test('an order that a recovery has cancelled, since its store had lost it, break
   run.log.orders = run.stores.orders.events = run.stores.orders.events.filter((each) => !isLost(each)).map(renumber);
   run.stores.orders.acknowledged = [];
   const { invariants } = await checkRun(run);
-  // The sample has no events of the engine, which begin the saga anew.
+  // `every-saga-ends` is exempt, since the sample lacks the saga engine's events that would restart the lost saga.
   expect(invariants.filter((each) => !each.holds && each.name !== 'every-saga-ends')).toEqual([]);
 });
 

@@ -55,7 +55,8 @@ export const orderAudit = audit({
       },
       async findings() {
         const readers = context.open(shopSources);
-        // The queues are read before the notifications, so that a message cannot pass unseen from one to the other.
+        // The queues are read before the stored notifications. Otherwise a message that is handled between the two
+        // reads would be seen in neither.
         await waiting.readQueues();
         const book = hasBook ? readers.provider : undefined;
         const history = await readDownstream({ ...readers, provider: book, orders, context });

@@ -10,7 +10,7 @@ export interface OrderInvariant extends Pick<Finding, 'name' | 'says' | 'kind' |
 export interface Report {
   readonly orderId: string;
   count(what: 'judged' | 'inFlight', times?: number): void;
-  /** @param subject what is wrong, if that is not the order. */
+  /** Reports a breach. @param subject the id of the thing that is wrong; by default the order. */
   breach(detail: string, subject?: string): void;
 }
 

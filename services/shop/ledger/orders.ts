@@ -33,19 +33,22 @@ export interface LedgerOrder {
   /** The digest of the order's products and quantities, from `digestLines`. */
   lines: number;
   effects: OrderEffects;
-  /** How many events of other services it has, and those that were read while it was not placed. */
+  /** The number of the order's events in other services. `orphans` lists those read while it had no `OrderPlaced`. */
   effectEvents: number;
   orphans?: Sighting[];
   refunds?: Record<string, LedgerRefund>;
-  /** The fold of the order's own stream in the log, with the place of its last record. */
+  /** The fold of the order's own stream in the log, with the partition and offset of its last record. */
   logged?: { version: number; status: string; total: number; partition: number; offset: number };
   seen: Downstream;
 }
 
-/** Where something was done for an order, and when, in epoch milliseconds. */
+/** Where an effect of an order was found (a stream or a table), and the effect's time in epoch milliseconds. */
 type Sighting = [where: string, at: number];
 
-/** What the shop's own tables have of an order. A check that judges the order reads this anew. */
+/**
+ * An order's rows in order-history, notifications and the payment provider's records. Each check that judges the order
+ * reads them again.
+ */
 export interface Downstream {
   effects: Sighting[];
   book?: Pick<BookEntry, 'amount' | 'charges' | 'refunds'>[];
@@ -56,7 +59,10 @@ export interface Downstream {
   refunds?: Record<string, Pick<RefundEffects, 'book' | 'notifications'> & { at: number }>;
 }
 
-/** The requested or the actual effects of a refund: amounts in minor units, a digest of lines, and a count. */
+/**
+ * The requested or the actual effects of a refund. `payment`, `book` (the provider's records) and `credit` are amounts
+ * in minor units, `stock` is a digest of lines, and `notifications` is a count.
+ */
 export interface RefundEffects {
   payment: number;
   book: number;
@@ -109,7 +115,7 @@ export class LedgerOrders {
     this.#byId.set(id, order);
   }
 
-  /** Has this check judge an order, even if it has no new event. */
+  /** Marks an order to be judged in this check, even if it has no new event. */
   reopen(id: string): void {
     this.update(id, () => undefined);
   }

@@ -24,7 +24,7 @@ export interface HistoryProgress {
 /** Reads one of the shop's own tables, whose rows each belong to an order. */
 type Rows<Row> = (selection?: Selection) => AsyncIterable<Row & { orderId: string }>;
 
-/** Notes in each order that is due what order-history, notifications and the provider's book have of it now. */
+/** Reads the current rows of order-history, notifications and the provider's records into the orders to be judged. */
 export async function readDownstream(reading: Reading): Promise<HistoryProgress> {
   const { orderHistory, notifications, provider, context } = reading;
   const progress = await readHistoryProgress(reading);
@@ -46,8 +46,8 @@ export async function readDownstream(reading: Reading): Promise<HistoryProgress>
 }
 
 /**
- * Parked records are read between positions and rows: one parked later had not been passed yet, and one redriven later
- * is in flight.
+ * Reads order-history's log offsets, and then its parked records. Call it before reading the rows: a record that is
+ * parked later is beyond these offsets, and one that is redriven later counts as in flight.
  */
 async function readHistoryProgress({ orderHistory, orders, context }: Reading): Promise<HistoryProgress> {
   const positions = new Map((await orderHistory.positions()).map(({ partition, next }) => [partition, next]));
@@ -60,7 +60,10 @@ async function readHistoryProgress({ orderHistory, orders, context }: Reading): 
   return { positions, parked };
 }
 
-/** Marks the orders that have new rows to be judged again. The rows of all marked orders are then read anew. */
+/**
+ * Prepares a check that continues from a checkpoint: marks the orders that have new rows, so that they are judged
+ * again. The rows of all marked orders are then read again.
+ */
 async function prepareContinued(
   { orders, orderHistory, notifications, provider }: Reading,
   since: number,
@@ -71,7 +74,10 @@ async function prepareContinued(
   await orders.forgetDownstream();
 }
 
-/** Adds all rows of a table to their orders. A continued check asks only for those of the orders that are due. */
+/**
+ * Adds a table's rows to their orders. A check that continues from a checkpoint reads only the rows of the orders that
+ * it must judge.
+ */
 async function take<Row>(
   { orders, context }: Reading,
   rows: Rows<Row>,

@@ -5,8 +5,8 @@ import type { OrderInvariant, Report } from './order-invariant.ts';
 import type { LedgerOrders } from './orders.ts';
 
 /**
- * Judges each order that is due by all invariants, in one pass. The next check judges it again if it is in flight or
- * wrong for any of them.
+ * Judges each new or changed order against all invariants, in one pass. The next check judges an order again if it is
+ * in flight or in breach for any invariant.
  * @returns a finding for each invariant, and the sums of `countOrder`.
  */
 export async function reviewOrders(

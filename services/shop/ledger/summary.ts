@@ -2,7 +2,7 @@ import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { formatCount, formatParked } from '@tradewind/ledger/format.ts';
 import type { OrderCounts } from './order-counts.ts';
 
-/** The result of a ledger check of the shop, whose record keys are orders. */
+/** The result of a ledger check of the shop. The keys of parked records are order ids here. */
 export interface ShopCheckResult extends CheckResult {
   orders: OrderCounts;
   /** The totals of confirmed orders, in minor units by currency. */

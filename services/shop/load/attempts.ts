@@ -28,7 +28,7 @@ export function decodeStoredOrders(text: string): StoredOrders {
   return { placed: new Map(placed), charged: new Map(charged) };
 }
 
-/** Compares what clients know with what the stores hold, as Jepsen checks a total queue. */
+/** Compares the orders that clients attempted with those that the stores hold, like Jepsen's `total-queue` checker. */
 export interface AttemptCounts {
   attempted: number;
   acknowledged: number;

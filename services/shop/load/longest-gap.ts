@@ -1,7 +1,7 @@
 /**
- * Returns the longest time between two successes, or between the last one and the end, that overlaps a span.
- * @param instants times of successes, in any order.
- * @returns ms
+ * Returns the longest gap without a success, in ms, among the gaps that overlap the span from `from` to `to`. The last
+ * gap ends at `to`.
+ * @param instants the times of successes, in any order.
  */
 export function longestGap(instants: readonly number[], { from, to }: { from: number; to: number }): number {
   const sorted = instants.filter((at) => at < to).sort((a, b) => a - b);

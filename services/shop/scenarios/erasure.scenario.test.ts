@@ -124,7 +124,7 @@ function namesInFiles(): string {
     .join();
 }
 
-/** Says, for each name that is anywhere at rest, where it is. */
+/** Searches databases, brokers, traces and files for customers' names, and returns where each name was found. */
 async function search(): Promise<Record<string, string[]>> {
   const places = {
     databases: await dumpDatabases(),

@@ -21,8 +21,8 @@ import { SimulatedUsers } from './users.ts';
 import { drawCatalogue, drawPoisonedOrders, drawSteps, type Catalogue, type WorkloadStep } from './workload.ts';
 
 /**
- * The shop's simulation driver. A workload is not enough, since its provider calls back, and its read model is
- * hand-written.
+ * The shop's simulation driver. A declared workload is not enough, since the shop's payment provider sends callbacks,
+ * and its read model is hand-written.
  */
 const driver: Driver<WorkloadStep> = {
   kind: 'driver',

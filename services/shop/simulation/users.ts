@@ -22,7 +22,7 @@ export class SimulatedUsers {
   readonly delivered = new Map<string, number>();
   /** Units that the platform confirmed as written off, by product. */
   readonly writtenOff = new Map<string, number>();
-  /** Orders of which a read could not be checked with the orders service. */
+  /** The orders for which order-history could not reach the orders service during a read, so the read may be stale. */
   readonly uncheckedOrders = new Set<string>();
   /**
    * Every price that each product was given. An order may get the previous one until the service orders has heard of a
@@ -160,7 +160,10 @@ export class SimulatedUsers {
     );
   }
 
-  /** Reads a write back, at its `Location` or by its version. The `Location` shows it unless orders could not be asked. */
+  /**
+   * Checks read-your-writes, at the response's `Location` or by `minVersion`. A read of the `Location` must show the
+   * write unless order-history could not reach the orders service.
+   */
   async #readBack(orderId: string, written: GatewayReply, as: string): Promise<void> {
     const version = Number(written.body['version']);
     const path = written.headers['location'];

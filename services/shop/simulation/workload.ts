@@ -137,7 +137,7 @@ const POISONED_EVENT_TYPES = {
   ],
 } as const;
 
-/** Draws poison records that are aimed at orders being placed at that time. Every other seed has none. */
+/** Draws poison records, each for an order that is placed at about the same time. About half of the seeds get none. */
 export function drawPoisonedOrders(random: Random, steps: WorkloadStep[]): Fault[] {
   const placed = steps.filter((step) => step.type === 'place');
   return Array.from({ length: chance(random, 0.5) ? 0 : between(random, 1, 3) }, () => {

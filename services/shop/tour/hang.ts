@@ -3,9 +3,9 @@ import { kubectl, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import type { Replica } from './replicas.ts';
 
 /**
- * Stops all processes of a replica with SIGSTOP. The signal comes from the node, which on kind is a container of Docker:
- * the first process of a pod ignores a SIGSTOP from inside.
- * @returns a function that lets the processes go on, if they still exist.
+ * Stops all processes of a replica with SIGSTOP. The signal is sent from the node (on kind, a Docker container), since
+ * the first process of a pod ignores a SIGSTOP from inside the pod.
+ * @returns a function that resumes the processes, if they still exist.
  */
 export async function hang(cluster: Cluster, { pod, node }: Replica): Promise<() => Promise<void>> {
   const url = await kubectl(cluster, ['get', 'pod', pod, '-o', 'jsonpath={.status.containerStatuses[0].containerID}']);

@@ -3,7 +3,7 @@ import { hang } from './hang.ts';
 import { replicasOf, sizeOf, type Replica } from './replicas.ts';
 import { watch, type Stage } from './stage.ts';
 
-/** k8s/values/tour.yaml gives the first service three replicas, and lets the operator scale the second. */
+/** k8s/values/tour.yaml gives this service three replicas, and lets the Kubernetes operator scale the one below. */
 const REPLICATED = 'customers';
 const SCALED = 'orders';
 /** The steady load per second, which two cores can carry beside the whole cluster. */

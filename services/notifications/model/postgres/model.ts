@@ -92,8 +92,8 @@ interface Statement {
 type Query = <Result extends pg.QueryResultRow>(statement: Statement, values: unknown[]) => Promise<Result[]>;
 
 /**
- * Stores a batch of notifications. Only the first for each order and kind is sent, since the statement would keep an
- * arbitrary one.
+ * Stores a batch of notifications. Of several with the same order and kind, only the first goes to the database, since
+ * the statement would keep an arbitrary one.
  */
 async function keepAll(notifications: Notification[], query: Query): Promise<boolean[]> {
   const firsts = new Map<string, Notification>();

@@ -7,7 +7,9 @@ import type { Generations, GenerationSize, StoredRebuildState, CandidateBuild } 
 import type { Position } from '../projection.ts';
 import { MemoryProjection } from './projection.ts';
 
-/** How often live consumers may write while the candidate catches up, before the switch gives up. */
+/**
+ * The most catch-up attempts of a switch. An attempt fails if a live consumer writes while the candidate catches up.
+ */
 const MAX_ATTEMPTS = 20;
 
 interface BuildClaim {

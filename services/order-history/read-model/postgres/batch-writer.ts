@@ -17,7 +17,10 @@ export function weighBatch({ changes }: ChangeBatch): number {
   return changes.orders.length + changes.audit.length;
 }
 
-/** Writes each batch completely, or not at all if the position of its partition has moved: then its result is false. */
+/**
+ * Creates a function that writes batches, each atomically. If a partition's stored offset has moved meanwhile, its
+ * batch writes nothing and has the result false.
+ */
 export function createBatchWriter(
   query: Database['query'],
   schema: Schema,
@@ -36,7 +39,7 @@ export function createBatchWriter(
     }
   };
 
-  /** Writes the parts one after another, so that a batch that the server refuses fails alone. */
+  /** Writes groups of batches one after another, so that a batch that the server refuses does not fail the others. */
   const inTurn = async (parts: ChangeBatch[][]): Promise<WriteResult[]> => {
     const outcomes: WriteResult[] = [];
     for (const part of parts) outcomes.push(...(await write(part)));

@@ -22,7 +22,10 @@ const MISSING_INDEXES = `
   select replace(indexdef, ' ON live.', ' ON next.') as create from pg_indexes as live where schemaname = 'live'
   and not exists (select from pg_indexes where schemaname = 'next' and indexname = live.indexname)`;
 
-/** Past orders are packed closely. Those that come later need room in their pages, since their sagas update them. */
+/**
+ * Lowers the fill factor. Past orders are packed densely, but new rows need free space in their pages, since their
+ * sagas update them.
+ */
 const LEAVE_ROOM = 'alter table next.orders set (fillfactor = 60)';
 
 const SWITCH =

@@ -41,10 +41,10 @@ export interface Database {
 export type Session = Pick<Database, 'query' | 'close'>;
 
 /**
- * `synchronous_commit` off: a crash loses rows and position together, and the log still has what was lost.
- * `enable_seqscan` off: plans are prepared while tables may be empty, and must use the indexes all the same. `jit` off:
- * without sequential scans, a query without an index looks expensive enough to be compiled each time, which took a
- * quarter of a core for five orders a second.
+ * PostgreSQL session settings. `synchronous_commit` is off: a crash loses rows and log offset together, and the log
+ * still has those events. `enable_seqscan` is off: plans are prepared while tables may be empty, and must still use the
+ * indexes. `jit` is off: without sequential scans, a query without an index looks expensive enough to be compiled each
+ * time, which took a quarter of a core for five orders a second.
  */
 const SETTINGS = { synchronous_commit: 'off', enable_seqscan: 'off', jit: 'off' };
 

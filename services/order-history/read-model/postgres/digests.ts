@@ -5,8 +5,8 @@ import { toCounts } from './rows.ts';
 type ComparedSchema = 'live' | 'next';
 
 /**
- * The tables for the digests. They are unlogged tables in `next`, so both connections of a rebuild see them. They do
- * not survive a crash of the server, which ends the rebuild too.
+ * The tables for each order's digest, by generation. They are unlogged tables in the schema `next`, so both connections
+ * of a rebuild see them. They do not survive a crash of the server, which ends the rebuild too.
  */
 const digestTables: Record<ComparedSchema, string> = { live: 'next.digests_of_live', next: 'next.digests_of_next' };
 

@@ -2,8 +2,8 @@ import type { OrderCursor, OrderFilter } from '../port.ts';
 import { ORDER_COLUMNS } from './rows.ts';
 
 /**
- * Builds the SQL for one page of orders and the row after it, newest first. Each filter has an index that ends in this
- * order.
+ * Builds the SQL for one page of orders, newest first, plus one row that shows whether more follow. Each filter has an
+ * index whose last columns match this sort order.
  */
 export function listSql(
   { customerId, status, placedAfter, placedBefore }: OrderFilter,

@@ -40,7 +40,8 @@ export function postgresProjection({ query }: Pick<Database, 'query'>, schema: S
   };
 
   /**
-   * Every call gets the streams of all calls. That is harmless: its own partition has events of its own streams only.
+   * Merges concurrent reads of stream states into one query. Each caller gets the streams of all callers, which is
+   * harmless: a partition's batch looks up only its own streams.
    */
   const asking = new Batcher<OrderStream[], Map<string, ProjectedStream>>({
     send: async (calls) => {

@@ -2,8 +2,9 @@ import type { AuditChunk } from '../../domain/changes.ts';
 import type { Advance, Position } from '../projection.ts';
 
 /**
- * Orders whose digests are outdated because the candidate has folded more of their events: at first only events beyond
- * the positions at which the live generation got its digests, and all events once the candidate has digests too.
+ * Tracks the orders whose digests are outdated because the candidate has folded more of their events. At first, only
+ * events beyond the offsets at which the live generation's digests were computed count. Once the candidate has digests
+ * too, all events count.
  */
 export class StaleDigests {
   readonly #beyond = new Map<string, number>();
@@ -11,7 +12,8 @@ export class StaleDigests {
   #all = false;
 
   /**
-   * Starts tracking, before the first digests are made. The live generation has these positions or later ones by then.
+   * Starts tracking, before the first digests are computed.
+   * @param live the live generation's log offsets; its digests cover at least these
    */
   begin(live: Position[]): void {
     this.#orders = new Set();
@@ -22,7 +24,7 @@ export class StaleDigests {
 
   /**
    * Tracks all folded orders from now on, because the candidate has digests too.
-   * @returns whether it did so before
+   * @returns whether all were tracked already
    */
   trackAll(): boolean {
     const before = this.#all;

@@ -22,11 +22,12 @@ export function projectedStreamsSql(schema: Schema): string {
 }
 
 /**
- * Writes positions, orders, audit trail and tally of batches of several partitions in one statement: one transaction
- * and one round trip. Batch n moves a position from `$3[n]` to `$4[n]`; if the position is another, the batch writes
- * nothing. Positions come first, sorted: a rebuild that switches generations locks their table, and a statement that
- * waits for it resolves the names of all other tables afterwards. Only sums of the tally are read, so all batches are
- * counted in the rows of the first partition that moves, whose position this statement has locked.
+ * Builds one statement that writes log positions, orders, audit trails and tally for the batches of several partitions:
+ * one transaction and one round trip. Batch n moves its partition's position from `$3[n]` to `$4[n]`, and writes
+ * nothing if the stored position is not `$3[n]`. Positions are written first, sorted: a rebuild locks the positions
+ * table to switch generations, and a statement that waits for this lock resolves the other table names only afterwards.
+ * Only sums of the tally are read, so all batches are counted in the rows of the first partition that moves, whose
+ * position this statement has locked.
  */
 export function applySql(schema: Schema): string {
   return `

@@ -26,8 +26,8 @@ const MAX_BATCH = 200;
 const BATCH_EVERY_MS = 10;
 
 /**
- * Inserts charges in the order of their keys, so that two processes do not deadlock. Of two with one key, the first
- * counts.
+ * Inserts charges in the order of their keys, so that two processes do not deadlock. If two charges have the same key,
+ * the first is kept.
  */
 const RECORD = {
   name: 'book-enter',

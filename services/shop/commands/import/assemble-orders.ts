@@ -73,8 +73,8 @@ export interface OrderBatch {
 }
 
 /**
- * The result of judging a row: parsed, in error, or skipped. A skipped row has a warning in `told`, unless a flag asked
- * for that.
+ * The result of judging a row: parsed, in error, or skipped. A skipped row has a warning in `told`, unless a
+ * command-line flag asked to skip it.
  */
 export type JudgedRow = Row | Problem | { told: Problem | undefined };
 
@@ -166,8 +166,8 @@ class OrderAssembler {
   }
 
   /**
-   * Extends the error of a row without an id to the order above it, which is withheld although it has no error of its
-   * own.
+   * Adds to the error of a row without an order id that the order above is not placed either, since the row may be that
+   * order's last line.
    */
   #withOrderAbove(wrong: Problem): Problem {
     if (!this.#isWhole || this.#orders.size === 0) return wrong;

@@ -26,7 +26,7 @@ export class Forecast {
 
   /**
    * Predicts the outcome of an order.
-   * @param order the next that would be placed, or a part of it
+   * @param order the next order that the import would place, or one part of a split order
    */
   place({ customer, lines, total: { currency }, isUndone, isGuest }: PastOrder): Outcome {
     const creditLimit = this.#opening.creditLimit(currency);

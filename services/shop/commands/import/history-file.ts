@@ -88,7 +88,7 @@ function neededColumns({ optional = [], rowIsOrder }: HistoryFileOptions, consta
   return NEEDED.filter((column) => !given.includes(column));
 }
 
-/** The table of orders that belongs to a table of their lines. */
+/** The second file of an import, with one row for each order, which is joined to the file of order lines. */
 interface Orders {
   table: OrderTable;
   names: string[];

@@ -9,7 +9,9 @@ export class OrderFollower {
   readonly #api: OperatorApi;
   readonly #stop: AbortSignal;
   readonly #awaitsSaga: boolean;
-  /** The pause before the first read. It follows the time within which four of five orders settle. */
+  /**
+   * The pause before an order is first polled. It adapts to the 80th percentile of the time that orders take to settle.
+   */
   #usualMs = SHORTEST_PAUSE_MS;
   #patienceMs = Infinity;
   #lastNewsAt = 0;
@@ -24,7 +26,7 @@ export class OrderFollower {
     this.#stop = stop;
   }
 
-  /** From now on, gives up once no order has settled for this long. */
+  /** Sets a timeout: from now on, polling stops once no order has settled for `ms`. */
   limitPatience(ms: number): void {
     this.#patienceMs = ms;
     this.#lastNewsAt = Date.now();

@@ -23,7 +23,7 @@ export interface Preview extends Omit<OutcomeCounts, 'open'> {
   to?: string;
   /** How long the replay would take at its speed, in seconds. */
   takes?: number;
-  /** The longest pause between two orders, in seconds at that speed, and the line of the second order. */
+  /** The longest pause between two consecutive orders, in seconds at the replay's speed, and the later order's line. */
   longestPause?: { seconds: number; line: number };
   rowsSkipped: number;
   rowsLeftOut: number;

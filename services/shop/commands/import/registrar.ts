@@ -39,7 +39,7 @@ export class Registrar {
   readonly #opening: RegistrationDefaults;
   readonly #customers = new LruCache<Promise<Account>>(CACHE_SIZE);
   readonly #products = new LruCache<Promise<void>>(CACHE_SIZE);
-  /** The largest amount that the platform has not refused. */
+  /** The largest amount that the platform is assumed to accept, in minor units. It is lowered after a refusal. */
   #largest = MAX_AMOUNT;
   /**
    * The registration of the first customer, which runs alone, since its response shows which amounts the platform
@@ -58,8 +58,9 @@ export class Registrar {
   }
 
   /**
-   * Resolves once the order's customer and products are there. A customer has an account for each currency.
-   * @throws Refused; UserError where the platform takes no customer as the options describe them
+   * Resolves once the order's customer and products are registered. A customer gets a separate account for each
+   * currency.
+   * @throws Refused; UserError if the platform refuses the options for new customers
    */
   async ensureRegistered({ customer, lines, total: { currency } }: PastOrder): Promise<Account> {
     const open = (named: Named) => once(this.#customers, named.id, () => this.#afterFirst(named, currency));
@@ -100,8 +101,8 @@ export class Registrar {
   }
 
   /**
-   * Registers a product and its stock. The stock is sent even if the product exists, since an earlier import may have
-   * ended in between; idempotency keys prevent a double delivery.
+   * Registers a product and its stock. The stock is sent even if an earlier import registered the product, since that
+   * import may have been interrupted between the two requests; idempotency keys prevent a double delivery.
    */
   async #product({ id, name }: Named, price: Money): Promise<void> {
     const { made } = await this.#made('/products', `import-product-${id}`, {
@@ -118,8 +119,9 @@ export class Registrar {
   }
 
   /**
-   * Creates a customer or product.
-   * @returns whether this import made it `now` or `before`, or it was already `known` otherwise.
+   * Creates a customer or product, or delivers stock.
+   * @returns `now` if this request did it, `before` if an earlier one with the same key did, and `known` if it
+   * conflicts with something that exists.
    */
   async #made(path: string, key: string, body: object): Promise<{ made: 'now' | 'before' | 'known'; body?: unknown }> {
     const reply = await this.#api.send({ method: 'POST', path, key, body });

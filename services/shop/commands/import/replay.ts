@@ -95,7 +95,10 @@ export class Replay {
     };
   }
 
-  /** Resolves when every order has settled, the wait for that is over, or it was told to stop. @throws UserError when the platform has gone. */
+  /**
+   * Resolves when every order has settled, the timeout for that has passed, or the replay was stopped.
+   * @throws UserError when the platform is unreachable.
+   */
   async run(batches: AsyncIterable<OrderBatch>): Promise<void> {
     try {
       for await (const batch of batches) {
@@ -112,8 +115,8 @@ export class Replay {
   }
 
   /**
-   * Waits until an order is due. In a paced replay, orders that an earlier import placed are skipped without their
-   * gaps.
+   * Waits until an order is due. When a paced replay resumes, it does not pause for orders that an earlier import
+   * placed.
    */
   async #turn(order: PastOrder): Promise<void> {
     this.#resuming &&= (await fetchPlacedOrder(this.#options.api, order.orderId)) !== undefined;
@@ -123,8 +126,8 @@ export class Replay {
   }
 
   /**
-   * Returns the credit that an order holds while in flight. It counts only if credit is revolving, since only then is
-   * it worth waiting for.
+   * Returns the credit that an order holds while in flight. The limit applies only to revolving credit: other credit is
+   * not freed when an order is paid, so waiting for it is useless.
    */
   #claim({ customer, total: { amount, currency } }: PastOrder): Claim {
     const limit = this.#options.revolving ? this.#registrar.creditLimit(currency).amount : Infinity;
@@ -215,8 +218,8 @@ const INCONCLUSIVE_STATUSES = [401, 403, 429, 503, 504];
 const DECLINED = 'card-declined';
 
 /**
- * The problem codes for an order that already exists. The second occurs if an earlier import sent it without its
- * prices.
+ * The problem codes for an order that already exists. `idempotency-key-reused` occurs if an earlier import sent the
+ * order without its prices.
  */
 const PLACED_BEFORE = new Set(['order-exists', 'idempotency-key-reused']);
 

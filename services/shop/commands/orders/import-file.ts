@@ -52,7 +52,7 @@ export async function importFile(
     await file.close();
     clearInterval(ticking);
     log.end();
-    // The last progress line uses the file's size, since Windows line ends and empty lines are not counted on the way.
+    // The last progress line uses the file's size, since the byte count omits Windows line ends and empty lines.
     if (complete || replay.done.rows > 0) shown.show(line({ ...replay.done, ...(complete && { bytes: file.bytes }) }));
     shown.end();
   }

@@ -87,7 +87,7 @@ export function importOrders(parent: Command, context: CommandContext): void {
   );
 }
 
-/** For each of the platform's reasons for cancelling, the option by which a user can have asked for it. */
+/** For each cancellation reason, the import option with which the user may have caused it on purpose. */
 const CHOSEN_BY: Record<string, string> = {
   'credit-rejected': 'creditLimit',
   'stock-rejected': 'stock',

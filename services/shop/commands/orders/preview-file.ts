@@ -19,7 +19,7 @@ export async function previewFile(
   { screen, interrupted, env }: CommandContext,
 ): Promise<PreviewReport & { complete: boolean }> {
   const stop = interrupted();
-  // A dry run has no platform to ask for its limit, so the environment decides.
+  // A dry run has no platform to ask for the largest order total, so `LARGE_AMOUNTS` in the environment decides.
   const largestTotal = env['LARGE_AMOUNTS'] === 'true' ? MAX_AMOUNT : RELEASED_MAX_AMOUNT;
   const creditLimit = limitIn(options) ?? ((currency: string) => ({ amount: largestTotal, currency }));
   const orders = await openOrders(file, { ...options, largestTotal });

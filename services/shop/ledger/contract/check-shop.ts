@@ -10,8 +10,5 @@ export async function checkShop(sources: LedgerSources, options: CheckOptions): 
   return asShopResult(await check(shop, sources, options));
 }
 
-/**
- * The invariants that a sample run does not exercise. The tests of packages/ledger, and those of corrections, break
- * them.
- */
+/** The invariants that a sample run does not exercise. The tests of packages/ledger and of corrections cover them. */
 export const NOT_CONCERNED = ['acknowledged-writes-exist', 'refunds-add-up'];

@@ -2,7 +2,9 @@ import type { OrderInvariant } from '../order-invariant.ts';
 import type { LedgerOrder, LedgerOrders } from '../orders.ts';
 import type { StateTable } from '@tradewind/ledger/tables.ts';
 
-/** Takes a response that the store of orders keeps under an idempotency key. */
+/**
+ * Marks an order as acknowledged if this response, which is stored under an idempotency key, is a 202 for that order.
+ */
 export function noteResponse(orders: LedgerOrders, status: number, body: unknown): void {
   const { orderId } = (body ?? {}) as { orderId?: unknown };
   if (status === 202 && typeof orderId === 'string')

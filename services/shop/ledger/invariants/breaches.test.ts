@@ -359,7 +359,7 @@ test.each(breaks.map((each, seed) => ({ ...each, seed })))(
   },
 );
 
-/** Returns a run as a check might have seen it earlier: each store, topic and table only up to some place. */
+/** Returns a run as an earlier check might have seen it: each store, topic and table is cut off at a random point. */
 function beginningOf(run: SampleRun, seed: number): SampleRun {
   const random = seededRandom(seed);
   const cut = <Item>(items: Item[]) => items.slice(0, Math.floor(random.next() * items.length * 2));

@@ -30,7 +30,7 @@ export const creditAddsUp = invariant('credit limit = available + reserved + use
   name: 'credit-adds-up',
   of: 'customers',
   from: [customers],
-  // A release of 0 is skipped, since it only marks that it came before its reservation.
+  // A release of 0 is skipped: it is only a tombstone for a reservation that had not arrived.
   key: (data, { type }) =>
     type === 'CreditReleased' && 'amount' in data && data.amount.amount === 0
       ? []
@@ -60,7 +60,10 @@ export const creditAddsUp = invariant('credit limit = available + reserved + use
   },
 });
 
-/** The ledger remembers a breach. If the state did too, every later order would count as a further one. */
+/**
+ * Clears the previous event's problem. The ledger has recorded that breach already; if the problem stayed in the state,
+ * every later order would count as a further breach.
+ */
 function cleared(credit: Credit): Credit {
   return credit.problem === undefined ? credit : { ...credit, problem: undefined };
 }

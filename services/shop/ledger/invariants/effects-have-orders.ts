@@ -2,8 +2,8 @@ import type { AuditContext } from '@tradewind/ledger/audit.ts';
 import type { OrderInvariant } from '../order-invariant.ts';
 
 /**
- * Checks that every effect belongs to an order that was placed. A recent one may belong to an order that was placed
- * after the store of orders was read, so it is in flight.
+ * Checks that every effect, such as a reservation or a payment, belongs to an order that was placed. A recent effect
+ * counts as in flight, since its order may have been placed after the store of orders was read.
  */
 export function effectsHaveOrders(context: AuditContext): OrderInvariant {
   return {

@@ -44,8 +44,8 @@ export class WaitingNotifications {
 }
 
 /**
- * Checks that each customer got one notification with the order's outcome, and no other. Those of refunds are counted
- * for their own invariant.
+ * Checks that each order's customer got exactly one notification, with the order's real outcome. Notifications of
+ * refunds are checked by the invariant on refunds.
  */
 export function notificationsMatch(waiting: WaitingNotifications): OrderInvariant {
   return {

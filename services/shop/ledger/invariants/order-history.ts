@@ -40,7 +40,7 @@ export function orderHistoryMatches({ positions, parked }: HistoryProgress): Ord
     says: 'order-history equals the fold of the log',
     of: 'orders',
     judge(order, report) {
-      // The row of a lost order has no total, or does not exist.
+      // An order that a restore has lost is skipped: its row has no total, or does not exist.
       if (!order.stored || order.lost) return;
       if (parked.get(report.orderId) || !isFolded(order, positions)) return report.count('inFlight');
       report.count('judged');

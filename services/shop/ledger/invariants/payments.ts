@@ -13,7 +13,10 @@ export class PaymentsMatch implements OrderInvariant {
   readonly says = 'payments taken = confirmed totals + refunds, at most one per order';
   readonly kind = eachOrder.kind;
   readonly of = eachOrder.of;
-  /** What is missing in each currency. An order that adds to it breaks an invariant, so it is due in every check. */
+  /**
+   * The shortfall of payments in each currency. It is complete even in a continued check, since an order with a
+   * shortfall breaks an invariant, and so is judged again in every check.
+   */
   readonly #short = new Map<string, number>();
 
   judge(order: LedgerOrder, report: Report): void {

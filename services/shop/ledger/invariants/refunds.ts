@@ -56,8 +56,8 @@ export class LedgerRefunds {
   }
 
   /**
-   * Whether a refund is still in flight. Recent effects may belong to one that was requested after the store of orders
-   * was read.
+   * Whether a refund is still in flight. Recent effects without a request count as in flight, since the refund may have
+   * been requested after the store of orders was read.
    */
   #isInFlight(id: string, { asked, done, outcomes, at }: LedgerRefund, mayBeNotified: boolean): boolean {
     if (!asked) return !this.#context.predatesCheck(at);
@@ -90,7 +90,10 @@ function refundsOf({ refunds, seen }: LedgerOrder): [id: string, refund: LedgerR
   return Object.entries(all);
 }
 
-/** @param returned the minor units that the order's refunds have given back so far. */
+/**
+ * Describes the problem if a refund's order is not confirmed, or its refunds exceed its total.
+ * @param returned the sum of the order's refunds so far, in minor units.
+ */
 function findExcess({ confirmed, total }: LedgerOrder, returned: number): string | undefined {
   if (confirmed === 0) return 'its order is not confirmed';
   return returned > total.amount ? `its order has paid ${total.amount}, and got back ${returned}` : undefined;

@@ -44,7 +44,7 @@ export const reservationsMatch = audit({
           const [has, due] = [describe(level), describe(folded)];
           if (has !== due) breaches.add(name, `kept is ${has}, but the events say ${due}`, difference(level, folded));
         }
-        // A store has no levels before its first start in this version.
+        // A store of an earlier release has no levels until this version first starts on it, which is no breach.
         if (judged > 0)
           for (const [name] of told.entries()) if (!kept.get(name)) breaches.add(name, 'nothing is kept of it');
         const says = 'each product has the units, name and price that its events give';
@@ -64,7 +64,10 @@ function describeListing({ name, price }: Listing): string {
   return price ? `${JSON.stringify(name)} at ${formatMoney(price)}` : 'no price';
 }
 
-/** Returns by how much a level is wrong. That stays the same while the product goes on selling. */
+/**
+ * Returns the difference between a product's stored level and the fold of its events. Unlike the counts themselves, the
+ * difference stays the same while the product goes on selling.
+ */
 function difference(level: Product, folded: Product): string {
   const counts = (['available', 'reserved', 'sold', 'writtenOff'] as const).map(
     (each) => (level[each] ?? 0) - (folded[each] ?? 0),

@@ -4,8 +4,8 @@ import { invariant } from '@tradewind/ledger/invariant.ts';
 import { describeUnits, move, NO_UNITS } from '../product-units.ts';
 
 /**
- * The invariant on each product's stock, checked after each event. Every move keeps the sum, so only a negative number
- * can break it.
+ * The invariant on each product's stock, checked after each event. Events only move units between counts, or add them
+ * to both sides of the equation, so only a negative count can break it.
  */
 export const stockAddsUp = invariant('stock received = available + reserved + sold + written off, nothing negative', {
   name: 'stock-adds-up',

@@ -93,7 +93,10 @@ export function postgresNotifications(url: string): NotificationsSource {
   };
 }
 
-/** Completes a query that ends in a condition, and returns it with its values. Without a selection, it is sorted. */
+/**
+ * Adds the selection's condition to a query that ends in a `where` clause, and returns it with its parameters. Without
+ * a selection, it adds `order by` instead.
+ */
 function narrow(
   query: string,
   selection: Selection | undefined,

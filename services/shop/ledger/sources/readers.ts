@@ -9,8 +9,8 @@ export interface ShopReaders {
 }
 
 /**
- * The rows that a continued check needs: those of some orders, or those from a time on, in epoch milliseconds. A reader
- * may return more.
+ * The rows that a check needs when it continues from a checkpoint: those of some orders, or those since a time in epoch
+ * milliseconds. A reader may return more.
  */
 export type Selection = { orderIds: string[] } | { since: number };
 
@@ -19,7 +19,7 @@ export interface BookSource {
   entries: (selection?: Selection) => AsyncIterable<BookEntry>;
   partRefunds: (selection?: Selection) => AsyncIterable<PartRefundEntry>;
 }
-/** The amount that went back under the key of a refund, in minor units; 0 if it was refused. */
+/** The amount refunded under a refund's idempotency key, in minor units; 0 if it was refused. */
 export interface PartRefundEntry {
   key: string;
   amount: number;

@@ -8,7 +8,7 @@ import type { Breach } from '@tradewind/simulation/checks/breach.ts';
 
 /**
  * Checks that each event of an order is in its audit trail once, and each order is counted once. It compares with the
- * stores, since folding the log again would repeat the same mistake.
+ * event stores, since a second fold of the log would repeat any bug in the fold.
  */
 export async function checkAuditTrail(simulation: Simulation, model: ReadModel): Promise<Breach[]> {
   const { orders } = await model.list({}, undefined, 1_000);
@@ -24,7 +24,10 @@ export async function checkAuditTrail(simulation: Simulation, model: ReadModel):
   ];
 }
 
-/** Lists the orders that a restore has lost and the recovery has cancelled. They have a trail and are counted, but no list shows them. */
+/**
+ * Lists the orders that a restore has lost and the recovery has cancelled. They have an audit trail and are counted,
+ * but the list of orders does not show them.
+ */
 function listLostOrders({ durable }: Simulation): Pick<OrderView, 'orderId' | 'status'>[] {
   return [...durable.of('orders').store.streams.values()].flatMap(([first]) =>
     first && decodeEventName(first) === 'OrderCancelled' ? [{ orderId: first.correlationid, status: 'cancelled' }] : [],

@@ -41,8 +41,8 @@ function* checkCreditRejections({ durable }: Simulation): Iterable<Breach> {
 }
 
 /**
- * Checks stock rejections. One is appended only if there is still too little, so the sum of the events up to it must
- * show that.
+ * Checks each `StockRejected`. It is appended only if stock is still short, so the fold of all earlier events must show
+ * the shortage.
  */
 function* checkStockRejections(simulation: Simulation): Iterable<Breach> {
   const products = new Map<string, Product>();

@@ -3,8 +3,8 @@ import type { HttpClient } from '@tradewind/chassis/http/client.ts';
 const STREAM_PATH = /^\/orders\/([^/]+)\/stream\?/;
 
 /**
- * Records the orders for which order-history got no answer from the service orders. Only a read of those may miss a
- * write, unless it names a version.
+ * Records the orders for which order-history got no answer from the orders service. Only a read of such an order may be
+ * stale, and only if it has no `minVersion`.
  */
 export function noteUncheckedReads(http: HttpClient, orderIds: Set<string>): HttpClient {
   return {

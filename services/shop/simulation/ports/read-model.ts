@@ -56,7 +56,10 @@ function faultyProjection(callPort: PortCaller, projection: Projection): Project
  */
 const EXPECTED_REBUILD_FAILURES = new Set(['nothing-retired', 'message-from-the-future']);
 
-/** Retired generations that an operator brought back. They lack the records that were redriven since, so may differ. */
+/**
+ * Retired generations that a user has made the candidate again. They lack the records that were redriven since they
+ * were retired, so they may differ from the live generation.
+ */
 const restoredCandidates = new WeakSet<object>();
 
 /**
@@ -69,7 +72,7 @@ function withRebuildChecks(
   inner: Generations,
 ): Generations {
   const broken = (invariant: string, detail: string): void => {
-    // A rebuild may fail while the log or its own database has gone back.
+    // A rebuild may fail between a restore of the log or of the read model's database and the recovery.
     if (restores.open === 0) breaches.push({ invariant, subject: 'order-history', detail });
   };
   const checked = (build: CandidateBuild): CandidateBuild => ({
@@ -121,8 +124,8 @@ function faultyGenerations(callPort: PortCaller, generations: Generations): Gene
 }
 
 /**
- * Wraps a candidate's build with faults. It has its own connection, which lasts as long as its process and closes
- * without waiting for an answer.
+ * Wraps a candidate's build with faults. `release` gets none: the build has its own connection, which lasts as long as
+ * its process and closes without waiting for an answer.
  */
 function faultyCandidateBuild(callPort: PortCaller, build: CandidateBuild): CandidateBuild {
   return {

@@ -8,14 +8,16 @@ import { ANY_SHOP, shops, type Shop, type ShopName } from './shops.ts';
 export interface Columns {
   /** The total number of columns in the file. */
   width: number;
-  /** The positions of each column. If there are several, the first that is not blank counts. */
+  /**
+   * The positions in the file of each import column. If a column has several, the first cell that is not blank counts.
+   */
   of: Record<Column, number[]>;
   /** The names that the file uses for each column. */
   names: Partial<Record<Column, string[]>>;
   shop: Shop;
 }
 
-/** Column names that the user gives instead of the shop's. A blank name means that the column is not read. */
+/** The user's own names for import columns, which override the shop format's. A blank name means: do not read it. */
 export type OwnColumns = Partial<Record<Column, string>>;
 
 /** The columns to look for in a header row. */
@@ -24,7 +26,7 @@ export interface ColumnChoice {
   own: OwnColumns;
   /** Columns that the table must have. */
   needed: readonly Column[];
-  /** The column names of the joined table, which `own` may also refer to. */
+  /** The column names of the second file (the table of orders), which `own` may also refer to. */
   joined?: string[];
 }
 

@@ -1,6 +1,8 @@
 import type { Column } from './fields.ts';
 
-/** The column names in files of no known shop, in English and in the other languages that spreadsheets often use. */
+/**
+ * The column names to look for if the file's shop software is not recognised, in English and other common languages.
+ */
 export const COMMON_NAMES = {
   placedAt: [
     ...['placedAt', 'Order date', 'Order time', 'Created at', 'Date'],

@@ -1,6 +1,6 @@
 import type { Problem } from '../problem.ts';
 
-/** The ways to write the discount of a line: an amount, a fraction of 1, or hundredths. */
+/** The columns that can hold a line's discount: as an amount, as a fraction (0.15), or as a percentage (15). */
 export const DISCOUNTS = ['discount', 'discountRate', 'discountPercent'] as const;
 
 /** The columns that an import can read. */
@@ -39,6 +39,8 @@ export interface RawRow {
   fields: Fields;
   /** All cells of the row, read or not, in the order of the header. */
   cells: string[];
-  /** An error of the row as a whole. Only its order id is then used, and that is blank if it cannot be determined. */
+  /**
+   * An error of the row as a whole. Only the row's order id is then used, which is blank if it cannot be determined.
+   */
   error?: Problem;
 }

@@ -12,9 +12,9 @@ const WITHOUT: Partial<Record<Column, string>> = {
 };
 
 /**
- * Says which columns a heading lacks, and spells out the flags that are likely to help.
- * @param unread the names of the heading that stand for no column yet
- * @param wanted columns that the file can do without, and that are proposed if a name looks like one
+ * Says which columns a header row lacks, and suggests the flags that are likely to help.
+ * @param unread the header's names that are not mapped to any column yet
+ * @param wanted optional columns, for which a flag is suggested if an unread name looks like one
  */
 export function describeMissing(missing: Column[], unread: string[], wanted: Column[]): string {
   const guesses = new Map([...missing, ...wanted].map((column) => [column, guessFlag(column, unread)]));

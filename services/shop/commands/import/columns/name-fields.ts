@@ -3,7 +3,10 @@ import type { Columns } from './columns.ts';
 import { COLUMNS, NO_FIELDS, type Fields, type RawRow } from './fields.ts';
 import { problem, type Problem } from '../problem.ts';
 
-/** Whether a row below the names of the columns explains them, such as their units: no number stands where there should be some. */
+/**
+ * Whether a row below the header only explains the columns, such as their units: it has text but no digits where
+ * quantity, prices and date belong.
+ */
 export function isExplanation({ quantity, unitPrice, lineTotal, placedAt }: Fields): boolean {
   const numbers = [quantity, unitPrice, lineTotal].filter((text) => text !== '');
   return numbers.length > 1 && ![placedAt, ...numbers].some((text) => /\d/.test(text));
@@ -37,8 +40,8 @@ function readColumns(fields: string[], { of, shop }: Columns): Fields {
 }
 
 /**
- * Whether a row's variant must be part of its product id. Shops give each variant its own SKU, if any, and have a
- * placeholder for a product's only variant.
+ * Whether a row's variant must be added to its product id: only if the id is just the product's name, since a SKU
+ * already identifies the variant. `Regular` is the placeholder for a product's only variant.
  */
 function needsVariant({ productId, productName, variant }: Fields): boolean {
   return productId === productName && variant !== 'Regular';
@@ -71,8 +74,8 @@ function describeWidth(fields: string[], width: number): Problem | undefined {
 }
 
 /**
- * Whether the order id of a row with the wrong number of fields can be trusted. It can if no free text comes before it,
- * whose separators could shift it.
+ * Whether the order id of a row with the wrong number of fields can be trusted. It can if no free-text column comes
+ * before the id, since a stray separator in such a column would shift the id.
  */
 function hasCertainOrderId(fields: Fields, { of }: Columns): boolean {
   const place = Math.min(...of.orderId);

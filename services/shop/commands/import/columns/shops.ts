@@ -3,7 +3,7 @@ import type { Column, Fields } from './fields.ts';
 
 /** The format in which one shop software exports its orders. */
 export interface Shop {
-  /** The shop's names for each column. If there are several, the first that is not blank counts. */
+  /** The shop's names for each import column. If a column has several, the first cell that is not blank counts. */
   columns: Partial<Record<Column, string[]>>;
   /** Sets of column names that identify this shop's exports. All names of one set must be present. */
   signs?: string[][];

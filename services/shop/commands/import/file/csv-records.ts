@@ -26,7 +26,7 @@ const LONGEST_LINE = 2 ** 20;
 const MARK = Buffer.from('\ufeff');
 const [LF, CR] = [0x0a, 0x0d];
 
-/** Reads records as text comes in. A quote that is left open spoils its own line only. */
+/** Streams the records of a CSV text. An unclosed quote makes only its own line invalid. */
 export async function* readRecords(text: AsyncIterable<Buffer>, dialect: Dialect): AsyncGenerator<CsvRecord> {
   const reader = new RecordReader(dialect);
   for await (const chunk of text) yield* reader.read(chunk);

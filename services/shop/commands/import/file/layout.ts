@@ -30,7 +30,7 @@ export function findLayout(head: Buffer, score: (names: string[]) => number): La
   return best && { separator: best.separator, line: best.line, names: best.names };
 }
 
-/** Compares two candidates for the header. If no line names a column, the one with the most fields wins. */
+/** Whether `one` is the better candidate for the header line: by its score, and on a tie by its non-empty fields. */
 function isBetter(one: Layout & { score: number }, other: Layout & { score: number }): boolean {
   const filled = ({ names }: Layout) => names.filter((name) => name !== '').length;
   return one.score === other.score ? filled(one) > filled(other) : one.score > other.score;

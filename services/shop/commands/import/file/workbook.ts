@@ -94,8 +94,9 @@ function chooseSheet(sheets: Sheet<string>[], { sheet: wanted, sheetFlag }: Shee
 }
 
 /**
- * Writes a number without the noise of binary fractions, and so that its point cannot be taken for a mark of thousands.
- * A whole number that has lost digits gets an exponent, by which it is refused as an id.
+ * Formats a number cell without floating-point noise, and so that its decimal point cannot be mistaken for a thousands
+ * separator (1.234 becomes 1.2340). An integer that has lost digits is written with an exponent, so that it is refused
+ * as an id.
  */
 function formatNumberCell(stored: string): string {
   if (/^\d+$/.test(stored) && !/^0+$/.test(stored.slice(DIGITS))) return stored;

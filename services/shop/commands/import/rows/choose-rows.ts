@@ -18,8 +18,8 @@ export interface RowChoice {
 export type RowFilter = (row: RawRow, orderId: string) => boolean;
 
 /**
- * Creates the filter for `--only` and `--except`. A blank cell counts as the cell of the order's first row, since many
- * shops write it only there.
+ * Creates the filter for `--only` and `--except`. A blank cell takes its value from the order's first row, since many
+ * shops write an order's fields only there.
  * @param ofLines the positions of the columns that describe one order line, where a blank stays blank
  * @throws UserError if the header lacks a column
  */

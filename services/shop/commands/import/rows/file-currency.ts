@@ -1,5 +1,6 @@
 /**
- * Finds out whether all amounts of a file that name a currency name the same one. The other amounts are then in it too.
+ * Finds out whether all amounts with an explicit currency in a file have the same one. If so, the amounts without a
+ * currency are assumed to be in that currency too.
  */
 export class FileCurrency {
   /**

@@ -9,7 +9,7 @@ export interface OrderRow extends RawRow {
   order: string;
   /** A number that adjacent rows of one order share. */
   group: number;
-  /** The line of a directly preceding row without a readable order id, which may belong to this order. */
+  /** The line number of the row just above, if that row has no readable order id and so may belong to this order. */
   stray?: number | undefined;
   /** The user's choice of rows leaves this row out. Its fields are blank, and it is only counted. */
   isLeftOut?: true;
@@ -45,7 +45,8 @@ export async function* identifyRows(
 
 /**
  * Reads order ids from their column. A row without order id, customer and date continues the order above.
- * @param tellsOrders whether the table has columns of whole orders: without them a blank id is only a blank
+ * @param tellsOrders whether the table has order-level columns, such as customer or date. Without them, a row with a
+ * blank id never continues the order above.
  */
 export function idsFromColumn(tellsOrders: boolean): OrderIdOf {
   let above = '';
@@ -56,7 +57,10 @@ export function idsFromColumn(tellsOrders: boolean): OrderIdOf {
   };
 }
 
-/** Derives an id from a row's cells, so that it survives when other rows are added or deleted. Equal rows are numbered. */
+/**
+ * Derives an order id from a hash of the row's cells, so that the id stays the same when other rows are added or
+ * deleted. Identical rows are numbered.
+ */
 export function idsFromContent(): OrderIdOf {
   const seen = new Map<string, number>();
   return ({ cells }) => {

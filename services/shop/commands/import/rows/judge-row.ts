@@ -46,7 +46,7 @@ export function judgeRow(fields: Fields, choices: Choices, { decimal }: Forms, q
 
 /**
  * Judges a row by its status.
- * @returns undefined if the order went through.
+ * @returns undefined if the status means a normal sale.
  */
 function judgeStatus({ status, cancelledAt }: Fields, { cancelled, status: own }: Choices): Verdict | undefined {
   const cure = '--cancelled replay places it, --cancelled skip leaves it out';

@@ -23,7 +23,7 @@ export interface PriceOptions {
   forms: { decimal?: DecimalMark | undefined };
   /** The currency of amounts whose row names none. */
   currency: string;
-  /** Whether that default currency is only a guess. */
+  /** Whether the default `currency` is only a guess. */
   isCurrencyAssumed: boolean;
   /** Whether a sign such as `$` beside an amount takes precedence over `currency`. */
   signsCount: boolean;

@@ -103,7 +103,7 @@ function decide<Way extends string>(
   throw new UserError(`line ${decided.line}: ${quote(decided.text)} can be ${canBe}`);
 }
 
-/** Detects how dates are written, and whether the times are out of order under each reading. */
+/** Detects whether dates have the day or the month first, and whether the rows are out of time order in each case. */
 class TimeSurvey {
   readonly forms = new ColumnReading(DATE_ORDERS);
   readonly #last = { dmy: -Infinity, mdy: -Infinity };

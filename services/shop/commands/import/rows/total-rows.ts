@@ -14,8 +14,8 @@ const NAMED = new RegExp(String.raw`^${WORDS}\s*:?$`, 'iu');
 const BEGINS_SO = new RegExp(String.raw`^${WORDS}(?!\p{L})`, 'iu');
 
 /**
- * Tells rows of totals from rows that lack a product. A total without a plain name is recognised by having the summed
- * quantity of the rows above it.
+ * Tells rows of totals from order rows that lack a product. A row without a clear label such as `Total` counts as a
+ * total if its quantity is the sum of the rows above it.
  */
 export class TotalRows {
   #pieces = 0;

@@ -9,8 +9,8 @@ import { readStatus, saysYes } from '../values/statuses.ts';
 import type { OrderRow } from './identify-rows.ts';
 
 /**
- * A remark to the user about a column. An order cannot be taken back, so a remark that is a question stops the import
- * before it begins.
+ * A remark to the user about a column. An imported order cannot be undone, so a remark that is a question stops the
+ * import before it begins.
  */
 export interface Remark {
   column: string;
@@ -64,8 +64,8 @@ export class UnreadColumn {
   }
 
   /**
-   * Compares an unread total with the row's price. A greater total may be the order's, or include taxes; a smaller one
-   * means that the price is not what was paid.
+   * Compares a total in an unread column with the row's price times quantity. A greater total may be the whole order's,
+   * or include taxes; a smaller one means that the price is not what was paid.
    */
   #compareTotal(cell: string, { fields, line }: OrderRow): void {
     if (this.#sign?.isLess || this.#file.from !== ANY_SHOP || fields.lineTotal !== '') return;
@@ -80,7 +80,7 @@ export class UnreadColumn {
 
   /**
    * Returns the remark about this column.
-   * @returns undefined if it changes nothing, or the user has said that none of its kind is to be read.
+   * @returns undefined if the column would not change the import, or the user has said not to read such a column.
    */
   remark(facts: FileFacts): Remark | undefined {
     const role = this.#role ?? roleOfValues([...this.#values.keys()]);

@@ -1,4 +1,4 @@
-/** The value of a text under each of two ways to read it; undefined where it is invalid. */
+/** The value of a text under each of two formats, such as decimal point and decimal comma; undefined where invalid. */
 export type Readings<Way extends string, Value> = { [way in Way]?: Value | undefined };
 
 /** An ambiguous text, which has a different value under each way of reading it. */
@@ -7,7 +7,7 @@ export interface Doubt {
   text: string;
 }
 
-/** Finds out how a column's texts are to be read, from those that can be read in only one way. */
+/** Detects which of two formats a column uses, such as day first or month first, from the cells that fit only one. */
 export class ColumnReading<Way extends string> {
   readonly #ways: readonly [Way, Way];
   readonly #seen = new Set<Way>();
@@ -26,8 +26,8 @@ export class ColumnReading<Way extends string> {
   }
 
   /**
-   * Returns the way to read the whole column; undefined if each text is unambiguous by itself; or else the first
-   * ambiguous text.
+   * Returns the column's format if its cells point to exactly one. Otherwise it returns the first ambiguous cell, or
+   * undefined if no cell is ambiguous.
    */
   decide(): Way | undefined | Doubt {
     const [way] = this.#seen;

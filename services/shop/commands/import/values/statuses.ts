@@ -19,8 +19,8 @@ const WENT_THROUGH = new Set(
 const CAME_TO_NOTHING =
   /cancel|refund|void|return|fail|declin|reject|expire|abandon|unavailable|draft|trash|annul|\banul|rembours|stornier|erstattet|devuel|devolv|reembols|rimbors|geannuleerd|batal|キャンセル|取消|返金/i;
 /**
- * Matches a status's second part that undoes the sale. One such as `Return window open` or `Partially refunded` does
- * not.
+ * Matches the text after the dash in an order status such as `Shipped - Returned to Seller`, if it undoes the sale.
+ * `Shipped - Return window open` and `Shipped - Partially refunded` do not match.
  */
 const UNDONE_LATER = / [-–] *(?:cancel+ed|refunded|returned|returning|rejected)\b/i;
 const DENIED = /^(?:not|no|non) (?:cancel+ed|cancel+ation|refund(?:ed)?|return(?:ed)?)$/;
