@@ -48,3 +48,15 @@ test('any id survives its address, and a bare percent sign is text', () => {
   expect([segments, [...query]]).toEqual([['sagas', 'a/b?#% é'], [['cursor', '?&=']]]);
   expect(parseAddress('#/traces/100%').segments).toEqual(['traces', '100%']);
 });
+
+test.each([
+  ['/sagas', true],
+  ['/views/spa.visits/rebuild', true],
+  ['/parked/spa.visits/records', true],
+  ['/log/spa/ends', true],
+  ['/personal-data/spa/{person}', true],
+  ['/bookings', false],
+  ['/logbook/{id}', false],
+])('the console lists %s among the routes for operators: %s', (path, expected) => {
+  expect(isForOperators(path)).toBe(expected);
+});
