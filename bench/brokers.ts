@@ -5,7 +5,7 @@ import { versionOf } from '../test/brokers/images.ts';
 import type { Benchmark } from './benchmark.ts';
 import { clients, measureKafka } from './brokers/kafka.ts';
 import { measureOutbox } from './brokers/outbox.ts';
-import { measureRabbit } from './brokers/rabbit.ts';
+import { measureRabbit, readRabbitVersion } from './brokers/rabbit.ts';
 import type { BenchmarkRow } from './result.ts';
 
 /**
@@ -33,6 +33,7 @@ export const brokers: Benchmark = async (options) => {
         )),
       );
     rows.push(...(await measureKafka(kafka.brokers, options, runs)), ...(await measureRabbit(rabbit, options, runs)));
+    const method = describeMethod(await readRabbitVersion(rabbit.url));
     return { title: 'Kafka and RabbitMQ', method, runs, rows, limits };
   } finally {
     await Promise.allSettled([postgres.stop(), kafka.remove(), rabbit.remove()]);
@@ -40,8 +41,8 @@ export const brokers: Benchmark = async (options) => {
   }
 };
 
-const method =
-  `Kafka ${versionOf('kafka')} and RabbitMQ ${versionOf('rabbitmq')}, one broker each in a container on the same machine, and one PostgreSQL with \`fsync\` on; events of about ` +
+const describeMethod = (rabbitVersion: string) =>
+  `Kafka ${versionOf('kafka')} and RabbitMQ ${rabbitVersion}, one broker each in a container on the same machine, and one PostgreSQL with \`fsync\` on; events of about ` +
   '0.9 KB. Outbox: appends of five events each at a steady rate, from the commit until Kafka has acknowledged the event (`acks=all`), by our ' +
   'relay; then a backlog that was committed while no relay ran. Publishing: pages of 500, each confirmed before the next; ours beside the ' +
   'same client used directly, idempotent, `acks=all`, one request in flight. Reading: a new group reads all of a topic of four partitions, ' +

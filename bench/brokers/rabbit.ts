@@ -102,6 +102,13 @@ async function openOurs(url: string, management: string): Promise<QueueClient> {
   };
 }
 
+/** Asks the server for its version, since an image's tag need not tell it. */
+export async function readRabbitVersion(url: string): Promise<string> {
+  const model = await amqp.connect(url);
+  await model.close();
+  return model.connection.serverProperties.version;
+}
+
 /**
  * Opens plain amqplib with our guarantees: a quorum queue with a dead-letter exchange, and persistent, mandatory,
  * confirmed messages, acknowledged one by one.
