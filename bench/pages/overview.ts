@@ -1,5 +1,6 @@
 import { verdict, type BenchmarkResult, type BenchmarkRow, type Headline } from '../result.ts';
 import { figure, goalOf, ourFigure, ratioOf, tableRow, verdictOf } from './figures.ts';
+import { anchorOf } from './section.ts';
 import { byTopic, topicOf } from './topics.ts';
 
 /** Generates docs/benchmarks.md. */
@@ -93,10 +94,3 @@ function withoutPeer(row: BenchmarkRow): BenchmarkRow {
 const unitOf = ({ unit }: BenchmarkRow) => (unit === '1/s' ? ' a second' : ` ${unit}`);
 
 const addressOf = (result: BenchmarkResult) => `${topicOf(result.name).file}.md#${anchorOf(result)}`;
-
-/** Returns the anchor that GitHub makes of the title. */
-const anchorOf = ({ title }: BenchmarkResult) =>
-  title
-    .toLowerCase()
-    .replace(/[^\p{L}\p{N}\s_-]/gu, '')
-    .replaceAll(' ', '-');

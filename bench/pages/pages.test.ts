@@ -68,7 +68,9 @@ test('the page on topologies has only the claims with a result, and calls a win 
   const rows = [beside('always', [5, 9]), beside('only turn by turn', [9, 19]), beside('never', [30, 40])];
   const page = topologiesPage([result({}), result({ name: 'topologies/cost', title: 'Costs', rows })]);
   expect(page).not.toContain('## One error ends a monolith');
-  expect(page).toEqual(expect.arrayContaining(['## Services cost more', '- *Costs*: always.']));
+  expect(page).toEqual(
+    expect.arrayContaining(['## Services cost more', '| [Costs](#costs) | 1 of 3 | always | 2.14 |']),
+  );
 });
 
 test('capacity is calculated from the costs of an order, and its first limit is the lowest', () => {

@@ -52,3 +52,10 @@ function line(row: BenchmarkRow, previous: BenchmarkRow | undefined, ratiosOnly:
 function wordTable([titles = [], ...others]: string[][]): string[] {
   return [tableRow(titles), `|${'---|'.repeat(titles.length)}`, ...others.map(tableRow)];
 }
+
+/** Returns the anchor that GitHub makes of the title. */
+export const anchorOf = ({ title }: BenchmarkResult) =>
+  title
+    .toLowerCase()
+    .replace(/[^\p{L}\p{N}\s_-]/gu, '')
+    .replaceAll(' ', '-');

@@ -1,6 +1,6 @@
-import type { BenchmarkResult, BenchmarkRow } from '../result.ts';
-import { tableRow } from './figures.ts';
-import { provenance, tables } from './section.ts';
+import type { BenchmarkResult } from '../result.ts';
+import { figure, tableRow } from './figures.ts';
+import { anchorOf, provenance, tables } from './section.ts';
 
 /** The claims in the order of the page, each with its experiments in bench/topologies. */
 const CLAIMS: [claim: string, experiments: string[]][] = [
@@ -23,7 +23,7 @@ six services and the gateway, with PostgreSQL, Kafka and RabbitMQ. Each experime
 the least turn to the greatest. A ratio's brackets pair the worst turn of one side with the best of the other.
 A ratio above 1 favours the services ([how to read the tables](benchmarks.md#how-to-read-the-tables)).`;
 
-const BY_DESIGN = `These follow from its design:
+const BY_DESIGN = `Other advantages follow from its design:
 
 - It needs no Kafka and no RabbitMQ, nor their certificates, users and upgrades.
 - It has one log file and one process to debug, and one version runs at a time.
@@ -94,12 +94,18 @@ function experiment(result: BenchmarkResult): string[] {
   ];
 }
 
-/** Lists the figures in which the monolith is better over the whole interval of the ratio. */
+/** Sums up, for each experiment, the figures in which the monolith is better over the whole interval of the ratio. */
 function wins(results: BenchmarkResult[]): string[] {
-  const isWin = ({ peer, ratio }: BenchmarkRow) => peer?.name === 'monolith' && (ratio?.max ?? Infinity) < 1;
-  const lines = results.flatMap(({ title, rows }) => {
-    const won = rows.filter(isWin).map(({ what }) => what);
-    return won.length ? [`- *${title}*: ${won.join('; ')}.`] : [];
+  const lines = results.flatMap((result) => {
+    const compared = result.rows.flatMap(({ what, peer, ratio }) =>
+      peer?.name === 'monolith' && ratio ? { what, ratio } : [],
+    );
+    const won = compared.filter(({ ratio }) => ratio.max < 1).sort((a, b) => a.ratio.median - b.ratio.median);
+    const [most] = won;
+    if (!most) return [];
+    const link = `[${result.title}](#${anchorOf(result)})`;
+    return tableRow([link, `${won.length} of ${compared.length}`, most.what, figure(1 / most.ratio.median)]);
   });
-  return lines.length ? ['In these figures the monolith was better in every turn:', '', ...lines, ''] : [];
+  const head = '| experiment | figures in which it was better in every turn | its largest lead | by a factor of |';
+  return lines.length ? [head, '|---|--:|---|--:|', ...lines, ''] : [];
 }
