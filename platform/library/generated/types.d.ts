@@ -35,8 +35,8 @@ declare module 'tradewind' {
 
 declare module 'tradewind/chassis/bloom-filter.ts' {
   /**
-   * A set of texts in 16 MiB, whatever their number. It never denies a member. It takes another text for a member once in
-   * ten million times with a million members, and once in 7,000 with five million.
+   * A Bloom filter: a set of strings in 16 MiB, whatever their number. It has no false negatives. The false-positive rate
+   * is one in ten million with a million members, and one in 7,000 with five million.
    */
   export class BloomFilter {
     #private;
@@ -100,7 +100,7 @@ declare module 'tradewind/chassis/http/caller.ts' {
    * anonymous caller.
    */
   export function encodeCaller(caller: Caller): string | undefined;
-  /** Returns the principal that the events of this caller's requests name. */
+  /** Converts a request's caller into the principal that is recorded on the events that the request causes. */
   export function toPrincipal(caller: Caller): Principal;
   /** Formats a caller as the audit trail names them, such as `operator:olga`. */
   export function formatCaller(caller: Caller): string;
@@ -141,9 +141,7 @@ declare module 'tradewind/chassis/http/client.ts' {
     deadline: number;
     /** Whether the request is idempotent, and so may be sent again. By default only reads are. */
     repeatable?: boolean;
-    /**
-     * The address of the client on whose behalf the request is sent, for balancers that keep each client at one replica.
-     */
+    /** The IP address of the end client for whom the request is sent, so that a balancer can keep it at one replica. */
     client?: string;
     /** Aborts as soon as nobody waits for the answer: the adapter then closes the connection, and rejects. It may be a LightSignal. */
     signal?: AbortSignal;
@@ -247,7 +245,10 @@ declare module 'tradewind/chassis/http/idempotency.ts' {
 
 declare module 'tradewind/chassis/http/preconditions.ts' {
   import type { RawRequest, RawResponse } from 'tradewind/chassis/http/raw.ts';
-  /** Throws Problem `precondition-failed` if the request does not allow a write that is decided on this version. */
+  /**
+   * Checks the request's `If-Match` and `If-None-Match` against a resource's current version.
+   * @throws Problem `precondition-failed`
+   */
   export type VersionCheck = (version: number) => void;
   /**
    * Adds an entity tag to the response and evaluates the conditions of a GET (RFC 9110, section 13). The tag is a digest
@@ -257,8 +258,8 @@ declare module 'tradewind/chassis/http/preconditions.ts' {
    */
   export function applyPreconditions({ method, headers }: RawRequest, response: RawResponse): RawResponse;
   /**
-   * Reads the preconditions of a write. Version 0 meets them all: a missing resource is the route's own error, usually a
-   * 404.
+   * Reads the preconditions of a write. They are not applied to a missing resource (version 0), for which the route
+   * returns its own error, usually a 404.
    * @throws Problem `precondition-failed` if `If-Match` has entity tags, and the route cannot check them
    */
   export function readVersionCheck({ method, conditional }: {
@@ -348,7 +349,7 @@ declare module 'tradewind/chassis/http/route.ts' {
     role: 'customer';
     customerId: string;
   }
-  /** `actor` is the person who acts under a name that several share, such as that of the command line. */
+  /** `actor` names the person when several people share one operator account, such as that of the command line. */
    | {
     role: 'operator';
     name: string;
@@ -373,8 +374,8 @@ declare module 'tradewind/chassis/http/route.ts' {
     /** Set on routes with `idempotent: true`: key, scope and fingerprint of the request. */
     idempotency?: IdempotencyKey;
     /**
-     * Set if the request has `If-Match` or `If-None-Match`. A route with `conditional: true` calls it with the version
-     * that it decides on, and appends at that version only.
+     * Set if the request has `If-Match` or `If-None-Match`. A route with `conditional: true` calls it with the version of
+     * the state that it has loaded, and must then append with that expected version.
      */
     checkVersion?: VersionCheck;
     /** The unparsed request. It is set on routes with `raw: true`. */
@@ -525,7 +526,7 @@ declare module 'tradewind/chassis/jose/issuer.ts' {
     /** The folder that holds the key pair. Only its owner can read it. */
     folder: string;
   }
-  /** Whom a token is for. `actor` is the person who acts under an operator's name that several share. */
+  /** Whom a token is for. `actor` names the person when several people share one operator account. */
   export type TokenSubject = {
     customer: string;
   } | {
@@ -631,7 +632,7 @@ declare module 'tradewind/chassis/postgres/client.ts' {
     readonly connectionParameters: {
       options: string | undefined;
     };
-    /** @param locate gives the URL of the primary, in place of a search of the client's own. */
+    /** @param locate returns the URL of the primary. Without it, the client searches the URL's hosts itself. */
     constructor({ url, queryTimeoutMs, connectTimeoutMs, types }: PostgresClientOptions, locate?: () => Promise<string>);
     connect(): Promise<pg.Client>;
     connect(callback: ConnectCallback): void;
@@ -679,7 +680,10 @@ declare module 'tradewind/chassis/postgres/errors.ts' {
   export function sqlstate(error: unknown): string | undefined;
   /** Whether the server refused the statement itself, so that no retry helps. */
   export function isPermanent(error: unknown): boolean;
-  /** Whether the server does not offer a function to this user, rather than failed for the moment. */
+  /**
+   * Whether a failed call means that the server does not offer a SQL function to this user: any SQLSTATE that is not
+   * transient.
+   */
   export function isNotOffered(error: unknown): boolean;
   /**
    * Makes the function that wraps transient errors of the driver or the server in a port's own error.
@@ -753,7 +757,7 @@ declare module 'tradewind/chassis/postgres/primary.ts' {
   import type { Connection } from 'tradewind/chassis/postgres/connection.ts';
   /** A server that is no standby. */
   export interface Primary {
-    /** Tells this server process from any other. */
+    /** When the server was started. It identifies the server process. */
     startedAt: string;
     /** PostgreSQL's timeline, which each promotion raises; 0 if the server does not report it. */
     timeline: number;
@@ -789,7 +793,10 @@ declare module 'tradewind/chassis/random.ts' {
     next(): number;
     /** Returns a new UUID. Later ids sort after earlier ones, if the adapter supports it. */
     id(): string;
-    /** Returns bytes for a key or a nonce, which in a real topology nobody can predict. Only sealing needs it. */
+    /**
+     * Returns random bytes for a key or a nonce, unpredictable outside the simulation. Only encryption of personal data
+     * needs this method.
+     */
     bytes?(count: number): Uint8Array;
   }
 }
@@ -1016,8 +1023,8 @@ declare module 'tradewind/declaration/access.ts' {
   /** Returns the exchanges that a service uses, and the queues of its commands. */
   export function taskTopologyOf({ needs }: DeclaredService): Topology;
   /**
-   * Returns the durable queues of a service: one for each command on the exchange of commands, and those that its parts
-   * name.
+   * Returns the durable queues of a service: one for each command that it gets through the shared command exchange, and
+   * those that its parts declare in `queues`.
    */
   export function queuesOf({ handles, queues }: ServiceNeeds): ServiceNeeds['queues'];
 }
@@ -1143,7 +1150,10 @@ declare module 'tradewind/declaration/commands/guard.ts' {
     /** Whether to load the state from the store instead of using the cached one. */
     fresh: boolean;
   }
-  /** A decision that is not committed yet. A write without events checks the version that it was made on. */
+  /**
+   * The result of a command, not committed yet. A write without events only checks that the stream is still at the
+   * version on which the command was decided.
+   */
   export interface Execution {
     write?: StreamWrite;
     refusal?: Refusal;
@@ -1152,7 +1162,7 @@ declare module 'tradewind/declaration/commands/guard.ts' {
   /**
    * Deduplicates commands before they reach aggregates and workers. It answers a repeated command without a second
    * effect, refuses a command whose compensation arrived first, and passes a compensation on only if there is something
-   * to undo. Receipts are committed together with the events.
+   * to undo. For that it commits a receipt, the record of a command's outcome, with the command's events.
    */
   export class Guard {
     #private;
@@ -1162,12 +1172,12 @@ declare module 'tradewind/declaration/commands/guard.ts' {
      * @returns a function that starts their consumers
      */
     register(commands: readonly CommandType[], executor: Executor): () => Promise<Consumer[]>;
-    /** Returns the change of a receipt that was committed with a recovered event. */
+    /** For an event that a recovery copies back from the log, returns the update of its command's receipt. */
     impliedBy(event: Envelope, { commandId, undoes }: EventCause): Implied;
     /**
-     * Notes that a worker may have run a command whose receipt is lost, so that a compensation is passed on to it. If the
-     * command's data is known, it is run again first.
-     * @returns whether the command is that of a worker, and had no receipt.
+     * Notes that a worker may have run a command whose receipt a restore has lost, so that the worker also gets the
+     * command's compensation. If the command's data is known, the command is run again before the compensation.
+     * @returns whether a worker handles the command, and the command had no receipt.
      */
     doubt({ id, type, message }: DoubtfulCommand): Promise<boolean>;
   }
@@ -1319,7 +1329,7 @@ declare module 'tradewind/declaration/manifest.ts' {
 }
 
 declare module 'tradewind/declaration/objective.ts' {
-  /** A service level objective over 30 days. The chart gets recording rules, alerts and values for it. */
+  /** A service level objective over 30 days. The Helm chart gets Prometheus recording rules, alerts and values for it. */
   export interface Objective {
     /** The value of the label `objective`, in lower-case words with hyphens. */
     name: string;
@@ -1479,8 +1489,8 @@ declare module 'tradewind/declaration/part.ts' {
     /** Commands that the part consumes. The runtime declares their queues, unless they have an exchange of their own. */
     handles?: readonly CommandType[];
     /**
-     * Durable queues for commands that have an exchange of their own, each bound to it by its patterns. The runtime declares
-     * and measures them. A name starts with that of the service and a dot.
+     * Durable queues for commands that have an exchange of their own. Each queue is bound to its command's exchange by
+     * `patterns`, and its name starts with `SERVICE.`. The runtime declares the queues, and reports metrics for them.
      */
     queues?: readonly {
       name: string;
@@ -1506,7 +1516,7 @@ declare module 'tradewind/declaration/part.ts' {
     }[];
     /** Set if the part uses no personal field of the events that it reads, so that its service needs no keys for them. */
     leavesSealed?: boolean;
-    /** The input of a saga, which the events of the part's streams embed. Its personal fields are sealed there. */
+    /** The type of a saga's input. Events in the part's streams embed the input, with its personal fields encrypted. */
     input?: EventType;
     /** The personal fields of the rows that the part keeps. */
     personalRows?: readonly PersonalField[];
@@ -1554,14 +1564,14 @@ declare module 'tradewind/declaration/part.ts' {
     unreadyReasons?(): Promise<string[]>;
     /** Further messages that the relay derives from a stored event, and publishes with it. */
     derivedEvents?: PartsOf;
-    /** For a consumer that stores its positions in the log with its rows: how `tradewind recover` has it start again. */
+    /** For a consumer that stores its log offsets with its own data: lets `tradewind recover` read and reset them. */
     positions?: StoredPositions;
     /** What the part does when databases are brought up to date from the log. */
     recovery?: PartRecovery;
     /** Wraps the appends of all parts of the service, so that this part can commit something with them. */
     aroundAppend?(append: EventStore['append']): EventStore['append'];
   }
-  /** The positions that a consumer keeps in its own database, in the place of those of its group. */
+  /** The log offsets that a consumer stores in its own database, instead of relying on its consumer group's offsets. */
   export interface StoredPositions {
     group: string;
     /** Returns the next offset to read in each partition that has one. */
@@ -1571,8 +1581,8 @@ declare module 'tradewind/declaration/part.ts' {
       next: number;
     }[]>;
     /**
-     * Forgets the positions and all that was folded up to them, so that the next start reads the log from its beginning.
-     * No process of the service runs meanwhile.
+     * Deletes the offsets and all data that was built from the log up to them, so that the next start reads the log from
+     * its beginning. No process of the service runs meanwhile.
      */
     forget(): Promise<void>;
   }
@@ -1591,7 +1601,7 @@ declare module 'tradewind/declaration/part.ts' {
     readonly lot: ParkingLot;
     /** The client for calling other services. It is undefined only if all `calls` are optional and have no address. */
     readonly http: HttpClient | undefined;
-    /** Seals and opens personal data by hand; undefined if the service has no personal field. */
+    /** Encrypts and decrypts personal data explicitly; undefined if the service has no personal field. */
     readonly personal?: Personal | undefined;
     /** All parts of the service, for a part that serves others. */
     readonly parts: readonly Part[];
@@ -1836,20 +1846,24 @@ declare module 'tradewind/declaration/recovery.ts' {
   /** The hooks by which a part takes part in a recovery from the log. The part is created for it, but not started. */
   export interface PartRecovery {
     /**
-     * Says what the commit of one of the service's events wrote besides events. It is asked about every event that is taken
-     * back, also those of other parts, and perhaps more than once, so it must do no I/O.
+     * Returns what an event's original commit wrote besides events, such as inbox rows and timers. It is called for every
+     * event that the recovery copies from the log into the store, also those of other parts, and perhaps more than once,
+     * so it must do no I/O.
      */
     implied?(event: Envelope, cause: EventCause): Implied;
     /**
-     * Learns of a saga's command that has no answer: the service may have handled it, and lost the commit.
-     * @returns whether the command may have had an effect outside that the part did not know of.
+     * Called with a saga's command that has no answer: the service may have handled it in a commit that was lost.
+     * @returns whether the command may have had an external effect that the part did not know of.
      */
     doubt?(command: DoubtfulCommand): Promise<boolean>;
-    /** Compares data that the log lacks with the events, once all stores are up to date. It runs in every recovery. */
+    /**
+     * Compares the part's data that is not in the log, such as its own tables, with the events. It runs in every
+     * recovery, once all stores are up to date.
+     */
     review?(review: Review): Promise<void>;
   }
   export interface EventCause {
-    /** The id of the message that caused the event; absent if its idempotency key shows that a request did. */
+    /** The id of the message that caused the event; absent if the event has the idempotency key of an HTTP request. */
     commandId?: string;
     /** For a compensation, the command that it undoes: its id, and its wire type without the version. */
     undoes?: {
@@ -1857,14 +1871,14 @@ declare module 'tradewind/declaration/recovery.ts' {
       type: string;
     };
   }
-  /** What commits together with a recovered event. Tasks are sent again, so their receivers must recognise them. */
+  /** The writes that commit with a recovered event. Tasks are sent again, so their receivers must deduplicate them. */
   export interface Implied extends Partial<Pick<RecoveredBatch, 'inbox' | 'timers' | 'tasks'>> {
     levels?: ImpliedLevel[];
   }
   /** One change of a level: the amounts to add or take, and its new data. It raises the level's revision by one. */
   export interface ImpliedLevel extends Partial<LevelAmounts> {
     name: string;
-    /** Returns the level's data from what it was; that is undefined for a level which this change creates. */
+    /** Computes the level's new data from its previous data, which is undefined if this change creates the level. */
     data?(before: unknown): unknown;
   }
   export interface DoubtfulCommand {
@@ -1877,14 +1891,14 @@ declare module 'tradewind/declaration/recovery.ts' {
   export interface Review {
     /** Whether the part must only report, and write nothing. */
     readonly dryRun: boolean;
-    /** Services may still be at work on events after this time, in epoch milliseconds. */
+    /** A time in epoch milliseconds. Running services may still be handling events with a later timestamp. */
     readonly settledBefore: number;
     /** Yields the stored events of a service, oldest first, in pages. It throws once the recovery is interrupted. */
     events(service: string): AsyncIterable<Envelope[]>;
     /** Whether `use` gives the real adapter of one of the service's ports. Otherwise it gives a simulated one. */
     isOpen(port: object): boolean;
     /**
-     * Reports what the part has made again, or would.
+     * Reports how many lost items the part has recreated, or would recreate in a dry run.
      * @param what a plural noun, such as `notifications`.
      */
     rebuilt(what: string, count: number): void;
@@ -1906,8 +1920,8 @@ declare module 'tradewind/declaration/routes/keep-refusal.ts' {
     codes: readonly string[];
   }
   /**
-   * Stores a refusal as the response for its idempotency key. Otherwise another attempt with that key, which a stalled
-   * replica still holds, could succeed after the client was told that nothing was done.
+   * Stores a refusal as the response for the request's idempotency key. Otherwise an earlier attempt with that key, still
+   * waiting in a stalled replica, could succeed after the client was told that nothing was done.
    * @throws any other error as it is.
    */
   export function keepRefusal(error: unknown, { store, keep, problems, requestId, codes }: Keeping): Promise<RouteResponse>;
@@ -1927,8 +1941,8 @@ declare module 'tradewind/declaration/routes/route.ts' {
   import type { Part } from 'tradewind/declaration/part.ts';
   export interface RouteOptions {
     /**
-     * The roles that may call the route; if empty, everyone may, without a token. Default: operators, and with `owner`
-     * customers too.
+     * The roles that may call the route; if empty, everyone may, without a token. Default: `operator`, and also
+     * `customer` if `owner` is set.
      */
     roles?: Extract<Role, 'customer' | 'operator'>[];
     /**
@@ -2021,9 +2035,12 @@ declare module 'tradewind/declaration/runtime/create-service.ts' {
   /** The adapters that a topology gives a service. `accessOf` and `needs` say which of them are required. */
   export interface ServicePorts {
     store?: (EventStore & Outbox) | undefined;
-    /** Lets the service notice that its store went back in time. A store in memory needs none. */
+    /** Lets the service detect that its database was restored from a backup. An in-memory store needs none. */
     continuity?: Continuity | undefined;
-    /** Whether the service's database can be restored, so that its consumers must watch the positions that they store. */
+    /**
+     * Whether the service's database can be restored from a backup. If so, consumers that store their log offsets there
+     * check periodically whether those were rolled back.
+     */
     restorable?: boolean;
     log?: Log | undefined;
     /** Partitions of the topics that the service has to create. Default 4. */
@@ -2031,7 +2048,7 @@ declare module 'tradewind/declaration/runtime/create-service.ts' {
     tasks?: Tasks | undefined;
     /** The parking lot for records that cannot be handled. It is stored in the service's own database. */
     lot?: ParkingLot | undefined;
-    /** The keys of the system's people, for a service with personal data. */
+    /** The encryption key of each person, for a service with personal data. */
     keys?: KeyStore | undefined;
     http?: HttpClient | undefined;
     wakeup: Wakeup;
@@ -2249,8 +2266,8 @@ declare module 'tradewind/declaration/workload.ts' {
      */
     setUp?(visitor: Visitor): Promise<unknown>;
     /**
-     * The users' sessions, by name. A seed plays each equally often, concurrently, while faults happen. A visit that
-     * throws is a breach.
+     * The users' sessions, by name. A simulation run plays each equally often, concurrently, while faults happen. A visit
+     * that throws fails the run.
      */
     visits: Record<string, (visitor: Visitor) => Promise<unknown>>;
     /** How many visits a seed plays, from 1 to 1,000. Default: 10 to 14. */
@@ -2282,7 +2299,10 @@ declare module 'tradewind/event-store/aggregates.ts' {
     stream: string;
     version: Version;
     state: State;
-    /** The store's epoch when the state was loaded, unless that was the first. A state of an earlier one is not cached. */
+    /**
+     * The value of `EventStore.epoch` when the state was loaded; absent for 0. A state from an earlier epoch is not
+     * cached.
+     */
     epoch?: number;
   }
   interface AggregatesOptions<State, Event> {
@@ -2307,8 +2327,8 @@ declare module 'tradewind/event-store/aggregates.ts' {
     /** Whether to load the state from the store instead of the cache, for callers that act on a refusal. */
     fresh?: boolean | undefined;
     /**
-     * Set if the stream nearly always begins with this command. It is then decided without a load, and the append checks
-     * that.
+     * Set if this command is nearly always the first of its stream. The command is then decided without loading the
+     * stream, and the append's version check catches the exceptions.
      */
     begins?: boolean | undefined;
   }
@@ -2333,11 +2353,14 @@ declare module 'tradewind/event-store/aggregates.ts' {
     handle(stream: string, command: CommandHandler<State, Event>): Promise<CommandResult<State, Event>>;
     /** Reads the state of one stream, as `load` gives it. */
     loadOne(stream: string, fresh?: boolean): Promise<VersionedState<State>>;
-    /** States of `streams`, in that order: from the cache, or as the store holds them now with `fresh`, or while the cache is often stale. */
+    /**
+     * Returns the states of `streams`, in that order. Cached states are used unchecked, unless `fresh` is set or the
+     * cache has often been stale: then the store is asked for newer events.
+     */
     load(streams: string[], fresh?: boolean): Promise<VersionedState<State>[]>;
     /**
-     * Returns the cached state, or else the initial one, without asking the store. It suits streams that nearly always
-     * begin with this append, which checks the version.
+     * Returns the cached state, or else the initial one, without asking the store. Use it before an append that is nearly
+     * always the first of its stream: the append's version check catches the exceptions.
      */
     cachedOrInitial(stream: string): VersionedState<State>;
     /** Applies events to a state, and returns the new state. */
@@ -2353,11 +2376,13 @@ declare module 'tradewind/event-store/aggregates.ts' {
 declare module 'tradewind/event-store/continuity/port.ts' {
   import type { Outbox } from 'tradewind/event-store/outbox.ts';
   import type { EventStore } from 'tradewind/event-store/port.ts';
-  /** Tells a database from one that has taken its place. */
+  /** Identifies a database, so that a restored or promoted copy can be told from the original. */
   export interface DatabaseIdentity {
     /** Names the database. A restore or a promotion changes it, a restart does not. Undefined if the server hides it. */
     identity: string | undefined;
-    /** Names one uninterrupted run of the database. A restart of its server changes that too. */
+    /**
+     * Identifies one uninterrupted run of the database. It changes with `identity`, and also when the server restarts.
+     */
     run: string;
     /** Whether the database lacks the tables of an event store. */
     isBlank: boolean;
@@ -2366,7 +2391,10 @@ declare module 'tradewind/event-store/continuity/port.ts' {
   export interface Continuity {
     /** @throws CodedError `store-unavailable` */
     identify(): Promise<DatabaseIdentity>;
-    /** Returns a store whose calls reach only this run. In any other they have no effect, and throw `store-unchecked`. */
+    /**
+     * Returns a store that is tied to one `DatabaseIdentity.run`. After a restart or restore of the database, its calls
+     * have no effect, and throw `store-unchecked`.
+     */
     bind(run: string): EventStore & Outbox;
   }
 }
@@ -2382,7 +2410,10 @@ declare module 'tradewind/event-store/idempotent-responses.ts' {
     version: Version;
     events: [Envelope, ...Envelope[]];
   }
-  /** Makes the first response to a request again, after a restore has lost it. Undefined says that it cannot. */
+  /**
+   * Rebuilds a request's original response from its events, after a database restore has lost the stored response. It
+   * returns undefined if the events do not suffice.
+   */
   export type RemakeResponse = (written: RecoveredRequest) => RouteResponse | undefined | Promise<RouteResponse | undefined>;
   /**
    * Gives each idempotency key one response. An equal request at the same time waits for the first and gets its response;
@@ -2440,7 +2471,7 @@ declare module 'tradewind/event-store/memory/durable.ts' {
     readonly timers: Map<string, Timer>;
     readonly levels: Map<string, Level>;
     readonly snapshots: Map<string, Snapshot>;
-    /** The rows of the outbox by id, in its order. An event has one only if the relay's position has passed it unpublished. */
+    /** The rows of the outbox by id, in order. An event gets a row only if `relayPosition` moved past it unpublished. */
     readonly outbox: {
       log: Map<number, StoredEvent>;
       tasks: Map<number, {
@@ -2448,7 +2479,7 @@ declare module 'tradewind/event-store/memory/durable.ts' {
         at: number;
       }>;
     };
-    /** Every event beyond this position waits for the log. */
+    /** Every event beyond this position has yet to be published to the log. */
     relayPosition: number;
     readonly leases: Map<OutboxLane, Lease>;
     pinnedPartitions: number | undefined;
@@ -2457,7 +2488,7 @@ declare module 'tradewind/event-store/memory/durable.ts' {
     version(stream: string): number;
     /** Returns the events beyond a position, in order. */
     eventsAfter(position: number, limit?: number): StoredEvent[];
-    /** Returns the events beyond a position that wait for the log, in order. */
+    /** Returns the events beyond a position that have yet to be published to the log, in order. */
     waitingEvents(after?: number, limit?: number): StoredEvent[];
   }
   export {};
@@ -2476,8 +2507,8 @@ declare module 'tradewind/event-store/outbox.ts' {
    */
   export function outboxChannel(name: string, lane: OutboxLane): string;
   /**
-   * Whether an event's parts are published as events of their own: `made` by the relay, or not, because they are already
-   * `stored`. Without either, the service decides.
+   * Some events are also published split into parts, such as one event for each product. `made`: the relay derives the
+   * parts when it publishes. `stored`: the store has them as events already. If unset, the service decides.
    */
   export type EventParts = 'made' | 'stored';
   export type OutboxRow = {
@@ -2506,21 +2537,27 @@ declare module 'tradewind/event-store/outbox.ts' {
     acquireLease(lane: OutboxLane, holder: string, ttlMs: number): Promise<number | undefined>;
     /** Releases the lease, if `holder` has it. */
     releaseLease(lane: OutboxLane, holder: string): Promise<void>;
-    /** Rows with an id above `floor`, in the order of ids; without those that a call of `removePublished` right before removes, even if it is not awaited. */
+    /**
+     * Returns unpublished rows with an id above `floor`, in the order of ids. Rows that were passed to `removePublished`
+     * just before are left out, even if that call was not awaited.
+     */
     scan(lane: OutboxLane, floor: number, limit: number): Promise<OutboxRow[]>;
     /**
      * Returns the id up to which no new row can appear: every transaction that was given a lower one has ended. A scan
      * that begins there skips nothing. It never decreases.
      */
     highWaterMark(lane: OutboxLane): Promise<number>;
-    /** Takes published rows out of the outbox if `epoch` still leads. @returns whether it leads. */
+    /**
+     * Removes published rows from the outbox, provided that `epoch` is still the epoch of the lane's lease.
+     * @returns whether it is
+     */
     removePublished(lane: OutboxLane, epoch: number, ids: number[]): Promise<boolean>;
     /**
      * Stores the number of log partitions over which event keys are spread, unless a number is stored already.
      * @returns the stored number.
      */
     pinPartitions(partitions: number): Promise<number>;
-    /** Returns `parts` as a row would have it now. A store that has no such setting lacks the method. */
+    /** Returns the `parts` setting that applies to events appended now. A store without that setting lacks the method. */
     defaultParts?(): Promise<EventParts | undefined>;
     /** How many rows wait, and the age of the oldest in ms: for metrics and the console. */
     backlog(lane: OutboxLane): Promise<{
@@ -2553,18 +2590,20 @@ declare module 'tradewind/event-store/port.ts' {
      * `snapshotSchema`.
      */
     load(wanted: StreamRead[]): Promise<LoadedStream[]>;
-    /** Returns the id of the event at each of these places, or undefined where there is none. */
+    /** Returns the id of the event at each stream and version, or undefined where there is none. */
     findEventIds(places: {
       stream: string;
       version: Version;
     }[]): Promise<(string | undefined)[]>;
-    /** Changes whenever what was read from the store may no longer hold, so that a cache of it must be dropped. */
+    /**
+     * Returns a number that changes when the database is restarted or restored. Caches of the store must then be dropped.
+     */
     epoch?(): number;
     /**
-     * Stores events that the log has and this store had lost, exactly as they were, with what their commits implied: all or
-     * none. The events do not wait in the outbox again.
-     * @throws CodedError `stream-conflict` (an event does not follow its stream's last, or a level has another revision) ·
-     *   `event-invalid` · `store-unavailable`
+     * Recovers events that the log has and this store has lost, exactly as they were, together with the effects of their
+     * original commits: all or none. The events are not published again.
+     * @throws CodedError `stream-conflict` (an event does not follow its stream's last, or a level has another revision)
+     *   · `event-invalid` · `store-unavailable`
      */
     takeBack(batch: Partial<RecoveredBatch>): Promise<void>;
     /** Saves a snapshot, so that a load need not read all events. Losing or repeating this write does no harm. */
@@ -2579,7 +2618,7 @@ declare module 'tradewind/event-store/port.ts' {
     dueTimers(now: number, limit: number): Promise<Timer[]>;
     /** Timers whose ids follow `after`, in the order of ids. */
     listTimers(after: string, limit: number): Promise<Timer[]>;
-    /** Counts all timers by the text that each has at a place of its data. Those without one are left out. */
+    /** Groups all timers by the value at a path in their data, and counts each group. Timers without one are left out. */
     countTimers(places: TimerPlaces): Promise<TimerCount[]>;
     /** Moves timers that are due after `latest` to `dueAt`: a clock that was ahead set them too late. */
     rescheduleTimersAfter(latest: number, dueAt: number): Promise<void>;
@@ -2633,15 +2672,15 @@ declare module 'tradewind/event-store/port.ts' {
      */
     levels?: LevelChange[];
   }
-  /** What `takeBack` commits. */
+  /** Events that were recovered from the log, with their effects, for `takeBack` to commit together. */
   export interface RecoveredBatch {
     /** Events with their `subject` and `streamversion`, in the order in which `readAll` is to give them. */
     events: Envelope[];
-    /** Levels as they are to be, each with the revision that it must have now. */
+    /** The new values of levels. `expected` is the revision that a level must have before the write. */
     levels: (Level & {
       expected: Version;
     })[];
-    /** Inbox rows and responses. One that exists stays as it is. */
+    /** Inbox rows and stored responses to add. Those that exist already are not overwritten. */
     inbox: NonNullable<AppendEffects['inbox']>[];
     responses: StoredResponse[];
     /** Timers to set, at most one for each id. */
@@ -2692,9 +2731,15 @@ declare module 'tradewind/event-store/port.ts' {
     alias?: string;
     /** A hash of the request, to detect a different request under the same key. */
     fingerprint: string;
-    /** Set by a layer that seals `fingerprint`: the digest on the event is made from this one. It is not stored. */
+    /**
+     * The unencrypted fingerprint, set by a layer that encrypts `fingerprint`. The event's `keydigest` is computed from
+     * it. It is not stored.
+     */
     clearFingerprint?: string;
-    /** `findResponse` sets it on a recovered response, whose `fingerprint` is a digest with this salt: see key-digest.ts. */
+    /**
+     * Set only on a response that was recovered from the log, whose `fingerprint` is a digest with this salt: see
+     * key-digest.ts.
+     */
     salt?: string;
     status: number;
     headers: Record<string, string>;
@@ -2708,16 +2753,19 @@ declare module 'tradewind/event-store/port.ts' {
     /** When the timer is due, in epoch milliseconds. */ dueAt: number;
     data: unknown;
   }
-  /** Paths into the data of timers, each a list of keys and indexes. */
+  /**
+   * Paths into a timer's data for `countTimers`, each a list of keys and indexes. Timers are grouped by the value at
+   * `text`.
+   */
   export interface TimerPlaces {
     text: string[];
-    /** The path of a time in epoch milliseconds. If a timer has none there, its due time counts. */
+    /** The path of a timestamp in epoch milliseconds. For a timer that has none there, `dueAt` is used. */
     since: string[];
   }
   export interface TimerCount {
     text: string;
     timers: number;
-    /** The earliest time among the counted timers, in epoch milliseconds. */
+    /** The earliest timestamp at the path `TimerPlaces.since` among this group's timers, in epoch milliseconds. */
     since: number;
   }
   export interface StreamRead {
@@ -2757,7 +2805,8 @@ declare module 'tradewind/event-store/relay/publish.ts' {
   /** Publishes rows in order; resolves once the broker has stored all. */
   export type PublishRows = (rows: OutboxRow[]) => Promise<void>;
   /**
-   * Derives further events from a stored one, to be published after it. They are repeated when it is, with the same ids.
+   * Derives further events from a stored event, to be published right after it. If the stored event is published again,
+   * so are the derived ones, with the same ids.
    */
   export type PartsOf = (row: LogRow) => Envelope[];
   type LogRow = Extract<OutboxRow, {
@@ -2778,7 +2827,8 @@ declare module 'tradewind/event-store/retry-on-conflict.ts' {
   import type { Clock } from 'tradewind/chassis/clock.ts';
   import type { Random } from 'tradewind/chassis/random.ts';
   /**
-   * Retries `work` (load, decide, append) while its append conflicts or takes more than there is, with jitter between attempts.
+   * Retries `work` (load, decide, append) while its append fails with `stream-conflict` or `level-short`, with jitter
+   * between attempts.
    * @param work gets `fresh` from the second attempt on: it must then load from the store, not from a cache.
    * @returns the result of `work`, or `'already-handled'` if the message in its inbox has been handled before.
    */
@@ -2797,10 +2847,13 @@ declare module 'tradewind/ledger/audit.ts' {
   import type { SagaProgress } from 'tradewind/ledger/saga-progress.ts';
   import type { LedgerSources, StoreRow } from 'tradewind/ledger/sources.ts';
   import type { KeptTable, StateTable } from 'tradewind/ledger/tables.ts';
-  /** One or more hand-written invariants, for checks that a keyed fold cannot express. */
+  /** One or more hand-written invariants, for checks that the per-key fold of `invariant()` cannot express. */
   export interface Audit extends SystemInvariant, AuditDefinition<readonly Contract[], Named> {
     readonly kind: 'audit';
-    /** The source text by which a state file knows the audit again. Default: that of `begin`. */
+    /**
+     * Source text that identifies this version of the audit. If it changes, the next check ignores its saved state and
+     * reads everything. Default: the source text of the function `begin`.
+     */
     readonly text?: string;
   }
   interface AuditDefinition<From extends readonly Contract[], Event> {
@@ -2811,8 +2864,8 @@ declare module 'tradewind/ledger/audit.ts' {
     /** The name prefixes of the levels that the audit reads. */
     readonly levels?: readonly string[];
     /**
-     * Says that the audit can go on from an earlier check: it is then shown each event and record only once, and has in
-     * `context.keep` all that it needs of them later. A system with an audit that is not resumable is always read in full.
+     * Whether the audit can continue from an earlier check. It is then shown each event and record only once, and must
+     * store whatever it needs later in `context.keep`. If any audit is not resumable, every check reads all data.
      */
     readonly resumable?: boolean;
     /** Creates the audit's state, once for each check. */
@@ -2822,13 +2875,13 @@ declare module 'tradewind/ledger/audit.ts' {
     readonly system: System;
     /** Creates a table for states. Only states in tables can be spilled to disk. */
     table<State>(): StateTable<State>;
-    /** Opens a table that a continued check takes over. Its name must be unique in the audit. */
+    /** Opens a table that is saved for the next check to continue from. Its name must be unique in the audit. */
     keep<State>(name: string): KeptTable<State>;
     /** Creates a list of breaches that can be spilled to disk. */
     breaches(): Breaches;
     /**
-     * In a continued check, a time in epoch milliseconds: what has an earlier timestamp was there for the last check to
-     * read. In a full check it is undefined.
+     * If this check continues an earlier one: a time in epoch milliseconds, such that the earlier check could read all
+     * data with an earlier timestamp. Undefined in a full check.
      */
     readonly continuedSince: number | undefined;
     /** Whether something with this timestamp (epoch ms) was certainly committed before the check began to read. */
@@ -2842,7 +2895,10 @@ declare module 'tradewind/ledger/audit.ts' {
     unsettledSagas(): Iterable<[id: string, progress: SagaProgress]>;
   }
   export interface AuditRun<Event = Named> {
-    /** Handlers for the data, called in this order: the acknowledged ids, each store as of one instant, the log. */
+    /**
+     * Handlers for the data, called in this order: the ids that clients were told are accepted, a snapshot of each store,
+     * the log.
+     */
     on?: Handlers<Event>;
     /**
      * Returns the audit's findings, once, after the log was read. Data further downstream, such as a read model, is read
@@ -2875,8 +2931,8 @@ declare module 'tradewind/ledger/audit.ts' {
     }>) => void;
   } & {
     /**
-     * Called with each id that a client was told is accepted. An audit with this handler checks these ids instead of the
-     * ledger.
+     * Called with each id that a client was told is accepted. If an audit has this handler, the ledger leaves the
+     * checking of these ids to that audit.
      */
     acknowledged?: (id: string) => void;
   };
@@ -2900,7 +2956,7 @@ declare module 'tradewind/ledger/breaches.ts' {
   export interface Breach {
     subject: string;
     detail: string;
-    /** What tells this breach from another one of its subject, if that is not the detail. */
+    /** What distinguishes this breach from others with the same subject, for acknowledgements. Default: `detail`. */
     identity?: string;
   }
   /** Counts breaches, and lists as many as may be needed to find the first few that are not acknowledged. */
@@ -2912,8 +2968,8 @@ declare module 'tradewind/ledger/breaches.ts' {
     /**
      * Records a breach.
      * @param subject the stream, key or id that is wrong.
-     * @param identity what an acknowledgement goes by, in the place of the detail. Give it if the detail has figures that
-     * change in ordinary use, or if it stays the same when the breach gets worse.
+     * @param identity the text that identifies the breach for an acknowledgement, instead of `detail`. Give it if the
+     * detail has figures that change in ordinary use, or if the detail stays the same when the breach gets worse.
      */
     add(subject: string, detail: string, identity?: string): void;
     listed(): Iterable<Breach>;
@@ -2932,7 +2988,7 @@ declare module 'tradewind/ledger/check-result.ts' {
     inFlight: number;
     /** The result of each invariant: first those that always hold, then those that hold once work has settled. */
     invariants: InvariantResult[];
-    /** The parked records of each consumer group. Their keys are in flight until an operator redrives the records. */
+    /** The parked records of each consumer group. Their keys count as in flight until a person redrives the records. */
     parkedRecords: {
       group: string;
       keys: number;
@@ -2944,7 +3000,7 @@ declare module 'tradewind/ledger/check-result.ts' {
     summary: string[];
     /** The number of breaches that a person has acknowledged, if there are any. They break no invariant. */
     acknowledgedBreaches?: number;
-    /** How much a check with a state file has read. */
+    /** Whether the check read all data or continued from an earlier check. It is set only with a state file. */
     reading?: Reading;
   }
   export type Reading = {
@@ -3063,7 +3119,7 @@ declare module 'tradewind/ledger/saga-progress.ts' {
    * A saga's progress. `waiting` means that it waits for a time or an external event, so that nothing of it is in flight.
    */
   export type SagaProgress = 'ended' | 'waiting' | 'in-flight';
-  /** Combines the progress of two sagas. If one of them waits, there is no point in waiting for the other. */
+  /** Combines the progress of two sagas. `waiting` wins, since the pair will not settle soon even if the other ends. */
   export function slower(a: SagaProgress | undefined, b: SagaProgress | undefined): SagaProgress;
 }
 
@@ -3084,7 +3140,7 @@ declare module 'tradewind/ledger/sources.ts' {
       group: string;
     }>;
     open<Reader>(source: OwnSource<Reader>): Reader;
-    /** Returns a text for each database, which changes whenever the database may have gone back. */
+    /** Returns a fingerprint of each database, which changes whenever the database may have been restored. */
     stamps?(): Promise<Record<string, string>>;
   }
   /** The event store of one service. */
@@ -3112,7 +3168,7 @@ declare module 'tradewind/ledger/sources.ts' {
     mark: number;
     /** The positions of the events above the mark that were read too. */
     ahead: number[];
-    /** The event with the highest position, by which the next check knows the store again. */
+    /** The event with the highest position. The next check looks it up, to verify that the store was not restored. */
     last?: {
       position: number;
       id: string;
@@ -3173,8 +3229,8 @@ declare module 'tradewind/ledger/tables.ts' {
     entries(): Iterable<[key: string, state: State]>;
   }
   /**
-   * A table that a continued check takes over from the check before it. A key is due if this check has set it, or if the
-   * last one left it open. In a full check every key is due.
+   * A table that is saved for the next check to continue from. A key is "due", and so must be judged, if this check has
+   * set it, or if the last check's verdict on it was `open`. In a full check every key is due.
    */
   export interface KeptTable<State> extends StateTable<State> {
     /** Lists the entries that are due. Meanwhile you may `set` the keys that were listed already. */
@@ -3259,7 +3315,7 @@ declare module 'tradewind/log/group/store.ts' {
     }[];
     claims: PartitionClaim[];
   }
-  /** The right to read a partition for its group, until the next epoch. */
+  /** A member's right to read a partition for its group. It ends when a new holder raises the epoch. */
   export interface Lease extends TopicPartition {
     group: string;
     member: string;
@@ -3358,7 +3414,7 @@ declare module 'tradewind/log/memory/durable.ts' {
       topics: string[];
       expiresAt: number;
     }>;
-    /** Gives the group a position where it has none. */
+    /** Sets the group's position in a partition, unless it has one there already. */
     begin(where: TopicPartition, position: number): void;
     live(now: number): {
       member: string;
@@ -3407,9 +3463,9 @@ declare module 'tradewind/log/parking/parking-cache.ts' {
   import type { ParkingState } from 'tradewind/log/parking/redelivery.ts';
   import type { RecordLocation, ParkingStatus } from 'tradewind/log/parking/port.ts';
   /**
-   * A member's cached view of the parking lot. A key cached as parked may be free by now, so the lot is asked before a
-   * record is parked behind it. A key cached as free can be parked only because of another partition: what earlier
-   * members parked from this one is loaded before its next record is handled (`continuesAt`).
+   * A group member's cached view of the parking lot. A key cached as parked may be free by now, so the lot is asked
+   * before another record of that key is parked. A key cached as free may have been parked only from another partition:
+   * the cache is reloaded whenever another member may have read this partition in between (`continuesAt`).
    */
   export class ParkingCache implements ParkingState {
     #private;
@@ -3421,7 +3477,10 @@ declare module 'tradewind/log/parking/parking-cache.ts' {
     release(key: string): void;
     /** Loads the lot's state. The query starts after this call; concurrent calls share one that has not started. */
     refresh(ask: () => Promise<ParkingStatus>): Promise<ParkingStatus>;
-    /** Whether the batch starts where the last one handled here ended, so that no other member can have come between. */
+    /**
+     * Whether the batch starts where this process's last batch of the partition ended. If so, no other member has handled
+     * records in between.
+     */
     continuesAt([first]: LogRecord[]): boolean;
     handled(batch: LogRecord[]): void;
     failed([first]: LogRecord[]): void;
@@ -3459,7 +3518,10 @@ declare module 'tradewind/log/parking/parking.ts' {
     readonly group: string;
     readonly lot: ParkingLot;
     constructor({ lot, group, key, clock, logger, metrics, policy, maxKeys, }: ParkingOptions);
-    /** Handles consecutive records of a partition, keys concurrently. Rejects only with outages. */
+    /**
+     * Handles consecutive records of a partition, different keys concurrently. It rejects only on an outage or a full
+     * parking lot: a record that fails is parked.
+     */
     handleBatch(batch: LogRecord[], { width, cares }: {
       width: number;
       cares?: (record: LogRecord) => boolean;
@@ -3504,13 +3566,13 @@ declare module 'tradewind/log/parking/port.ts' {
     park(group: string, arrival: ParkRequest): Promise<ParkResult>;
     /**
      * Requests that the records of a key, or of all keys, are handled again.
-     * @param by who asks. The events that follow name them.
+     * @param by who asks for the redrive. Events that result from it name this principal.
      * @returns how many records.
      */
     redrive(group: string, key?: string, by?: Principal): Promise<number>;
     /**
-     * Claims the first record of each key to redrive that no other holder has claimed, for `ttlMs`. Claims only avoid double
-     * work: a holder that outlives its claim may handle a record twice.
+     * Claims, for `ttlMs`, the oldest record of each key that awaits a redrive, unless another holder has claimed it.
+     * Claims only avoid double work: if a holder outlives its claim, a record may be handled twice.
      */
     claim(group: string, holder: string, options: {
       ttlMs: number;
@@ -3521,8 +3583,8 @@ declare module 'tradewind/log/parking/port.ts' {
     /** Keeps a record that failed again, with the new reason. Its key waits for another redrive. */
     fail(group: string, id: string, failure: HandlingFailure): Promise<void>;
     /**
-     * Gives up a record permanently; it stays as evidence. The records behind it still wait for a redrive. Without any, the key
-     * is free.
+     * Gives up a record permanently; it stays stored as evidence. Later records of its key still wait for a redrive. If
+     * there are none, the key is no longer parked.
      * @throws CodedError `parked-unknown` where none is parked under that id
      */
     drop(group: string, id: string, drop: DropDetails): Promise<ParkedRecord>;
@@ -3536,8 +3598,8 @@ declare module 'tradewind/log/parking/port.ts' {
     /** All parked or dropped records, which a replay of the log has to leave out. */
     aside(group: string): Promise<ExcludedRecord[]>;
     /**
-     * Gives a parked or dropped record another place, after the log was filled again. No other record of the group may
-     * have that place. A negative offset says that the log no longer has the record.
+     * Changes the partition and offset of a parked or dropped record, after a recovery has republished events to the log.
+     * No other record of the group may have that position. A negative offset says that the log no longer has the record.
      */
     relocate(group: string, id: string, to: Omit<RecordLocation, 'topic'>): Promise<void>;
     close(): Promise<void>;
@@ -3609,7 +3671,7 @@ declare module 'tradewind/log/parking/port.ts' {
 declare module 'tradewind/log/parking/redelivery.ts' {
   import type { LogRecord } from 'tradewind/log/port.ts';
   import type { RecordLocation } from 'tradewind/log/parking/port.ts';
-  /** How often a record is tried before it is parked. The delay between doubles. */
+  /** How often a record is tried before it is parked. The delay between attempts doubles each time. */
   export interface RecordRetryPolicy {
     attempts: number;
     firstDelayMs: number;
@@ -3659,8 +3721,8 @@ declare module 'tradewind/log/parking/redriver.ts' {
     handle(record: LogRecord): Promise<void>;
   }
   /**
-   * Handles parked records again on request: those of a key in order, one at a time, while new records of the key queue behind
-   * them. The events that follow name who asked. Several replicas may run it.
+   * Handles parked records again on request: those of a key in order, one at a time, while new records of the key queue
+   * behind them. The resulting events name the principal who asked for the redrive. Several replicas may run a redriver.
    */
   export function startRedriver({ parking, clock, random, logger, everyMs, handle }: RedriverOptions): Stoppable;
   export {};
@@ -3681,7 +3743,7 @@ declare module 'tradewind/log/parking/routes.ts' {
     logger: Logger;
   }
   export const parkingProblems: ProblemKinds;
-  /** Creates the operators' routes that list, redrive and drop the parked records of a consumer group. */
+  /** Creates the admin routes that list, redrive and drop the parked records of a consumer group. */
   export function parkingRoutes(parts: ParkingRoutesOptions): Route[];
   export {};
 }
@@ -3794,8 +3856,9 @@ declare module 'tradewind/log/port.ts' {
     /** The most records in one batch. Default 500. */
     maxBatchSize?: number;
     /**
-     * For a consumer whose batches cost about the same whatever their size. While records keep coming, its batches begin this
-     * far apart. A record after a quiet time does not wait, and the last of a short series waits a fifth of this time at most.
+     * Under steady traffic, the least time between the starts of two batches, for a consumer whose batches cost about the
+     * same whatever their size. A record after a quiet time does not wait, and the last of a short burst waits a fifth of
+     * this time at most.
      */
     gatherMs?: number;
     /** Where a group without a position starts. Default `beginning`. */
@@ -4082,14 +4145,14 @@ declare module 'tradewind/messages/duration.ts' {
 
 declare module 'tradewind/messages/envelope.ts' {
   /**
-   * The kinds of principal, as the CloudEvents extension Auth Context names them: a customer is an `app_user`, an operator a
-   * `user`, and another service a `service_account`.
+   * The kinds of principal, as the CloudEvents extension Auth Context names them: a customer is an `app_user`, a person
+   * with the role `operator` a `user`, and another service a `service_account`.
    */
   export const authTypes: readonly ["app_user", "user", "service_account", "unauthenticated", "system", "unknown"];
   /** Who caused a message: the caller of a request, or the system itself. */
   export interface Principal {
     authtype: (typeof authTypes)[number];
-    /** The id of the customer, operator or service. */
+    /** The id of the customer, staff member or service. */
     authid?: string;
   }
   /**
@@ -4212,7 +4275,10 @@ declare module 'tradewind/messages/personal.ts' {
   /** What code sees in the place of an erased value, unless its field names another placeholder. */
   export const ERASED = "[erased]";
   export interface PersonalOptions<Value = unknown> {
-    /** The field that holds the person's id: one of the same object, or else of the nearest object around it. */
+    /**
+     * The name of the field that holds the person's id: in the same object, or else in the nearest enclosing object that
+     * has it.
+     */
     subject: string;
     /** What code sees after an erasure. It must fit the schema. Default: `'[erased]'`. */
     erased?: Value;
@@ -4223,7 +4289,7 @@ declare module 'tradewind/messages/personal.ts' {
   export interface PersonalField extends PersonalOptions {
     /** The keys that lead to the field. `null` stands for each item of a list or a record. */
     path: (string | null)[];
-    /** How many of those keys lead to the object that has the subject. */
+    /** How many keys of `path` lead to the object that holds the person's id. */
     subjectDepth: number;
     /** The path as a text, such as `guests.*.name`. */
     name: string;
@@ -4258,14 +4324,17 @@ declare module 'tradewind/messages/personal.ts' {
 
 declare module 'tradewind/messages/principal.ts' {
   import type { Principal } from 'tradewind/messages/envelope.ts';
-  /** The principal of what no request caused: steps of sagas, timers and other background work. */
+  /** The principal of messages that no request caused: steps of sagas, timers and other background work. */
   export const SYSTEM: Principal;
   export const UNKNOWN: Principal;
   /** The words with which `formatPrincipal` begins. */
   export const PRINCIPAL_KINDS: readonly string[];
-  /** Reads who caused a message. That is unknown if an earlier release wrote it, or a writer with other kinds of principal. */
+  /**
+   * Reads a message's principal. It is `unknown` if the message has none, as those of releases up to 0.2.0, or a kind
+   * that is not in `authTypes`.
+   */
   export function principalOf({ authtype, authid }: Partial<Principal>): Principal;
-  /** Formats who caused a message: `customer:ID`, `operator:ID`, `service:NAME`, `anonymous`, `system` or `unknown`. */
+  /** Formats a message's principal: `customer:ID`, `operator:ID`, `service:NAME`, `anonymous`, `system` or `unknown`. */
   export function formatPrincipal(message: Partial<Principal>): string;
 }
 
@@ -4326,7 +4395,9 @@ declare module 'tradewind/platform/cli/api.ts' {
      * Set if the command continues where it stopped when run again, so that no advice about uncertain changes is needed.
      */
     resumable?: true;
-    /** The caller whose token is sent. Default: the operator `cli`, with the person as its actor. */
+    /**
+     * The caller whose token is sent. Default: the operator `cli`, with the name of the person at the shell as its actor.
+     */
     caller?: TokenSubject;
   }
   /**
@@ -4359,7 +4430,7 @@ declare module 'tradewind/platform/cli/command-help.ts' {
     description?: string;
     /** Example command lines, without the leading `tradewind`. */
     examples: string[];
-    /** The meaning of each exit code. That of 2 is added to every command. */
+    /** The meaning of each exit code. The meaning of exit code 2 is added to every command. */
     exits: Record<number, string>;
     /** Whether the command asks the platform to change something. */
     changes?: true;
@@ -4371,7 +4442,7 @@ declare module 'tradewind/platform/cli/command-help.ts' {
   export function addCommand(parent: Command, usage: string, { summary, description, examples, exits, changes }: CommandHelp): Command;
   /**
    * Creates the option `--key` for a command that changes something.
-   * @param without says in the help what happens if it is left out
+   * @param without the help's text on what happens without the option
    */
   export function idempotencyKeyOption(without: string): Option;
   /** Adds a command that only groups subcommands. */
@@ -4479,11 +4550,11 @@ declare module 'tradewind/platform/cli/system-names.ts' {
     sagas: string[];
     /** The views, as `SERVICE.VIEW`. */
     views: string[];
-    /** The public routes, without those that sagas, views, consumer groups and topics come with. */
+    /** The public routes, without those that the runtime adds for sagas, views, consumer groups and topics. */
     routes: RouteName[];
   }
   export function namesOf({ services, routes }: Pick<Manifest, 'services' | 'routes'>): SystemNames;
-  /** Finds a system's sagas, views and consumer groups from the operator routes that each of them has. */
+  /** Finds a system's sagas, views and consumer groups by the administration routes that the runtime adds for each. */
   export function partsIn(routes: readonly RouteName[]): {
     sagas: string[];
     views: string[];
@@ -4535,7 +4606,10 @@ declare module 'tradewind/platform/cli/terminal.ts' {
   export interface Wording {
     /** The system's word for the key that correlates its messages, such as `order`. Default: `key`. */
     keyName?: string | undefined;
-    /** For each field of a request, the options that it may come from, so that a refusal names the option. Default: the option of the same name. */
+    /**
+     * For each field of a request, the options that it may come from, so that a refusal names the option. Default: the
+     * option of the same name.
+     */
     fieldOptions?: Record<string, string[]> | undefined;
   }
   /** The context that each command is registered with. `exit` sets the program's exit code; `args` are its arguments. */
@@ -4615,7 +4689,10 @@ declare module 'tradewind/platform/client/client.ts' {
     key?: string;
     /** The `Accept` header. Default: JSON. */
     accept?: string;
-    /** Called when an attempt ends and it is unknown whether it took effect. A later answer under the same key settles that. */
+    /**
+     * Called when an attempt ends and it is unknown whether it took effect. A later answer under the same key settles
+     * that.
+     */
     onUncertain?: () => void;
   }
   /**
@@ -4673,18 +4750,18 @@ declare module 'tradewind/platform/simulator/simulate-in-test.ts' {
     from?: number;
     /** Plays this seed only, such as one that once had a breach. */
     seed?: number;
-    /** Puts databases back or loses the log in each seed, and runs the recovery. */
+    /** In each seed, restores databases from an earlier backup or loses the log, and then runs the recovery. */
     restores?: boolean;
   }
   export interface SimulatedInTest {
     /** The number of seeds that were played. */
     seeds: number;
-    /** How often each answer was given and each event was stored, as `POST /rooms 200` and `rooms.Added`. */
+    /** How often each route answered with each status (`POST /rooms 200`), and each event was stored (`rooms.Added`). */
     seen: Record<string, number>;
   }
   /**
-   * Plays seeds as `tradewind simulate` does. It starts a process of its own, so a test runner's modules, mocks and timers play
-   * no part.
+   * Plays seeds as `tradewind simulate` does. It starts a process of its own, so a test runner's modules, mocks and
+   * timers play no part.
    * @param file of the system; a path is taken from the current folder.
    * @throws Error whose message is the story of the first breach, or the line that says why no seed could be played
    */
@@ -4699,24 +4776,28 @@ declare module 'tradewind/privacy/cipher.ts' {
     subject: string;
     key: string;
   }
-  /** What stands in the place of a personal value. `$sealed` is the nonce, the ciphertext and the tag, in base64url. */
+  /** An encrypted personal value. `$sealed` is the nonce, the ciphertext and the authentication tag, in base64url. */
   export interface Sealed extends KeyName {
     $sealed: string;
   }
-  /** A value that may hold data of several people. It opens only while all their keys exist. */
+  /** An encrypted value that may hold data of several people. It can be decrypted only while all their keys exist. */
   export interface SealedBox {
     $sealed: string;
     keys: KeyName[];
   }
   export function isSealed(value: unknown): value is Sealed;
   export function isSealedBox(value: unknown): value is SealedBox;
-  /** Returns the public name of a secret. A person has several keys if two processes made one at the same time. */
+  /**
+   * Returns a key's public id, a hash of its secret. A person has several keys if two processes made one at the same
+   * time.
+   */
   export function keyIdOf(secret: string): string;
-  /** Derives the key of a box from the secrets of all its people. */
+  /** Derives the encryption key of a `SealedBox` from the secrets of all people whose data it holds. */
   export function joinSecrets(secrets: string[]): string;
   /**
    * Encrypts a JSON value.
-   * @param place says where the value belongs. It is authenticated, so the result opens nowhere else.
+   * @param place names where the value belongs, such as person and field. It is authenticated data, so a ciphertext that
+   *   is copied elsewhere cannot be decrypted.
    */
   export function encrypt(value: unknown, secret: string, place: string[], nonce: Uint8Array): string;
   /** Reverses `encrypt`. @throws CodedError `sealed-value-invalid` */
@@ -4776,7 +4857,7 @@ declare module 'tradewind/privacy/personal-data.ts' {
   import { z } from 'zod';
   import { type KeyStore } from 'tradewind/privacy/keys/port.ts';
   import type { PersonalMessages } from 'tradewind/privacy/personal-messages.ts';
-  /** The ports in which personal data may come to rest, and the key store. */
+  /** The ports that may store personal data, and the key store. */
   interface Ports {
     store?: EventStore | undefined;
     log?: Log | undefined;
@@ -4789,11 +4870,15 @@ declare module 'tradewind/privacy/personal-data.ts' {
   export interface Personal {
     /** Seals the personal fields in the data of a message. They keep their types, but are opaque until opened. */
     seal<Data>(message: Described<never>, data: Data): Promise<Data>;
-    /** Opens values that have the personal fields of a message and their subjects, with one look at the key store at most. */
+    /**
+     * Decrypts values that have the personal fields and person ids of a message, with at most one read of the key store.
+     */
     open<Data>(message: Described<never>, all: Data[]): Promise<Data[]>;
     /** Decrypts the sealed values of messages that are in their wire format. */
     openAll<Message extends WireMessage>(messages: Message[]): Promise<Message[]>;
-    /** Returns the service's store with reads that open only stored responses, so that a load never waits for a key. */
+    /**
+     * Returns the service's store with reads that decrypt only stored responses, so that a load never waits for a key.
+     */
     leaveSealed(store: EventStore): EventStore;
     /** Seals or opens rows that are JSON texts with these personal fields. */
     rows(verb: 'seal' | 'open', fields: readonly PersonalField[], rows: string[]): Promise<string[]>;
@@ -4808,8 +4893,8 @@ declare module 'tradewind/privacy/personal-data.ts' {
     settings: Record<string, unknown>;
   }
   /**
-   * Sets up sealing for one process of a service. It does no I/O.
-   * @returns the decorated `ports` and `personal` for the service's parts, and a `part` with the operators' routes
+   * Sets up the encryption of personal data for one process of a service. It does no I/O.
+   * @returns the decorated `ports` and `personal` for the service's parts, and a `part` with the admin routes
    */
   export function createPersonalData({ contract, messages, ports, runtime, settings }: PersonalDataOptions): {
     ports: {
@@ -4834,10 +4919,13 @@ declare module 'tradewind/privacy/personal-messages.ts' {
   import { type PersonalField, type PersonalValue, type Replace } from 'tradewind/messages/personal.ts';
   import { type KeyName } from 'tradewind/privacy/cipher.ts';
   type MessageType = Pick<EventType, 'service' | 'type' | 'definition'>;
-  /** All that a service stores, sends or reads and that a schema describes. */
+  /** The schemas of everything that a service stores, sends or reads, in which personal fields are looked for. */
   export interface Described {
     messages: readonly MessageType[];
-    /** The input of each saga, which has the same wire type for all sagas, with the name of the saga's streams. */
+    /**
+     * The input schema of each saga, with the name of the saga's streams. All inputs share one wire type, so only the
+     * stream tells which schema applies.
+     */
     inputs: readonly {
       streams: string;
       input: MessageType;
@@ -4859,7 +4947,10 @@ declare module 'tradewind/privacy/personal-messages.ts' {
      * @param stream the stream of an event that is not stored yet.
      */
     replace<Message extends WireMessage>(message: Message, replace: Replace, stream?: string): Message;
-    /** Finds the messages inside a record of the runtime, such as a receipt, and replaces their personal values. */
+    /**
+     * Replaces the personal values of messages that are embedded in the runtime's own data, such as a stored command with
+     * its answer.
+     */
     replaceEmbedded(data: unknown, replace: Replace, stream?: string): unknown;
     /** Returns a message with the placeholder in the place of each personal value, sealed or not. */
     blank<Message extends WireMessage>(message: Message): Message;
@@ -4887,25 +4978,27 @@ declare module 'tradewind/recovery/report.ts' {
     databases: DatabaseReport[];
     /** Sagas that were repaired: the first 1,000. `counts` has the number of all. */
     sagas: SagaRepair[];
-    /** What parts have made again from the events of other services. */
+    /** The data that parts of services have rebuilt from the events of other services. */
     rebuilt: Rebuilt[];
     /** Data that is lost for good, and effects that a person must settle: the first 1,000, new ones first. */
     losses: Loss[];
-    /** `reportedBefore` counts those of the `losses` that have this mark. */
+    /**
+     * The totals, beyond the limits of the lists. `reportedBefore` counts the losses that an earlier recovery reported.
+     */
     counts: Record<SagaRepair['action'] | 'losses' | 'reportedBefore', number>;
   }
   export interface DatabaseReport {
     service: string;
     /**
-     * `current`: the database lacked nothing that the log can give. `behind`: it does, and this is a dry run. `held`: it
-     * has all that the log has, but events are lost, and its service takes no write until that is accepted.
+     * `current`: the database lacked none of the log's events. `behind`: it lacks some, and this is a dry run. `held`: it
+     * has all that the log has, but other events are lost, and its service takes no write until a person accepts that.
      */
     state: 'current' | 'behind' | 'recovered' | 'held';
     /** The time of the newest event that the database had before the recovery began; absent if it had none. */
     since?: string;
     /** The time of the newest event that the log has of this service. A later commit that was lost has left no trace. */
     knownUntil?: string;
-    /** What this run took back. */
+    /** What this run has recovered from the log into the database. */
     recovered: {
       events: number;
       levels: number;
@@ -4957,14 +5050,17 @@ declare module 'tradewind/recovery/report.ts' {
 
 declare module 'tradewind/recovery/system/report.ts' {
   import type { RecoveryReport } from 'tradewind/recovery/report.ts';
-  /** What the recovery of a whole system did, or would do in a dry run: that of its databases, its log and its consumers. */
+  /** What the recovery of a whole system (databases, log and consumers) did, or would do in a dry run. */
   export interface SystemReport extends RecoveryReport {
     /** The topics that lacked events, or did not exist. */
     topics: TopicReport[];
     consumers: ConsumerReport[];
     /** The services that had stopped taking writes. */
     held: string[];
-    /** The services that went on after their database was replaced, since it had all that the log has, and when. */
+    /**
+     * The services that found their database restored or replaced, and kept serving since it had all that the log has.
+     * `at` is when they found that.
+     */
     replaced: {
       service: string;
       at: string;
@@ -4978,12 +5074,18 @@ declare module 'tradewind/recovery/system/report.ts' {
     missing: number;
     /** The number of records that this run published. */
     published: number;
-    /** The partitions that had been written to after the loss, and are emptied and filled whole. */
+    /**
+     * The partitions that got new events after older ones were lost. They are emptied, and all their events are
+     * republished.
+     */
     replaced: number[];
   }
   export interface ConsumerReport {
     group: string;
-    /** `rebuilt`: its rows are dropped, and it folds the whole log again. `rewound`: it reads the log again from `since`. */
+    /**
+     * `rebuilt`: the view's rows are dropped, and it reads the whole log again. `rewound`: the consumer reads the log
+     * again from `since`.
+     */
     action: 'rewound' | 'rebuilt';
     since?: string;
   }
@@ -5082,7 +5184,7 @@ declare module 'tradewind/sagas/definition.ts' {
     /**
      * Returns the write and tasks that commit with the saga's outcome. The write expects the loaded version, even if it
      * has no events.
-     * @param lostInput what is known of the input, if the saga was lost with its database, and only its effects were left.
+     * @param lostInput what is known of the saga's input, if a restore removed the saga and only its effects remain.
      */
     conclude(conclusion: Conclusion, lineage: Lineage, lostInput?: unknown): {
       write: StreamWrite;
@@ -5091,26 +5193,26 @@ declare module 'tradewind/sagas/definition.ts' {
     };
   }
   /**
-   * A custom storage format for a saga that other code stored before. It keeps writing the events that that code and its
-   * readers know.
+   * A custom storage format, for a saga that replaces a hand-written implementation. The saga then keeps writing the
+   * events that the earlier code and its readers know.
    */
   export interface SagaFormat<Event extends Named = Named> {
     /**
-     * Returns the events to store for an engine event: some of the service's contract, and `event` itself if they cannot
-     * express all of it.
+     * Returns the events to store for an event of the saga engine: events of the service's contract, and also `event`
+     * itself if those cannot express all of it.
      */
     write(event: SagaEvent, id: string): (Event | SagaEvent)[];
     /** Translates a stored event of the contract into an engine event. */
     read(event: Event): SagaEvent | undefined;
     /**
-     * Returns the id and `subject` of a step's command, if they differ from the engine's. Its answers are then found by
-     * the step's `key`.
+     * Returns the id and `subject` of a step's command, if they differ from those that the engine would give it. The
+     * command's answers are then matched to the saga by the step's `key` field.
      */
     command(step: string, input: never, resumed: number): {
       id: string;
       subject: string;
     } | undefined;
-    /** The reverse of `command`. Without it, a recovery does not find the effects of such sagas that were lost. */
+    /** The reverse of `command`. Without it, a recovery cannot find the effects of sagas that a restore has removed. */
     parseCommandId?(commandId: string): {
       id: string;
       step: string;
@@ -5233,7 +5335,7 @@ declare module 'tradewind/sagas/domain/state.ts' {
     pending: PendingStep[];
     cancellation?: Cancellation;
   }
-  /** A compensation, or a step after the confirmation, was rejected. The saga waits for an operator. */
+  /** A saga whose compensation, or a step after its confirmation, was rejected. It waits for a person to resume it. */
   export interface CompensationFailed {
     status: 'compensation-failed';
     step: string;
@@ -5254,7 +5356,7 @@ declare module 'tradewind/sagas/domain/state.ts' {
     step: string;
     /** How often the step's command has been sent. Each attempt has the same command id. */
     attempt: number;
-    /** How often an operator has resumed the step. Each resumption gets a new command id. */
+    /** How often a person has resumed the step. Each resumption gets a new command id. */
     resumed: number;
   }
   export const absent: SagaState;
@@ -5266,7 +5368,7 @@ declare module 'tradewind/sagas/domain/state.ts' {
   export function outcomeOf(state: SagaState): 'confirmed' | 'cancelled' | undefined;
   /** Returns why a saga was cancelled, if it was. */
   export function cancellationOf(state: SagaState): Cancellation | undefined;
-  /** Returns the names of the steps that a saga is at, also while it waits for an operator. */
+  /** Returns the names of the steps that a saga is at, also while it waits for a person to resume it. */
   export function stepsAt(state: SagaState): string[];
   export function isDone({ done }: Underway, step: string): boolean;
   /** Applies an event to a saga's state. It never throws: an event that does not fit the state changes nothing. */
@@ -5288,8 +5390,8 @@ declare module 'tradewind/sagas/domain/transition.ts' {
     answer?: WireMessage;
   }
   /**
-   * A step was rejected. `resumed` says which resumption, if the answer tells. An `unclear` step may have had an
-   * effect.
+   * A step was rejected. `resumed` is how often the step had been resumed when its command was sent, if the answer
+   * shows that. An `unclear` step may have had an effect.
    */
    | {
     type: 'rejected';
@@ -5307,7 +5409,7 @@ declare module 'tradewind/sagas/domain/transition.ts' {
   } | ({
     type: 'cancel';
   } & Cancellation)
-  /** An operator resumes a saga whose compensation failed. */
+  /** A person resumes a saga whose compensation failed. */
    | {
     type: 'resume';
     by: string;
@@ -5378,7 +5480,10 @@ declare module 'tradewind/sagas/journal.ts' {
      * @throws CodedError as `Decoder.decode`
      */
     decode(envelope: Pick<Envelope, 'type' | 'data'>): JournalEntry;
-    /** Returns the engine's event that an entry stands for; undefined for an announcement. */
+    /**
+     * Returns the engine event that a stream entry stands for; undefined for a contract event that only announces the
+     * saga's start or outcome.
+     */
     read({ message, event }: JournalEntry): SagaEvent | undefined;
     evolve(state: SagaState, entry: JournalEntry): SagaState;
   }
@@ -5400,7 +5505,8 @@ declare module 'tradewind/sagas/routes/operator-routes.ts' {
   import type { PartContext } from 'tradewind/declaration/part.ts';
   import type { Sagas } from 'tradewind/sagas/runtime/sagas.ts';
   /**
-   * Creates the operators' routes that list sagas, show one with its history, and resume one whose compensation failed.
+   * Creates the routes for the role `operator`: list sagas, show one with its history, and resume one whose compensation
+   * failed.
    */
   export function operatorRoutes(context: PartContext, sagas: Sagas): Route[];
 }
@@ -5429,7 +5535,7 @@ declare module 'tradewind/sagas/runtime/changes.ts' {
   export interface Change {
     /** The write to the saga's own stream. Without events, it only checks the version that the change was decided on. */
     write: StreamWrite;
-    /** The writes to the saga's subject, if the change decides the outcome. */
+    /** The writes to the aggregate that is confirmed or cancelled with the saga, if the change decides the outcome. */
     ofSubject: StreamWrite[];
     tasks: OutgoingTask[];
     timers: AppendEffects['timers'];
@@ -5453,7 +5559,7 @@ declare module 'tradewind/sagas/runtime/changes.ts' {
     cause: Cause;
     /** Data of the timer that is due, if that is the input. */
     timer?: TimerData | undefined;
-    /** The subject is loaded from the store, not from memory. */
+    /** Whether to load the saga's aggregate (`SagaSubject`) from the store instead of the cache. */
     fresh: boolean;
   }
   /** Turns the transitions of one kind of saga into what the store must write. It writes nothing itself. */
@@ -5640,8 +5746,8 @@ declare module 'tradewind/sagas/runtime/sagas.ts' {
     /** Handles an event from the log. It takes effect once, however often it is delivered. */
     handleEvent(envelope: Envelope): Promise<void>;
     /**
-     * Whether a timer belongs to this kind of saga. One without a saga name was set by the earlier code of a custom
-     * format.
+     * Whether a timer belongs to this kind of saga. A timer without a saga name was set by the hand-written code that a
+     * saga with a custom `format` replaces.
      */
     owns({ data }: Timer): boolean;
     /** Handles a due timer. If several replicas do, one succeeds and the others find it replaced. */
@@ -5677,7 +5783,7 @@ declare module 'tradewind/sagas/runtime/timer.ts' {
     parked?: Omit<FailedSaga, 'id'>;
     /** The trace context of the message that set the timer, so that a timeout continues the same trace. */
     traceparent?: string;
-    /** Set while a recovery has taken back events of the saga, and has not yet worked out its timer. */
+    /** Marks a placeholder: a recovery has copied the saga's events from the log, but not yet computed its real timer. */
     recovered?: true;
   }
   export interface FailedSaga {
@@ -5705,8 +5811,8 @@ declare module 'tradewind/sagas/runtime/timer.ts' {
   /** Returns the longest time for which a timer is set, for this step. */
   export function longestTimeoutOf(step: StepDefinition, usualMs: number): number;
   /**
-   * Whether a step has timed out when its saga's timer fires. A command whose wait seems not to have begun was timed by a
-   * clock that was ahead, and counts as expired. A wait for an event or a time never ends early.
+   * Whether a step has timed out when its saga's timer fires. A command that is due further ahead than its whole timeout
+   * was timed by a clock that ran ahead, and counts as expired. A wait for an event or a time never ends early.
    */
   export function isExpired({ dueAt, forMs }: AwaitedStep, now: number, isCommand: boolean): boolean;
   /** Builds the value of `TimerData.needs` for a saga. */
@@ -5749,15 +5855,18 @@ declare module 'tradewind/sagas/saga.ts' {
     confirmed?(input: z.output<Schema>): Confirmed;
     cancelled?(input: z.output<Schema>, why: Cancellation): Cancelled;
     /**
-     * The names that fields of the input have in the saga's commands and answers, where those differ. A recovery makes the
-     * input of a lost saga from these messages, to compensate its steps.
+     * Maps fields of the input to their names in the saga's commands and answers, where those differ. If a restore has
+     * removed a saga, the recovery reconstructs its input from these messages, to compensate its steps.
      */
     inputAliases?: {
       [Field in keyof z.output<Schema>]?: string;
     };
     subject?: Part<SagaSubject>;
     format?: SagaFormat<EventIn<C>>;
-    /** For a saga behind a switch. While this part's value is true, a saga that was never in use does not read the log. */
+    /**
+     * For a saga behind a feature flag. While this part's value is true, the saga does not read the log, unless some
+     * process has already used it.
+     */
     dormant?: Part<boolean>;
     /** `false` leaves out the routes under `/sagas/NAME`, for a service that has its own. */
     operatorRoutes?: boolean;
@@ -5778,7 +5887,10 @@ declare module 'tradewind/sagas/saga.ts' {
   interface CommandOptions<Done extends EventType, Rejected extends EventType> {
     done: OneOrMore<Done>;
     rejected?: OneOrMore<Rejected>;
-    /** The field with the saga's id in answers that the command does not cause itself, as after a callback. */
+    /**
+     * The field that holds the saga's id in answers that the command does not cause directly, such as events that follow
+     * a provider's callback.
+     */
     key?: TextField<DataOf<Done | Rejected>>;
     /** Extracts why the step was rejected. Default: the event's `detail` or `reason`, or else its name. */
     detail?(event: DataOf<Rejected>): string;
@@ -5822,7 +5934,7 @@ declare module 'tradewind/sagas/saga.ts' {
     step<Command extends CommandType, Done extends AnswerOf<Command>, Rejected extends AnswerOf<Command> = never>(send: Command, options: CommandOptions<Done, Rejected> & StepOptions & DataOption<Input, Answers, NoInfer<Command>>): Saga<Input, With<Answers, Done>, Emits>;
     /**
      * Compensates the previous step if the saga is cancelled. The command is sent until it is done; if it is rejected,
-     * the saga waits for an operator.
+     * the saga waits for a person to resume it.
      */
     undo<Command extends CommandType, Done extends AnswerOf<Command>, Rejected extends AnswerOf<Command> = never>(send: Command, options: CommandOptions<Done, Rejected> & Omit<PlacementOptions, 'alongside'> & DataOption<Input, Answers, NoInfer<Command>>): Saga<Input, Answers, Emits>;
     /** Waits for an event whose field `key` has the id of the saga. After `timeout` the saga is cancelled. */
@@ -5834,7 +5946,10 @@ declare module 'tradewind/sagas/saga.ts' {
     wait(duration: Duration, options?: PlacementOptions): Saga<Input, Answers, Emits>;
     /** Confirms the saga here instead of at its end. Later steps cannot cancel it: they are sent until they are done. */
     confirm(): Saga<Input, Answers, Emits>;
-    /** Starts a saga, once for each id, whenever `toInput` returns an input for such an event. Past events count too. */
+    /**
+     * Starts a saga, once for each id, whenever `toInput` returns an input for such an event. That includes events that
+     * were in the log before the saga was deployed.
+     */
     startOn<Event extends EventType>(event: Event, toInput: (event: DataOf<Event>, facts: {
       time: string;
     }) => Input | undefined): this;
@@ -5913,8 +6028,8 @@ declare module 'tradewind/services/notifications/sender.ts' {
   /** The port that delivers notifications to customers, as by mail. */
   export interface Sender {
     /**
-     * Sends a notification. It may be called again with the same `key`, so pass that on as an idempotency key. After an
-     * error it is retried, and in the end its message is a dead letter.
+     * Sends a notification. It may be called again with the same `key`, so pass that on as an idempotency key. A call
+     * that throws is retried; after the last attempt, the message goes to the dead-letter queue.
      */
     send(message: {
       key: string;
@@ -5958,8 +6073,8 @@ declare module 'tradewind/services/payments/provider/port.ts' {
   /** The adapter that the payments service needs for a provider. An external provider sends its callbacks over HTTP. */
   export interface ProviderAdapter extends Omit<PaymentProvider, 'onCallback'> {
     /**
-     * Finds out what a request to `POST /payments/provider-callbacks` reports. Anybody can send one, so believe only what the
-     * provider confirms, or has signed in the body.
+     * Reads the charge outcome from a request to `POST /payments/provider-callbacks`. Anybody can send such a request, so
+     * trust only what the provider confirms, or has signed in the body.
      * @returns undefined if it reports no outcome of a charge of this shop.
      */
     readCallback?(request: {
@@ -6091,7 +6206,9 @@ declare module 'tradewind/simulation/checks/breach.ts' {
      * them.
      */
     needsWorkload?: true;
-    /** Set if it says that an answer to a client was untrue. A restore that has lost the answer's commit excuses that. */
+    /**
+     * Set if the breach is an untrue response to a client. It is excused if a restore has lost that response's commit.
+     */
     ofAnswer?: true;
   }
 }
@@ -6101,7 +6218,7 @@ declare module 'tradewind/simulation/client/clients.ts' {
   import type { Simulation } from 'tradewind/simulation/runtime/simulation.ts';
   import { GatewayClient, type GatewayReply } from 'tradewind/simulation/client/gateway-client.ts';
   export const OPERATOR = "operator:admin";
-  /** The simulated users and operators of one run. The run has not settled while one of them has work. */
+  /** The simulated users and human operators of one run. The run has not settled while one of them has work. */
   export class Clients {
     #private;
     readonly gateway: GatewayClient;
@@ -6122,9 +6239,14 @@ declare module 'tradewind/simulation/client/clients.ts' {
     start(work: () => Promise<unknown>, onError?: (error: unknown) => void): void;
     /** Sleeps in virtual time. Once nothing else is in flight, time jumps to the end of a long sleep. */
     sleep(ms: number, who?: string): Promise<void>;
-    /** Whether shrinking has left out the request with this name, which must be the same in each run of a seed. */
+    /**
+     * Whether shrinking has removed the request with this name. A request must have the same name in each run of a seed.
+     */
     omits(name: string): boolean;
-    /** A request whose stored answer a restore has lost counts as answered with 200. */
+    /**
+     * Reports a breach unless the response has one of the wanted statuses. `request-already-done`, which a retry gets
+     * after a restore has lost its stored response, counts as 200.
+     */
     expectStatus({ status, text, body }: GatewayReply, wanted: number[], what: string): void;
     report(breach: Breach): void;
   }
@@ -6204,7 +6326,10 @@ declare module 'tradewind/simulation/faults/active-faults.ts' {
   }
   /** The fate of a port call. With `lost`, the call takes effect, but its caller gets an error. */
   export type CallOutcome = 'usual' | 'refused' | 'lost' | ArmedFault;
-  /** One in `every` calls loses its answer. With `operation`, only its calls count, and only one answer is lost. */
+  /**
+   * A fault by which one in `every` calls loses its answer. With `operation`, only the calls of that operation count, and
+   * only one answer is lost.
+   */
   interface AnswerLoss {
     every: number;
     operation?: string | undefined;
@@ -6404,7 +6529,7 @@ declare module 'tradewind/simulation/plan/faults.ts' {
     kind: 'leases-lost';
     group: string;
   }
-  /** An operator rebuilds the view at `path`, or starts over, goes back, or discards the rebuild. */
+  /** A person rebuilds the view at `path`. `how` asks for another action, such as a rollback or a discard. */
    | {
     kind: 'rebuild';
     path: string;
@@ -6415,14 +6540,14 @@ declare module 'tradewind/simulation/plan/faults.ts' {
     kind: 'poison';
     queue: string;
   } | PoisonRecordFault | Disaster;
-  /** A loss of durable data, which does not heal: an operator runs the recovery. Only the scenario `restores` has these. */
+  /** A loss of durable data, which only `tradewind recover` repairs. Only the scenario `restores` has these faults. */
   export type Disaster = Recovering & ({
     kind: 'log-lost';
   }
   /**
-   * A backup of these services' databases is taken, and put back after `ms`. With `restart`, their processes end then.
-   * The restore waits until all their events are published. With `unpublishedMs` it does not, and the log is down for
-   * that long before.
+   * These services' databases are backed up, and restored after `ms`. With `restart`, their processes crash at the
+   * restore. The restore waits until all their events are published. With `unpublishedMs` it does not wait, and the
+   * log is down for that long before it.
    */
    | {
     kind: 'database-restored';
@@ -6442,17 +6567,15 @@ declare module 'tradewind/simulation/plan/faults.ts' {
     at: number;
   } & UntimedFault;
   /**
-   * A fault in which, for `ms`, a group's service cannot handle the events of one saga or aggregate: those of one type
-   * have a version that it does not know yet, or a bug hits all of them. With `crash`, the process that reads the first
-   * such record crashes that many port calls or position commits later. Without, the group's leases end soon after, and a
-   * view is rebuilt meanwhile.
+   * A fault in which, for `ms`, a consumer group's service cannot handle the events of one saga or aggregate: either the
+   * events of one type have a version that the service does not know yet, or a bug hits all of them. With `crash`, the
+   * process that reads the first such record crashes `crash.calls` port calls or offset commits later. Without `crash`,
+   * the group's leases end soon after, and a view is rebuilt meanwhile.
    */
   export interface PoisonRecordFault {
     kind: 'poison-record';
     group: string;
-    /**
-     * The correlation id of the poisoned events; or a number n, to take that of the nth record that the service reads.
-     */
+    /** The correlation id of the poisoned events. A number n means the id of the nth record that the service reads. */
     of: string | number;
     /**
      * The events to poison: a wire type without its version, `its-type` for the type of the nth record, or `bug` for all.
@@ -6552,7 +6675,7 @@ declare module 'tradewind/simulation/plan/targets.ts' {
       parks: boolean;
       ofSaga: boolean;
     }[];
-    /** Views and read models, by the path under which operators rebuild them. */
+    /** Views and read models, by the path of their rebuild routes. */
     rebuildable: {
       service: string;
       path: string;
@@ -6568,7 +6691,7 @@ declare module 'tradewind/simulation/restores/restore-record.ts' {
   import { MemoryIdentity } from 'tradewind/event-store/memory/continuity.ts';
   import type { Envelope } from 'tradewind/messages/envelope.ts';
   import type { SystemReport } from 'tradewind/recovery/system/report.ts';
-  /** A commit that stored the answer to a request. */
+  /** A commit that stored the response to a request under its idempotency key. */
   export interface KeyedCommit {
     service: string;
     scope: string;
@@ -6587,7 +6710,7 @@ declare module 'tradewind/simulation/restores/restore-record.ts' {
     /** The services whose stores lack events of the log, until a recovery has ended. */
     readonly behind: Set<string>;
     readonly keyedCommits: KeyedCommit[];
-    /** The commits of events that noted a message as handled. `message` is the key of its inbox row. */
+    /** The commits that stored events together with an inbox row. `message` is the key of that row. */
     readonly handlingCommits: {
       service: string;
       message: string;
@@ -6604,9 +6727,9 @@ declare module 'tradewind/simulation/restores/restore-record.ts' {
     /** The statistics of the run, keyed by what they count. */
     get counts(): Record<string, number>;
     identityOf(service: string): MemoryIdentity;
-    /** Whether a text names a saga or aggregate of which an event has vanished. */
+    /** Whether a text names a saga or aggregate that has lost an event for good. */
     concernsVanished(text: string): boolean;
-    /** The events that no store and no log has any more. */
+    /** The events that are lost for good: a restore removed them before they were published. */
     get vanished(): {
       service: string;
       event: Envelope;
@@ -7078,15 +7201,14 @@ declare module 'tradewind/tasks/memory/tasks.ts' {
     /** Wakeups between the clients that share `durable`, which has its own by default. */
     wakeup?: Wakeup;
     logger?: Logger;
-    /** A client without a heartbeat for this long is taken for dead, and its deliveries come again. Default 5 s. */
+    /** A client without a heartbeat for this long counts as dead, and its messages are redelivered. Default 5 s. */
     sessionMs?: number;
   }
   export interface MemoryTasks extends Tasks {
-    /** Ends this client without notice, as a broken connection does: its deliveries come again at once. */
+    /** Ends this client without notice, as a broken connection does: its messages are redelivered at once. */
     crash(): void;
     /**
-     * Makes the broker take this client for dead while it keeps running, so its deliveries are redelivered to any
-     * consumer.
+     * Makes the broker declare this client dead while it keeps running, so its messages are redelivered to any consumer.
      */
     expireSession(): void;
     /** Whether any handler is running. */
@@ -7095,7 +7217,7 @@ declare module 'tradewind/tasks/memory/tasks.ts' {
   export const memoryTasksFeatures: TasksFeatures;
   /**
    * Creates work queues in memory, as deterministic as their clock. Each operation is atomic; deliveries are timers of
-   * the clock. A client whose clock stops is taken for dead by the others.
+   * the clock. The other clients declare a client dead if its clock stops.
    */
   export function memoryTasks(options: MemoryTasksOptions): MemoryTasks;
 }
@@ -7212,7 +7334,7 @@ declare module 'tradewind/tasks/port.ts' {
   }
   /**
    * The message is delivered again after `delayMs`, or the policy's delay, until its attempts are used up. An
-   * `uncounted` retry uses up none.
+   * `uncounted` retry does not use up an attempt.
    */
    | {
     type: 'retry';
@@ -7224,7 +7346,7 @@ declare module 'tradewind/tasks/port.ts' {
     reason: string;
   };
   export interface Consumer {
-    /** Accepts no more deliveries, waits for the handlers that run, and gives the rest back. */
+    /** Accepts no more deliveries, waits for the running handlers, and returns the other deliveries to their queue. */
     stop(): Promise<void>;
   }
   /**
@@ -7291,7 +7413,7 @@ declare module 'tradewind/tasks/settlement.ts' {
   export interface AttemptCounts {
     /** The number of the attempt, counted from 1, up to the policy's limit. */
     attempt: number;
-    /** The number of retries so far, including the uncounted ones. Delays grow with it. */
+    /** The number of retries so far, including those that used up no attempt. Delays grow with this number. */
     retries: number;
   }
   /**
@@ -7346,8 +7468,8 @@ declare module 'tradewind/tasks/topology.ts' {
    */
   export function assertOwnQueue(name: string, { owner }: DeclaredQueue, session: number): void;
   /**
-   * Extracts each temporary queue with its bindings. They are deleted with their session, and the next one declares them
-   * again.
+   * Returns a topology for each temporary queue, with its bindings. Temporary queues are deleted when their session ends,
+   * so each new session must declare them again.
    */
   export function splitTemporaryQueues({ queues, bindings }: Topology): Map<string, Topology>;
   /** Channel of the wakeups that say that a queue may have messages. */
@@ -7437,7 +7559,7 @@ declare module 'tradewind/testing/saga-scenario.ts' {
     whenTimePasses(duration: Duration): SagaScenario<Input>;
     /** Cancels the saga, as a request to its `cancel` route would. */
     whenCancelled(): SagaScenario<Input>;
-    /** Retries a failed compensation, as an operator would. */
+    /** Retries a failed compensation, as a person would by the saga's resume route. */
     whenResumed(): SagaScenario<Input>;
     /** Asserts that the last `when` made the saga send exactly these commands. Without arguments: none. */
     thenSent(...expected: Named[]): this;
@@ -7537,7 +7659,10 @@ declare module 'tradewind/views/definition.ts' {
   import type { z } from 'zod';
   /** The metadata of an event that the functions of a view get besides its data. */
   export interface ViewedEvent extends EventFacts {
-    /** Who caused the event: `customer:ID`, `operator:ID`, `service:NAME`, `anonymous`, `system` or `unknown`. */
+    /**
+     * The principal that caused the event: `customer:ID`, `operator:ID`, `service:NAME`, `anonymous`, `system` or
+     * `unknown`.
+     */
     by: string;
   }
   /** Gives the row after an event. `undefined` means that there is no such row, as an argument and as the result. */
@@ -7619,9 +7744,11 @@ declare module 'tradewind/views/fold/step.ts' {
     stepOf(envelope: Envelope): Step | undefined;
     /** The personal fields of a row. */
     readonly personal: readonly PersonalField[];
-    /** Returns a row with the placeholder in the place of each personal value, sealed or not. */
+    /** Returns a row with each personal value, encrypted or not, replaced by the placeholder. */
     blank(row: string): string;
-    /** The same fold as if everybody were erased. It takes events as they are stored, and needs no key. */
+    /**
+     * The same fold with placeholders for all personal values. It takes events as stored, and needs no decryption key.
+     */
     readonly blind: Fold;
   }
   /** The effect of one event on one row. */
@@ -7642,8 +7769,8 @@ declare module 'tradewind/views/rebuild/errors.ts' {
 
 declare module 'tradewind/views/rebuild/state.ts' {
   /**
-   * What a rebuild starts from: the existing candidate, or an empty one if there is none; always an empty one; the
-   * retired generation.
+   * What a rebuild starts from. `candidate`: the existing candidate, or an empty generation if there is none. `scratch`:
+   * always an empty generation. `retired`: the generation that was live before.
    */
   export const candidateSources: readonly ["candidate", "scratch", "retired"];
   export type CandidateSource = (typeof candidateSources)[number];
@@ -7682,7 +7809,7 @@ declare module 'tradewind/views/rebuild/state.ts' {
     comparison?: C;
   }
   export const neverRebuilt: RebuildState<never>;
-  /** An operator's request for a rebuild. */
+  /** A person's request for a rebuild. */
   export interface RebuildRequest {
     from?: CandidateSource;
     acceptDifferences?: boolean;
@@ -7706,15 +7833,15 @@ declare module 'tradewind/views/rebuild/state.ts' {
    * Starts the candidate from scratch if records were redriven from the parking lot after it was started: it lacks them.
    */
   export function restartIfOutdated<C>(is: RebuildState<C>, departed: number): RebuildState<C>;
-  /** Restarts the rebuild from scratch, unless an operator has asked to discard it. */
+  /** Restarts the rebuild from scratch, unless a person has asked to discard it. */
   export function restartFromScratch<C>(is: RebuildState<C>): RebuildState<C>;
   /** Records a request to discard the rebuild. It changes nothing if there is neither a rebuild nor a candidate. */
   export function requestDiscard<C>(is: RebuildState<C>, { candidate }: ExistingGenerations): RebuildState<C>;
   /** Returns the rebuild's state after its candidate was dropped. */
   export function recordDiscard<C>({ startedAt }: RebuildState<C>, now: number): RebuildState<C>;
   /**
-   * Records the result of a comparison; the state `done` asks for the switch. It changes nothing if an operator has asked
-   * to discard the rebuild.
+   * Records the result of a comparison; the state `done` asks for the switch. It changes nothing if a person has asked to
+   * discard the rebuild.
    * @param things what the comparison counts, for the error's text.
    */
   export function recordComparison<C extends Verdict>(is: RebuildState<C>, comparison: C, now: number, things?: string): RebuildState<C>;
