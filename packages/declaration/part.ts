@@ -93,7 +93,7 @@ export interface CreatedPart<Value = unknown> {
   start?(): Promise<Stoppable[]> | Stoppable[];
   /** Returns the reasons why the service is not ready; empty if it is. The event store is always checked. */
   unreadyReasons?(): Promise<string[]>;
-  /** Further messages that the relay derives from a stored event, and publishes with it. */
+  /** The messages that the relay derives from a stored event, and publishes with it. */
   derivedEvents?: PartsOf;
   /** For a consumer that stores its log offsets with its own data: lets `tradewind recover` read and reset them. */
   positions?: StoredPositions;

@@ -13,11 +13,11 @@ export interface ExtensionDefinition extends Wording {
    * Examples for `tradewind --help`: each key is a command line without `tradewind`, and its value says what it does.
    */
   examples?: Record<string, string>;
-  /** Further options of `events tail`. */
+  /** Options that the user adds to `events tail`, to filter the events. */
   eventFilters?: readonly EventFilter[];
   /** Read models that are written by hand, for `projections`. */
   projections?: readonly OwnProjection[];
-  /** The system's own handlers for `sagas list`, `show` and `resume`, used unless `--saga` or `--state` is given. */
+  /** The user's handlers for `sagas list`, `show` and `resume`, used unless `--saga` or `--state` is given. */
   sagas?: OwnSagas;
 }
 

@@ -13,7 +13,7 @@ export function findSystemFile(folder: string): string | undefined {
   return findFile(folder, 'system', IMPORTS_SYSTEM);
 }
 
-/** Finds the file with a system's own commands, beside the system's file. */
+/** Finds the file with the user's commands, beside the system's file. */
 export function findCommandsFile(systemFile: string): string | undefined {
   return findFile(path.dirname(systemFile), 'commands', IMPORTS_COMMAND_LINE);
 }

@@ -27,7 +27,7 @@ export interface DefaultSystem {
   file: string;
 }
 
-/** A system's own words, for help, tables and messages. */
+/** The user's terms, for help, tables and messages. */
 export interface Wording {
   /** The system's word for the key that correlates its messages, such as `order`. Default: `key`. */
   keyName?: string | undefined;

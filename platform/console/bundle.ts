@@ -10,7 +10,7 @@ export type Bundle = Record<'index.html' | 'console.js' | 'console.css', string>
 
 /**
  * Bundles the console's page in memory; nothing is written, and the bundler's process ends. It takes about 0.1 s.
- * @param ownPages the absolute path of the file with a system's own pages.
+ * @param ownPages the absolute path of the file with the user's pages.
  * @param noteFile called with each file that is read for them, even if bundling fails.
  * @throws Error in one line, with file and line, for own pages that cannot be bundled.
  */

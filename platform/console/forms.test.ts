@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { z } from 'zod';
 import { href, parseAddress } from './page/address.ts';
 import { emptyDraft, toField, toValue, type Draft } from './page/routes/fields.ts';
-import { toTarget } from './page/routes/operations.ts';
+import { isForOperators, toTarget } from './page/routes/operations.ts';
 
 const stay = z.object({
   guest: z.string(),

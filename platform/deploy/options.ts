@@ -25,7 +25,7 @@ export const deployOptions = z.strictObject({
   toolSources: z.array(relativePath).default([]),
   /** A line about each service, for the chart's values and the labels of images. Generated files list services in this order. */
   descriptions: z.record(z.string(), z.string().regex(/^[^\n"]*$/)).default({}),
-  /** Further defaults of the chart, by service. */
+  /** Helm values by service, such as `replicas`, that are written into the generated chart's values.yaml. */
   defaults: z.record(z.string(), z.record(z.string(), z.unknown())).default({}),
   /** Builds one image for each service and the gateway from your own template, instead of one shared image. */
   imagePerService: z

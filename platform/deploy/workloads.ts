@@ -10,7 +10,7 @@ export interface Image {
   dockerfile: string;
 }
 
-/** A Deployment or Job that runs one of a system's own images. */
+/** A Deployment or Job that runs an image that is built from the user's project. */
 export interface Workload {
   /** The workload's key in the chart's values. */
   name: string;

@@ -64,7 +64,7 @@ export interface OneProcessOptions {
   logLevel?: 'info' | 'warn' | 'error' | 'silent';
   /** Settings of the services and the gateway, and the variables of OpenTelemetry. Default: none. */
   env?: Environment;
-  /** Called with a line for each error of the system's own code, parked record and failed compensation. */
+  /** Called with a line for each error of the user's code, parked record and failed compensation. */
   sayFault?: ((line: string) => void) | undefined;
 }
 

@@ -7,7 +7,7 @@ import { startEmbedded } from './start.ts';
 import { formatUp, type Serving } from './welcome.ts';
 
 export interface ServeOptions extends ServingTerminal {
-  /** Whether errors of the system's own code are printed too, and not only logged. */
+  /** Whether errors of the user's code are shown in the terminal, besides going to the log file. */
   saysFaults?: boolean;
   /** Called once, when the platform serves. */
   onReady?(serving: Serving): void;

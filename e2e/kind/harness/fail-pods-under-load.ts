@@ -8,7 +8,7 @@ import { isReady, podsOf } from './pods.ts';
 export interface PodFault extends Omit<KindFault, 'inject' | 'lastRequest' | 'unfailing'>, Omit<PodFailure, 'callers'> {
   /** How soon the last request to the failed pods must have been sent. */
   lastRequestWithinMs: number;
-  /** Further work to do before the fault is over. */
+  /** Ends the fault once the pods were watched, such as by starting their node again. */
   afterwards?(): Promise<void>;
 }
 

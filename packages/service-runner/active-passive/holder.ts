@@ -58,7 +58,7 @@ export function readStarvedMs(pid: number): number {
   }
 }
 
-/** Returns a process's start time in the system's own format; empty for a process that does not exist. */
+/** Returns a process's start time as the operating system writes it; empty for a process that does not exist. */
 function findStartTime(pid: number): string {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');

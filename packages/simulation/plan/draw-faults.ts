@@ -196,7 +196,7 @@ function drawTarget(random: Random, { databases, ports: used }: FaultTargets): D
 }
 
 /**
- * Draws faults aimed at the system's own ports. Most bugs in users' code are at external effects, and a fault at a
+ * Draws faults aimed at user-defined ports. Most bugs in users' code are at external effects, and a fault at a
  * random call rarely hits those few calls. So each such port gets a fault in half of the seeds: an answer is lost, or
  * the caller crashes right after the effect.
  */

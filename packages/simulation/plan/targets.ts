@@ -20,7 +20,7 @@ export interface FaultTargets {
   /** Services that have an event store. */
   stores: string[];
   databases: Database[];
-  /** The system's own ports that lead outside of their service's database. */
+  /** The user-defined ports that lead outside of their service's database. */
   ports: { target: Dependency; service: string }[];
   queues: string[];
   groups: { name: string; service: string; parks: boolean; ofSaga: boolean }[];

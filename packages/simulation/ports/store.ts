@@ -122,8 +122,8 @@ function isHitByBug({ activeFaults }: Simulation, writes: StreamWrite[], { inbox
 }
 
 /**
- * Checks that only the leading relay deletes outbox rows. A former leader republishes messages, which no event shows,
- * so each removal is checked here.
+ * Checks that only the leading relay deletes outbox rows. A deletion by a former leader leaves no trace in the stored
+ * events, so the ledger could not find it at the end of the run.
  */
 async function removeWithCheck(
   { durable, breaches }: Simulation,

@@ -26,7 +26,7 @@ export interface DriverRun<S extends Step = Step> {
   adapt?(port: Port, adapter: unknown, process: SimulatedProcess): unknown;
   /** Wraps a process's client of the other services. */
   observeHttp?(http: HttpClient): HttpClient;
-  /** Lists the work that is in flight in the system's own ports. */
+  /** Lists the work that is in flight in user-defined ports. */
   pendingWork?(): Iterable<string>;
   /** Ends the claims that a service holds in its own ports, as its server does for a process that it presumes dead. */
   presumeDead?(service: string): void;

@@ -51,7 +51,7 @@ export class Simulation {
   readonly breaches: Breach[] = [];
   readonly logger: Logger;
   readonly replicas: Replica[];
-  /** The methods of the system's own ports that are not `async`, and were seen to return a promise. */
+  /** The methods of user-defined ports that are not `async`, and were seen to return a promise. */
   readonly promising = new Set<string>();
   /** The driver's run. It is set before the first process starts. */
   driven: DriverRun | undefined;

@@ -22,7 +22,7 @@ export interface CommitMoment {
   commands: NewEvent[];
 }
 
-/** A call of one of the system's own ports that reached its adapter. */
+/** A call of a user-defined port that reached its adapter. */
 export interface CallMoment {
   kind: 'call';
   service: string;

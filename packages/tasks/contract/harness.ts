@@ -7,7 +7,7 @@ import type { ExchangeKind } from '../routing.ts';
 
 /** A broker under test, and the processes that use it. */
 export interface TasksUnderTest {
-  /** The adapter's own clock. */
+  /** The clock that the adapter runs on, real or virtual. Tests wait by it. */
   clock: Clock;
   /** Opens one more client of the same broker. */
   client(): Promise<Tasks>;

@@ -12,7 +12,7 @@ import * as poll from './poll.ts';
 import * as trace from './traces/trace.tsx';
 import * as rebuild from './views/rebuild.tsx';
 
-// The exports of `tradewind/console` for a system's own pages. Each is checked against the type that users see.
+// The exports of `tradewind/console` for the user's pages. Each is checked against the type that users see.
 
 export const pages: typeof Declared.pages = (list) => list;
 export const href: typeof Declared.href = addressOf;

@@ -43,7 +43,7 @@ export const operationPages: ListedPage[] = [
 ];
 
 /**
- * Validates a system's own pages at run time, since the bundler does not check types.
+ * Validates the user's pages at run time, since the bundler does not check types.
  * @throws Error that says what is wrong
  */
 export function checkOwnPages(own: ConsolePage[]): ConsolePage[] {

@@ -1562,7 +1562,7 @@ declare module 'tradewind/declaration/part.ts' {
     start?(): Promise<Stoppable[]> | Stoppable[];
     /** Returns the reasons why the service is not ready; empty if it is. The event store is always checked. */
     unreadyReasons?(): Promise<string[]>;
-    /** Further messages that the relay derives from a stored event, and publishes with it. */
+    /** The messages that the relay derives from a stored event, and publishes with it. */
     derivedEvents?: PartsOf;
     /** For a consumer that stores its log offsets with its own data: lets `tradewind recover` read and reset them. */
     positions?: StoredPositions;
@@ -4468,11 +4468,11 @@ declare module 'tradewind/platform/cli/extension.ts' {
      * Examples for `tradewind --help`: each key is a command line without `tradewind`, and its value says what it does.
      */
     examples?: Record<string, string>;
-    /** Further options of `events tail`. */
+    /** Options that the user adds to `events tail`, to filter the events. */
     eventFilters?: readonly EventFilter[];
     /** Read models that are written by hand, for `projections`. */
     projections?: readonly OwnProjection[];
-    /** The system's own handlers for `sagas list`, `show` and `resume`, used unless `--saga` or `--state` is given. */
+    /** The user's handlers for `sagas list`, `show` and `resume`, used unless `--saga` or `--state` is given. */
     sagas?: OwnSagas;
   }
   export interface Extension extends ExtensionDefinition {
@@ -4602,7 +4602,7 @@ declare module 'tradewind/platform/cli/terminal.ts' {
     name: string;
     file: string;
   }
-  /** A system's own words, for help, tables and messages. */
+  /** The user's terms, for help, tables and messages. */
   export interface Wording {
     /** The system's word for the key that correlates its messages, such as `order`. Default: `key`. */
     keyName?: string | undefined;
@@ -6663,7 +6663,7 @@ declare module 'tradewind/simulation/plan/targets.ts' {
     /** Services that have an event store. */
     stores: string[];
     databases: Database[];
-    /** The system's own ports that lead outside of their service's database. */
+    /** The user-defined ports that lead outside of their service's database. */
     ports: {
       target: Dependency;
       service: string;
@@ -6764,7 +6764,7 @@ declare module 'tradewind/simulation/runtime/driver-run.ts' {
     adapt?(port: Port, adapter: unknown, process: SimulatedProcess): unknown;
     /** Wraps a process's client of the other services. */
     observeHttp?(http: HttpClient): HttpClient;
-    /** Lists the work that is in flight in the system's own ports. */
+    /** Lists the work that is in flight in user-defined ports. */
     pendingWork?(): Iterable<string>;
     /** Ends the claims that a service holds in its own ports, as its server does for a process that it presumes dead. */
     presumeDead?(service: string): void;
@@ -6943,7 +6943,7 @@ declare module 'tradewind/simulation/runtime/simulation.ts' {
     readonly breaches: Breach[];
     readonly logger: Logger;
     readonly replicas: Replica[];
-    /** The methods of the system's own ports that are not `async`, and were seen to return a promise. */
+    /** The methods of user-defined ports that are not `async`, and were seen to return a promise. */
     readonly promising: Set<string>;
     /** The driver's run. It is set before the first process starts. */
     driven: DriverRun | undefined;
@@ -7041,7 +7041,7 @@ declare module 'tradewind/simulation/story/moment.ts' {
     events: NewEvent[];
     commands: NewEvent[];
   }
-  /** A call of one of the system's own ports that reached its adapter. */
+  /** A call of a user-defined port that reached its adapter. */
   export interface CallMoment {
     kind: 'call';
     service: string;

@@ -45,7 +45,7 @@ export class SeedSummary {
     return this.seeds / (this.#wallMs / 1_000);
   }
 
-  /** Lists the responses and events that the workload reached, using the system's own names. */
+  /** Lists the responses and events that the workload reached, with the names that the user declared. */
   overview(): string[] {
     const all = [...this.seen].sort(([a], [b]) => a.localeCompare(b, 'en'));
     const byRoute = Map.groupBy(

@@ -112,7 +112,7 @@ function resume(parent: Command, context: CommandContext, own: OwnSagas | undefi
 }
 
 /**
- * Returns the names of the sagas that a command applies to, or the system's own handlers if they take over the command.
+ * Returns the names of the sagas that a command applies to, or the user's handlers if they take over the command.
  */
 async function chooseKinds(
   api: OperatorApi,

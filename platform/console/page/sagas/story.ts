@@ -13,7 +13,7 @@ interface EngineData {
   outcome?: string;
 }
 
-/** Summarises an event of the saga engine, using the system's own names. Other events get no summary. */
+/** Summarises an event of the saga engine, with the names that the user declared. Other events get no summary. */
 export function describeEvent({ name, data }: { name: string; data: unknown }, system: Outline): string {
   // A saga that defines its own stored format has its contract's event names instead of `Saga…`, and gets no summary.
   if (!name.startsWith('Saga')) return '';
