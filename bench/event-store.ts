@@ -59,7 +59,7 @@ async function measure(
 const method =
   'One Node process and one PostgreSQL with `fsync` and `synchronous_commit` on, on the same machine. Appends: each writer appends one ' +
   'event of about 0.9 KB to a new stream, waits for the commit, and goes on; slices of 1.5 s of each side take turns. Ours writes ' +
-  'the event with its place in all events and an outbox row, on two connections; not grouped, each append is a commit of its own ' +
+  'the event with its place in all events, from which the relay would publish it, on two connections; not grouped, each append is a commit of its own ' +
   'on a connection a writer. INSERT is one row with one index by a prepared statement of the same driver. Emmett 0.42 appends with ' +
   'an expected version, on a pool of a connection a writer. Relaying: 300 appends a second to each side at the same time; ours until the ' +
   'relay hands the event to the log (two runs of 20 s quiet and 60 s beside a REPEATABLE READ transaction that has written to an unrelated table), Emmett ' +
@@ -70,6 +70,6 @@ const method =
 const limits =
   'CPU, on this machine: its disk takes a flush in some ten microseconds, so that an append costs what Node and ' +
   'PostgreSQL spend on it; on a disk that takes a millisecond, what counts is commits, and groups save those. A lone writer ' +
-  "pays for two more index entries and the outbox row than the INSERT has. Emmett's consumer reads only what is older than every " +
+  "pays for two more index entries than the INSERT has. Emmett's consumer reads only what is older than every " +
   'transaction that is still open, so it waits for the unrelated one; it reads pages in the order of transactions and goes on from a ' +
   'position, so it can pass over an event whose transaction began later and whose position is lower.';

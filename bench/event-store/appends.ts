@@ -76,6 +76,8 @@ async function open({ ours, plain, emmett }: Databases, writers: number): Promis
 
 async function openOurs(url: string, more: { groupSize?: number; connections?: number }): Promise<AppendTarget> {
   const store = await openPostgresEventStore({ url, topic: 'bench', name: 'bench', clock: systemClock, ...more });
+  // Once a relay has had the lease, as in every running service, events get no outbox row (docs/adr/0025).
+  await store.acquireLease('log', 'bench', 1);
   return {
     append() {
       const stream = newStream();
