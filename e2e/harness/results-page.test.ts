@@ -51,6 +51,12 @@ test('what clients notice that do not try again has a table of its own', () => {
   );
 });
 
+test('a row that was kept from an earlier day stands under its own date', () => {
+  const rows = [{ ...row, victim: 'node', at: '2026-01-01' }, row];
+  const page = renderResultsPage([{ name: 'kind', machine: 'here', at: '2026-02-02', load: 4, rows }]);
+  expect(page).toMatch(/2026-01-01 · here.*\| node \| killed \| 1\.2 s.*2026-02-02 · here.*\| kafka \| killed/s);
+});
+
 test('every row has as many cells as the table has columns', () => {
   const lines = renderResultsPage([{ name: 'x', machine: '', at: '', load: 1, rows: [row] }])
     .split('\n')

@@ -42,22 +42,7 @@ A cluster with two pods a service, three brokers of Kafka, three nodes of Rabbit
 - The kubelet restarts a hung pod after about 70 s, and Kubernetes sends requests to a dead node for about 43 s. Callers
   within the platform do not wait for that. Clients of the gateway do, when it is the gateway that fails: they have to retry.
 - While services are rolled, a node is drained, or the release is upgraded, no request may fail. There, clients wait 5 s
-  and 20 s, since they know the gateway's deadline.
-
-How soon the gateway leaves pods that fail, and what clients notice that never try again: 20 to 25 reads a second through
-a gateway that lives, each sent once, on two cores that had other work as well (load average 15 to 95, 2026-12-18).
-\`ONLY=pod,node-killed,rolling-update make e2e TOPOLOGY=kind\` prints the same of your cluster.
-
-| what | how | left after | failed reads |
-| --- | --- | --: | --: |
-| order-history | pod hung | 0.3 s | 0 |
-| orders | pod hung | 0.3 s | 0 |
-| order-history | pod killed | 0.2 s | 0 |
-| orders | pod killed | 0.4 s | 0 |
-| six services behind the gateway | rolled at once, in 72 s | | 0 |
-| node | killed, with pods behind the gateway | 0.6 s | 0, and 1 of 546 in a second run |
-
-The one that failed was answered 504: its connection to the dead pod broke while the other pod was not known to be well.`,
+  and 20 s, since they know the gateway's deadline.`,
 };
 
 const SINGLE_TRIES = `### Clients that do not try again
@@ -105,17 +90,18 @@ function sum(counts: Readonly<Record<string, number>>): number {
 
 /** Groups the results by the conditions of their measurement, and renders a table for each group. */
 function tables(results: FaultResults[]): string {
-  const groups = Map.groupBy(results, ({ machine, at, load }) => `${at} · ${machine} · ${load} orders/s`);
+  const dated = results.flatMap(({ rows, ...result }) => rows.map((row) => ({ ...result, ...row })));
+  const groups = Map.groupBy(dated, ({ machine, at, load }) => `${at} · ${machine} · ${load} orders/s`);
   return [...groups].map(([conditions, all]) => table(conditions, all)).join('\n');
 }
 
-function table(conditions: string, results: FaultResults[]): string {
+function table(conditions: string, rows: FaultRow[]): string {
   return [
     conditions,
     '',
     '| what | how | fault | back | recovered | no accept | no settle | slowest | orders | unknown | timed out | duplicates |',
     '| --- | --- | --: | --: | --: | --: | --: | --: | --: | --: | --: | --: |',
-    ...results.flatMap(({ rows }) => rows.map(line)),
+    ...rows.map(line),
     '',
   ].join('\n');
 }

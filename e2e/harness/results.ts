@@ -10,14 +10,18 @@ export const PAGE = path.join(import.meta.dirname, '../../docs/e2e.md');
 /** Saves the results of a file, and writes docs/e2e.md. */
 export function saveResult(name: string, load: number, rows: FaultRow[]): void {
   mkdirSync(FOLDER, { recursive: true });
-  const result: FaultResults = { name, machine: machine(), at: new Date().toISOString().slice(0, 10), load, rows };
+  const result: FaultResults = { name, machine: machine(), at: today(), load, rows };
   writeFileSync(path.join(FOLDER, `${name}.json`), `${JSON.stringify(result, null, 2)}\n`);
   writeFileSync(PAGE, renderResultsPage(readResults()));
 }
 
-/** Saves one row of a result that several files share. It replaces the row of the same fault at the same load. */
+/**
+ * Saves one row of a result that several files share. It replaces the row of the same fault. The other rows keep their
+ * dates, and are dropped if they are of another load or machine.
+ */
 export function saveRow(name: string, load: number, row: FaultRow): void {
-  const before = readResults().find((each) => each.name === name && each.load === load)?.rows ?? [];
+  const saved = readResults().find((each) => each.name === name && each.load === load && each.machine === machine());
+  const before = saved?.rows.map((each) => (saved.at === today() ? each : { at: saved.at, ...each })) ?? [];
   const at = before.findIndex(({ victim, how }) => victim === row.victim && how === row.how);
   saveResult(name, load, at < 0 ? [...before, row] : before.with(at, row));
 }
@@ -35,4 +39,8 @@ export function readResults(): FaultResults[] {
 export function machine(): string {
   const processors = cpus();
   return `${processors.length} × ${processors[0]?.model ?? 'unknown'}, ${Math.round(totalmem() / 1e9)} GB, ${process.platform} ${process.arch}, Node ${process.versions.node}`;
+}
+
+function today(): string {
+  return new Date().toISOString().slice(0, 10);
 }

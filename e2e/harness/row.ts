@@ -19,6 +19,8 @@ export interface FaultRow extends AttemptCounts, ClientImpact {
   reads?: ReadCounts;
   /** Time from the failure of pods behind the gateway until the last request was sent to one of them. */
   lastRequest?: number;
+  /** The day of the measurement, if it is earlier than that of its file. */
+  at?: string;
 }
 
 /** The content of one result file, `results/NAME.json`. */
@@ -26,6 +28,7 @@ export interface FaultResults {
   name: string;
   machine: string;
   at: string;
-  /** The load, in orders a second. */ load: number;
+  /** The load, in orders a second. */
+  load: number;
   rows: FaultRow[];
 }

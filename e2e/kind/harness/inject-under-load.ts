@@ -29,7 +29,7 @@ export interface KindFault extends FaultInjection {
   lastRequest?(): Promise<number>;
 }
 
-/** Injects a fault under load, and saves the row with E2E_KEEP=1. */
+/** Injects a fault under load, and saves the row with E2E_KEEP=1, also if it misses a goal. */
 export async function injectUnderKindLoad(
   testBed: KindTestBed,
   { victim, how, unfailing = false, lastRequest, ...blow }: KindFault,
@@ -46,6 +46,7 @@ export async function injectUnderKindLoad(
   });
   const row = { ...measured, ...(lastRequest && { lastRequest: await lastRequest() }) };
   process.stdout.write(`${formatSingleTries(row)}\n`);
+  if (keep) saveRow('kind', load, row);
   const { resends, unknown, refused, reads } = row;
   if (unfailing && assertsGoals)
     expect({ resends, unknown, refused, failed: reads?.failed }).toEqual({
@@ -54,6 +55,5 @@ export async function injectUnderKindLoad(
       refused: 0,
       failed: {},
     });
-  if (keep) saveRow('kind', load, row);
   return row;
 }

@@ -16,7 +16,7 @@ export interface FoundRoute extends PublicRoute {
 /** Returns the routes that a source currently knows. If it rejects, its previous routes stay. */
 export type RouteSource = () => Promise<FoundRoute[]>;
 
-/** The gateway's current routes. Some lead to listeners: outside programs that read the event log and answer queries. */
+/** The gateway's current routes. Some lead to listeners: outside programs that read the log and answer queries. */
 export interface Directory {
   /** All current routes, including those of the manifest. */
   readonly routes: readonly FoundRoute[];

@@ -21,7 +21,7 @@ export interface ToldCommit {
 
 const engineEvents = new Decoder<EventType>([...Object.values(engine.events), CommandAnswered]);
 
-/** Describes commits for the failure report, with the names that the user declared. It remembers which values it has shown. */
+/** Describes commits for the failure report, with the declared names. It remembers which values it has shown. */
 export class CommitTeller {
   readonly #messages: Decoder<CommandType | EventType>;
   /** The name and sender of each command, by its id. */

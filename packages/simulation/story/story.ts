@@ -33,7 +33,7 @@ export interface StoryOptions {
 type Told = Omit<StoryLine, 'atMs' | 'kind'>;
 
 /**
- * Turns the moments of a run into a failure report that has the names that the user declared. Repeated lines are merged, with a
+ * Turns the moments of a run into a failure report with the declared names. Repeated lines are merged, with a
  * count.
  */
 export function tellStory(
