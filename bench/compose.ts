@@ -44,4 +44,5 @@ const method =
   'Its CPU and memory are those of the processes and of the containers. Latencies include both brokers.';
 
 const profile =
-  '`node bench/profile-compose.ts` shows the CPU by process and thread, with Docker’s port proxies and health checks, which the table does not count. Each process pays for a request rather than a message, and 80 orders spread over a dozen steps make small batches.';
+  '`node bench/profile-compose.ts` shows the CPU by process and thread, with Docker’s port proxies and health checks, which the table does not count. Each process pays for a request rather than a message, and 80 orders spread over a dozen steps make small batches. ' +
+  'A stall of about 20 s with idle processors has been seen in one of ten turns, on another machine. Its books held, and its cause is not known.';
