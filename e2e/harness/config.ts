@@ -5,6 +5,8 @@ import { faultModes, type FaultMode } from './faults.ts';
 export interface E2eConfig {
   /** The load, in orders a second. */
   load: number;
+  /** The reads a second that are sent to a cluster beside the orders, each only once. */
+  reads: number;
   /** Whether to run the short form, with only one test of each kind in a file. */
   short: boolean;
   /** Whether to save the rows in e2e/results, and write docs/e2e.md. */
@@ -16,10 +18,11 @@ export interface E2eConfig {
   seed: number;
 }
 
-/** Reads LOAD, E2E_SHORT, E2E_KEEP, ONLY, FAULTS and SEED. @throws Error with one line for the user */
+/** Reads LOAD, READS, E2E_SHORT, E2E_KEEP, ONLY, FAULTS and SEED. @throws Error with one line for the user */
 export function e2eConfig(env: NodeJS.ProcessEnv): E2eConfig {
   return {
     load: readWholeNumber(env, 'LOAD', { fallback: 25, low: 1, high: 10_000 }),
+    reads: readWholeNumber(env, 'READS', { fallback: 20, low: 1, high: 10_000 }),
     short: env.E2E_SHORT === '1',
     keep: env.E2E_KEEP === '1',
     only: faultModes.find((how) => env.ONLY?.endsWith(`-${how}`)),

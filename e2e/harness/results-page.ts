@@ -42,17 +42,20 @@ A cluster with two pods a service, three brokers of Kafka, three nodes of Rabbit
 - The kubelet restarts a hung pod after about 70 s, and Kubernetes sends requests to a dead node for about 43 s. Callers
   within the platform do not wait for that. Clients of the gateway do, when it is the gateway that fails: they have to retry.
 - While services are rolled, a node is drained, or the release is upgraded, no request may fail. There, clients wait 5 s
-  and 20 s, since they know the gateway's deadline.`,
+  and 20 s, since they know the gateway's deadline.
+- All four nodes share the cores of one machine, and the idle cluster takes about 40 % of two. That is why the load is low, and
+  why a pod is slow to start.`,
 };
 
-const SINGLE_TRIES = `### Clients that do not try again
+const describeSingleTries = (readsPerSecond: string) => `### Clients that do not try again
 
-The gateway and \`orders\` [choose among the pods](patterns/load-balancing.md) of the services that they ask, and leave one that
-fails. Beside the orders, twenty reads a second go to all services, and each is sent once.
+The gateway and the services [choose among the pods](patterns/load-balancing.md) that they call, and leave one that fails.
+Beside the orders, ${readsPerSecond} reads a second go to the services in turn, and each is sent once. Where a row has a *last request*,
+the goal is that it comes within 1 s (2 s for a node), and that no request fails.
 
 | column | meaning |
 | --- | --- |
-| last request | time from the failure of pods behind the gateway until the last request was sent to one of them |
+| last request | time from the failure of pods behind the gateway until the last request was sent to one of them, read every 0.25 s; at a low load, few requests could be that one |
 | reads | those that were sent, and how many of them got an error or no answer |
 | slowest read | longest time until an answer |
 | orders | those that were sent, and how many requests for them failed at the first try |
@@ -81,7 +84,8 @@ function singleTries(rows: FaultRow[]): string[] {
   });
   if (lines.length === 0) return [];
   const head = '| what | how | last request | reads | slowest read | orders |';
-  return [SINGLE_TRIES, head, '| --- | --- | --: | --: | --: | --: |', ...lines, ''];
+  const rates = [...new Set(rows.flatMap(({ readsPerSecond }) => readsPerSecond ?? []))].join(' or ');
+  return [describeSingleTries(rates), head, '| --- | --- | --: | --: | --: | --: |', ...lines, ''];
 }
 
 function sum(counts: Readonly<Record<string, number>>): number {

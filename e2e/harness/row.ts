@@ -17,6 +17,7 @@ export interface FaultRow extends AttemptCounts, ClientImpact {
   resends: Readonly<Record<string, number>>;
   /** The outcomes of reads without retries, if there were any. */
   reads?: ReadCounts;
+  readsPerSecond?: number;
   /** Time from the failure of pods behind the gateway until the last request was sent to one of them. */
   lastRequest?: number;
   /** The day of the measurement, if it is earlier than that of its file. */

@@ -19,7 +19,8 @@ export async function failPodsUnderLoad(
 ): Promise<void> {
   const { cluster } = testBed;
   const failing = new Set(pods.map(({ metadata }) => metadata.uid));
-  const asking = serviceNames.filter((name) => accessOfProcess(name).calls.length > 0);
+  const services = new Set(pods.map(({ metadata }) => metadata.labels['app.kubernetes.io/name']));
+  const asking = serviceNames.filter((name) => accessOfProcess(name).calls.some((called) => services.has(called)));
   const callers = (await Promise.all(asking.map((name) => podsOf(cluster, name))))
     .flat()
     .filter((pod) => isReady(pod) && !failing.has(pod.metadata.uid));

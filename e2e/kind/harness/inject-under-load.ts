@@ -12,7 +12,7 @@ const RECOVERY_TIMEOUT_MS = 300_000;
 const KIND_LOAD = '10';
 
 /** The settings of the run. The default load is lower than with compose, since the same cores also run a cluster. */
-const { load, keep, short } = e2eConfig({ ...process.env, LOAD: process.env.LOAD || KIND_LOAD });
+const { load, reads: readsPerSecond, keep, short } = e2eConfig({ ...process.env, LOAD: process.env.LOAD || KIND_LOAD });
 
 /**
  * Whether tests assert the goals for times and for failed requests. The short form only reports them: it may run where
@@ -44,7 +44,7 @@ export async function injectUnderKindLoad(
     withinMs: RECOVERY_TIMEOUT_MS,
     ...blow,
   });
-  const row = { ...measured, ...(lastRequest && { lastRequest: await lastRequest() }) };
+  const row = { ...measured, readsPerSecond, ...(lastRequest && { lastRequest: await lastRequest() }) };
   process.stdout.write(`${formatSingleTries(row)}\n`);
   if (keep) saveRow('kind', load, row);
   const { resends, unknown, refused, reads } = row;

@@ -4,6 +4,7 @@ import { runJob } from '@tradewind/kubernetes/job/run.ts';
 import { checkLedgerInCluster } from '@tradewind/kubernetes/connect-with-kubectl.ts';
 import { decodeStoredOrders, type StoredOrders } from '@tradewind/shop/load/attempts.ts';
 import { RemoteLoad } from '@tradewind/shop/load/remote-load.ts';
+import { e2eConfig } from '../../harness/config.ts';
 import type { TestBed } from '../../harness/test-bed.ts';
 import { workersOf } from './nodes.ts';
 import type { Pod } from './pods.ts';
@@ -30,7 +31,7 @@ export interface KindTestBedOptions {
   spare?: string;
   /** The clients' timeouts. Default: `SHORT_TIMEOUTS`. */
   timeouts?: ClientTimeouts;
-  /** The rate of reads without retries, per second. Default: 20. */
+  /** The rate of reads without retries, per second. Default: READS, or 20. */
   reads?: number;
   /** The pod of the gateway that clients use. Default: any, by its Service. */
   gateway?: Pod;
@@ -43,7 +44,7 @@ export interface KindTestBedOptions {
 export async function openKindTestBed({
   spare,
   timeouts = SHORT_TIMEOUTS,
-  reads = 20,
+  reads = e2eConfig(process.env).reads,
   gateway,
 }: KindTestBedOptions = {}): Promise<KindTestBed> {
   const cluster = resolveCluster('kind', process.env);

@@ -6,16 +6,17 @@ import { createRequestCounts, type RequestCounts } from './request-counts.ts';
 /**
  * A script that prints a caller's request counts. It runs in the caller's pod, since only Prometheus may reach the
  * admin port from outside, and in bash, since a second Node.js would exceed the pod's memory. The script outlives
- * `kubectl`, so it ends by itself after a given time.
+ * `kubectl`, so it ends by itself after a given time. Each reading takes CPU from the caller, so readings are 250 ms
+ * apart. A count has the time at which it was read, so a request may seem that much later than it was.
  */
 const PRINT_COUNTS = String.raw`
   while ((SECONDS < $0)); do
     exec 3<>/dev/tcp/127.0.0.1/9090
     printf 'GET /metrics HTTP/1.0\r\n\r\n' >&3
-    counts=$(grep ^balancer_requests_total <&3 | tr '\n' '\t')
-    printf '%s\t%s\n' "$(date +%s%3N)" "$counts"
+    counts=$(grep ^balancer_requests_total <&3)
+    printf '%s\t%s\n' "$((${'$'}{EPOCHREALTIME/[.,]/} / 1000))" "${'$'}{counts//$'\n'/$'\t'}"
     exec 3>&-
-    sleep 0.1
+    sleep 0.25
   done
 `;
 /** The longest time from the first counts until the pods fail. */

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { docker } from '@tradewind/compose/servers/docker.ts';
 import { kubectlJson, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
-import { isReady, readyPodOf, type Pod } from './pods.ts';
+import { POLL_MS, isReady, readyPodOf, type Pod } from './pods.ts';
 
 interface Node {
   metadata: { name: string };
@@ -53,7 +53,7 @@ function requireNode(name: string | undefined, otherwise: string): string {
 
 /** Resolves when the node and its pods are ready. After a restart, the API server's status of a node is stale for seconds. */
 export async function untilNodeReady(cluster: Cluster, name: string, withinMs: number): Promise<void> {
-  for (const end = Date.now() + withinMs; Date.now() < end; await sleep(1_000)) {
+  for (const end = Date.now() + withinMs; Date.now() < end; await sleep(POLL_MS)) {
     const node = await kubectlJson<Node>(cluster, ['get', 'node', name]).catch(() => undefined);
     if (!node?.status.conditions.some(({ type, status }) => type === 'Ready' && status === 'True')) continue;
     const pods = await kubectlJson<{ items: (Pod & { status: { phase: string } })[] }>(cluster, [

@@ -2,6 +2,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { docker } from '@tradewind/compose/servers/docker.ts';
 import { kubectlJson, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
 
+/** The pause between two polls of the cluster. Each starts a kubectl, which takes CPU from the pods that are starting. */
+export const POLL_MS = 2_000;
+
 /** The fields of a pod that are used here. */
 export interface Pod {
   metadata: { name: string; uid: string; deletionTimestamp?: string; labels: Record<string, string> };
@@ -57,7 +60,7 @@ export async function untilReady(
   name: string,
   { count, withinMs }: { count: number; withinMs: number },
 ): Promise<void> {
-  for (const end = Date.now() + withinMs; ; await sleep(500)) {
+  for (const end = Date.now() + withinMs; ; await sleep(POLL_MS)) {
     const ready = (await podsOf(cluster, name).catch(() => [])).filter(isReady).length;
     if (ready >= count) return;
     if (Date.now() > end) throw new Error(`${ready} of ${count} pods of ${name} are ready after ${withinMs / 1_000} s`);
@@ -71,7 +74,7 @@ export async function untilRestarted(
   { pod, withinMs }: { pod: Pod; withinMs: number },
 ): Promise<void> {
   const restarts = restartsOf(pod);
-  for (const end = Date.now() + withinMs; Date.now() < end; await sleep(500)) {
+  for (const end = Date.now() + withinMs; Date.now() < end; await sleep(POLL_MS)) {
     const now = (await podsOf(cluster, name).catch(() => [])).find(({ metadata: { uid } }) => uid === pod.metadata.uid);
     if (restartsOf(now) > restarts) return;
   }
