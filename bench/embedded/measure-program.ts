@@ -72,6 +72,9 @@ export async function measureProgram(options: MeasureOptions): Promise<ProgramMe
     const breaches = await subject.check();
     if (breaches.length > 0) throw new Error(`${program}: ${breaches.join('; ')}`);
     return measured;
+  } catch (error) {
+    keepLogs(folder);
+    throw error;
   } finally {
     await client.close();
     await subject.stop();
@@ -79,13 +82,13 @@ export async function measureProgram(options: MeasureOptions): Promise<ProgramMe
   }
 }
 
-/** Copies a program's logs, if it writes any, since its folder is removed. */
+/** Copies the logs of a turn that stalled or failed, if its program writes any, since its folder is removed. */
 function keepLogs(folder: string): void {
-  const logs = path.join(folder, 'logs');
-  if (!existsSync(logs)) return;
-  const copy = mkdtempSync(path.join(tmpdir(), 'tradewind-stall-'));
-  cpSync(logs, copy, { recursive: true });
-  process.stderr.write(`  The orders stalled. The program's logs are kept in ${copy}.\n`);
+  const logs = ['logs', 'platform.log'].filter((name) => existsSync(path.join(folder, name)));
+  if (logs.length === 0) return;
+  const copy = mkdtempSync(path.join(tmpdir(), 'tradewind-logs-'));
+  for (const name of logs) cpSync(path.join(folder, name), path.join(copy, name), { recursive: true });
+  process.stderr.write(`  The program's logs are kept in ${copy}.\n`);
 }
 
 async function fill({ subject, load }: Running, orders: number): Promise<void> {

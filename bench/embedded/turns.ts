@@ -1,6 +1,7 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { measureProgram, type ProgramMeasurement, type MeasureOptions } from './measure-program.ts';
+import { describeStall } from './stall.ts';
 
 /** A program to measure, with its own options. */
 export type Side = Pick<MeasureOptions, 'program'> & Partial<Omit<MeasureOptions, 'folder' | 'seed' | 'phases'>>;
@@ -31,6 +32,7 @@ export async function measureInTurns({ runs, sides, say, ...options }: TurnsOpti
         });
         phases.forEach((measured, phase) => {
           say(`  ${name}, turn ${run} of ${runs}: ${describeMeasurement(measured)}`);
+          if (measured.stall) say(`  In that turn, ${describeStall(measured.stall)}.`);
           found[phase]?.get(name)?.push(measured);
         });
       }

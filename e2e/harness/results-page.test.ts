@@ -51,6 +51,19 @@ test('what clients notice that do not try again has a table of its own', () => {
   );
 });
 
+test('a goal is missed by one failed request, or by a late last one', () => {
+  const reads = { sent: 9, slowest: 1, failed: {} };
+  const clean = { ...row, resends: {}, unknown: 0, reads, lastRequest: 640, goal: { lastRequestWithinMs: 1_000 } };
+  const verdict = (change: Partial<FaultRow>) =>
+    renderResultsPage([{ name: 'kind', machine: '', at: '', load: 1, rows: [{ ...clean, ...change }] }])
+      .split('|')
+      .at(-2);
+  expect(verdict({})).toBe(' holds ');
+  expect(verdict({ lastRequest: 1_001 })).toBe(' **missed** ');
+  expect(verdict({ resends: { ECONNREFUSED: 1 } })).toBe(' **missed** ');
+  expect(verdict({ reads: { ...reads, failed: { 'GET /orders: 503': 1 } } })).toBe(' **missed** ');
+});
+
 test('a row that was kept from an earlier day stands under its own date', () => {
   const rows = [{ ...row, victim: 'node', at: '2026-01-01' }, row];
   const page = renderResultsPage([{ name: 'kind', machine: 'here', at: '2026-02-02', load: 4, rows }]);

@@ -50,15 +50,18 @@ A cluster with two pods a service, three brokers of Kafka, three nodes of Rabbit
 const describeSingleTries = (readsPerSecond: string) => `### Clients that do not try again
 
 The gateway and the services [choose among the pods](patterns/load-balancing.md) that they call, and leave one that fails.
-Beside the orders, ${readsPerSecond} reads a second go to the services in turn, and each is sent once. Where a row has a *last request*,
-the goal is that it comes within 1 s (2 s for a node), and that no request fails.
+Beside the orders, ${readsPerSecond} reads a second go to the services in turn, and each is sent once.
 
 | column | meaning |
 | --- | --- |
-| last request | time from the failure of pods behind the gateway until the last request was sent to one of them, read every 0.25 s; at a low load, few requests could be that one |
+| last request | time from the failure of pods behind the gateway until the last request was sent to one of them or to the name of their Service, read every 0.25 s |
 | reads | those that were sent, and how many of them got an error or no answer |
 | slowest read | longest time until an answer |
 | orders | those that were sent, and how many requests for them failed at the first try |
+| goal | where a fault has one: no request fails, and the last request comes within 1 s, or 2 s for a node. A miss fails the test |
+
+On two cores, pods that start take the CPU from those that serve, until probes time out and healthy pods count as unready.
+That was seen where goals are missed, but no machine with more cores was measured to show that it is the only cause.
 `;
 
 /** Renders docs/e2e.md from the saved results. */
@@ -70,7 +73,8 @@ export function renderResultsPage(results: FaultResults[]): string {
 
 /** Renders the section on reads without retries, for the faults during which there were reads. */
 function singleTries(rows: FaultRow[]): string[] {
-  const lines = rows.flatMap(({ victim, how, lastRequest, reads, attempted, resends, unknown }) => {
+  const lines = rows.flatMap((row) => {
+    const { victim, how, lastRequest, reads, attempted, resends, unknown } = row;
     if (!reads) return [];
     const cells = [
       victim,
@@ -79,13 +83,20 @@ function singleTries(rows: FaultRow[]): string[] {
       `${whole(reads.sent)} (${whole(sum(reads.failed))} failed)`,
       seconds(reads.slowest),
       `${whole(attempted)} (${whole(sum(resends) + unknown)} failed)`,
+      verdictOf(row),
     ];
     return `| ${cells.join(' | ')} |`;
   });
   if (lines.length === 0) return [];
-  const head = '| what | how | last request | reads | slowest read | orders |';
+  const head = '| what | how | last request | reads | slowest read | orders | goal |';
   const rates = [...new Set(rows.flatMap(({ readsPerSecond }) => readsPerSecond ?? []))].join(' or ');
-  return [describeSingleTries(rates), head, '| --- | --- | --: | --: | --: | --: |', ...lines, ''];
+  return [describeSingleTries(rates), head, '| --- | --- | --: | --: | --: | --: | --- |', ...lines, ''];
+}
+
+function verdictOf({ goal, lastRequest = 0, reads, resends, unknown, refused }: FaultRow): string {
+  if (!goal) return '';
+  const failed = sum(reads?.failed ?? {}) + sum(resends) + unknown + refused;
+  return failed === 0 && lastRequest <= (goal.lastRequestWithinMs ?? Infinity) ? 'holds' : '**missed**';
 }
 
 function sum(counts: Readonly<Record<string, number>>): number {

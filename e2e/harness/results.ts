@@ -17,7 +17,7 @@ export function saveResult(name: string, load: number, rows: FaultRow[]): void {
 
 /**
  * Saves one row of a result that several files share. It replaces the row of the same fault. The other rows keep their
- * dates, and are dropped if they are of another load or machine.
+ * dates, and are dropped if they are of another load, machine or version of Node.js.
  */
 export function saveRow(name: string, load: number, row: FaultRow): void {
   const saved = readResults().find((each) => each.name === name && each.load === load && each.machine === machine());

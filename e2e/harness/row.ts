@@ -20,6 +20,8 @@ export interface FaultRow extends AttemptCounts, ClientImpact {
   readsPerSecond?: number;
   /** Time from the failure of pods behind the gateway until the last request was sent to one of them. */
   lastRequest?: number;
+  /** Present if no request may fail. It may also limit `lastRequest`. */
+  goal?: { lastRequestWithinMs?: number | undefined };
   /** The day of the measurement, if it is earlier than that of its file. */
   at?: string;
 }

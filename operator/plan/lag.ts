@@ -26,7 +26,7 @@ export function replicasForRecords({ records, partitions }: Backlog, perReplica:
 /**
  * Returns the replicas needed to keep the delay of records under `targetMs`: enough for the arrival rate plus the
  * excess backlog. While a replica's peak throughput is unknown, the result is never above the current number of
- * replicas, and below it only if the throughput seen so far shows that fewer are enough.
+ * replicas (or 1), and below it only if the throughput seen so far shows that fewer are enough.
  */
 export function replicasForDelay(
   { records, partitions }: Backlog,

@@ -36,6 +36,7 @@
 {{ dict "vhosts" (list (dict "name" $vhost)) "users" $users "permissions" $permissions "exchanges" $exchanges "topic_permissions" $topics | toJson }}
 {{- end }}
 
+{{/* RabbitMQ's configuration files. Their text is part of the pods' checksum, so even a changed comment restarts RabbitMQ. */}}
 {{- define "platform.rabbitmqFiles" -}}
 {{- $scope := index . 0 -}}
 {{- $nodes := index . 1 -}}

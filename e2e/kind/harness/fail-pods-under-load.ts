@@ -28,6 +28,7 @@ export async function failPodsUnderLoad(
   const { lastRequest } = await injectUnderKindLoad(testBed, {
     ...fault,
     unfailing: true,
+    lastRequestWithinMs,
     async inject() {
       failed = await failPods(cluster, { pods, callers, strike, forMs });
       await afterwards?.();

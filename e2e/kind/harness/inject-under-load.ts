@@ -27,12 +27,14 @@ export interface KindFault extends FaultInjection {
   unfailing?: boolean;
   /** Returns the time until the last request was sent to the failed pods, in ms. */
   lastRequest?(): Promise<number>;
+  /** How soon that request must have been sent. */
+  lastRequestWithinMs?: number;
 }
 
 /** Injects a fault under load, and saves the row with E2E_KEEP=1, also if it misses a goal. */
 export async function injectUnderKindLoad(
   testBed: KindTestBed,
-  { victim, how, unfailing = false, lastRequest, ...blow }: KindFault,
+  { victim, how, unfailing = false, lastRequest, lastRequestWithinMs, ...blow }: KindFault,
 ): Promise<FaultRow> {
   const run = `${victim}-${how}-${Date.now().toString(36)}`.replaceAll(/[^a-z0-9-]+/g, '-');
   const measured = await injectUnderLoad(testBed, {
@@ -44,7 +46,12 @@ export async function injectUnderKindLoad(
     withinMs: RECOVERY_TIMEOUT_MS,
     ...blow,
   });
-  const row = { ...measured, readsPerSecond, ...(lastRequest && { lastRequest: await lastRequest() }) };
+  const row = {
+    ...measured,
+    readsPerSecond,
+    ...(unfailing && { goal: { lastRequestWithinMs } }),
+    ...(lastRequest && { lastRequest: await lastRequest() }),
+  };
   process.stdout.write(`${formatSingleTries(row)}\n`);
   if (keep) saveRow('kind', load, row);
   const { resends, unknown, refused, reads } = row;
