@@ -68,9 +68,9 @@ export async function measureProgram(options: MeasureOptions): Promise<ProgramMe
     if (options.ordersBefore) await fill(running, options.ordersBefore);
     const measured: ProgramMeasurement[] = [];
     for (const phase of phases) measured.push(await measure(running, phase, options));
-    if (measured.some(({ stall }) => stall)) keepLogs(folder);
     const breaches = await subject.check();
     if (breaches.length > 0) throw new Error(`${program}: ${breaches.join('; ')}`);
+    if (measured.some(({ stall }) => stall)) keepLogs(folder);
     return measured;
   } catch (error) {
     keepLogs(folder);

@@ -54,7 +54,7 @@ function wordTable([titles = [], ...others]: string[][]): string[] {
 }
 
 /** Returns the anchor that GitHub makes of the title. */
-export const anchorOf = ({ title }: BenchmarkResult) =>
+export const anchorOf = ({ title }: { title: string }) =>
   title
     .toLowerCase()
     .replace(/[^\p{L}\p{N}\s_-]/gu, '')

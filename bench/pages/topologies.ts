@@ -62,7 +62,7 @@ export function topologiesPage(all: BenchmarkResult[]): string[] {
   const stray = results.find((result) => !claims.some(({ own }) => own.includes(result)));
   if (stray) throw new Error(`${stray.name} belongs to no claim of bench/pages/topologies.ts.`);
   const summary = claims.map(({ claim, own }) =>
-    tableRow([`[${claim}](#${claim.toLowerCase().replaceAll(' ', '-')})`, own.map((each) => each.finding).join(' ')]),
+    tableRow([`[${claim}](#${anchorOf({ title: claim })})`, own.map((each) => each.finding).join(' ')]),
   );
   return [
     INTRODUCTION,

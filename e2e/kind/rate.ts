@@ -7,7 +7,7 @@ import { countSettledOrders } from '@tradewind/shop/demo/count-settled-orders.ts
 import { fetchOutcomes } from '@tradewind/shop/demo/outcomes.ts';
 import { connectWithKubectl } from '@tradewind/kubernetes/connect-with-kubectl.ts';
 import { acknowledgedOrders, countInFlight } from '@tradewind/shop/load/load-run.ts';
-import { machine } from '../harness/results.ts';
+import { machine, today } from '../harness/results.ts';
 import { highestRate } from '../harness/highest-rate.ts';
 import { capacityPage, capacitySection, type RateMeasurement } from './harness/capacity.ts';
 import { openKindTestBed, type KindTestBed } from './harness/kind-test-bed.ts';
@@ -92,7 +92,7 @@ try {
       measurements,
       machine: machine(),
       processors: cpus().length,
-      at: new Date().toISOString().slice(0, 10),
+      at: today(),
     });
     writeFileSync(PAGE, capacityPage(readFileSync(PAGE, 'utf8'), section));
     say(`written to ${PAGE}`);

@@ -1,6 +1,5 @@
-import { expect } from '@jest/globals';
 import { accessOfProcess, serviceNames } from '../../../test/shop-processes.ts';
-import { assertsGoals, injectUnderKindLoad, type KindFault } from './inject-under-load.ts';
+import { injectUnderKindLoad, type KindFault } from './inject-under-load.ts';
 import type { KindTestBed } from './kind-test-bed.ts';
 import { failPods, type PodFailure } from './last-request.ts';
 import { isReady, podsOf } from './pods.ts';
@@ -15,7 +14,7 @@ export interface PodFault extends Omit<KindFault, 'inject' | 'lastRequest' | 'un
 /** Makes pods behind the gateway fail. No request may fail, since it could go to another pod. */
 export async function failPodsUnderLoad(
   testBed: KindTestBed,
-  { pods, strike, forMs, lastRequestWithinMs, afterwards, ...fault }: PodFault,
+  { pods, strike, forMs, afterwards, ...fault }: PodFault,
 ): Promise<void> {
   const { cluster } = testBed;
   const failing = new Set(pods.map(({ metadata }) => metadata.uid));
@@ -25,15 +24,13 @@ export async function failPodsUnderLoad(
     .flat()
     .filter((pod) => isReady(pod) && !failing.has(pod.metadata.uid));
   let failed: { lastRequest: Promise<number> } | undefined;
-  const { lastRequest } = await injectUnderKindLoad(testBed, {
+  await injectUnderKindLoad(testBed, {
     ...fault,
     unfailing: true,
-    lastRequestWithinMs,
     async inject() {
       failed = await failPods(cluster, { pods, callers, strike, forMs });
       await afterwards?.();
     },
     lastRequest: () => failed?.lastRequest ?? Promise.reject(new Error('nothing failed')),
   });
-  if (assertsGoals) expect(lastRequest).toBeLessThanOrEqual(lastRequestWithinMs);
 }

@@ -62,5 +62,7 @@ export async function injectUnderKindLoad(
       refused: 0,
       failed: {},
     });
+  if (lastRequestWithinMs !== undefined && assertsGoals)
+    expect(row.lastRequest).toBeLessThanOrEqual(lastRequestWithinMs);
   return row;
 }
