@@ -82,12 +82,17 @@ function logs() {
   if (hangs) setInterval(() => undefined, 1_000);
 }
 
-/** Fakes a port-forward. The tunnel ends on request, as if its pod had gone. */
+/** Fakes a port-forward. On request it ends, as if its pod had gone, or it prints an error and hangs. */
 function portForward() {
   const [local] = words.at(-1).split(':');
+  let hangs = false;
   const server = createServer((request, response) => {
+    if (hangs) return;
     response.end(`by ${process.pid}`);
-    if (request.url === '/die') setImmediate(() => process.exit(1));
+    const [, action, message] = request.url.split('/');
+    if (action === 'die') setImmediate(() => process.exit(1));
+    hangs = action === 'hang';
+    if (hangs) process.stderr.write(`${decodeURIComponent(message)}\n`);
   });
   server.listen(Number(local || 0), '127.0.0.1', () =>
     print(`Forwarding from 127.0.0.1:${server.address().port} -> 8080\n`),

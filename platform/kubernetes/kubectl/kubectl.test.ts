@@ -215,15 +215,19 @@ test('the admin port of each pod is reached by itself, and let go of', async () 
   await expect(fetch(reached[0]?.[1] ?? '')).rejects.toThrow();
 });
 
-test('a port-forward is opened again on the same port when its pod goes, and closed for good', async () => {
+test.each([
+  ['its pod goes', 'die'],
+  ['kubectl hangs after a refused connection', 'hang/an error occurred forwarding 35723 -> 8080: connection refused'],
+  ['kubectl gets no more streams', 'hang/error creating error stream for port 35723 -> 8080: Timeout occurred'],
+])('a port-forward is opened again on the same port when %s, and closed for good', async (_, fault) => {
   const gateway = await openPortForward(cluster, 'gateway', 8080);
   const answer = () =>
-    fetch(gateway.origin, { headers: { connection: 'close' } }).then(
+    fetch(gateway.origin, { headers: { connection: 'close' }, signal: AbortSignal.timeout(5_000) }).then(
       (response) => response.text(),
       () => '',
     );
   const first = await answer();
-  await fetch(`${gateway.origin}/die`, { headers: { connection: 'close' } }).catch(() => undefined);
+  await fetch(`${gateway.origin}/${fault}`, { headers: { connection: 'close' } }).catch(() => undefined);
   let second = '';
   for (const end = Date.now() + 15_000; Date.now() < end && (second === '' || second === first); await sleep(50))
     second = await answer();

@@ -4,6 +4,8 @@ import { summarizeKubectlError, kubectlProcess, type Cluster } from '../kubectl.
 
 const OPEN_WITHIN_MS = 15_000;
 const AGAIN_MS = 250;
+/** kubectl forwards nothing more after these errors. It usually exits, but it may hang if several connections fail at once. */
+const BROKEN = /an error occurred forwarding|error creating \w+ stream/;
 
 /** A port of this machine that leads to a service in the cluster. */
 export interface PortForward {
@@ -13,8 +15,8 @@ export interface PortForward {
 }
 
 /**
- * Opens a port-forward from a free local port to a service. It is bound to one pod, so when that pod goes, it is
- * reopened on the same port to another.
+ * Opens a port-forward from a free local port to a service. It is bound to one pod, so when that pod goes or kubectl
+ * reports a broken tunnel, it is reopened on the same port.
  * @param name of the service, or `pod/NAME`.
  * @throws Error in one line
  */
@@ -59,6 +61,7 @@ async function open(cluster: Cluster, resource: string, ports: string): Promise<
   let said = '';
   child.stderr?.on('data', (part: Buffer) => {
     said += part.toString();
+    if (BROKEN.test(said)) end();
   });
   const local = await new Promise<number>((resolve, reject) => {
     let text = '';
