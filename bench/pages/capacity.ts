@@ -50,7 +50,8 @@ export function calculatedCapacity(results: BenchmarkResult[]): string | undefin
     '**These figures are calculated, not measured.** `make docs` multiplies what an order cost each part [at full load in the compose',
     `topology](monolith-or-services.md#services-cost-more) (${cost.at.slice(0, 10)} · ${cost.machine}). A pod of Node is counted as`,
     `one core, and every core as ${100 * UTILISATION} % busy. The cost of an order is taken as constant. Larger batches would lower it; replicas of the`,
-    'brokers, more partitions and a real network would raise it. Read the result as an order of magnitude.',
+    'brokers, more partitions, a real network and [more pods of a service](monolith-or-services.md#parts-scale-alone) would raise it.',
+    'Read the result as an order of magnitude.',
     '',
     tableRow([
       'part',

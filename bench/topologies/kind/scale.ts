@@ -16,9 +16,11 @@ import { smallLimit } from './workload.ts';
 const SERVICE = 'orders';
 /** The sizes descend, so that all pods have compiled their code before the first measurement. */
 const SIZES = [4, 2, 1];
+const MOST_PODS = Math.max(...SIZES);
 /** Pods that serve no order, and whose CPU the monolith therefore does not get. */
 const BYSTANDERS = ['console', 'collector'];
-const PRESSURE = { window: 32 };
+/** The orders in flight grow with the pods, so that each pod works on batches of the same size. */
+const IN_FLIGHT_PER_POD = 32;
 const DRAIN_WITHIN_MS = 180_000;
 
 interface Timing {
@@ -32,8 +34,8 @@ interface Timing {
 
 /** The monolith's turns are shorter, since it settles many more orders in a second. */
 const FULL = {
-  services: { warmUpMs: 40_000, leadMs: 8_000, turnMs: 15_000, turns: 3 },
-  monolith: { warmUpMs: 10_000, leadMs: 2_000, turnMs: 5_000, turns: 3 },
+  services: { warmUpMs: 75_000, leadMs: 10_000, turnMs: 20_000, turns: 3 },
+  monolith: { warmUpMs: 20_000, leadMs: 3_000, turnMs: 6_000, turns: 3 },
 };
 const SHORT = {
   services: { warmUpMs: 10_000, leadMs: 4_000, turnMs: 8_000, turns: 1 },
@@ -53,59 +55,76 @@ interface Size {
   monolith: Turn[];
 }
 
+interface Measurement {
+  sizes: Size[];
+  /** The turns of the most pods with no more orders in flight than a single pod has. */
+  withoutMoreLoad: Turn[];
+  ledgers: CheckResult[];
+}
+
 /** Measures the rate of orders with 1, 2 and 4 pods of the service that limits it, beside the monolith. */
 export const scale: Benchmark = ({ short, say }) => {
   const [limit, timing] = [smallLimit(), short ? SHORT : FULL];
   return withInstallation(say, async (installation) => {
-    const { sizes, ledgers } = await measure(installation, limit, timing);
-    return report(sizes, ledgers, { limit, timing });
+    return report(await measure(installation, limit, timing), { limit, timing });
   });
 };
 
-async function measure(installation: Installation, limit: number, timing: typeof FULL) {
+async function measure(installation: Installation, limit: number, timing: typeof FULL): Promise<Measurement> {
   const { cluster, services, say } = installation;
   const monolith = await startMonolith(installation, CHECKOUT);
   const workload = await installation.borrow(SERVICE);
-  say(`starting ${Math.max(...SIZES)} pods of ${SERVICE}, and warming both sides up`);
-  await workload.startAnew(Math.max(...SIZES), limit);
+  say(`starting ${MOST_PODS} pods of ${SERVICE}, and warming both sides up`);
+  await workload.startAnew(MOST_PODS, limit);
   const [ours, theirs] = [
     await warmUp(installation, services, timing.services),
     await warmUp(installation, monolith, timing.monolith),
   ];
   await workload.limitCpu(limit);
+  const withoutMoreLoad = await takeTurns(cluster, ours, { ...timing.services, window: IN_FLIGHT_PER_POD });
+  say(`${podsLabel(MOST_PODS)} with the load of one: ${describe(withoutMoreLoad)}`);
   const sizes: Size[] = [];
   for (const pods of SIZES) {
     await workload.scale(pods);
-    const turns = await takeTurns(cluster, ours, timing.services);
+    const window = pods * IN_FLIGHT_PER_POD;
+    const turns = await takeTurns(cluster, ours, { ...timing.services, window });
     say(`${podsLabel(pods)}: ${describe(turns)}; ${SERVICE} used ${figure(median(turns, 'limitedMillicores'))}m`);
     await monolith.workload.limitCpu(Math.max(MONOLITH_MILLICORES, 10 * Math.round(median(turns, 'millicores') / 10)));
-    const beside = await takeTurns(monolith.cluster, theirs, timing.monolith);
+    const beside = await takeTurns(monolith.cluster, theirs, { ...timing.monolith, window });
     say(`the monolith: ${describe(beside)}`);
     sizes.unshift({ pods, services: turns, monolith: beside });
   }
   say('checking the ledgers');
   const placed = ({ settled }: ClosedLoopLoad) =>
     Array.from({ length: settled }, (_, n) => `${installation.run}-${n + 1}`);
-  return { sizes, ledgers: [await services.checkLedger(placed(ours)), await monolith.checkLedger(placed(theirs))] };
+  return {
+    sizes,
+    withoutMoreLoad,
+    ledgers: [await services.checkLedger(placed(ours)), await monolith.checkLedger(placed(theirs))],
+  };
 }
 
 async function warmUp({ run, signal }: Installation, { client }: Shop, { warmUpMs }: Timing): Promise<ClosedLoopLoad> {
   signal.throwIfAborted();
   const load = await prepareLoad({ client, run, seed: 1, products: 100, customers: 50 });
-  await load.runFor(warmUpMs, PRESSURE);
+  await load.runFor(warmUpMs, { window: MOST_PODS * IN_FLIGHT_PER_POD });
   await load.drain(DRAIN_WITHIN_MS);
   return load;
 }
 
-async function takeTurns(cluster: Cluster, load: ClosedLoopLoad, { leadMs, turnMs, turns }: Timing): Promise<Turn[]> {
-  await load.runFor(leadMs, PRESSURE);
+async function takeTurns(
+  cluster: Cluster,
+  load: ClosedLoopLoad,
+  { leadMs, turnMs, turns, window }: Timing & { window: number },
+): Promise<Turn[]> {
+  await load.runFor(leadMs, { window });
   const taken: Turn[] = [];
   while (taken.length < turns) {
-    const readCpu = await underLoad(load, startCpuMeter(cluster));
+    const readCpu = await underLoad(load, window, startCpuMeter(cluster));
     const [settledBefore, start] = [load.settled, performance.now()];
-    await load.runFor(turnMs, PRESSURE);
+    await load.runFor(turnMs, { window });
     const perSecond = (1_000 * (load.settled - settledBefore)) / (performance.now() - start);
-    const used = await underLoad(load, readCpu());
+    const used = await underLoad(load, window, readCpu());
     taken.push({
       perSecond,
       millicores: [...used].reduce((sum, [name, each]) => (BYSTANDERS.includes(name) ? sum : sum + each), 0),
@@ -117,11 +136,11 @@ async function takeTurns(cluster: Cluster, load: ClosedLoopLoad, { leadMs, turnM
 }
 
 /** Keeps the load going until some work has ended. */
-async function underLoad<Result>(load: ClosedLoopLoad, work: Promise<Result>): Promise<Result> {
+async function underLoad<Result>(load: ClosedLoopLoad, window: number, work: Promise<Result>): Promise<Result> {
   let hasEnded = false;
   const end = () => (hasEnded = true);
   work.then(end, end);
-  while (!hasEnded) await load.runFor(100, PRESSURE);
+  while (!hasEnded) await load.runFor(100, { window });
   return work;
 }
 
@@ -130,7 +149,10 @@ const median = (turns: Turn[], field: keyof Turn) => summarize(valuesOf(turns, f
 const describe = (turns: Turn[]) =>
   `${turns.map(({ perSecond }) => figure(perSecond)).join(', ')} orders/s with ${figure(median(turns, 'millicores'))}m`;
 
-function report(sizes: Size[], ledgers: CheckResult[], { limit, timing }: { limit: number; timing: typeof FULL }) {
+function report(
+  { sizes, withoutMoreLoad, ledgers }: Measurement,
+  { limit, timing }: { limit: number; timing: typeof FULL },
+) {
   const rates = sizes.map(({ services }) => median(services, 'perSecond'));
   const listed = (values: number[]) => new Intl.ListFormat('en-GB').format(values.map((each) => figure(each)));
   const bars = (side: 'services' | 'monolith', prefix: string) =>
@@ -145,13 +167,22 @@ function report(sizes: Size[], ledgers: CheckResult[], { limit, timing }: { limi
       `With 1, 2 and 4 small pods of ${SERVICE}, ${listed(rates)} orders settle in a second. ` +
       `With the CPU of all services and servers, the monolith settles ${listed(sizes.map(({ monolith }) => median(monolith, 'perSecond')))}.`,
     method:
-      `On a kind cluster, ${PRESSURE.window} orders are in flight at any time. Four pods of ${SERVICE} warm up without a limit, ` +
+      `On a kind cluster, ${IN_FLIGHT_PER_POD} orders are in flight for each pod of ${SERVICE}. Four pods of ${SERVICE} warm up without a limit, ` +
       `get their limit in place, and are then reduced to two and to one. All other pods stay as they are, and the operator is stopped. ` +
       `At each size, the runs are consecutive spans of ${timing.services.turnMs / 1_000} s. Then the monolith gets the same load for spans of ` +
       `${timing.monolith.turnMs / 1_000} s. It is one pod with its PostgreSQL, limited to the CPU that the gateway, all services, Kafka, RabbitMQ and ` +
       `PostgreSQL have just used together. Efficiency is the rate of each pod, as a share of the rate of a single one.`,
     runs: timing.services.turns,
-    rows: [...rowsOf(sizes, limit), ledgerRow(...ledgers)],
+    rows: [
+      ...rowsOf(sizes, limit),
+      row({
+        what: `Orders settled, ${podsLabel(MOST_PODS)} with only ${IN_FLIGHT_PER_POD} orders in flight`,
+        unit: 'a second',
+        better: 'higher',
+        ours: valuesOf(withoutMoreLoad, 'perSecond'),
+      }),
+      ledgerRow(...ledgers),
+    ],
     pictures: [
       barPanels(
         'topologies-scale',
@@ -163,10 +194,12 @@ function report(sizes: Size[], ledgers: CheckResult[], { limit, timing }: { limi
       ),
     ],
     limits:
-      `The limit is what makes ${SERVICE} the bottleneck, so the rates say nothing about what a cluster carries. Where its pods use ` +
-      `clearly less than their limit, something else limits the rate. More pods make smaller batches, and each spends a part of its limit ` +
-      `on probes and metrics. Kubernetes and the load, which comes through a port-forward, share the machine with the pods, so the monolith may not ` +
-      `reach its limit. The services also send traces if the installation has them on, as that of \`make up\` does.`,
+      `The limit is what makes ${SERVICE} the bottleneck, so the rates say nothing about what a cluster carries. ` +
+      `Several things keep the efficiency below 100 %, and the experiment does not tell their shares. Much work is done once for a batch, ` +
+      `so more pods help only if more orders are in flight. One pod relays the events of all, and a pod reads a saga again after another has ` +
+      `changed it. The larger sizes are measured first, when less of the code is compiled. Kubernetes and the load, which comes through a ` +
+      `port-forward, share the machine with the pods, so the monolith may not reach its limit. The services also send traces if the ` +
+      `installation has them on, as that of \`make up\` does.`,
   };
 }
 
