@@ -243,9 +243,9 @@ function report(ours: Turn[], theirs: Turn[], ledger: BenchmarkRow) {
     runs: ours.length,
     rows: [
       beside('total', 'From saved to serving', 's'),
-      beside('building', 'Of that, building the image', 's'),
-      beside('loading', 'Of that, loading it into the nodes', 's'),
-      beside('rolling', 'Of that, the rollout until the first new answer', 's'),
+      beside('building', 'Building the image', 's'),
+      beside('loading', 'Loading the image into the nodes', 's'),
+      beside('rolling', 'Rolling it out, until the first new answer', 's'),
       beside('requests', 'Requests until the old pod is gone and the new one serves', 'requests', byLoad),
       beside('noticed', 'Of those, requests that notice', 'requests', byLoad),
       beside('pause', 'Longest pause between two acknowledged orders', 's', byLoad),

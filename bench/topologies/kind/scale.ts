@@ -188,8 +188,10 @@ function report(
         'topologies-scale',
         `Orders a second with 1, 2 and 4 pods of ${SERVICE}, and of the monolith with the same CPU`,
         [
-          { title: 'services: orders settled a second', bars: bars('services', '') },
-          { title: 'monolith: orders settled a second', bars: bars('monolith', 'same CPU as with ') },
+          {
+            title: 'orders settled a second',
+            bars: [...bars('services', ''), ...bars('monolith', 'monolith, same CPU as with ')],
+          },
         ],
       ),
     ],
