@@ -43,10 +43,8 @@ A cluster with two pods a service, three brokers of Kafka, three nodes of Rabbit
   within the platform do not wait for that. Clients of the gateway do, when it is the gateway that fails: they have to retry.
 - While services are rolled, a node is drained, or the release is upgraded, no request may fail. There, clients wait 5 s
   and 20 s, since they know the gateway's deadline.
-- All four nodes share the cores of one machine, and the idle cluster takes about 40 % of two. That is why the load is low, and
-  why a pod is slow to start.
-- The test that kills PostgreSQL's node has no row, because it failed: the node's pods were not all ready within its limit of
-  300 s. The ledger held afterwards, with nothing in flight.`,
+- All four nodes share the cores of one machine, and the idle cluster takes about half of two. That is why the load is low, and
+  why a pod is slow to start.`,
 };
 
 const describeSingleTries = (readsPerSecond: string) => `### Clients that do not try again

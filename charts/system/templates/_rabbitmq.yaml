@@ -1,5 +1,10 @@
 {{- define "platform.render.rabbitmq" }}
 {{- if .Values.rabbitmq.enabled }}
+{{- /* Only ready nodes count, so an upgrade can follow once somebody has stopped nodes and removed them from RabbitMQ's cluster. */}}
+{{- $ready := dig "status" "readyReplicas" 0 (lookup "apps/v1" "StatefulSet" .Release.Namespace "rabbitmq" | default dict) | int }}
+{{- if gt $ready (int .Values.rabbitmq.replicas) }}
+{{- fail (printf "rabbitmq.replicas is %d, but %d nodes of RabbitMQ are running, and its queues would lose their majority: set rabbitmq.replicas to %d" (int .Values.rabbitmq.replicas) $ready $ready) }}
+{{- end }}
 {{- $tls := include "platform.certificate" (list . "rabbitmq") | fromJson }}
 {{- $nodes := list }}
 {{- range until (int .Values.rabbitmq.replicas) }}
