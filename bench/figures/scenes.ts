@@ -17,11 +17,13 @@ export interface Scene {
 export async function planScenes({ query }: ObservedPlatform): Promise<Scene[]> {
   // The fault hits the replica that leads the outbox relay, so that another replica takes over.
   const [leader] = await query('outbox_leader{service="orders", lane="log"} == 1');
+  // Either gateway may win the election, and only the death of the active one shows a takeover.
+  const [active] = await query('service_active{service="gateway"} == 1');
   return [
     {
       incidents: [
         { label: 'replica hangs', from: 15, to: 30, action: 'hang', process: leader?.labels['instance'] ?? 'orders-2' },
-        { label: 'gateway killed', from: 45, to: 46, action: 'kill', process: 'gateway' },
+        { label: 'gateway killed', from: 45, to: 46, action: 'kill', process: active?.labels['instance'] ?? 'gateway' },
       ],
       figures: TAKEOVERS,
     },

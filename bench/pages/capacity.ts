@@ -51,6 +51,7 @@ export function calculatedCapacity(results: BenchmarkResult[]): string | undefin
     `topology](monolith-or-services.md#services-cost-more) (${cost.at.slice(0, 10)} · ${cost.machine}). A pod of Node is counted as`,
     `one core, and every core as ${100 * UTILISATION} % busy. The cost of an order is taken as constant. Larger batches would lower it; replicas of the`,
     'brokers, more partitions, a real network and [more pods of a service](monolith-or-services.md#parts-scale-alone) would raise it.',
+    'So each limit below assumes that four pods carry four times as much as one, which pods on two shared cores did not.',
     'Read the result as an order of magnitude.',
     '',
     tableRow([

@@ -9,6 +9,9 @@ export function figure(value: number, moreDigits = 0): string {
   return value.toLocaleString('en', { minimumFractionDigits: digits, maximumFractionDigits: digits });
 }
 
+/** Formats numbers as a list in a sentence: `5.40, 6.30 and 9.84`. */
+export const listed = (values: number[]) => new Intl.ListFormat('en-GB').format(values.map((each) => figure(each)));
+
 export function withInterval({ median, min, max }: Spread, { suffix = '', moreDigits = 0 } = {}): string {
   const [middle, least, greatest] = [median, min, max].map((value) => figure(value, moreDigits));
   return least === greatest ? `${middle}${suffix}` : `${middle}${suffix} [${least}–${greatest}]`;

@@ -43,7 +43,7 @@ A cluster with two pods a service, three brokers of Kafka, three nodes of Rabbit
   within the platform do not wait for that. Clients of the gateway do, when it is the gateway that fails: they have to retry.
 - While services are rolled, a node is drained, or the release is upgraded, no request may fail. There, clients wait 5 s
   and 20 s, since they know the gateway's deadline.
-- All four nodes share the cores of one machine, and the idle cluster takes about half of two. That is why the load is low, and
+- All four nodes share the cores of one machine, and the idle cluster takes about one of its two. That is why the load is low, and
   why a pod is slow to start.`,
 };
 
@@ -57,7 +57,7 @@ Beside the orders, ${readsPerSecond} reads a second go to the services in turn, 
 | last request | time from the failure of pods behind the gateway until the last request was sent to one of them or to the name of their Service, read every 0.25 s |
 | reads | those that were sent, and how many of them got an error or no answer |
 | slowest read | longest time until an answer |
-| orders | those that were sent, and how many requests for them failed at the first try |
+| orders | those that were sent, and how many requests for them failed. An order is sent again until it is answered, so it can fail many times |
 | goal | where a fault has one: no request fails, and the last request comes within 1 s, or 2 s for a node. A miss fails the test |
 
 On two cores, pods that start take the CPU from those that serve, until probes time out and healthy pods count as unready.

@@ -228,12 +228,12 @@ function report(ours: Turn[], theirs: Turn[], ledger: BenchmarkRow) {
       { label: MONOLITH, values: valuesOf(theirs, field), isMonolith: true },
     ],
   });
-  const byLoad = 'The numbers of requests and the shortest possible pause follow from the rate of the load.';
+  const byLoad = 'The numbers of requests and the pause have none, since they depend on the rate of the load.';
   return {
     title: `One changed line of ${SERVICE}, from saved to serving`,
     finding:
-      `A changed line serves after ${figure(median(ours, 'total'))} s in a service, and ${median(ours, 'noticed')} requests notice. ` +
-      `In the monolith it serves after ${figure(median(theirs, 'total'))} s, and ${median(theirs, 'noticed')} requests notice.`,
+      `A changed line serves after ${figure(median(ours, 'total'))} s in a service, and ${median(ours, 'noticed')} requests fail or are sent again. ` +
+      `In the monolith it serves after ${figure(median(theirs, 'total'))} s, and ${median(theirs, 'noticed')} do.`,
     method:
       `A line is changed in a copy of the source. The image is built with a warm cache, loaded into the nodes of a kind cluster, and ` +
       `rolled out by \`kubectl set image\`. The time ends with the first answer that has the new text. During the rollout, clients place ` +

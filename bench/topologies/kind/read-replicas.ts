@@ -5,7 +5,7 @@ import type { Attempt } from '@tradewind/shop/load/attempts.ts';
 import { acknowledgedOrders } from '@tradewind/shop/load/load-run.ts';
 import { OpenLoopLoad } from '@tradewind/shop/load/open-loop-load.ts';
 import type { Benchmark } from '../../benchmark.ts';
-import { figure } from '../../pages/figures.ts';
+import { figure, listed } from '../../pages/figures.ts';
 import { row, type BenchmarkRow, type Measured } from '../../result.ts';
 import { summarize } from '../../statistics.ts';
 import { ledgerRow, withInstallation, type Installation, type Shop } from './installation.ts';
@@ -114,8 +114,8 @@ const valuesOf = (size: Size | undefined, field: keyof Turn) => size?.turns.map(
 const median = (size: Size | undefined, field: keyof Turn) => summarize(valuesOf(size, field)).median;
 
 function report(sizes: Size[], ledger: BenchmarkRow, { limit, timing }: { limit: number; timing: typeof FULL }) {
-  const [one, three] = [sizes[0], sizes.at(-1)];
-  const fromTo = (field: keyof Turn) => `from ${figure(median(one, field))} to ${figure(median(three, field))}`;
+  const [one] = sizes;
+  const medians = (field: keyof Turn) => listed(sizes.map((size) => median(size, field)));
   const rows = (field: keyof Turn, { what, ...rest }: Pick<Measured, 'what' | 'unit' | 'better'>) =>
     sizes.map((size) => row({ what: `${what}, ${podsLabel(size.pods)}`, ...rest, ours: valuesOf(size, field) }));
   const bars = (field: keyof Turn) =>
@@ -133,8 +133,8 @@ function report(sizes: Size[], ledger: BenchmarkRow, { limit, timing }: { limit:
   return {
     title: `1 to 3 pods of ${SERVICE}, each limited to ${limit} millicores`,
     finding:
-      `From 1 to 3 small pods of ${SERVICE}, reads go ${fromTo('readsPerSecond')} a second, ` +
-      `writes ${fromTo('writesPerSecond')} a second, and a write's time ${fromTo('writeMs')} ms.`,
+      `With 1, 2 and 3 small pods of ${SERVICE}, ${medians('readsPerSecond')} reads are answered a second. ` +
+      `Of ${ORDERS_PER_SECOND} writes offered a second, ${medians('writesPerSecond')} are served, in ${medians('writeMs')} ms.`,
     method:
       `On a kind cluster, ${READERS} readers ask for the 20 newest orders, each as soon as it has its last answer. Meanwhile ` +
       `${ORDERS_PER_SECOND} orders are placed each second. Three pods of ${SERVICE} warm up without a limit, get their limit in place, ` +

@@ -2,7 +2,7 @@ import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import type { Benchmark } from '../../benchmark.ts';
 import { prepareLoad, type ClosedLoopLoad } from '../../embedded/closed-loop-load.ts';
-import { figure } from '../../pages/figures.ts';
+import { figure, listed } from '../../pages/figures.ts';
 import { row, type BenchmarkRow } from '../../result.ts';
 import { summarize } from '../../statistics.ts';
 import { startCpuMeter } from './cpu-of-pods.ts';
@@ -154,7 +154,6 @@ function report(
   { limit, timing }: { limit: number; timing: typeof FULL },
 ) {
   const rates = sizes.map(({ services }) => median(services, 'perSecond'));
-  const listed = (values: number[]) => new Intl.ListFormat('en-GB').format(values.map((each) => figure(each)));
   const bars = (side: 'services' | 'monolith', prefix: string) =>
     sizes.map((size) => ({
       label: `${prefix}${podsLabel(size.pods)} of ${SERVICE}`,
@@ -165,7 +164,7 @@ function report(
     title: `1, 2 and 4 pods of ${SERVICE}, each limited to ${limit} millicores`,
     finding:
       `With 1, 2 and 4 small pods of ${SERVICE}, ${listed(rates)} orders settle in a second. ` +
-      `With the CPU of all services and servers, the monolith settles ${listed(sizes.map(({ monolith }) => median(monolith, 'perSecond')))}.`,
+      `Given the CPU that all services and servers used at each size, the monolith settles ${listed(sizes.map(({ monolith }) => median(monolith, 'perSecond')))}.`,
     method:
       `On a kind cluster, ${IN_FLIGHT_PER_POD} orders are in flight for each pod of ${SERVICE}. Four pods of ${SERVICE} warm up without a limit, ` +
       `get their limit in place, and are then reduced to two and to one. All other pods stay as they are, and the operator is stopped. ` +
@@ -230,7 +229,7 @@ function rowsOf(sizes: Size[], limit: number): BenchmarkRow[] {
     ...sizes.slice(1).map((size) => share('Efficiency', size, 'perSecond', single)),
     ...sizes.map((size) => share(`CPU that ${SERVICE} uses of its limit`, size, 'limitedMillicores', limit)),
     ...beside('CPU of all pods', 'millicores', 'millicores', {
-      noRatio: "The monolith's CPU is limited to what the services used.",
+      noRatio: "The rows of CPU have none, since the monolith's CPU is limited to what the services used.",
     }),
   ];
 }

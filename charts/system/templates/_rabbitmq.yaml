@@ -1,9 +1,11 @@
 {{- define "platform.render.rabbitmq" }}
 {{- if .Values.rabbitmq.enabled }}
-{{- /* Only ready nodes count, so an upgrade can follow once somebody has stopped nodes and removed them from RabbitMQ's cluster. */}}
-{{- $ready := dig "status" "readyReplicas" 0 (lookup "apps/v1" "StatefulSet" .Release.Namespace "rabbitmq" | default dict) | int }}
-{{- if gt $ready (int .Values.rabbitmq.replicas) }}
-{{- fail (printf "rabbitmq.replicas is %d, but %d nodes of RabbitMQ are running, and its queues would lose their majority: set rabbitmq.replicas to %d" (int .Values.rabbitmq.replicas) $ready $ready) }}
+{{- /* A lone node of three pauses. If it is ready, the others were removed from RabbitMQ's cluster, and their pods may go. */}}
+{{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace "rabbitmq" | default dict }}
+{{- $size := dig "spec" "replicas" 0 $running | int }}
+{{- $wanted := int .Values.rabbitmq.replicas }}
+{{- if and (gt $size $wanted) (ne (dig "status" "readyReplicas" 0 $running | int) $wanted) }}
+{{- fail (printf "rabbitmq.replicas is %d, but RabbitMQ has %d nodes, and its queues would lose their majority: set rabbitmq.replicas to 3" $wanted $size) }}
 {{- end }}
 {{- $tls := include "platform.certificate" (list . "rabbitmq") | fromJson }}
 {{- $nodes := list }}
