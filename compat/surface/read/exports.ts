@@ -80,7 +80,7 @@ function describeAmbientModules(file: string): Facts {
   const checker = createProgram([file]).getTypeChecker();
   const facts: Facts = {};
   for (const module of checker.getAmbientModules())
-    if (module.name.startsWith('"tradewind'))
+    if (/^"tradewind(?!\/internal\/)/.test(module.name))
       Object.assign(facts, describeModule(module.name.slice(1, -1), module, checker));
   return facts;
 }

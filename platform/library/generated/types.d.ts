@@ -5713,7 +5713,7 @@ declare module 'tradewind/sagas/runtime/sagas.ts' {
     constructor(definition: SagaDefinition, options: SagasOptions);
     /** The parts that read and prepare changes without committing them, for a recovery. */
     get parts(): {
-      context: Pick<PartContext, "contract" | "runtime" | "store" | "personal">;
+      context: Pick<PartContext, "store" | "contract" | "runtime" | "personal">;
       subject: import("tradewind/sagas/definition.ts").SagaSubject | undefined;
       settings: TimerSettings;
       commands: SagaCommands;
