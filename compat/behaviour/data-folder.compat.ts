@@ -15,6 +15,7 @@ const NOTIFICATIONS_QUEUE = 'notifications.orders';
  * as correct as a confirmation.
  */
 const FULFILLED = /^(confirmed|step-timed-out)$/;
+const NAMES_NO_CALLER = ['0.1.0', '0.2.0'];
 
 type Notifications = { items: { orderId: string }[] };
 type Written = Awaited<ReturnType<typeof writeDataFolder>>;
@@ -41,7 +42,7 @@ async function upgradeDataFolder(release: Release): Promise<void> {
   const running = await RunningVersion.start(today, { folder: written.folder });
   try {
     const shop = await Shop.enter(running);
-    await expectSameHistory(shop, written);
+    await expectSameHistory(shop, written, release);
     await expectSagasToEnd(shop);
     await resolveDeadLetters(shop, written);
     await resolveParkedRecords(shop, written);
@@ -135,7 +136,7 @@ async function killWithSagasInFlight(shop: Shop, running: RunningVersion): Promi
   }
 }
 
-async function expectSameHistory(shop: Shop, { answer, settled, trail }: Written): Promise<void> {
+async function expectSameHistory(shop: Shop, { answer, settled, trail }: Written, { version }: Release): Promise<void> {
   const again = await shop.place({}, 'before-the-upgrade');
   expect(again.body).toEqual(answer.body);
   expect(again.headers).toMatchObject({ location: header(answer, 'location'), 'idempotent-replay': 'true' });
@@ -143,9 +144,11 @@ async function expectSameHistory(shop: Shop, { answer, settled, trail }: Written
     ...settled,
     updatedAt: expect.any(String),
   });
-  // The releases named the customer as the actor, no matter who had sent the request; today's code says `unknown`.
+  // Releases up to 0.2.0 named the customer as the actor, no matter who had sent the request; today's code says `unknown`.
   // docs/compatibility.md lists this as a corrected result.
-  const items = trail.items.map((item) => ({ ...item, actor: item.actor.replace(/^customer:.*/, 'unknown') }));
+  const correct = (actor: string) =>
+    NAMES_NO_CALLER.includes(version) ? actor.replace(/^customer:.*/, 'unknown') : actor;
+  const items = trail.items.map((item) => ({ ...item, actor: correct(item.actor) }));
   expect((await shop.customer.get(`/orders/${settled.orderId}/events`)).body).toMatchObject({ ...trail, items });
 }
 

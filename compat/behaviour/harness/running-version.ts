@@ -9,15 +9,17 @@ import { waitUntil } from '../../../test/wait-until.ts';
 import type { Target } from '../clients/session.ts';
 import { cleanEnvironment, runProgram } from './run-program.ts';
 import { createDataFolder } from './scratch.ts';
-import { nodeOf, type Version } from './version.ts';
+import { commandOf, nodeOf, type Version } from './version.ts';
 
 interface StartOptions {
   /** The data folder. Default: a new one. */
   folder?: string;
   settings?: Record<string, string>;
+  /** The file of a declared system, for `tradewind start`. Default: the shop. */
+  system?: string;
 }
 
-/** The platform of one version, as its `make start` runs it. */
+/** The platform of one version, as its `make start` or `tradewind start` runs it. */
 export class RunningVersion implements Target {
   readonly version: Version;
   readonly folder: string;
@@ -38,10 +40,13 @@ export class RunningVersion implements Target {
    * @throws Error with the platform's output if it does not start
    */
   static async start(version: Version, options: StartOptions = {}): Promise<RunningVersion> {
-    const { folder = createDataFolder(version.name), settings } = options;
+    const { folder = createDataFolder(version.name), settings, system } = options;
     const log = path.join(folder, 'output.log');
     const output = openSync(log, 'w');
-    const child = spawn(nodeOf(version), [startFileOf(version)], {
+    const [program, args] = system
+      ? [commandOf(version), ['start', system]]
+      : [nodeOf(version), [startFileOf(version)]];
+    const child = spawn(program, args, {
       cwd: version.root,
       env: cleanEnvironment({ ...settings, PORT: '0', DATA: folder }),
       stdio: ['ignore', output, output],
@@ -58,7 +63,7 @@ export class RunningVersion implements Target {
   }
 
   tradewind(...args: string[]): ReturnType<Target['tradewind']> {
-    return runProgram(path.join(this.version.root, 'platform/cli/tradewind'), args, { DATA: this.folder });
+    return runProgram(commandOf(this.version), args, { DATA: this.folder });
   }
 
   databaseUrl(name: string): string {

@@ -18,3 +18,8 @@ export async function versionOf(release: Release): Promise<Version> {
 export function nodeOf({ root }: Version): string {
   return path.join(root, 'node_modules/.bin/node');
 }
+
+/** Returns the version's own command `tradewind`. */
+export function commandOf({ root }: Version): string {
+  return path.join(root, 'platform/cli/tradewind');
+}

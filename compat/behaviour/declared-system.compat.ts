@@ -1,0 +1,125 @@
+import { cpSync } from 'node:fs';
+import path from 'node:path';
+import { describe, expect, test } from '@jest/globals';
+import { releases } from '../releases.ts';
+import { Ferry } from './clients/ferry.ts';
+import type { Target } from './clients/session.ts';
+import { expectProblem } from './clients/shop.ts';
+import { say } from './harness/progress.ts';
+import { runProgram } from './harness/run-program.ts';
+import { RunningVersion } from './harness/running-version.ts';
+import { createDataFolder } from './harness/scratch.ts';
+import { holdAppends } from './harness/sql.ts';
+import { commandOf, today, versionOf, type Version } from './harness/version.ts';
+
+const FERRY = path.join(import.meta.dirname, 'ferry/system.ts');
+/** More events than an aggregate has before its first snapshot. */
+const PLACES = 210;
+
+type Written = Awaited<ReturnType<typeof writeDataFolder>>;
+
+describe.each(releases.slice(releases.findIndex(({ version }) => version === '0.3.0')))('$version', (release) => {
+  test("the release's hotel passes today's simulation, and today's check of the release's recorded contracts", async () => {
+    const version = await versionOf(release);
+    const hotel = createDataFolder('hotel');
+    cpSync(path.join(version.root, 'examples/hotel'), hotel, { recursive: true });
+    expect(await runProgram(commandOf(version), ['contracts', 'record', hotel])).toMatchObject({ code: 0 });
+    expect(await runProgram(commandOf(today), ['contracts', 'check', hotel])).toMatchObject({ code: 0 });
+    expect(await runProgram(commandOf(today), ['simulate', hotel, '--seeds', '5'])).toMatchObject({ code: 0 });
+  });
+
+  test("a declared system goes on with the release's data folder on today's, and can go back to the newest release", async () => {
+    const version = await versionOf(release);
+    say(`A declared system writes a data folder on ${version.name}`);
+    const written = await writeDataFolder(version);
+    await runOn(today, written.folder, async (ferry, target) => {
+      await expectSameAnswers(ferry, written);
+      await endSagasInFlight(ferry);
+      await expectNewSagasToWork(ferry);
+      await expectLedgerToHold(target);
+      await Promise.all(['boards-later', 'cancels-later'].map((ticketId) => ferry.buy(ticketId)));
+    });
+    await runOn(release === releases.at(-1) ? version : today, written.folder, async (ferry, target) => {
+      await ferry.board('boards-later');
+      await ferry.cancel('cancels-later');
+      await ferry.waitForRow('boards-later', 'used');
+      await ferry.waitForRow('cancels-later', 'refunded');
+      await ferry.waitForHolders('used', 'boarding', 'reserving', 'boards-later');
+      await expectLedgerToHold(target);
+    });
+  });
+});
+
+/** Runs the ferry on a release, and kills it with a saga at each kind of step. @returns the release's responses */
+async function writeDataFolder(version: Version) {
+  const running = await RunningVersion.start(version, { system: FERRY });
+  try {
+    const ferry = await Ferry.enter(running);
+    const opened = await ferry.operator.post('/decks', { body: { deckId: 'upper', places: PLACES } });
+    expect(opened).toMatchObject({ status: 200 });
+    const answer = await ferry.order('used', { bags: 3 }, 'before-the-upgrade');
+    await Promise.all(['boarding', 'cancelling', 'freeing'].map((ticketId) => ferry.buy(ticketId)));
+    await ferry.waitForRow('used', 'paid');
+    await ferry.board('used');
+    await ferry.waitForRow('used', 'used');
+    const reads = await readUsedTicket(ferry);
+    const release = await holdAppends(running.databaseUrl('decks'));
+    try {
+      await ferry.order('reserving');
+      await ferry.cancel('freeing');
+      await ferry.waitForRow('freeing', 'refunded');
+      await running.stop('SIGKILL');
+    } finally {
+      await release();
+    }
+    return { folder: running.folder, answer, reads };
+  } finally {
+    await running.stop();
+  }
+}
+
+/** Runs the ferry on a data folder for as long as `act` takes. */
+async function runOn(version: Version, folder: string, act: (ferry: Ferry, target: Target) => Promise<void>) {
+  say(`The declared system opens its data folder on ${version.name}`);
+  const running = await RunningVersion.start(version, { system: FERRY, folder });
+  try {
+    await act(await Ferry.enter(running), running);
+  } finally {
+    await running.stop();
+  }
+}
+
+async function expectLedgerToHold(target: Target): Promise<void> {
+  expect(await target.tradewind('ledger', 'check', '--wait', '120s')).toMatchObject({ code: 0 });
+}
+
+async function readUsedTicket({ operator }: Ferry): Promise<object[]> {
+  const replies = await Promise.all(['', '/progress'].map((rest) => operator.get<object>(`/tickets/used${rest}`)));
+  return replies.map(({ status, body }) => ({ status, body }));
+}
+
+async function expectSameAnswers(ferry: Ferry, { answer, reads }: Written): Promise<void> {
+  const again = await ferry.order('used', { bags: 3 }, 'before-the-upgrade');
+  expect(again).toMatchObject({ body: answer.body, headers: { 'idempotent-replay': 'true' } });
+  expect(await readUsedTicket(ferry)).toMatchObject(reads);
+  expect((await ferry.operator.get('/decks/upper')).body).toMatchObject({ state: { places: PLACES } });
+}
+
+/** A compensation reaches the user's code only if the receipt of its step, which the release wrote, can be read. */
+async function endSagasInFlight(ferry: Ferry): Promise<void> {
+  await ferry.cancel('cancelling');
+  await ferry.waitForRow('cancelling', 'refunded');
+  await ferry.waitForRow('reserving', 'paid');
+  for (const ticketId of ['boarding', 'reserving']) {
+    await ferry.board(ticketId);
+    await ferry.waitForRow(ticketId, 'used');
+  }
+  await ferry.waitForHolders('used', 'boarding', 'reserving');
+}
+
+async function expectNewSagasToWork(ferry: Ferry): Promise<void> {
+  await ferry.order('declined', { card: ' expired ' });
+  await ferry.waitForRow('declined', 'declined');
+  expect((await ferry.passenger.get('/tickets/declined')).body).toMatchObject({ passenger: 'ada', bags: 1 });
+  expectProblem(await ferry.operator.post('/decks/upper/boardings', { body: { ticketId: 'none' } }), 409, 'no-place');
+}
