@@ -11,6 +11,7 @@ import type { CheckResult } from '@tradewind/ledger/check-result.ts';
 import { waitUntilSettled } from '@tradewind/ledger/wait.ts';
 import pg from 'pg';
 import { shop } from '@tradewind/shop/loaded.ts';
+import { consoleHeaders } from './console/headers.ts';
 
 const SETTLE_WITHIN_MS = 60_000;
 
@@ -119,6 +120,7 @@ export class RunningPlatform {
   ): Promise<Reply<Body>> {
     const all: Record<string, string> = body === undefined ? {} : { 'content-type': 'application/json' };
     if (as !== 'nobody') all['authorization'] = `Bearer ${await this.token(as)}`;
+    if (target.startsWith('/console/api/')) Object.assign(all, consoleHeaders(this.platform));
     if (key !== null && (key !== undefined || method === 'POST')) all['idempotency-key'] = key ?? randomUUID();
     return this.rawRequest<Body>(method, target, bytesOf(body), { ...all, ...headers });
   }

@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (5161fb6a). Put your changes into a file of values.
+# Written by `tradewind generate` (b66a1614). Put your changes into a file of values.
 apiVersion: v2
 name: platform
 description: "All of Tradewind, on PostgreSQL, RabbitMQ and a Kafka of Strimzi's."

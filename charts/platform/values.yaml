@@ -1,6 +1,6 @@
-# Written by `tradewind generate` (d1fe0c12). Put your changes into a file of values.
+# Written by `tradewind generate` (ae95037d). Put your changes into a file of values.
 
-# -- The only entry for clients. It also serves the console, which hands an operator's token to everybody: set `settings.CONSOLE_URL` to "" in production. This and the following services take the values of charts/service.
+# -- The only entry for clients. It also serves the console, which hands an operator's token to whoever may forward a port: set `settings.CONSOLE_URL` to "" in production. This and the following services take the values of charts/service.
 # @default -- its dependencies
 gateway:
   asks: [orders, customers, inventory, payments, notifications, order-history]

@@ -84,7 +84,7 @@ const identityConfig = {
     .url('must be a URL')
     .optional()
     .describe(
-      'Origin of the console, to serve it under `/console`. It gives operator tokens to everyone who opens it, so only operators may reach this port. It is not served if the platform has a second issuer',
+      'Origin of the console, to serve it under `/console`. `CONSOLE_ACCESS` says for whom. It is not served if the platform has a second issuer',
     ),
 };
 
@@ -106,6 +106,12 @@ export const admissionConfig = {
     .default('X-Forwarded-For')
     .describe(
       'Header in which the trusted proxies name the client: `X-Forwarded-For`, `Forwarded` (RFC 7239), or one with a single address, such as `X-Real-IP`. The proxies must write it, or a client could',
+    ),
+  CONSOLE_ACCESS: z
+    .enum(['private', 'open'])
+    .default('private')
+    .describe(
+      "Who may use [the console](console.md#who-may-open-it). `private`: on one machine whoever has its secret, in a cluster whoever may forward a port. `open`: everybody who reaches it gets an operator's token",
     ),
   KEEP_ALIVE_TIMEOUT_MS: processConfig.KEEP_ALIVE_TIMEOUT_MS,
   PATH_PREFIX: pathPrefix

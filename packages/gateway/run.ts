@@ -53,7 +53,7 @@ export function runGateway(
           // an identity provider.
           if (!settings.CONSOLE_URL || acceptsPlatformTokens(settings)) return;
           mountConsoleRedirect(app, prefix);
-          mountConsoleProxy(app, settings.CONSOLE_URL);
+          mountConsoleProxy(app, settings.CONSOLE_URL, settings.CONSOLE_ACCESS);
         },
       middleware: (settings) => createCors(settings.CORS_ORIGINS ?? []),
     },

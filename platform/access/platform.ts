@@ -7,6 +7,8 @@ export interface Platform {
   /** The gateway's origin, without a trailing slash. */
   origin: string;
   folder: string;
+  /** The secret that the console asks for, if it asks for one. */
+  consoleSecret?: string | undefined;
   token(subject: TokenSubject): Promise<string>;
   status(): Promise<PlatformStatus>;
   /**

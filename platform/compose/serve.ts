@@ -1,3 +1,4 @@
+import { consoleLink } from '@tradewind/access/console-secret.ts';
 import { loadSystemFile } from '@tradewind/access/load-system.ts';
 import type { Environment } from '@tradewind/access/local-config.ts';
 import type { ServingTerminal } from '@tradewind/host/serve-until-signal.ts';
@@ -18,7 +19,7 @@ export async function serveCompose(
   const { ports } = platform.project;
   say(
     [
-      `Tradewind is up: ${platform.origin}/console  (API documents at ${platform.origin}/docs, Ctrl-C stops the services)`,
+      `Tradewind is up: ${consoleLink(platform)}  (API documents at ${platform.origin}/docs, Ctrl-C stops the services)`,
       ...platform.services.map(
         ({ name, url, admin, pid }) => `  ${name.padEnd(14)} ${url}   metrics ${admin}/metrics   pid ${pid}`,
       ),

@@ -17,16 +17,26 @@ export async function answerWith(response: Response, read: () => Promise<object>
   try {
     response.set(HEADERS).json(await read());
   } catch (error) {
-    const { status, code, title } = toProblem(error);
-    response
-      .set({ ...HEADERS, ...(status === 503 && { 'retry-after': '1' }) })
-      .status(status)
-      .type('application/problem+json')
-      .send(JSON.stringify({ type: `https://tradewind.dev/problems/${code}`, title, status, code }));
+    sendProblem(response, toProblem(error));
   }
 }
 
-function toProblem(error: unknown): { status: number; code: string; title: string } {
+interface ConsoleProblem {
+  status: number;
+  code: string;
+  title: string;
+  detail?: string;
+}
+
+export function sendProblem(response: Response, problem: ConsoleProblem): void {
+  response
+    .set({ ...HEADERS, ...(problem.status === 503 && { 'retry-after': '1' }) })
+    .status(problem.status)
+    .type('application/problem+json')
+    .send(JSON.stringify({ type: `https://tradewind.dev/problems/${problem.code}`, ...problem }));
+}
+
+function toProblem(error: unknown): ConsoleProblem {
   if (tasksErrors.is(error, 'queue-unknown')) return { status: 404, code: 'queue-unknown', title: 'No such queue' };
   if (tasksErrors.is(error, 'tasks-forbidden'))
     return { status: 403, code: 'forbidden', title: "The console's user may not do this on the task broker" };

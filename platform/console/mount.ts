@@ -5,6 +5,7 @@ import type { Express, Response } from 'express';
 import { answerWith, HEADERS } from './answer.ts';
 import type { Bundle } from './bundle.ts';
 import { readDeadLetters } from './dead-letters.ts';
+import { requireSecret } from './require-secret.ts';
 import {
   MAX_OPERATOR_LENGTH,
   replicaActions,
@@ -52,11 +53,12 @@ const TYPES: Record<keyof Bundle, string> = {
 };
 
 /**
- * Serves the console under /console, and redirects / there. The console hands an operator's token to anyone who can
- * open it: mount it where only its users can connect, such as loopback. A request that names another host is refused,
- * which keeps other web sites from reaching it by DNS rebinding.
+ * Serves the console under /console, and redirects / there. A request that names another host is refused, which keeps
+ * other web sites from reaching it by DNS rebinding.
+ * @param secret what each request to /console/api must have. Without one, the console hands an operator's token to
+ *   anyone who can open it: mount it where only its users can connect.
  */
-export function mountConsole(app: Express, files: Bundle, sources: ConsoleSources): void {
+export function mountConsole(app: Express, files: Bundle, sources: ConsoleSources, secret?: string): void {
   const file = (name: keyof Bundle) => (_request: unknown, response: Response) =>
     void response.set(HEADERS).type(TYPES[name]).send(files[name]);
   app.use(['/console', '/v1/traces'], (request, response, next) => {
@@ -71,6 +73,7 @@ export function mountConsole(app: Express, files: Bundle, sources: ConsoleSource
   });
   app.get('/console/console.js', file('console.js'));
   app.get('/console/console.css', file('console.css'));
+  if (secret !== undefined) app.use('/console/api', requireSecret(secret));
   // This guards against cross-site requests: another site's page can send a POST here, though it cannot read the
   // response. Behind a proxy the page's origin differs from `Host`, and only `Sec-Fetch-Site` shows that the request is
   // same-origin.

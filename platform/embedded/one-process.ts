@@ -1,5 +1,6 @@
 import path from 'node:path';
 import { requireDatabaseUrl } from '@tradewind/access/brokers.ts';
+import { openConsoleSecret } from '@tradewind/access/console-secret.ts';
 import { ACKNOWLEDGEMENTS_FILE } from '@tradewind/access/data-folder.ts';
 import { createLedgerChecks, toLedgerReport } from '@tradewind/access/ledger-check.ts';
 import { recordVerdicts } from '@tradewind/access/ledger-metrics.ts';
@@ -140,6 +141,16 @@ async function start(
   const ledger = async () => toLedgerReport(await checkLedger());
   const admin = await openAdminPort([...services, front], levels, adminPort);
   closing.push(() => admin.stop());
+  const consoleSecret = openConsoleSecret(folder, env);
+  const sources = {
+    system: outlineOf(system, manifest),
+    brokers: () => Promise.resolve(brokers),
+    status,
+    ledger,
+    token,
+    operator: operatorName(process.env),
+    traces,
+  };
   const components = [
     ...services.map((each) => toComponent(each, composer.origins, { port: 0 })),
     toComponent(front, composer.origins, {
@@ -150,15 +161,7 @@ async function start(
         mountMetrics(app, [...services, front], brokers.metrics);
         mountDocs(app, door.prefix);
         mountConsoleRedirect(app, door.prefix);
-        mountConsole(app, files, {
-          system: outlineOf(system, manifest),
-          brokers: () => Promise.resolve(brokers),
-          status,
-          ledger,
-          token,
-          operator: operatorName(process.env),
-          traces,
-        });
+        mountConsole(app, files, sources, consoleSecret);
       },
       middleware: createCors(admission.CORS_ORIGINS ?? []),
     }),
@@ -170,6 +173,7 @@ async function start(
     origin: origin(),
     admin: { platform: admin.url },
     personalKeys,
+    consoleSecret,
     token: (subject) => issuer.issue(subject),
     status,
     checkLedger,

@@ -8,7 +8,7 @@ import { startInOneProcess, type OneProcessOptions } from './one-process.ts';
  */
 export async function startPausable(options: OneProcessOptions, say: (line: string) => void): Promise<RunningServices> {
   let running = await startInOneProcess(options);
-  const { origin, admin, personalKeys } = running;
+  const { origin, admin, personalKeys, consoleSecret } = running;
   const portOf = (url = '') => Number(new URL(url).port);
   const ports = { port: portOf(origin), adminPort: portOf(admin.platform) };
   const resume = async () => void (running = await startInOneProcess({ ...options, ...ports }));
@@ -17,6 +17,7 @@ export async function startPausable(options: OneProcessOptions, say: (line: stri
     origin,
     admin,
     personalKeys,
+    consoleSecret,
     token: (subject) => running.token(subject),
     status: () => running.status(),
     checkLedger: (...all) => running.checkLedger(...all),

@@ -28,9 +28,10 @@ export async function servePlatform(
   const platform = await startEmbedded({ ...config, system, say, sayFault }).catch((cause: unknown) => {
     throw new Error(describeFault(cause), { cause });
   });
-  const { origin, folder } = platform;
-  say(formatUp(origin));
-  onReady?.({ origin, folder, manifest: manifestOf(system), inOneProcess: !config.replicas });
+  const { origin, folder, consoleSecret } = platform;
+  const serving = { origin, folder, consoleSecret, manifest: manifestOf(system), inOneProcess: !config.replicas };
+  say(formatUp(serving));
+  onReady?.(serving);
   await stopRequested;
   await platform.stop();
 }

@@ -1,16 +1,18 @@
 import path from 'node:path';
+import { consoleLink } from '@tradewind/access/console-secret.ts';
 import type { Manifest, PublicRoute } from '@tradewind/declaration/manifest.ts';
 
 /** A platform that has begun to serve. */
 export interface Serving {
   origin: string;
   folder: string;
+  consoleSecret?: string | undefined;
   manifest: Manifest;
   inOneProcess: boolean;
 }
 
-export function formatUp(origin: string): string {
-  return `Tradewind is up: ${origin}/console  (API documents at ${origin}/docs, Ctrl-C stops)`;
+export function formatUp(serving: Serving): string {
+  return `Tradewind is up: ${consoleLink(serving)}  (API documents at ${serving.origin}/docs, Ctrl-C stops)`;
 }
 
 /**

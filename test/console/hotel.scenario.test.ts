@@ -5,11 +5,14 @@ import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import type { Platform } from '@tradewind/access/platform.ts';
 import { loadSystem } from '@tradewind/declaration/system/load.ts';
 import { startEmbedded } from '@tradewind/embedded/start.ts';
+import { consoleLink } from '@tradewind/access/console-secret.ts';
 import type { Browser, Page } from 'playwright-core';
 import { launchBrowser } from '../browser.ts';
 import { describeWith } from '../describe-with.ts';
 import { waitUntil } from '../wait-until.ts';
 import { DESKTOP, expectPagesToFit, PHONE, tabTo, visitConsole } from './visit.ts';
+import { consoleHeaders } from './headers.ts';
+import { startProxy } from './proxy.ts';
 
 jest.setTimeout(120_000);
 
@@ -34,7 +37,7 @@ async function post(target: string, body?: object): Promise<void> {
 }
 
 function onConsole(address: string, use: (page: Page) => Promise<void>, viewport = DESKTOP): Promise<void> {
-  return visitConsole(browser, `${platform.origin}/console${address}`, use, viewport);
+  return visitConsole(browser, consoleLink(platform) + address.replace('#', ''), use, viewport);
 }
 
 const panel = (page: Page, name: string) => page.getByRole('region', { name, exact: true });
@@ -138,13 +141,55 @@ describeWith('chromium', () => {
       expect(await page.getByRole('row').count()).toBe(1 + 4);
     }));
 
+  test('behind a proxy that names the upstream as Host, nothing of /console/api answers without the secret', async () => {
+    const proxy = await startProxy(platform.origin, '');
+    const reads = ['session', 'SESSION/', 'system', 'status', 'ledger', 'traffic', 'replicas', 'traces', 'traces/1'];
+    const requests = [
+      ...[...reads, 'dead-letters/spa.heat'].map((name) => ['GET', name]),
+      ...['replicas/spa/kill', 'dead-letters/spa.heat/redrive'].map((name) => ['POST', name]),
+    ];
+    try {
+      for (const headers of [{}, consoleHeaders({ consoleSecret: 'a-guess' })])
+        for (const [method, name] of requests) {
+          const answer = await fetch(`${proxy.url}/console/api/${name}`, { method, headers });
+          expect([name, await answer.json()]).toMatchObject([name, { status: 401, code: 'console-secret-missing' }]);
+        }
+      const answer = await fetch(`${proxy.url}/console/api/session`, { headers: consoleHeaders(platform) });
+      expect(await answer.json()).toHaveProperty('token');
+    } finally {
+      proxy.close();
+    }
+  });
+
+  test('the page asks for the secret, keeps it for other tabs, and puts it into no address', async () => {
+    const context = await browser.newContext();
+    const addresses: string[] = [];
+    context.on('request', (request) => addresses.push(request.url(), request.headers()['referer'] ?? ''));
+    const [page, other] = [await context.newPage(), await context.newPage()];
+    const enter = async (text: string) => {
+      await page.getByLabel('Link or secret').fill(text);
+      await page.keyboard.press('Enter');
+    };
+    await page.goto(`${platform.origin}/console#/queues`);
+    await enter('a-guess');
+    await page.getByRole('alert').getByText('is not that of this platform').waitFor();
+    await enter(consoleLink(platform));
+    await page.getByText('live', { exact: true }).waitFor();
+    await other.goto(`${platform.origin}/console`);
+    await other.getByText('live', { exact: true }).waitFor();
+    expect(page.url()).toBe(`${platform.origin}/console#/queues`);
+    expect(addresses.filter((each) => each.includes(String(platform.consoleSecret)))).toEqual([]);
+    await context.close();
+  });
+
   test('a page of another site cannot redrive, and an unknown queue is named as such', async () => {
     const letters = `${platform.origin}/console/api/dead-letters`;
+    const headers = consoleHeaders(platform);
     const foreign = await fetch(`${letters}/spa.heat/redrive`, {
       method: 'POST',
-      headers: { origin: 'http://else.test' },
+      headers: { ...headers, origin: 'http://else.test' },
     });
-    expect([foreign.status, (await fetch(`${letters}/spa.nothing`)).status]).toEqual([403, 404]);
+    expect([foreign.status, (await fetch(`${letters}/spa.nothing`, { headers })).status]).toEqual([403, 404]);
   });
 
   test('after a fix, dead letters and parked records are redriven and a saga resumed, and the ledger holds', async () => {

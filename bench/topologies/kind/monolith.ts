@@ -80,6 +80,7 @@ function objects(image: string): object[] {
     name: MONOLITH,
     image,
     imagePullPolicy: 'IfNotPresent',
+    env: [{ name: 'CONSOLE_ACCESS', value: 'open' }],
     resources: { requests: { cpu: `${MONOLITH_MILLICORES}m`, memory: '512Mi' } },
     volumeMounts: [{ name: 'data', mountPath: '/data' }],
   };

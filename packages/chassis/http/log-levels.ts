@@ -3,6 +3,7 @@ import { logLevelNames, type LogLevels } from '../log-levels.ts';
 import { jsonResponse } from './json-response.ts';
 import { parseJson } from './json.ts';
 import { mapErrorToProblem } from './map-error.ts';
+import { isLoopback } from './loopback.ts';
 import { Problem } from './problem.ts';
 import type { Handler, RawRequest } from './raw.ts';
 import { validate } from './validation.ts';
@@ -11,7 +12,6 @@ export const LOG_LEVELS_PATH = '/log-levels';
 
 const DEFAULT_SECONDS = 600;
 const DAY = 86_400;
-const LOOPBACK = ['127.0.0.1', '::1', '::ffff:127.0.0.1'];
 
 const change = z.strictObject({
   level: z.enum([...logLevelNames, 'usual']),
@@ -42,8 +42,8 @@ export function withLogLevels(handler: Handler, levels: LogLevels): Handler {
  * Applies a `PUT /log-levels` request.
  * @throws Problem `forbidden` · `malformed-json` · `request-invalid`
  */
-function applyChange({ remote = '', headers, body }: RawRequest, levels: LogLevels): void {
-  if (!LOOPBACK.includes(remote) || headers['origin'] !== undefined)
+function applyChange({ remote, headers, body }: RawRequest, levels: LogLevels): void {
+  if (!isLoopback(remote) || headers['origin'] !== undefined)
     throw new Problem('forbidden', 'Levels are changed from the same machine or pod only.');
   const { seconds, ...given } = validate(change, parseJson(body), 'body');
   if (given.service !== undefined && !levels.services.includes(given.service))

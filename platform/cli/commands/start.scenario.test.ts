@@ -1,11 +1,12 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, existsSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdtempSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { readAnnouncement } from '@tradewind/access/data-folder.ts';
 import { runTradewind } from '../../../test/run-tradewind.ts';
 import { waitUntil } from '../../../test/wait-until.ts';
+import { consoleHeaders } from '../../../test/console/headers.ts';
 
 jest.setTimeout(120_000);
 
@@ -77,6 +78,7 @@ function start(args: string[] = [], env: Record<string, string> = {}) {
 }
 
 const origin = () => readAnnouncement(inProject('.tradewind'))?.gateway ?? '';
+const secretIn = (said: string) => /console#secret=(\S+)/.exec(said)?.[1];
 const greeting = async (at = origin()) => (await fetch(`${at}/greeting`)).text();
 
 test('a system that cannot be loaded is one line with its place, and nothing is changed', async () => {
@@ -101,7 +103,10 @@ test('a system that cannot be loaded is one line with its place, and nothing is 
 test('the system of the current folder runs with its settings, and after kill -9 as processes on the same data', async () => {
   const data = inProject('.tradewind');
   const first = start([], { GREETING: 'ahoy' });
-  expect(await first.says(/platform\.log\n/)).toMatch(/GET +\/greeting +desk\n.*tradewind token --role operator\)/s);
+  const welcome = await first.says(/platform\.log\n/);
+  const headers = consoleHeaders({ consoleSecret: secretIn(welcome) });
+  expect(statSync(path.join(data, 'console-secret')).mode & 0o777).toBe(0o600);
+  expect(welcome).toMatch(/GET +\/greeting +desk\n.*tradewind token --role operator\)/s);
   expect(await greeting()).toBe('ahoy first');
   expect(readAnnouncement(data)).toMatchObject({ system: inProject('system.ts') });
   expect(await (await fetch(`${origin()}/openapi.json`)).json()).toMatchObject({ info: { title: 'inn' } });
@@ -125,7 +130,7 @@ test('the system of the current folder runs with its settings, and after kill -9
   await second.says(/logs\n/);
   expect(await greeting()).toBe('moin first');
   expect(Object.keys(readAnnouncement(data)?.admin ?? {})).toEqual(['desk', 'desk-2', 'gateway', 'gateway-2']);
-  expect(await (await fetch(`${origin()}/console/api/status`)).json()).toMatchObject({
+  expect(await (await fetch(`${origin()}/console/api/status`, { headers })).json()).toMatchObject({
     counts: { guests: { waiting: 3 } },
     outboxes: [{ name: 'desk' }],
   });
@@ -133,9 +138,18 @@ test('the system of the current folder runs with its settings, and after kill -9
   expect(await second.ended).toMatchObject({ code: 0 });
 });
 
+test('CONSOLE_ACCESS=open gives a token without the secret, and another value is refused', async () => {
+  expect(await start([], { CONSOLE_ACCESS: 'opne' }).ended).toMatchObject({
+    code: 2,
+    said: expect.stringMatching(/CONSOLE_ACCESS/),
+  });
+  await start([], { CONSOLE_ACCESS: 'open' }).says(/\/console {2}\(API/);
+  expect(await (await fetch(`${origin()}/console/api/session`)).json()).toHaveProperty('token');
+});
+
 test('--watch goes on serving through a broken save, and restarts on the same port and PostgreSQL after a good one', async () => {
   const watching = start(['--watch']);
-  await watching.says(/Watching/);
+  const headers = consoleHeaders({ consoleSecret: secretIn(await watching.says(/Watching/)) });
   const address = origin();
   const postmaster = () => readFileSync(inProject('.tradewind/postgres/postmaster.pid'), 'utf8').split('\n')[0];
   const before = postmaster();
@@ -147,6 +161,8 @@ test('--watch goes on serving through a broken save, and restarts on the same po
   save('word.ts', "export const word = 'second';\n");
   await watching.says(/Restarted/);
   expect([await greeting(address), postmaster()]).toEqual(['hello second', before]);
+  const askSession = async (init: RequestInit) => (await fetch(`${address}/console/api/session`, init)).status;
+  expect([await askSession({}), await askSession({ headers })]).toEqual([401, 200]);
 
   expect((await fetch(`${address}/bell`)).status).toBe(500);
   await watching.says(/^desk: a request failed with 500: desk\.ts:11: no bell\n$/);

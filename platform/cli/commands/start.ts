@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import { consoleLink } from '@tradewind/access/console-secret.ts';
 import { Option, type Command } from 'commander';
 import { addCommand } from '../command-help.ts';
 import { chooseSystemFile } from '../system-file.ts';
@@ -43,7 +44,7 @@ export function start(program: Command, context: CommandContext): void {
         onReady(serving) {
           const { origin, folder } = serving;
           if (own !== undefined) context.err(formatWelcome(serving));
-          if (json) writeResult(context, json, { gateway: origin, folder }, () => '');
+          if (json) writeResult(context, json, { gateway: origin, folder, console: consoleLink(serving) }, () => '');
         },
       });
     });

@@ -1,13 +1,15 @@
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { openConsoleSecret } from '@tradewind/access/console-secret.ts';
 import { localKeysUrl } from '@tradewind/access/personal-keys.ts';
 import { serveAdmin } from '@tradewind/chassis/http/express/admin.ts';
 import { listen } from '@tradewind/chassis/http/express/listen.ts';
 import { openLocalIssuer } from '@tradewind/chassis/jose/issuer.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { bundle } from '@tradewind/console/bundle.ts';
-import { mountConsole } from '@tradewind/console/mount.ts';
+import { mountConsole, type ConsoleSources } from '@tradewind/console/mount.ts';
+import type { ReplicaAction } from '@tradewind/console/status.ts';
 import { TraceStore } from '@tradewind/console/traces/store.ts';
 import { openBrokers } from '@tradewind/access/brokers.ts';
 import type { Environment, Replicas } from '@tradewind/access/local-config.ts';
@@ -57,7 +59,8 @@ export interface FleetOptions {
 }
 
 /** All services, each in a process of its own. */
-export interface Fleet extends Required<RunningServices> {
+export interface Fleet extends RunningServices {
+  replicas: NonNullable<RunningServices['replicas']>;
   /** The service processes, in start order. */
   services: ServiceProcess[];
 }
@@ -101,27 +104,22 @@ export async function startFleet(options: FleetOptions): Promise<Fleet> {
     const replicas = () => readReplicas(system, services);
     const files = await bundle(system.console, noteImport);
     const traces = new TraceStore();
+    const sources: ConsoleSources = {
+      system: outlineOf(system, manifest),
+      brokers: () => Promise.resolve(brokers),
+      status,
+      replicas,
+      control: (name, action) => control(services, name, action),
+      ledger: async () => toLedgerReport(await checkLedger()),
+      token: operator,
+      operator: operatorName(process.env),
+      traces,
+    };
+    const consoleSecret = openConsoleSecret(folder, options.env);
     const console = await listen(notFoundHandler, {
       port: 0,
       clock,
-      mounts: (app) =>
-        mountConsole(app, files, {
-          system: outlineOf(system, manifest),
-          brokers: () => Promise.resolve(brokers),
-          status,
-          replicas,
-          control(name, action) {
-            const found = services.find((each) => each.name === name);
-            // A fault is injected into a gateway only after a delay, since the gateway must first forward the response
-            // to the request that asked for the fault.
-            if (found) setTimeout(() => found.control(action), found.service === 'gateway' ? ANSWER_MS : 0);
-            return found !== undefined;
-          },
-          ledger: async () => toLedgerReport(await checkLedger()),
-          token: operator,
-          operator: operatorName(process.env),
-          traces,
-        }),
+      mounts: (app) => mountConsole(app, files, sources, consoleSecret),
     });
     closing.push(() => console.stop());
     const jwksFile = path.join(folder, 'jwks.json');
@@ -145,6 +143,7 @@ export async function startFleet(options: FleetOptions): Promise<Fleet> {
     return {
       origin,
       personalKeys,
+      consoleSecret,
       services,
       admin: Object.fromEntries(services.map(({ name, admin }) => [name, admin])),
       stop,
@@ -157,6 +156,15 @@ export async function startFleet(options: FleetOptions): Promise<Fleet> {
     await stop().catch(() => undefined);
     throw error;
   }
+}
+
+/** Injects a fault into a process, or revives it. @returns false if there is no such process. */
+function control(services: ServiceProcess[], name: string, action: ReplicaAction): boolean {
+  const found = services.find((each) => each.name === name);
+  // A fault is injected into a gateway only after a delay, since the gateway must first forward the response to the
+  // request that asked for the fault.
+  if (found) setTimeout(() => found.control(action), found.service === 'gateway' ? ANSWER_MS : 0);
+  return found !== undefined;
 }
 
 const notFoundHandler = () => Promise.resolve({ status: 404, headers: {}, body: '' });

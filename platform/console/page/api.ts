@@ -1,5 +1,7 @@
 import type { ProblemDetails } from '@tradewind/chassis/http/problem.ts';
 import type { CallOptions } from './extension.d.ts';
+import { SECRET_HEADER } from '../secret-header.ts';
+import { currentSecret } from './secret.ts';
 
 /**
  * The timeout of a request. It exceeds the gateway's default deadline, whose error response is more useful than none.
@@ -49,9 +51,16 @@ export function messageOf(error: unknown): string {
 }
 
 /** Calls the console's own API. */
-export function ask<Body>(path: string, method = 'GET', deadlineMs?: number): Promise<Body> {
-  return reach(`/console/api/${path}`, { method }, deadlineMs).then(readBody<Body>);
+export async function ask<Body>(path: string, method = 'GET', deadlineMs?: number): Promise<Body> {
+  const secret = currentSecret();
+  const reply = await reach(`/console/api/${path}`, { method, headers: { [SECRET_HEADER]: secret } }, deadlineMs);
+  const isRefused = reply.status === 401 && reply.type.includes('problem+json');
+  if (isRefused && secret === currentSecret()) refusals.dispatchEvent(new Event('secret'));
+  return readBody<Body>(reply);
 }
+
+/** Gets the event `secret` whenever the platform refuses the secret that the page has. */
+export const refusals = new EventTarget();
 
 /** Calls the public API as an operator. */
 export function call<Body>(method: string, path: string, options: CallOptions = {}): Promise<Body> {

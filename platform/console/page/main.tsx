@@ -1,7 +1,8 @@
 import { render } from 'preact';
-import { messageOf } from './api.ts';
+import { messageOf, refusals } from './api.ts';
 import { App } from './app.tsx';
 import { keepFocus } from './keep-focus.ts';
+import { Locked } from './locked.tsx';
 import { checkOwnPages } from './pages.ts';
 import 'uplot/dist/uPlot.min.css';
 import './style.css';
@@ -12,6 +13,12 @@ const own = await import('./own-pages.ts')
   .catch((error: unknown) => ({ ownPages: [], fault: `The system's own pages do not load: ${messageOf(error)}` }));
 const root = document.getElementById('app');
 if (root) {
-  render(<App {...own} />, root);
+  const showApp = () => render(<App {...own} />, root);
+  refusals.addEventListener('secret', () => {
+    render(<Locked />, root);
+    // A new secret arrives in the fragment. The listener is added once, however often the secret is refused.
+    addEventListener('hashchange', showApp, { once: true });
+  });
+  showApp();
   keepFocus(root);
 }

@@ -13,7 +13,7 @@ const OPERATOR_IMAGE = 'tradewind/platform';
 
 const ABOUT: Record<string, string> = {
   gateway:
-    'The only entry for clients. It also serves the console, which hands an operator\'s token to everybody: set `settings.CONSOLE_URL` to "" in production. This and the following services take the values of charts/service',
+    'The only entry for clients. It also serves the console, which hands an operator\'s token to whoever may forward a port: set `settings.CONSOLE_URL` to "" in production. This and the following services take the values of charts/service',
   console: 'Issues tokens and shows the console; reads from all servers as the read-only user `ledger`',
   ledger:
     "Checks the ledger from the stores of all services: the command line's `ledger check`, or `kubectl create job --from=cronjob/ledger …`",

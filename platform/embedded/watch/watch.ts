@@ -1,4 +1,5 @@
 import path from 'node:path';
+import { openConsoleSecret } from '@tradewind/access/console-secret.ts';
 import { assertFolderOf } from '@tradewind/access/data-folder.ts';
 import type { Environment } from '@tradewind/access/local-config.ts';
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
@@ -26,6 +27,7 @@ export async function watchPlatform(file: string, env: Environment, options: Ser
 class Watcher {
   readonly #files = new WatchedFiles();
   readonly #stopping = new AbortController();
+  readonly #env: Environment;
   readonly #options: ServeOptions;
   readonly #fork: () => Version;
   #host: Host | undefined;
@@ -35,6 +37,7 @@ class Watcher {
   #newest: Version | undefined;
 
   constructor(file: string, env: Environment, options: ServeOptions) {
+    this.#env = env;
     this.#options = options;
     this.#fork = () => (this.#newest = new Version(file, env, this.#files));
     void options.stopRequested.then(() => this.#stopping.abort());
@@ -54,8 +57,10 @@ class Watcher {
     const host = (this.#host = await openHost({ data, port, system: manifest.name, say }));
     const origin = await this.#serve(version, loaded, host, stopRequested);
     if (origin === undefined) return false;
-    say(formatUp(origin));
-    onReady?.({ origin, folder: host.folder, manifest, inOneProcess });
+    const { folder } = host;
+    const serving = { origin, folder, consoleSecret: openConsoleSecret(folder, this.#env), manifest, inOneProcess };
+    say(formatUp(serving));
+    onReady?.(serving);
     say('\nWatching: a saved file restarts the services, and the data stays.');
     return true;
   }

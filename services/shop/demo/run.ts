@@ -1,4 +1,5 @@
 import type { Screen } from '@tradewind/client/progress.ts';
+import { consoleLink } from '@tradewind/access/console-secret.ts';
 import { readLocalConfig } from '@tradewind/access/local-config.ts';
 import { readWholeNumber } from '@tradewind/host/read-whole-number.ts';
 import type { Platform } from '@tradewind/access/platform.ts';
@@ -34,7 +35,7 @@ export async function runDemo(
   const orders = readWholeNumber(env, 'ORDERS', { fallback: 2_000, low: 1, high: 10_000_000 });
   const seed = readWholeNumber(env, 'SEED', { fallback: 1, low: 0, high: 2 ** 31 });
   const platform = await openPlatform(topology, env, say);
-  say(`Tradewind is up: ${platform.origin}/console  (API documents at ${platform.origin}/docs)`);
+  say(`Tradewind is up: ${consoleLink(platform)}  (API documents at ${platform.origin}/docs)`);
   try {
     const here = topology === 'embedded' || topology === 'compose';
     const report = await Promise.race([
@@ -44,7 +45,7 @@ export async function runDemo(
     if (typeof report === 'symbol') return 130;
     onReport(report);
     if (!env.ONCE) {
-      say(`The console stays up: ${platform.origin}/console  (Ctrl-C stops)`);
+      say(`The console stays up: ${consoleLink(platform)}  (Ctrl-C stops)`);
       await stopRequested;
     }
     return report.verdict.holds && report.verdict.inFlight === 0 ? 0 : 1;

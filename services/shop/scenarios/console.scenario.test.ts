@@ -4,6 +4,7 @@ import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { RetryingClient } from '@tradewind/client/client.ts';
+import { consoleLink } from '@tradewind/access/console-secret.ts';
 import { play } from '../demo/play.ts';
 import { registerWorkload } from '../demo/register.ts';
 import { countSettledOrders } from '../demo/count-settled-orders.ts';
@@ -72,8 +73,13 @@ function withBrowser(): void {
 
 const plan = createWorkload(3, { products: 60, customers: 20, orders });
 
+/** Returns the printed link, followed by a page's address. */
+function linkTo(address: string, origin = running.platform.origin): string {
+  return consoleLink({ ...running.platform, origin }) + address.replace('#', '');
+}
+
 function onConsole(address: string, use: (page: Page) => Promise<void>, viewport = DESKTOP): Promise<void> {
-  return visitConsole(browser, `${running.platform.origin}/console${address}`, use, viewport);
+  return visitConsole(browser, linkTo(address), use, viewport);
 }
 
 async function placesAnOrder(): Promise<void> {
@@ -157,7 +163,7 @@ async function asksAgain(): Promise<void> {
     await route.fetch();
     return route.abort();
   });
-  await page.goto(`${running.platform.origin}/console#/place-order`);
+  await page.goto(linkTo('#/place-order'));
   await page.getByRole('textbox', { name: 'Customer' }).fill('c-0003');
   await page.getByText(/^Id /).waitFor();
   const before = await ordersOf('c-0003');
@@ -196,7 +202,7 @@ async function searches(): Promise<void> {
   await post('/customers', 'zoe', { customerId: '_.zoe.40example.2Eorg', name: 'Zoë Quill', creditLimit: price });
   await behindProxy(async (page, { url, faults }) => {
     faults.set('GET /products', ['cut']);
-    await page.goto(`${url}/console/#/place-order`);
+    await page.goto(linkTo('#/place-order', url).replace('/console#', '/console/#'));
     await page.getByText('The products cannot be read').waitFor();
     await page.getByText('The first 100 products are offered').waitFor();
     await tabTo(page, 'textbox', 'Customer');
@@ -233,7 +239,7 @@ function recovers(): Promise<void> {
       '{ const real = AbortSignal.timeout; AbortSignal.timeout = (ms) => real.call(AbortSignal, ms / 10); }',
     );
     const pulse = (text: string) => page.getByRole('status').getByText(text, { exact: true }).waitFor();
-    await page.goto(`${url}/console#/notifications`);
+    await page.goto(linkTo('#/notifications', url));
     await page.getByRole('table').waitFor();
     faults.set('GET /console/api/status', ['lost']);
     await page.getByText(/did not answer within 12 s\. What you see is from/).waitFor();

@@ -13,6 +13,7 @@ import { startEmbedded } from '@tradewind/embedded/start.ts';
 import { runTradewind } from '../../../test/run-tradewind.ts';
 import { withClient } from '../../../test/running-platform.ts';
 import { shop } from '../loaded.ts';
+import { consoleHeaders } from '../../../test/console/headers.ts';
 
 // With TOPOLOGY=compose this runs on PostgreSQL, Kafka and RabbitMQ in containers of its own.
 const onCompose = process.env['TOPOLOGY'] === 'compose';
@@ -107,7 +108,8 @@ async function readBrokers(): Promise<{ topics: string; queues: string }> {
 }
 
 async function readTraces(): Promise<string> {
-  const get = async (rest: string) => (await fetch(`${platform?.origin}/console/api/traces${rest}`)).text();
+  const get = async (rest: string) =>
+    (await fetch(`${platform?.origin}/console/api/traces${rest}`, { headers: consoleHeaders(platform) })).text();
   const { traces } = JSON.parse(await get('')) as { traces: { traceId: string }[] };
   return (await Promise.all(traces.map(({ traceId }) => get(`/${traceId}`)))).join();
 }

@@ -16,6 +16,7 @@ import type { ScrapeTarget } from '@tradewind/access/scrape-targets.ts';
 import { startFleet, type Fleet } from '@tradewind/compose/fleet/fleet.ts';
 import { serviceNames } from '../../../test/shop-processes.ts';
 import { shop } from '../loaded.ts';
+import { consoleHeaders } from '../../../test/console/headers.ts';
 
 jest.setTimeout(120_000);
 
@@ -118,7 +119,8 @@ test('each service is a process of its own; one that is killed amid orders comes
 });
 
 test("the gateway's origin shows console and documents; each process tells its own figures", async () => {
-  const get = async (url: string) => (await fetch(url)).text();
+  const get = async (url: string) => (await fetch(url, { headers: consoleHeaders(fleet) })).text();
+  expect((await fetch(`${fleet.origin}/console/api/session`)).status).toBe(401);
   expect(await get(`${fleet.origin}/console/api/session`)).toContain('"token"');
   expect(await get(fleet.origin)).toContain('<title>');
   expect(await get(`${fleet.origin}/docs`)).toContain('swagger');
@@ -152,7 +154,9 @@ test('each process sends its part of a trace to the console', async () => {
   const answer = await fetch(`${fleet.origin}/orders`, { method: 'POST', headers, body: JSON.stringify(body) });
   const { orderId } = (await answer.json()) as { orderId: string };
   const services = async (): Promise<string[]> => {
-    const { spans } = (await (await fetch(`${fleet.origin}/console/api/traces/${orderId}`)).json()) as TraceView;
+    const { spans } = (await (
+      await fetch(`${fleet.origin}/console/api/traces/${orderId}`, { headers: consoleHeaders(fleet) })
+    ).json()) as TraceView;
     return [...new Set(spans.map(({ service }) => service))].sort();
   };
   await waitUntil('all seven have sent theirs', async () => (await services()).length === serviceNames.length);

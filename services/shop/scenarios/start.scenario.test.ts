@@ -17,7 +17,7 @@ test('a platform that was started answers the other commands until it is told to
   const { promise: up, resolve } = Promise.withResolvers<string>();
   const ended = runTradewind(folder, ['start', '--port', '0'], { interrupted: () => told.signal, err: resolve });
   const [, origin = ''] =
-    /^Tradewind is up: (http\S+)\/console /.exec((await Promise.race([up, ended])) as string) ?? [];
+    /^Tradewind is up: (http\S+)\/console#secret=/.exec((await Promise.race([up, ended])) as string) ?? [];
   expect(await runTradewind(folder, ['orders', 'list'])).toMatchObject({ code: 0, err: '' });
   expect(await runTradewind(folder, ['start', '--port', '0'])).toMatchObject({
     code: 2,
