@@ -87,7 +87,7 @@ describe('a running system', () => {
     });
     expect((await register('p1', 'Ada Lovelace')).body).toMatchObject({ events: [{ data: { name: 'Ada Lovelace' } }] });
     expect((await register('p1', 'Another')).body['code']).toBe('idempotency-key-reused');
-    const [loaded] = await desk.ports.store!.load([{ stream: 'ward-w', snapshotSchema: 'ward:one' }]);
+    const [loaded] = await desk.ports.store!.load([{ stream: 'ward-w', snapshotSchema: 'exact:ward:one' }]);
     expect(loaded?.snapshot?.state).toMatchObject({ keys: [{ subject: 'p1' }] });
     const stored = await atRest();
     for (const sign of ['greeting', 'receipt:', "fingerprint: 'sealed'", 'saga-input']) expect(stored).toContain(sign);

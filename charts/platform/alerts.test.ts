@@ -201,6 +201,11 @@ const scenarios: [what: string, series: GivenSeries, firing: Record<string, stri
     { '26m': ['TradewindNobodyPublishes critical'], '44m': [] },
   ],
   [
+    'calls of a worker do not return',
+    { ...busy, [`worker_calls_overdue{${ofPod('payments')}, worker="payments.charge"}`]: meanwhile(0, 7) },
+    { '10m': [], '14m': ['TradewindWorkerHangs warning'], '44m': [] },
+  ],
+  [
     'a command is given up',
     { ...busy, [deadLetters]: meanwhile(0, 1) },
     { '12m': ['TradewindDeadLetters warning'], '44m': [] },

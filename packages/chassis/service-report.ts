@@ -15,6 +15,8 @@ export interface ServiceReport {
   consumers: { name: string; behind: number; parked: number; partitions?: number }[];
   /** Messages that are stored and not published yet. `leads`: whether this process publishes them. */
   outbox: { lane: string; rows: number; oldestSeconds: number; leads?: boolean }[];
+  /** The workers with calls that should have returned by now. A process of an earlier release leaves it out. */
+  overdue?: { worker: string; calls: number }[];
 }
 
 export interface MissingPart {
@@ -47,6 +49,9 @@ export async function readServiceReport(registry: Registry, missing: MissingPart
     })),
     calls: describeCalls(samples),
     consumers: [...describeGroups(samples), ...describeQueues(samples)],
+    overdue: samples('worker_calls_overdue').flatMap(({ labels, value: calls }) =>
+      calls > 0 ? [{ worker: String(labels['worker']), calls }] : [],
+    ),
     outbox: samples('outbox_rows').map(({ labels: { lane }, value }) => {
       const leader = samples('outbox_leader').find(({ labels }) => labels['lane'] === lane);
       return {

@@ -70,6 +70,11 @@ export function service<C extends Contract, P extends Part>(
   return { ...options, kind: 'service', name, contract, parts, needs, ports, settings, ...(personal && { personal }) };
 }
 
+/** Lists what is probably a mistake in the declaration of a service, a sentence for each. */
+export function warningsIn({ parts }: Pick<DeclaredService, 'parts'>): string[] {
+  return parts.flatMap((each) => each.warnings?.() ?? []);
+}
+
 function settingsOf(parts: Part[], needs: ServiceNeeds, personal: PersonalMessages | undefined): z.ZodRawShape {
   const ofRuntime = [needs.store && { ...pruningConfig, ...continuityConfig }, personal && personalSettings(personal)];
   return Object.assign({}, ...ofRuntime, ...parts.filter(isSettings).map(({ shape }) => shape)) as z.ZodRawShape;
@@ -130,11 +135,18 @@ export function hasOwnQueue({ exchange }: { exchange: { name: string } }): boole
   return exchange.name === commandExchange.name;
 }
 
+function joinMigrations(migrations: NonNullable<Needs['storeMigration']>[]): Needs['storeMigration'] {
+  if (migrations.length < 2) return migrations[0];
+  return async (url) => {
+    for (const migrate of migrations) await migrate(url);
+  };
+}
+
 function mergeNeeds({ events }: Pick<Contract, 'events'>, ofParts: Needs[]): ServiceNeeds {
   const all = <T>(of: (needs: Needs) => readonly T[] | undefined, key: (each: T) => string): T[] => [
     ...new Map(ofParts.flatMap((needs) => of(needs) ?? []).map((each) => [key(each), each])).values(),
   ];
-  const storeMigration = ofParts.find((needs) => needs.storeMigration)?.storeMigration;
+  const storeMigration = joinMigrations([...new Set(ofParts.flatMap((needs) => needs.storeMigration ?? []))]);
   const required = (service: string) =>
     ofParts.some(({ calls = [] }) => calls.some((call) => call.service === service && !call.optional));
   return {

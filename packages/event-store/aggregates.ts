@@ -28,6 +28,10 @@ interface AggregatesOptions<State, Event> {
   snapshotSchema: string;
   /** The number of events between two snapshots. Default 200. */
   snapshotEvery?: number;
+  /** Turns a state into a snapshot's JSON and back, if it is no JSON itself. A state that gives undefined gets none. */
+  snapshotCodec?: { write(state: State): unknown; read(json: unknown): State };
+  /** Whether a state may be cached. Default: every state. */
+  isCacheable?(state: State): boolean;
   /** The number of states that are cached in memory. Default 10,000. */
   cacheSize?: number;
 }
@@ -140,11 +144,12 @@ export class Aggregates<State, Event> {
 
   /** Like `cacheAppended`, for a caller that already has the new state. */
   cacheCommitted(before: VersionedState<State>, { stream, version, state }: VersionedState<State>): void {
-    const { store, snapshotSchema: schema, snapshotEvery = 200 } = this.#options;
+    const { store, snapshotSchema: schema, snapshotEvery = 200, snapshotCodec } = this.#options;
     if (!this.#isCurrent(before)) return;
     this.#remember({ stream, version, state, ...this.#stamp() });
-    if (Math.floor(version / snapshotEvery) > Math.floor(before.version / snapshotEvery))
-      store.saveSnapshot(stream, { version, schema, state }).catch(() => undefined);
+    if (Math.floor(version / snapshotEvery) <= Math.floor(before.version / snapshotEvery)) return;
+    const json = snapshotCodec ? snapshotCodec.write(state) : state;
+    if (json !== undefined) store.saveSnapshot(stream, { version, schema, state: json }).catch(() => undefined);
   }
 
   /** The cached states of the store's current epoch. */
@@ -176,8 +181,9 @@ export class Aggregates<State, Event> {
    * @param known the state that they follow; the cache may hold another one by now.
    */
   #fold(loaded: LoadedStream, known: VersionedState<State> | undefined): VersionedState<State> {
-    const { decider, decode } = this.#options;
-    const start = loaded.snapshot ? (loaded.snapshot.state as State) : known ? known.state : decider.initial;
+    const { decider, decode, snapshotCodec } = this.#options;
+    const read = snapshotCodec?.read ?? ((json: unknown) => json as State);
+    const start = loaded.snapshot ? read(loaded.snapshot.state) : known ? known.state : decider.initial;
     const after = {
       stream: loaded.stream,
       version: loaded.version,
@@ -195,6 +201,7 @@ export class Aggregates<State, Event> {
   #remember(loaded: VersionedState<State>): void {
     if ((this.#cache.get(loaded.stream)?.version ?? 0) > loaded.version) return;
     this.#cache.delete(loaded.stream);
+    if (this.#options.isCacheable?.(loaded.state) === false) return;
     this.#cache.set(loaded.stream, loaded);
     if (this.#cache.size <= (this.#options.cacheSize ?? 10_000)) return;
     // An entry is evicted only when the cache is full, since finding a Map's first key is slow after many deletions.

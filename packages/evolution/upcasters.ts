@@ -1,3 +1,4 @@
+import { withoutConversions } from '@tradewind/messages/conversions.ts';
 import type { MessageDefinition } from '@tradewind/messages/define-message.ts';
 import fc from 'fast-check';
 import type { z } from 'zod';
@@ -24,7 +25,7 @@ export function tryUpcasters({ versions, upcasters }: MessageDefinition, kind: '
     for (const sample of samples) {
       // Only the newest version of a command is parsed before it is used, so only it gets defaults.
       const getsDefaults = kind === 'command' && index === upcasters.length - 1;
-      const fault = findFault(() => upcast(JSON.parse(sample) as never), to, getsDefaults);
+      const fault = findFault(() => upcast(JSON.parse(sample) as never), withoutConversions(to), getsDefaults);
       if (!fault) continue;
       const detail = `The upcaster ${fault.problem}, given ${sample.length > MAX_SHOWN ? `${sample.slice(0, MAX_SHOWN)}…` : sample}.`;
       const cure = `It must turn everything that version ${version - 1} allows into version ${version}.`;

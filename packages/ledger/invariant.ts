@@ -29,7 +29,7 @@ export interface InvariantDefinition<C extends Contract, State, Name extends str
   from: readonly C[];
   /** A field that all handled events have, or a function that gives an event's key, its keys, or none. */
   key: NoInfer<
-    | FieldsOf<DataNamed<C, Name>, Key>
+    | FieldsOf<DataNamed<C, Name>, Key | undefined>
     | ((data: DataNamed<C, Name>, event: EventFacts) => Key | readonly Key[] | undefined)
   >;
   /** The initial state, as a JSON value. Each key gets its own copy. */

@@ -1,4 +1,6 @@
+import type { z } from 'zod';
 import type { Named } from './contract.ts';
+import { safeParseOnce } from './conversions.ts';
 import type { MessageDefinition } from './define-message.ts';
 import type { Envelope, Lineage, NewEvent } from './envelope.ts';
 import { messageErrors } from './errors.ts';
@@ -45,12 +47,21 @@ export class Decoder<Known extends KnownMessage = KnownMessage> {
   }
 
   /**
-   * Upcasts, and checks the data against its schema: for commands, and for events that may not come from a store.
+   * Upcasts, and parses the data with its schema: for commands, and for events that may not come from a store.
    * @throws CodedError `message-invalid`, and as `decode`
    */
   parse(message: WireMessage): Named {
     const { known, data } = this.#upcast(message);
     return { type: known.type, data: parseData(known.definition, data, message.type) };
+  }
+
+  /**
+   * Like `parse`, for data that its writer has parsed already. The conversions of the schema do not run again.
+   * @throws as `parse`
+   */
+  check(message: WireMessage): Named {
+    const { known, data } = this.#upcast(message);
+    return { type: known.type, data: parseMadeData(known.definition, data, () => [known], message.type) };
   }
 
   #upcast(message: WireMessage): { known: Known; data: unknown } {
@@ -69,7 +80,25 @@ export class Decoder<Known extends KnownMessage = KnownMessage> {
  * @throws CodedError `message-invalid`
  */
 export function parseData(definition: MessageDefinition, data: unknown, type = wireType(definition)): unknown {
-  const parsed = definition.schema.safeParse(data);
+  return dataOf(definition.schema.safeParse(data), type);
+}
+
+/**
+ * Like `parseData`, for data that the user's code has made from other messages.
+ * @param sources gives those messages, besides the commands of an event's contract. A conversion that one of them has does not run again.
+ * @throws CodedError `message-invalid`
+ */
+export function parseMadeData(
+  definition: MessageDefinition,
+  data: unknown,
+  sources: () => readonly Pick<KnownMessage, 'definition'>[],
+  type = wireType(definition),
+): unknown {
+  const passed = () => [...(definition.passed ?? []), ...sources().map((each) => each.definition.schema)];
+  return dataOf(safeParseOnce(definition.schema, data, passed), type);
+}
+
+function dataOf(parsed: z.ZodSafeParseResult<unknown>, type: string): unknown {
   if (!parsed.success) throw messageErrors.error('message-invalid', `${type}: ${parsed.error.message}`);
   return parsed.data;
 }

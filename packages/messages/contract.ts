@@ -102,6 +102,7 @@ export function contract<const S extends string, C extends Specs = None, E exten
   checkName('a service', service);
   const commands = Object.entries(messages.commands ?? {}).map(([name, spec]) => toCommand(service, name, spec));
   const events = Object.entries(messages.events ?? {}).map(([name, spec]) => toEvent(service, name, spec));
+  for (const { definition } of events) definition.passed = commands.map((each) => each.definition.schema);
   const all = [...commands, ...events];
   const repeated = findRepeated(all.map(({ type }) => type)) ?? findRepeated(all.map((each) => each.definition.type));
   if (repeated) refuseDeclaration(`${service} has two messages that are called ${repeated}`);

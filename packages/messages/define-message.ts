@@ -12,6 +12,8 @@ export interface MessageDefinition<Schema extends z.ZodType = z.ZodType> {
   upcasters: ((data: never) => unknown)[];
   schema: Schema;
   summary: string;
+  /** For an event, the schemas of its contract's commands. A conversion that they have has run before the event is made. */
+  passed?: readonly z.ZodType[];
 }
 
 interface DefinitionInput<Schema extends z.ZodType> {

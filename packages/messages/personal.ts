@@ -1,4 +1,5 @@
 import type { z } from 'zod';
+import { safeParseOnce } from './conversions.ts';
 import { refuseDeclaration } from './declaration-error.ts';
 
 /** What code sees in the place of an erased value, unless its field names another placeholder. */
@@ -71,7 +72,7 @@ function takesAnyField(schema: z.ZodType): boolean {
  * messages.
  */
 function checkPlaceholder(field: string, schema: z.ZodType, erased: unknown): void {
-  if (!schema.safeParse(erased).success)
+  if (!safeParseOnce(schema, erased, () => [schema]).success && !schema.safeParse(erased).success)
     refuseDeclaration(
       `the placeholder ${JSON.stringify(erased)} does not fit ${field}: give one that does as "erased"`,
     );

@@ -4,6 +4,7 @@ import { nameOf } from '@tradewind/messages/contract.ts';
 import type { Breach } from './checks/breach.ts';
 import { findBreaches } from './checks/find-breaches.ts';
 import { pendingWork } from './checks/pending-work.ts';
+import { findWarnings } from './checks/warnings.ts';
 import { Clients } from './client/clients.ts';
 import { Operators } from './client/operators.ts';
 import type { Driver } from './driver.ts';
@@ -78,6 +79,7 @@ async function runPlan(simulation: Simulation, driver: Driver): Promise<SeedOutc
   return {
     ...result,
     breaches,
+    warnings: findWarnings(simulation),
     counts: {
       ...driven.counts?.(),
       ...result.counts,

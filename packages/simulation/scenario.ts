@@ -12,6 +12,8 @@ export interface SeedPlan {
 export interface SeedOutcome {
   seed: number;
   breaches: Breach[];
+  /** What is no breach, but probably a mistake of the system's author. */
+  warnings?: string[];
   /** Hash of the trace: equal runs have equal hashes. */
   hash: string;
   /** The run's statistics, keyed by what they count. */

@@ -2,6 +2,7 @@ import { checkFoldable, foldOf } from '@tradewind/declaration/commands/aggregate
 import { checkEvents, eventTypeOf } from '@tradewind/declaration/commands/own-events.ts';
 import { readStreamId } from '@tradewind/declaration/commands/stream-id.ts';
 import type { Aggregate } from '@tradewind/declaration/parts/aggregate.ts';
+import { isolate } from '@tradewind/declaration/state/isolation.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
 import { fold, Refusal } from '@tradewind/messages/decider.ts';
 import { show, showValue, Story } from './story.ts';
@@ -40,7 +41,7 @@ export class AggregateScenario<Command extends Named = Named, Event extends Name
 
   /** The state after all events so far. */
   get state(): State {
-    return this.#moment.state as State;
+    return isolate(this.#moment.state) as State;
   }
 
   /**
@@ -102,7 +103,7 @@ export class AggregateScenario<Command extends Named = Named, Event extends Name
 function decide({ aggregate: { contract, rules }, state }: Moment, { type, data }: Named, now: number) {
   try {
     readStreamId(data, rules.id);
-    return checkEvents(contract, rules.decide[type]?.(data, state, { now }));
+    return checkEvents(contract, rules.decide[type]?.(data, isolate(state), { now }));
   } catch (error) {
     if (error instanceof Refusal) return error;
     throw error;

@@ -2,9 +2,10 @@ import type { Clock } from '@tradewind/chassis/clock.ts';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
 import { EventWriter, eventTypeOf } from '@tradewind/declaration/commands/own-events.ts';
 import { readStreamId } from '@tradewind/declaration/commands/stream-id.ts';
-import { parseData, wireType } from '@tradewind/messages/codec.ts';
+import { wireType } from '@tradewind/messages/codec.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';
 import type { CommandStep, SagaDefinition } from '@tradewind/sagas/definition.ts';
+import { chooseStep } from '@tradewind/sagas/domain/choose-step.ts';
 import { absent, underway, type SagaState } from '@tradewind/sagas/domain/state.ts';
 import { transition, type SagaInput } from '@tradewind/sagas/domain/transition.ts';
 import { announcedBy } from '@tradewind/sagas/runtime/announcements.ts';
@@ -42,12 +43,11 @@ export function beginRun(definition: SagaDefinition): SagaRun {
 }
 
 /**
- * Starts the saga. A start with another id belongs to another saga, and changes nothing.
+ * Starts the saga with a parsed input. A start with another id belongs to another saga, and changes nothing.
  * @throws Refusal `id-invalid`
  */
-export function start(run: SagaRun, given: unknown): SagaRun {
+export function start(run: SagaRun, data: unknown): SagaRun {
   const { input, id: idField, plan } = run.definition;
-  const data = parseData(input.definition, given);
   const started = run.started ?? { id: readStreamId(data, idField), input: data };
   return apply({ ...run, started }, { type: 'start', input: { type: wireType(input.definition), data }, plan });
 }
@@ -60,7 +60,10 @@ export function deliver(run: SagaRun, event: EventType, data: unknown, cause?: S
   const envelope = { ...writerOf(run, cause?.id).message(event, data), subject: 'test' };
   return new SagaInputs(run.definition).read(envelope).reduce((each, addressed) => {
     if ('start' in addressed) return start(each, addressed.start);
-    return addressed.id === each.started?.id ? apply(each, addressed.input) : each;
+    const { id, input, rivals } = addressed;
+    if (id !== each.started?.id) return each;
+    const commands = new SagaCommands(run.definition);
+    return apply(each, rivals ? chooseStep(rivals, each.state, (step) => commands.stepOf(step)) : input);
   }, run);
 }
 

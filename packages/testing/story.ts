@@ -1,5 +1,6 @@
 import { inspect, isDeepStrictEqual } from 'node:util';
 import type { Named } from '@tradewind/messages/contract.ts';
+import { safeParseOnce } from '@tradewind/messages/conversions.ts';
 import type { MessageDefinition } from '@tradewind/messages/define-message.ts';
 
 type Line = readonly [label: string, text: string];
@@ -39,11 +40,18 @@ export class Story {
     return this.with('expected', orNothing(expected)).with('but got', orNothing(actual)).fail(fault);
   }
 
-  /** Compares messages. The expected ones are parsed by their schemas first, as real ones are. */
+  /**
+   * Compares messages. The expected ones are parsed by their schemas first, as real ones are. A converted value may be
+   * written as it is stored, or as the user's code has given it.
+   */
   expectMessages(fault: string, expected: readonly Named[], actual: readonly DefinedMessage[]): void {
-    const wanted = expected.map((message) => {
-      const parsed = actual.find(({ type }) => type === message.type)?.definition.schema.safeParse(message.data);
-      return parsed?.success ? { type: message.type, data: parsed.data } : message;
+    const wanted = expected.map((message, at) => {
+      const { schema, passed = [] } = actual.find(({ type }) => type === message.type)?.definition ?? {};
+      const readings = (schema ? [[schema], passed] : [])
+        .map((done) => schema && safeParseOnce(schema, message.data, () => done))
+        .flatMap((parsed) => (parsed?.success ? [{ type: message.type, data: parsed.data }] : []));
+      const isActual = (each: Named) => listDifferences([each], actual.slice(at, at + 1)).length === 0;
+      return readings.find(isActual) ?? readings[0] ?? message;
     });
     const differences = listDifferences(wanted, actual);
     if (differences.length === 0) return;
@@ -62,9 +70,9 @@ export class Story {
     compared.with('differs', differences).fail(fault);
   }
 
-  /** Parses the data of a message from a test with the message's schema. */
-  parse({ type, data }: Named, { schema }: MessageDefinition): Named {
-    const parsed = schema.safeParse(data);
+  /** Parses the data of a message from a test: a command as a request gives it, an event as the user's code does. */
+  parse({ type, data }: Named, { schema, passed = [] }: MessageDefinition): Named {
+    const parsed = safeParseOnce(schema, data, () => passed);
     if (parsed.success) return { type, data: parsed.data };
     const issues = parsed.error.issues.map(({ path, message }) => `${path.join('.') || 'data'}: ${message}`);
     return this.with('invalid', [show({ type, data }), ...issues]).fail(`got data that does not fit ${type}`);

@@ -24,7 +24,8 @@ export type LookupField<Row> = FieldsOf<Row, FieldValue | null | undefined>;
  * Selects an event's row key: a field that all handled events have, or a function. If that returns `undefined`, the
  * event is skipped.
  */
-type KeyOf<Data> = FieldsOf<Data, string | number> | ((data: Data, event: ViewedEvent) => string | number | undefined);
+type KeyOf<Data> =
+  FieldsOf<Data, string | number | undefined> | ((data: Data, event: ViewedEvent) => string | number | undefined);
 
 /**
  * The type of a view's handler. The conditional type is resolved before the handler's body is checked, which keeps a

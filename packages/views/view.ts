@@ -7,6 +7,7 @@ import { settings } from '@tradewind/declaration/parts/settings.ts';
 import { Parking } from '@tradewind/log/parking/parking.ts';
 import { parkingRoutes } from '@tradewind/log/parking/routes.ts';
 import type { Contract } from '@tradewind/messages/contract.ts';
+import { withoutConversions } from '@tradewind/messages/conversions.ts';
 import { pascalCase } from '@tradewind/messages/names.ts';
 import type { z } from 'zod';
 import { checkDefinition } from './check-definition.ts';
@@ -55,7 +56,7 @@ export function view(name: string, definition: AnyDefinition): View {
     kind: 'view',
     name,
     version,
-    row,
+    row: withoutConversions(row) as z.ZodObject,
     keyField: typeof key === 'string' ? key : undefined,
     by,
     fold,

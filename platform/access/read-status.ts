@@ -1,6 +1,7 @@
 import type { PlatformStatus } from '@tradewind/console/status.ts';
 import type { ServiceNeeds } from '@tradewind/declaration/service.ts';
 import type { System } from '@tradewind/declaration/system.ts';
+import { overdueIn, type SlowCalls } from '@tradewind/declaration/workers/slow-calls.ts';
 import { totalLag } from '@tradewind/log/total-lag.ts';
 import type { BrokerConnections } from './brokers.ts';
 
@@ -9,26 +10,31 @@ export interface StatusSources extends Pick<BrokerConnections, 'log' | 'tasks'> 
   /** Returns the gateway's origin and an operator's token, for fetching the system's counts. */
   gateway(): Promise<{ origin: string; token: string }>;
   outboxes(): Promise<PlatformStatus['outboxes']>;
+  /** Reads what the processes of a service have told of their slow calls. */
+  slowCalls(service: string): Promise<SlowCalls>;
   /** Counts a consumer group's parked records; undefined for a group that does not park. */
   parkedRecords(group: string): Promise<number | undefined>;
 }
 
 export async function readStatus(
   system: System,
-  { log, tasks, gateway, outboxes: readOutboxes, parkedRecords }: StatusSources,
+  { log, tasks, gateway, outboxes: readOutboxes, parkedRecords, slowCalls }: StatusSources,
 ): Promise<PlatformStatus> {
   const groupOf = async (group: string): Promise<PlatformStatus['groups'][number]> => {
     const [lag, parked] = await Promise.all([totalLag(log, group), parkedRecords(group)]);
     return { group, lag, ...(parked !== undefined && { parked }) };
   };
-  const [counts, queues, groups, outboxes] = await Promise.all([
+  const withWorkers = system.services.filter(({ parts }) => parts.some(({ kind }) => kind === 'worker'));
+  const [counts, queues, groups, outboxes, signs] = await Promise.all([
     fetchCounts(system, gateway),
     tasks.depths(),
     log.groups().then((names) => Promise.all(names.sort().map(groupOf))),
     readOutboxes(),
+    Promise.all(withWorkers.map(({ name }) => slowCalls(name))),
   ]);
   const brokers = { log: log.features.adapter, tasks: tasks.features.adapter };
-  return { at: Date.now(), counts, queues, groups, outboxes, brokers };
+  const at = Date.now();
+  return { at, counts, queues, groups, outboxes, overdue: signs.flatMap((each) => overdueIn(each, at)), brokers };
 }
 
 /** Whether a service has a consumer group of this name that parks records. */

@@ -2,10 +2,12 @@ import { PostgresPool } from '@tradewind/chassis/postgres/pool.ts';
 import type { PlatformStatus } from '@tradewind/console/status.ts';
 import { databaseName } from '@tradewind/declaration/access.ts';
 import type { System } from '@tradewind/declaration/system.ts';
+import { SLOW_CALLS, type SlowCalls } from '@tradewind/declaration/workers/slow-calls.ts';
 import type { BrokerConnections } from './brokers.ts';
 import { parks, readStatus, type StatusSources } from './read-status.ts';
 
 const COUNT_PARKED = "select count(*)::int as records from parking.records where state = 'parked' and group_name = $1";
+const READ_LEVEL = 'select data from levels where name = $1';
 /**
  * Tests whether a store has the table `relay_position`. One that was not migrated yet lacks it, and has a row in
  * `outbox_log` for each unpublished event.
@@ -44,8 +46,12 @@ export function openStatusReader(
     const owner = services.find(({ needs }) => parks(needs, group));
     return (await owner?.pool.query<{ records: number }>({ text: COUNT_PARKED, values: [group] }))?.rows[0]?.records;
   };
+  const slowCalls = async (service: string) => {
+    const { pool } = services.find(({ name }) => name === service) ?? {};
+    return (await pool?.query<{ data: SlowCalls }>({ text: READ_LEVEL, values: [SLOW_CALLS] }))?.rows[0]?.data ?? {};
+  };
   return {
-    status: () => readStatus(system, { log, tasks, gateway, outboxes, parkedRecords }),
+    status: () => readStatus(system, { log, tasks, gateway, outboxes, parkedRecords, slowCalls }),
     async close() {
       await Promise.all(services.map(({ pool }) => pool.close()));
     },

@@ -40,7 +40,7 @@ export function formatPlatformSummary(summary: PlatformSummary, now: number): st
     ...(queues ? [formatQueues(queues)] : []),
     ...(groups ? [formatGroups(groups)] : []),
     ...(processes ? [formatProcessReports(processes, now)] : []),
-    ...(services ? [formatVerdict(findUnready(summary))] : []),
+    ...(services ? [formatVerdict(findUnready(summary), processes)] : []),
   ]
     .filter(Boolean)
     .join('\n\n');
@@ -87,6 +87,12 @@ function formatCounts(counts: Record<string, number> | null | undefined, none: s
   );
 }
 
-function formatVerdict(unready: string[]): string {
-  return unready.length === 0 ? 'Every service is ready.' : `Not ready: ${unready.join(', ')}.`;
+function formatVerdict(unready: string[], processes: ServiceProcessReport[] = []): string {
+  const overdue = processes.flatMap((each) => ('error' in each ? [] : (each.overdue ?? [])));
+  const workers = [...Map.groupBy(overdue, ({ worker }) => worker)].map(([worker, each]) => {
+    const calls = each.reduce((sum, { calls }) => sum + calls, 0);
+    return `The worker ${worker} hangs: ${calls === 1 ? '1 call is' : `${formatNumber(calls)} calls are`} overdue.`;
+  });
+  const readiness = unready.length === 0 ? 'Every service is ready.' : `Not ready: ${unready.join(', ')}.`;
+  return [...(workers.length > 0 && unready.length === 0 ? [] : [readiness]), ...workers].join('\n');
 }

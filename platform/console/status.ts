@@ -22,6 +22,8 @@ export interface PlatformStatus {
   groups: { group: string; lag: number; parked?: number }[];
   /** The number of unpublished outbox rows in each database. */
   outboxes: { name: string; log: number; tasks: number }[];
+  /** The workers with calls that should have returned by now. `since` and `oldest` are the start and saga of the oldest. */
+  overdue: { worker: string; calls: number; since: number; oldest: string }[];
   brokers: { log: string; tasks: string };
 }
 

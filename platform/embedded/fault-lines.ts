@@ -48,6 +48,8 @@ function toFault(entry: LogEntry): Fault | undefined {
       key: `compensation ${field('step')}`,
       text: `the compensation of ${field('step')} failed for ${field('correlation_id')}, and its saga waits to be resumed: ${field('detail')}`,
     };
+  if (entry.fields['code'] === 'declaration-doubtful') return { key: entry.message, text: entry.message };
+  if (entry.fields['code'] === 'worker-overdue') return { key: `overdue ${field('worker')}`, text: entry.message };
   if (entry.message.startsWith('a record is parked'))
     return {
       key: `parked ${field('group')} ${field('code')}`,

@@ -33,6 +33,8 @@ export interface SimulationReport {
   seeds: number;
   /** How often each route answered with each status (`POST /rooms 200`), and each event was stored (`rooms.Added`). */
   seen: Record<string, number>;
+  /** What is no breach, but probably a mistake, such as a state that cannot be stored. */
+  warnings: string[];
   /** The failure report as the terminal shows it, if a seed has a breach. */
   story?: string;
   breach?: { seed: number; invariant: string; subject: string; detail: string; replay: string; page?: string };
@@ -44,17 +46,19 @@ export interface SimulationReport {
  */
 export async function runCommand(options: CommandOptions): Promise<{ report: SimulationReport; lines: string[] }> {
   const { seeds } = options;
-  const { verdict, seen, count, before, clean } = await ('seed' in seeds
+  const { verdict, seen, warnings, count, before, clean } = await ('seed' in seeds
     ? playOne(seeds, options)
     : playMany(seeds, options));
   const { story, breach } = tell(verdict, options);
   const holds = verdict.type === 'holds';
   const told = !holds && { story: story.map(escapeControls).join('\n') };
-  const lines = [...before, ...(holds ? [clean] : story)].map(escapeControls);
-  return { report: { holds, seeds: count, seen, ...told, ...(breach && { breach }) }, lines };
+  const lines = [...before, ...warnings.map((each) => `warning: ${each}`), ...(holds ? [clean] : story)].map(
+    escapeControls,
+  );
+  return { report: { holds, seeds: count, seen, warnings, ...told, ...(breach && { breach }) }, lines };
 }
 
-interface Played extends Pick<SimulationReport, 'seen'> {
+interface Played extends Pick<SimulationReport, 'seen' | 'warnings'> {
   verdict: Verdict;
   count: number;
   /** The lines of output that are printed before the verdict. */
@@ -65,8 +69,15 @@ interface Played extends Pick<SimulationReport, 'seen'> {
 
 async function playOne(one: OneSeed, options: CommandOptions): Promise<Played> {
   const { verdict, examined } = await simulateSeed(one.seed, options);
-  const seen = examined[0]?.outcome.seen ?? {};
-  return { verdict, seen, count: 1, before: describeSeed(examined, one), clean: 'no breach' };
+  const { seen = {}, warnings = [] } = examined[0]?.outcome ?? {};
+  return {
+    verdict,
+    seen,
+    warnings: [...new Set(warnings)],
+    count: 1,
+    before: describeSeed(examined, one),
+    clean: 'no breach',
+  };
 }
 
 async function playMany(seeds: { from: number; count: number }, options: CommandOptions): Promise<Played> {
@@ -77,6 +88,7 @@ async function playMany(seeds: { from: number; count: number }, options: Command
   return {
     verdict,
     seen: Object.fromEntries(seen),
+    warnings: [...summary.warnings],
     count,
     before,
     clean: `${count} ${count === 1 ? 'seed' : 'seeds'}, no breach`,

@@ -14,6 +14,7 @@ import { readModelErrors } from '@tradewind/order-history/read-model/errors.ts';
 import { providerErrors } from '@tradewind/payments/provider/port.ts';
 import { privacyErrors } from '@tradewind/privacy/errors.ts';
 import { policyErrors } from '@tradewind/resilience/errors.ts';
+import { workerErrors } from '@tradewind/declaration/workers/errors.ts';
 import { sagaErrors } from '@tradewind/sagas/errors.ts';
 import { startupErrors } from '@tradewind/service-runner/errors.ts';
 import { simulationErrors } from '@tradewind/simulation/runtime/port-operation.ts';
@@ -37,6 +38,7 @@ export const catalogues: ErrorCatalogue<string>[] = [
   messageErrors,
   declarationErrors,
   sagaErrors,
+  workerErrors,
   storeErrors,
   logErrors,
   parkingErrors,

@@ -70,6 +70,11 @@
   for: 2m
   labels: { severity: critical }
   annotations: { summary: "No process of {{ "{{ $labels.service }}" }} publishes its outbox ({{ "{{ $labels.lane }}" }})" }
+- alert: TradewindWorkerHangs
+  expr: sum by (worker) (worker_calls_overdue{ {{- $here }}}) > 0
+  for: 2m
+  labels: { severity: warning }
+  annotations: { summary: "Calls of the worker {{ "{{ $labels.worker }}" }} do not return" }
 - alert: TradewindDeadLetters
   expr: max by (queue) (tasks_messages{ {{- $here }}, state="dead"}) > 0
   labels: { severity: warning }

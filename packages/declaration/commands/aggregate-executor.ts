@@ -1,12 +1,15 @@
+import { types } from 'node:util';
 import { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
 import { Aggregates, type VersionedState } from '@tradewind/event-store/aggregates.ts';
-import { deepFreeze } from '@tradewind/event-store/memory/deep-freeze.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import type { Named } from '@tradewind/messages/contract.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
 import type { PartContext } from '../part.ts';
+import { freeze, isolate } from '../state/isolation.ts';
+import { decodeState, encodeState } from '../state/snapshot.ts';
+import { describeUnstorable } from '../state/warnings.ts';
 import type { Execution, ExecutionContext, Executor } from './guard.ts';
-import { checkEvents, EventWriter, type Decided } from './own-events.ts';
+import { asStored, checkEvents, EventWriter, type Decided } from './own-events.ts';
 import { readStreamId } from './stream-id.ts';
 
 /** The definition of an aggregate, without the types of its messages and its state. */
@@ -25,13 +28,14 @@ export interface AggregateExecution extends Execution {
   events: Named[];
 }
 
-/** Loads aggregates and decides their commands. States are frozen, since a changed one would be wrong in the cache. */
+/** Loads aggregates and decides their commands. The user's code cannot change a cached state: see isolation.ts. */
 export class AggregateExecutor implements Executor {
   readonly actsOutside = false;
   readonly #rules: AggregateRules;
   readonly #context: PartContext;
   readonly #states: Aggregates<unknown, Named>;
   readonly #queue = new KeyedQueue();
+  #hasWarned = false;
 
   constructor(rules: AggregateRules, context: PartContext) {
     this.#rules = rules;
@@ -42,7 +46,10 @@ export class AggregateExecutor implements Executor {
       ...context.runtime,
       decider: foldOf(rules),
       decode: (envelope) => decoder.decode(envelope),
-      snapshotSchema: `${rules.name}:${rules.snapshots ?? ''}`,
+      // Snapshots under `NAME:SNAPSHOTS` are plain JSON, which may have lost parts of a state. They are not read.
+      snapshotSchema: `exact:${rules.name}:${rules.snapshots ?? ''}`,
+      snapshotCodec: { write: (state) => this.#toSnapshot(state), read: (json) => decodeState(json) },
+      isCacheable: (state) => freeze(state) !== 'opaque' || this.#warnOf(state),
       ...(rules.snapshots === undefined && { snapshotEvery: Infinity }),
     });
   }
@@ -64,12 +71,13 @@ export class AggregateExecutor implements Executor {
       const loaded = (before = await this.#states.loadOne(this.#streamOf(id), fresh));
       const events = checkEvents(
         contract,
-        this.#rules.decide[type]?.(data, loaded.state, { now: runtime.clock.now() }),
+        this.#rules.decide[type]?.(data, isolate(loaded.state), { now: runtime.clock.now() }),
       );
-      checkFoldable(() => this.#states.evolve(loaded, events));
+      const copies = events.map((event) => ({ ...event, data: asStored(event.type, event.data) }));
+      const after = checkFoldable(() => this.#states.evolve(loaded, copies));
       const encoded = new EventWriter(this.#context, id, lineage).events(events);
       const write = { stream: loaded.stream, expected: loaded.version, events: encoded };
-      return { before, events, write, committed: () => this.#states.cacheAppended(loaded, events) };
+      return { before, events, write, committed: () => this.#states.cacheCommitted(loaded, after) };
     } catch (refusal) {
       if (!(refusal instanceof Refusal)) throw refusal;
       const write = before && { stream: before.stream, expected: before.version, events: [] };
@@ -77,18 +85,39 @@ export class AggregateExecutor implements Executor {
     }
   }
 
+  #toSnapshot(state: unknown): unknown {
+    const encoded = encodeState(state);
+    if (encoded.type === 'encoded') return encoded.json;
+    this.#warnOf(state);
+    return undefined;
+  }
+
+  /** Names what cannot be stored of a state, once in a process. */
+  #warnOf(state: unknown): false {
+    const warning = this.#hasWarned ? undefined : describeUnstorable(this.#rules, state);
+    if (warning) this.#context.runtime.logger.warn({ code: 'declaration-doubtful' }, warning);
+    this.#hasWarned = true;
+    return false;
+  }
+
   #streamOf(id: string): string {
     return `${this.#rules.name}-${id}`;
   }
 }
 
-/** Builds the fold that turns an aggregate's events into its frozen state. */
+/** Builds the fold that turns an aggregate's events into its state, and changes no state that it is given. */
 export function foldOf(rules: AggregateRules) {
   const evolve = (state: unknown, { type, data }: Named): unknown => {
     const step = rules.evolve[type];
-    return step ? deepFreeze(step(state, data)) : state;
+    return step ? frozen(step(isolate(state), data)) : state;
   };
-  return { initial: deepFreeze(rules.initial), evolve };
+  return { initial: frozen(rules.initial), evolve };
+}
+
+function frozen(state: unknown): unknown {
+  if (types.isPromise(state)) throw new TypeError('a state cannot be a promise');
+  freeze(state);
+  return state;
 }
 
 /** Runs `evolve` before events are stored. An event on which it throws would make its stream impossible to load. */

@@ -29,6 +29,11 @@ export function toDetail(text: string): string {
   return text.slice(0, MAX_DETAIL_LENGTH).toWellFormed().replaceAll('\0', '\uFFFD');
 }
 
+/** The extension attribute of a command whose schema has conversions, if its sender has run them. */
+export interface ConvertedAttribute {
+  converted?: boolean;
+}
+
 /** Extension attributes by which a compensation names the command that it undoes. */
 export interface UndoAttributes {
   /** The id of the command to undo. */

@@ -8,17 +8,25 @@ import type { Consumer } from '@tradewind/tasks/port.ts';
 import type { Part, PartContext } from '../part.ts';
 import { commandSettings, consumeCommands } from '../parts/handler.ts';
 import type { DoubtfulCommand, EventCause, Implied } from '../recovery.ts';
+import { WorkerCalls } from '../workers/calls.ts';
+import { workerErrors } from '../workers/errors.ts';
+import { Slots } from '../workers/slots.ts';
 import { CommandAnswered, toDetail, type UndoAttributes } from './engine-events.ts';
 import { EventWriter } from './own-events.ts';
 import {
   decideCommand,
   decideCompensation,
   recordAnswer,
+  recordBegun,
   recordEvent,
+  withoutRunner,
   type Answer,
   type Compensation,
   type Receipt,
+  type ReceiptDecision,
+  type RecordedAnswer,
 } from './receipt.ts';
+import { NO_RECEIPT, receiptName, receiptSettings, ReceiptStore, toWire, type StoredReceipt } from './receipt-store.ts';
 
 /** Runs the user's code for the commands of one aggregate or worker. */
 export interface Executor {
@@ -38,6 +46,8 @@ export interface ExecutionContext {
   undoes?: string | undefined;
   /** Whether to load the state from the store instead of using the cached one. */
   fresh: boolean;
+  /** For an executor that acts outside: called if the user's code ends after `execute` has stopped waiting for it. */
+  onLateEnd?(): void;
 }
 
 /**
@@ -59,26 +69,35 @@ interface Guarded {
   /** The id under which the receipt is stored: the command's own id, or that of the command that it undoes. */
   receiptId: string;
   compensation?: Compensation;
+  /** The result of a worker, which is kept so that a conflict at its commit does not run the worker again. */
+  executed?: Execution;
 }
 
-interface StoredReceipt {
-  revision: number;
-  receipt: Receipt;
-}
+/** Why a compensation cannot be handled yet: its command may still run, or has begun and must be finished. */
+type Hindrance = { type: 'running' } | Extract<ReceiptDecision, { type: 'finish' }>;
 
-const NO_RECEIPT: StoredReceipt = { revision: 0, receipt: {} };
+/** A compensation that has to wait goes back to its queue until it is this old. Its saga has sent another by then. */
+const WAITS_IN_QUEUE_MS = 300_000;
 
 /**
  * Deduplicates commands before they reach aggregates and workers. It answers a repeated command without a second
  * effect, refuses a command whose compensation arrived first, and passes a compensation on only if there is something
- * to undo. For that it commits a receipt, the record of a command's outcome, with the command's events.
+ * to undo, and no worker still does it. For that it commits a receipt, the record of a command's outcome, with the
+ * command's events.
  */
 export class Guard {
+  /** The calls that the service's workers run in this process. */
+  readonly calls: WorkerCalls;
   readonly #context: PartContext;
+  readonly #receipts: ReceiptStore;
+  readonly #slots: Slots;
   readonly #executors = new Map<string, { command: CommandType; executor: Executor }>();
 
   constructor(context: PartContext) {
     this.#context = context;
+    this.calls = new WorkerCalls(context);
+    this.#receipts = new ReceiptStore(context, context.use(receiptSettings).RECEIPTS);
+    this.#slots = new Slots(context.use(commandSettings).PREFETCH);
   }
 
   /**
@@ -87,12 +106,21 @@ export class Guard {
    */
   register(commands: readonly CommandType[], executor: Executor): () => Promise<Consumer[]> {
     for (const command of commands) this.#executors.set(command.definition.type, { command, executor });
-    return () =>
-      consumeCommands(this.#context, commands, (command, { lineage }, envelope) =>
-        executor.inTurn(command, lineage, () =>
-          this.#handle({ command, wire: toWire(envelope), executor, lineage, ...this.#receiptOf(envelope) }),
-        ),
+    return async () => {
+      this.calls.start();
+      const consumers = await consumeCommands(
+        this.#context,
+        commands,
+        async (command, { lineage, inbox }, envelope) => {
+          const guarded = { command, wire: toWire(envelope), executor, lineage, ...this.#receiptOf(envelope) };
+          const deliver = () => this.#deliver(guarded, { queue: inbox.consumer, time: envelope.time });
+          if (!executor.actsOutside) return deliver();
+          if ((await this.#slots.take(envelope, deliver)) === 'resent') this.calls.noteResent(envelope.id);
+        },
       );
+      // The last of the list stops first, so no consumer waits for a call that never returns.
+      return [...consumers, { stop: async () => this.calls.stop() }];
+    };
   }
 
   /** For an event that a recovery copies back from the log, returns the update of its command's receipt. */
@@ -111,10 +139,10 @@ export class Guard {
    */
   async doubt({ id, type, message }: DoubtfulCommand): Promise<boolean> {
     if (!this.#executors.get(type)?.executor.actsOutside) return false;
-    const stored = await this.#findReceipt({ receiptId: id });
+    const stored = await this.#receipts.find(id);
     if (stored.revision > 0) return false;
     const receipt: Receipt = message ? { begun: toWire(message) } : { answer: { outcome: 'accepted' } };
-    await this.#save({ receiptId: id }, stored, receipt);
+    await this.#receipts.save(id, stored, receipt);
     return true;
   }
 
@@ -134,60 +162,99 @@ export class Guard {
   }
 
   /**
-   * Handles a guarded command. Most commands are new: the receipt is first assumed to be absent, and the append checks
-   * that.
+   * Handles a delivered command. A compensation first finishes a command that has begun, outside of its executor's
+   * turn, so that a worker that hangs holds up no aggregate.
    */
-  async #handle(guarded: Guarded, known = guarded.compensation ? undefined : NO_RECEIPT): Promise<void> {
-    await retryOnConflict(this.#context.runtime, async (again) =>
-      this.#attempt(guarded, (!again && known) || (await this.#findReceipt(guarded)), again),
-    );
+  async #deliver(guarded: Guarded, { queue, time }: { queue: string; time: string }): Promise<void> {
+    const { command, executor, lineage, receiptId } = guarded;
+    for (;;) {
+      const hindrance = await executor.inTurn(command, lineage, () => this.#handle(guarded));
+      if (!hindrance) return;
+      if (hindrance.type === 'running') break;
+      const finish = async () => void (await this.#handle(this.#begunCommand(guarded, hindrance.command), false));
+      if (!(await this.#slots.lend(queue, receiptId, finish))) break;
+    }
+    if (this.#context.runtime.clock.now() - Date.parse(time) < WAITS_IN_QUEUE_MS)
+      throw workerErrors.error(
+        'worker-unavailable',
+        `the compensation waits for the worker that runs for ${receiptId}`,
+      );
   }
 
-  async #attempt(guarded: Guarded, stored: StoredReceipt, fresh: boolean): Promise<void> {
-    const { compensation } = guarded;
+  /**
+   * Handles a guarded command.
+   * @param mayBeNew most commands are new: the receipt is first assumed to be absent, and the append checks that.
+   */
+  async #handle(guarded: Guarded, mayBeNew = !guarded.compensation): Promise<Hindrance | undefined> {
+    const result = await retryOnConflict(this.#context.runtime, async (again) =>
+      this.#attempt(guarded, mayBeNew && !again ? NO_RECEIPT : await this.#receipts.find(guarded.receiptId), again),
+    );
+    return result === 'already-handled' ? undefined : result;
+  }
+
+  async #attempt(guarded: Guarded, stored: StoredReceipt, fresh: boolean): Promise<Hindrance | undefined> {
+    const { compensation, receiptId, lineage } = guarded;
     const decision = compensation ? decideCompensation(stored.receipt, compensation) : decideCommand(stored.receipt);
-    switch (decision.type) {
-      case 'execute':
-        return this.#execute(guarded, stored, fresh);
-      case 'answer':
-        return this.#commit(guarded, stored, decision.answer, [this.#answerWrite(guarded, decision.answer)]);
-      case 'finish':
-        await this.#handle(this.#begunCommand(guarded, decision.command), stored);
-        return this.#attempt(guarded, await this.#findReceipt(guarded), fresh);
+    if (compensation && (await this.calls.mayBeRunning(receiptId, stored.receipt.runners))) return { type: 'running' };
+    if (decision.type === 'finish') return decision;
+    if (decision.type === 'execute') await this.#execute(guarded, stored, fresh);
+    else {
+      const answer = await this.#receipts.toAnswer(lineage.causationid, decision.answer);
+      await this.#commit(guarded, stored, decision.answer, [this.#answerWrite(guarded, answer)]);
     }
+    return undefined;
   }
 
   async #execute(guarded: Guarded, found: StoredReceipt, fresh: boolean): Promise<void> {
-    const { command, executor, lineage, compensation, receiptId } = guarded;
-    const begins = executor.actsOutside && !compensation && !found.receipt.begun;
-    const stored = begins ? await this.#save(guarded, found, { begun: guarded.wire }) : found;
-    const undoes = compensation && receiptId;
-    const execution = await executor.execute(command, { lineage, undoes, fresh });
+    const { executor, compensation, executed } = guarded;
+    const begins = executor.actsOutside && !compensation && !executed;
+    const stored = begins ? await this.#begin(guarded, found) : found;
+    const execution = executed ?? (await this.#run(guarded, fresh));
     const { write, committed } = execution;
-    const answer = toAnswer(execution, executor);
-    const own = answer.outcome === 'events' ? [] : [this.#answerWrite(guarded, answer)];
-    await this.#commit(guarded, stored, answer, [...(write ? [write] : []), ...own]);
+    if (write?.events.length) await this.#commit(guarded, stored, this.#receipts.toRecorded(write), [write]);
+    else {
+      const answer = toEventlessAnswer(execution, executor);
+      await this.#commit(guarded, stored, answer, [...(write ? [write] : []), this.#answerWrite(guarded, answer)]);
+    }
     committed?.();
   }
 
-  async #commit(guarded: Guarded, stored: StoredReceipt, answer: Answer, writes: StreamWrite[]): Promise<void> {
-    await this.#save(guarded, stored, recordAnswer(stored.receipt, answer, guarded.compensation), writes);
+  /** Records that this process is about to act outside, before it does. */
+  #begin({ receiptId, wire }: Guarded, stored: StoredReceipt): Promise<StoredReceipt> {
+    const runner = { process: this.calls.process, at: this.#context.runtime.clock.now() };
+    return this.#receipts.save(receiptId, stored, recordBegun(stored.receipt, wire, runner));
   }
 
-  async #save(
-    { receiptId }: Pick<Guarded, 'receiptId'>,
-    { revision }: StoredReceipt,
-    receipt: Receipt,
-    writes: StreamWrite[] = [],
-  ) {
-    const level = { name: receiptName(receiptId), expected: revision, data: receipt };
-    await this.#context.store.append(writes, { levels: [level] });
-    return { revision: revision + 1, receipt };
+  async #run(guarded: Guarded, fresh: boolean): Promise<Execution> {
+    const { command, executor, lineage, compensation, receiptId } = guarded;
+    const context = { lineage, undoes: compensation && receiptId, fresh };
+    if (!executor.actsOutside) return executor.execute(command, context);
+    const onEnd = async () => void (compensation ?? (await this.#recordEnd(receiptId)));
+    try {
+      return (guarded.executed = await executor.execute(command, { ...context, onLateEnd: () => void onEnd() }));
+    } catch (error) {
+      await onEnd();
+      throw error;
+    }
   }
 
-  async #findReceipt({ receiptId }: Pick<Guarded, 'receiptId'>): Promise<StoredReceipt> {
-    const [level] = await this.#context.store.findLevels([receiptName(receiptId)]);
-    return level ? { revision: level.revision, receipt: level.data as Receipt } : NO_RECEIPT;
+  /** Records that this process runs no call for a command any more. If that fails, its compensation only waits longer. */
+  async #recordEnd(receiptId: string): Promise<void> {
+    await retryOnConflict(this.#context.runtime, async () => {
+      const stored = await this.#receipts.find(receiptId);
+      const receipt = this.#withoutEndedCalls(receiptId, stored.receipt);
+      if (receipt !== stored.receipt) await this.#receipts.save(receiptId, stored, receipt);
+    }).catch(() => undefined);
+  }
+
+  #withoutEndedCalls(receiptId: string, receipt: Receipt): Receipt {
+    return receipt.runners && !this.calls.isRunning(receiptId) ? withoutRunner(receipt, this.calls.process) : receipt;
+  }
+
+  async #commit(guarded: Guarded, stored: StoredReceipt, answer: RecordedAnswer, writes: StreamWrite[]): Promise<void> {
+    const { receiptId, compensation } = guarded;
+    const receipt = this.#withoutEndedCalls(receiptId, recordAnswer(stored.receipt, answer, compensation));
+    await this.#receipts.save(receiptId, stored, receipt, writes);
   }
 
   #answerWrite({ lineage }: Guarded, answer: Answer): StreamWrite {
@@ -197,7 +264,7 @@ export class Guard {
 
   #begunCommand({ receiptId, lineage }: Guarded, wire: WireMessage): Guarded {
     const all = [...this.#executors.values()];
-    const command = new Decoder(all.map((each) => each.command)).parse(wire);
+    const command = new Decoder(all.map((each) => each.command)).check(wire);
     const found = all.find((each) => each.command.type === command.type);
     if (!found) throw new Error(`${wire.type} was decoded, and has no executor`);
     return { command, wire, executor: found.executor, receiptId, lineage: { ...lineage, causationid: receiptId } };
@@ -207,7 +274,7 @@ export class Guard {
 /** The guard of a service, which all of its aggregates and workers share. */
 export const guard: Part<Guard, never> = {
   kind: 'guard',
-  uses: [commandSettings],
+  uses: [commandSettings, receiptSettings],
   needs: () => ({ store: true, publishes: [CommandAnswered] }),
   create(context) {
     const value = new Guard(context);
@@ -218,16 +285,7 @@ export const guard: Part<Guard, never> = {
   },
 };
 
-function receiptName(commandId: string): string {
-  return `receipt:${commandId}`;
-}
-
-function toWire({ type, data }: WireMessage): WireMessage {
-  return { type, data };
-}
-
-function toAnswer({ write, refusal }: Execution, { actsOutside }: Executor): Answer {
+function toEventlessAnswer({ refusal }: Execution, { actsOutside }: Executor): Answer {
   if (refusal) return { outcome: 'rejected', detail: toDetail(`${refusal.code}: ${refusal.message}`) };
-  if (write?.events.length) return { outcome: 'events', events: write.events.map(toWire) };
   return { outcome: actsOutside ? 'accepted' : 'done' };
 }

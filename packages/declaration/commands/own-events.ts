@@ -1,5 +1,6 @@
+import { types } from 'node:util';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
-import { encode, parseData, type EnvelopeAttributes } from '@tradewind/messages/codec.ts';
+import { encode, parseMadeData, type EnvelopeAttributes } from '@tradewind/messages/codec.ts';
 import type { Contract, EventType, Named } from '@tradewind/messages/contract.ts';
 import type { Lineage, NewEvent } from '@tradewind/messages/envelope.ts';
 import { messageErrors } from '@tradewind/messages/errors.ts';
@@ -17,14 +18,36 @@ export type NamesIn<Result> = Result extends readonly (infer Event)[]
 
 /**
  * Validates the events that the user's code returned against the contract, since readers trust stored events.
- * @returns the events as they are stored, without fields that their schemas do not know
+ * @param sources the messages that the code got, besides the commands of the contract.
+ * @returns the events as a store gives them back: as JSON, without fields that their schemas do not know
  * @throws CodedError `message-type-unknown` · `message-invalid`
  */
-export function checkEvents(contract: Contract, decided: Decided<Named>): Named[] {
+export function checkEvents(contract: Contract, decided: Decided<Named>, sources: readonly EventType[] = []): Named[] {
   return [decided ?? []].flat().map((event) => {
     const { type, definition } = eventTypeOf(contract, event);
-    return { type, data: parseData(definition, event.data) };
+    return {
+      type,
+      data: asStored(
+        type,
+        parseMadeData(definition, event.data, () => sources),
+      ),
+    };
   });
+}
+
+/**
+ * Copies a message's data as JSON. A field of `z.unknown()` lets anything pass, and must not look different before it
+ * is stored and after.
+ * @throws CodedError `message-invalid` for a Set or a Map, whose items JSON would drop
+ */
+export function asStored(message: string, data: unknown): unknown {
+  const json = JSON.stringify(data) as string | undefined;
+  if (json?.includes('{}'))
+    JSON.stringify(data, (field, value: unknown) => {
+      if (!types.isSet(value) && !types.isMap(value)) return value;
+      throw messageErrors.error('message-invalid', `${message} has a Set or a Map in ${field}: JSON needs a list`);
+    });
+  return json === undefined ? undefined : JSON.parse(json);
 }
 
 export function eventTypeOf({ service, events }: Contract, event: Named): EventType {

@@ -5,13 +5,18 @@ import { CommandAnswered } from './engine-events.ts';
 /** The recorded outcome of a command. */
 export type Answer = DataOf<typeof CommandAnswered>;
 
+/** An answer as a receipt keeps it. With a `place`, its events have no data, and are those that follow there. */
+export type RecordedAnswer = Answer & { place?: { stream: string; after: number } };
+
 /** A service's stored record of one command and its compensations, by which repeats are recognised. */
 export interface Receipt {
   /** The command, if a worker has begun it and may have had an external effect, but has not answered yet. */
   begun?: WireMessage;
-  answer?: Answer;
+  /** When each process began a call for the command that has not ended, in epoch milliseconds by the process's id. */
+  runners?: Record<string, number>;
+  answer?: RecordedAnswer;
   /** The answer to each compensation, by the compensation's id. A compensation that a person resumes gets a new id. */
-  undone?: Record<string, Answer>;
+  undone?: Record<string, RecordedAnswer>;
 }
 
 /** A command that undoes another. */
@@ -24,7 +29,7 @@ export interface Compensation {
 export type ReceiptDecision =
   | { type: 'execute' }
   /** The runtime answers, and the service's code is not asked. */
-  | { type: 'answer'; answer: Answer }
+  | { type: 'answer'; answer: RecordedAnswer }
   /**
    * The outcome of the command to undo is unknown, so it runs again with the same idempotency key, and is then undone.
    */
@@ -49,9 +54,26 @@ function hadEffect(answer: Answer, unless: string[]): boolean {
   return !answer.events.some(({ type }) => unless.includes(parseWireType(type).type));
 }
 
+/** Returns the receipt of a command for which a process begins a call. */
+export function recordBegun(
+  { begun, runners }: Receipt,
+  command: WireMessage,
+  runner: { process: string; at: number },
+): Receipt {
+  return { begun: begun ?? command, runners: { ...runners, [runner.process]: runner.at } };
+}
+
+/** Returns the receipt without a process whose calls have ended; the same receipt if it does not name the process. */
+export function withoutRunner(receipt: Receipt, process: string): Receipt {
+  const { runners: { [process]: at, ...runners } = {}, ...rest } = receipt;
+  if (at === undefined) return receipt;
+  return Object.keys(runners).length > 0 ? { ...rest, runners } : rest;
+}
+
 /** Returns the receipt with the answer to its command, or to a compensation of that command, added. */
-export function recordAnswer({ answer: first, undone }: Receipt, answer: Answer, compensation?: Compensation): Receipt {
-  if (!compensation) return { answer, ...(undone && { undone }) };
+export function recordAnswer(receipt: Receipt, answer: RecordedAnswer, compensation?: Compensation): Receipt {
+  const { answer: first, undone, runners } = receipt;
+  if (!compensation) return { answer, ...(undone && { undone }), ...(runners && { runners }) };
   return { ...(first && { answer: first }), undone: { ...undone, [compensation.id]: answer } };
 }
 
@@ -60,6 +82,7 @@ export function recordEvent(receipt: Receipt, event: WireMessage, compensation?:
   if (parseWireType(event.type).type === CommandAnswered.definition.type)
     return recordAnswer(receipt, event.data as Answer, compensation);
   const before = compensation ? receipt.undone?.[compensation.id] : receipt.answer;
+  if (before?.place) return receipt;
   const events = before?.outcome === 'events' ? before.events : [];
   // The log may deliver the answer to a repeated command, which embeds all its events, before those events.
   const isKnown = events.some((each) => JSON.stringify(each) === JSON.stringify(event));

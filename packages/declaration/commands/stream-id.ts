@@ -25,7 +25,7 @@ export function readStreamId(data: unknown, field: string): string {
   return id;
 }
 
-/** The names of the fields of `Data` whose type is always a string. */
+/** The names of the fields of `Data` that hold a string. One may be optional, since a route makes an id that is left out. */
 export type TextField<Data> = {
-  [Field in keyof Data & string]: Data[Field] extends string ? Field : never;
+  [Field in keyof Data & string]: NonNullable<Data[Field]> extends string ? Field : never;
 }[keyof Data & string];

@@ -1,4 +1,5 @@
 import type { CommandType, EventType } from '@tradewind/messages/contract.ts';
+import { withoutConversions } from '@tradewind/messages/conversions.ts';
 import { envelopeSchema } from '@tradewind/messages/envelope-schema.ts';
 import { z } from 'zod';
 import type { System } from '../system.ts';
@@ -17,12 +18,15 @@ export function messagesOf({ services }: System): Message[] {
   ];
 }
 
-/** Lists every version of a message, since an old event stays in the log as it was written. */
-export function versionsOf({ definition }: Message): { version: number; wireType: string; schema: z.ZodType }[] {
+/**
+ * Lists every version of a message, since an old event stays in the log as it was written. An event is described as
+ * its readers get it, after the conversions of its schema.
+ */
+export function versionsOf({ kind, definition }: Message): { version: number; wireType: string; schema: z.ZodType }[] {
   return definition.versions.map((schema, index) => ({
     version: index + 1,
     wireType: `${definition.type}.v${index + 1}`,
-    schema,
+    schema: kind === 'event' ? withoutConversions(schema) : schema,
   }));
 }
 

@@ -11,7 +11,7 @@ export { callerOf } from '@tradewind/chassis/http/express/serve-in-memory.ts';
 
 const METHODS = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE'] as const;
 
-interface RouterOptions extends Omit<RouteOptions, 'owner'>, Needs {
+interface RouterOptions extends Omit<RouteOptions, 'owner' | 'shared'>, Needs {
   uses?: readonly Part[];
   /** The codes of the `Problem`s and `Refusal`s that the router throws, besides the general ones. */
   problems?: ProblemKinds;

@@ -7,6 +7,7 @@ import type { TextField } from '../commands/stream-id.ts';
 import type { Part } from '../part.ts';
 import { readAggregateRoute } from '../routes/aggregate-routes.ts';
 import type { Readable } from '../routes/route.ts';
+import { warningsOf } from '../state/warnings.ts';
 
 type Decisions<C extends Contract, State> = {
   [Name in keyof C['commands']]?: (
@@ -14,6 +15,20 @@ type Decisions<C extends Contract, State> = {
     state: State,
     world: { now: number },
   ) => Decided<EventIn<C>>;
+};
+
+/** The text fields that at least one command of a contract has. */
+type IdField<C extends Contract> = {
+  [Name in keyof C['commands']]: TextField<DataOf<C['commands'][Name]>>;
+}[keyof C['commands']];
+
+/** Gives each entry of `decide` that cannot work a type that no function has, whose field says why. */
+type Decidable<C extends Contract, D, Id extends string> = {
+  [Name in keyof D]: Name extends keyof C['commands']
+    ? Id extends TextField<DataOf<C['commands'][Name]>>
+      ? unknown
+      : { 'this command lacks the id of the aggregate': Id }
+    : { 'the contract has no such command': Name };
 };
 
 /**
@@ -28,19 +43,19 @@ type Evolutions<C extends Contract, State> = {
 
 type Emitted<D> = { [Name in keyof D]: D[Name] extends (...args: never[]) => infer R ? NamesIn<R> : never }[keyof D];
 
-export interface AggregateDefinition<C extends Contract, State, D> {
+export interface AggregateDefinition<C extends Contract, State, D, Id extends string = IdField<C>> {
   /** The field in each command that holds the aggregate's id. */
-  id: TextField<DataOf<C['commands'][keyof NoInfer<D> & keyof C['commands']]>>;
+  id: Id;
   initial: State;
   /**
    * A function for each command that returns the resulting events, or throws a `Refusal` if the state does not allow
    * it.
    */
-  decide: D;
+  decide: D & NoInfer<Decidable<C, D, Id>>;
   /** A function for each event that changes the state. It returns the new state. */
   evolve: Evolutions<C, NoInfer<State>>;
   /**
-   * Turns on snapshots, which store the state as JSON every 200 events. Change this name whenever `evolve` or the shape
+   * Turns on snapshots, which store the state every 200 events. Change this name whenever `evolve` or the shape
    * of the state changes.
    */
   snapshots?: string;
@@ -66,10 +81,15 @@ export interface Aggregate<
  * Declares an event-sourced aggregate, as pure functions. Each instance has the stream `NAME-ID`.
  * @throws CodedError `declaration-invalid`
  */
-export function aggregate<C extends Contract, State, D extends Decisions<C, NoInfer<State>>>(
+export function aggregate<
+  C extends Contract,
+  State,
+  D extends Decisions<C, NoInfer<State>>,
+  Id extends IdField<C> = IdField<C>,
+>(
   contract: C,
   name: string,
-  definition: AggregateDefinition<C, State, D>,
+  definition: AggregateDefinition<C, State, D, Id>,
 ): Aggregate<Emitted<D>, C, State, keyof D & string> {
   checkName('an aggregate', name);
   const rules = { ...definition, name } as AggregateRules;
@@ -91,6 +111,7 @@ export function aggregate<C extends Contract, State, D extends Decisions<C, NoIn
     commands,
     uses: [guard],
     needs: () => ({ handles: commands, streams: name }),
+    warnings: () => warningsOf(contract, rules),
     create(context) {
       const value = new AggregateExecutor(rules, context);
       return { value, start: context.use(guard).register(commands, value) };

@@ -4,6 +4,7 @@ import type { CommandType } from '@tradewind/messages/contract.ts';
 import type { Envelope, Lineage } from '@tradewind/messages/envelope.ts';
 import { commandHandler } from '@tradewind/tasks/command-handler.ts';
 import type { Consumer, Delivery } from '@tradewind/tasks/port.ts';
+import type { ConvertedAttribute } from '../commands/engine-events.ts';
 import type { Part, PartContext } from '../part.ts';
 import { settings } from './settings.ts';
 
@@ -65,7 +66,8 @@ export function consumeCommands<Command extends CommandType>(
   const { tasks, runtime } = context;
   const { PREFETCH: prefetch } = context.use(commandSettings);
   const decoder = new Decoder(commands);
-  const decode = (envelope: Envelope) => decoder.parse(envelope) as ReturnType<Command>;
+  const decode = (envelope: Envelope & ConvertedAttribute) =>
+    (envelope.converted ? decoder.check(envelope) : decoder.parse(envelope)) as ReturnType<Command>;
   const tracing = { tracer: runtime.tracer, system: tasks.features.adapter };
   const consume = (delivery: Delivery) =>
     commandHandler(

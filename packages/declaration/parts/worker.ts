@@ -1,6 +1,7 @@
-import { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
 import type { CommandType, DataOf, Named } from '@tradewind/messages/contract.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
+import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import { toMilliseconds, type Duration } from '@tradewind/messages/duration.ts';
 import { kebabCase } from '@tradewind/messages/names.ts';
 import { guard, type Executor } from '../commands/guard.ts';
 import { checkEvents, EventWriter, type Decided, type NamesIn } from '../commands/own-events.ts';
@@ -11,27 +12,37 @@ export interface WorkContext extends Pick<PartContext, 'use' | 'runtime' | 'http
   key: string;
   /** For a compensation, the `key` of the command that it undoes. */
   undoes: string | undefined;
+  /** Aborts when the runtime stops waiting for this call: at its deadline, or when the process stops. */
+  signal: AbortSignal;
 }
+
+type Worked = Decided<Named> | void;
 
 interface WorkerDefinition<Command extends CommandType, Result> {
   /** Ports and settings that `run` gets from `use`. */
   uses?: readonly Part[];
+  /** How long a call may take. After that its signal aborts, its outcome is unknown, and it is tried again. */
+  deadline?: Duration;
   /**
    * Performs the command, possibly more than once for a key. Throw a `Refusal` to reject it; any other error is
    * retried.
    */
-  run(command: DataOf<Command>, context: WorkContext): Result | Promise<Result>;
+  run(command: DataOf<Command>, context: WorkContext): Result;
 }
 
 /**
  * Declares a worker: the handler of a command that has external effects through a port. Its events go to the stream
  * `COMMAND:SAGA-ID`.
  */
-export function worker<Command extends CommandType, Result extends Decided<Named> | void>(
+export function worker<Command extends CommandType, Result extends Worked | Promise<Worked>>(
   command: Command,
-  { uses = [], run }: WorkerDefinition<Command, Result>,
-): Part<undefined, NamesIn<Result>> {
+  { uses = [], deadline, run }: WorkerDefinition<Command, Result>,
+): Part<undefined, NamesIn<Awaited<Result>>> {
+  if (command?.kind !== 'command' || typeof run !== 'function')
+    refuseDeclaration('a worker needs a command of a contract first, then an object with the function run');
   const name = kebabCase(command.type);
+  const deadlineMs =
+    deadline === undefined ? undefined : toMilliseconds(deadline, `the deadline of the worker ${name}`);
   return {
     kind: 'worker',
     name,
@@ -39,14 +50,18 @@ export function worker<Command extends CommandType, Result extends Decided<Named
     needs: () => ({ handles: [command] }),
     create(context) {
       const { contract, runtime, http, use } = context;
-      const queue = new KeyedQueue();
+      const { calls } = use(guard);
+      calls.add(command.queue);
       const executor: Executor = {
         actsOutside: true,
-        inTurn: (_, { correlationid }, work) => queue.run([correlationid], work),
-        async execute({ data }, { lineage, undoes }) {
+        inTurn: (_command, _lineage, work) => work(),
+        async execute({ data }, { lineage, undoes, onLateEnd }) {
           const { correlationid, causationid: key } = lineage;
           try {
-            const decided = await run(data, { key, undoes, use, runtime, http });
+            const decided = await calls.run(
+              { worker: command.queue, lineage, deadlineMs, onLateEnd },
+              async (signal): Promise<Worked> => run(data, { key, undoes, signal, use, runtime, http }),
+            );
             const events = new EventWriter(context, correlationid, lineage).events(
               checkEvents(contract, decided ?? undefined),
             );

@@ -11,7 +11,8 @@ import { pascalCase } from '@tradewind/messages/names.ts';
 import { z } from 'zod';
 import type { AggregateExecutor, AggregateRules } from '../commands/aggregate-executor.ts';
 import type { Part, PartContext } from '../part.ts';
-import type { RouteSpec } from './route.ts';
+import { toShownState } from '../state/snapshot.ts';
+import { warnOfSharedData, type RouteSpec } from './route.ts';
 import { answerRefusals, idParam, isOwnedBy, toLineage, WriteRequest, writtenSchema } from './write-request.ts';
 import { encodeWrite } from './write-token.ts';
 
@@ -49,12 +50,13 @@ export function readAggregateRoute(aggregate: AggregatePart, route: RouteSpec): 
         const id = param.read(params);
         const { version, state } = await context.use(aggregate).load(id);
         if (version === 0 || !isOwnedBy(caller, route, { ...Object(state), [idField]: id })) throw unknown(name);
-        return { status: 200, body: { id, version, state } };
+        return { status: 200, body: { id, version, state: toShownState(state) } };
       },
     });
   return {
     kind: 'route',
     uses: [aggregate],
+    warnings: () => warnOfSharedData(route, `every ${name}`),
     create: (context) => ({ routes: [create(context)], problems: aggregateProblems }),
   };
 }

@@ -13,6 +13,8 @@ export interface RouteOptions {
    * The field that holds the owning customer's id. Customers can read and write only data that has their own id there.
    */
   owner?: string;
+  /** Says that every customer is meant to reach everybody's data here, so that the start does not warn of it. */
+  shared?: boolean;
   /** The route's summary in the OpenAPI document. */
   summary?: string;
 }
@@ -42,6 +44,17 @@ export function get(path: string, target: Readable, options: RouteOptions = {}):
   return target.get(toRouteSpec('get', path, options));
 }
 
+/**
+ * Warns of a route that asks for a customer's token, and then shows or changes what any customer owns.
+ * @param reach what a customer reaches, such as `every row of the view status`.
+ */
+export function warnOfSharedData({ path, roles, owner, shared }: RouteSpec, reach: string, method = 'GET'): string[] {
+  if (!roles.includes('customer') || owner !== undefined || shared) return [];
+  return [
+    `${method} ${path} lets every customer reach ${reach}: name its "owner", or say "shared: true" if that is meant`,
+  ];
+}
+
 export function toRouteSpec(verb: 'get' | 'post', path: string, options: RouteOptions): RouteSpec {
   if (!/^(\/([\w.~-]+|\{[A-Za-z_]\w*\}))+$/.test(path))
     refuseDeclaration(`${JSON.stringify(path)} is no path of a route: write it like /rooms/{roomId}`);
@@ -49,6 +62,7 @@ export function toRouteSpec(verb: 'get' | 'post', path: string, options: RouteOp
   const unknown = roles.find((role) => role !== 'customer' && role !== 'operator');
   if (unknown) refuseDeclaration(`${path} has the role ${String(unknown)}: there are customer and operator`);
   if (owner !== undefined && roles.length === 0) refuseDeclaration(`${path} has an owner, so it needs roles`);
+  if (owner !== undefined && options.shared) refuseDeclaration(`${path} has an owner and is shared: choose one`);
   const params = [...path.matchAll(/\{(\w+)\}/g)].map(([, name = '']) => name);
   return { ...options, path, params, roles, operationId: verb + pascalCase(path.replaceAll('{', 'by-')) };
 }

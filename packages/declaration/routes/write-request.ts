@@ -22,7 +22,9 @@ export const writtenSchema = z.strictObject({
 export class WriteRequest {
   /** The schemas that validate the route's path parameters and body. */
   readonly schemas: { params?: z.ZodType; body: z.ZodType };
-  readonly #schema: z.ZodType;
+  readonly #shape: z.ZodRawShape;
+  /** The checks of the schema that span several fields. The fields themselves are parsed before, and only once. */
+  readonly #whole: z.ZodType;
   readonly #route: RouteSpec;
   readonly #idField: string;
 
@@ -30,7 +32,7 @@ export class WriteRequest {
   constructor(schema: z.ZodType, route: RouteSpec, idField: string) {
     const { path, params, owner } = route;
     if (!('shape' in schema)) refuseDeclaration(`POST ${path} needs a schema that is a z.object`);
-    const { shape } = schema as z.ZodObject;
+    const { shape, def } = schema as z.ZodObject;
     const missing = [...params, ...(owner === undefined ? [] : [owner])].find((field) => !(field in shape));
     if (missing) refuseDeclaration(`POST ${path} names ${missing}, which is no field of what it takes`);
     const inBody = Object.entries(shape)
@@ -43,7 +45,9 @@ export class WriteRequest {
       }),
       body: body.safeParse({}).success ? body.optional() : body,
     };
-    this.#schema = schema;
+    this.#shape = shape;
+    const parsed = Object.fromEntries(Object.keys(shape).map((field) => [field, z.unknown().optional()]));
+    this.#whole = (schema as z.ZodObject).clone({ ...def, shape: parsed });
     this.#route = route;
     this.#idField = idField;
   }
@@ -54,16 +58,23 @@ export class WriteRequest {
    */
   read({ params, body, caller }: RouteRequest, random: Random): { id: string; data: unknown } {
     const { owner } = this.#route;
-    const given: Record<string, unknown> = { ...(body as object), ...(params as object) };
-    if (owner !== undefined && caller.role === 'customer') given[owner] ??= caller.customerId;
-    given[this.#idField] ??= random.id();
-    // The id and owner are taken after parsing, since the schema may trim them or change their case.
-    const data = validate(this.#schema, given, 'body') as Record<string, unknown>;
+    // An absent body still gets the defaults of its fields.
+    const sent = body ?? validate(this.schemas.body, {}, 'body');
+    const given: Record<string, unknown> = { ...(sent as object), ...(params as object) };
+    if (owner !== undefined)
+      given[owner] ??= this.#parse(owner, caller.role === 'customer' ? caller.customerId : undefined);
+    given[this.#idField] ??= this.#parse(this.#idField, random.id());
+    const data = validate(this.#whole, given, 'body') as Record<string, unknown>;
     if (!isOwnedBy(caller, this.#route, data)) throw new Problem('forbidden', 'A customer acts for themselves only.');
     const id = data[this.#idField];
     const place = this.#route.params.includes(this.#idField) ? 'path' : 'body';
     if (!isStreamId(id)) throw requestInvalid([{ pointer: `/${place}/${this.#idField}`, detail: ID_RULE }]);
     return { id, data };
+  }
+
+  /** Parses a value that the route fills in, such as the caller's id, as if the body had it. */
+  #parse(field: string, value: unknown): unknown {
+    return validate(z.object({ [field]: this.#shape[field] ?? z.never() }), { [field]: value }, 'body')[field];
   }
 }
 

@@ -24,7 +24,7 @@ import { createFeed } from '../feed/route.ts';
 import type { CreatedPart, Part, PartContext, Port } from '../part.ts';
 import { isPort } from '../parts/port.ts';
 import { isSettings } from '../parts/settings.ts';
-import type { DeclaredService } from '../service.ts';
+import { warningsIn, type DeclaredService } from '../service.ts';
 import { attributePorts, attributeRoute } from './attribution.ts';
 import { guardPorts, type GuardedService } from './guarded-service.ts';
 
@@ -83,7 +83,7 @@ export function createService(
   const { store, tasks } = ports;
   const { queues } = taskTopologyOf(declared);
   if (tasks && queues.length > 0) registerQueueMetrics(queues, { tasks, ...runtime });
-  const partsOf = created.find((each) => each.derivedEvents)?.derivedEvents;
+  const partsOf = derivedEventsOf(created);
   const routes = created.flatMap((each) => each.routes ?? []).map(attributeRoute);
   const running: Stoppable[] = [];
   return {
@@ -93,6 +93,7 @@ export function createService(
     routes: routes.map((route) => guarded?.guardRoute(route) ?? route),
     problems: Object.assign({}, ...created.map(({ problems }) => problems)) as Service['problems'],
     async start() {
+      for (const warning of warningsIn(declared)) runtime.logger.warn({ code: 'declaration-doubtful' }, warning);
       await declareBrokers(declared, ports);
       if (guarded) running.push(await guarded.start());
       running.push(...startWorkers(declared, ports, { ...runtime, ...(partsOf && { partsOf }), guarded }, pruning));
@@ -145,6 +146,12 @@ function startWorkers(
   const relaying = { outbox: store, log: pinnedLog, tasks, wakeup, name, ...options };
   const relay = guarded ? guarded.startRelay(relaying) : startRelay(relaying);
   return [watch, startPruning({ store, ...options }, pruning), relay];
+}
+
+/** Joins the events that the parts of a service derive from a stored one, in the order of the parts. */
+export function derivedEventsOf(parts: readonly (CreatedPart | undefined)[]): RelayOptions['partsOf'] {
+  const deriving = parts.flatMap((each) => each?.derivedEvents ?? []);
+  return deriving.length > 0 ? (row) => deriving.flatMap((derive) => derive(row)) : undefined;
 }
 
 /** Returns the values of the settings that have a default. */

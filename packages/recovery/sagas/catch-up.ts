@@ -53,9 +53,13 @@ async function replay(kind: SagaKind, saga: LoadedSaga, { traces, trigger }: Evi
     const input = { type: 'start' as const, input: kind.wrapInput(trigger.input), plan: definition.plan };
     change = await apply({ input }, trigger.envelope.id);
   }
+  // An event that finds its saga by a key may suit several steps, and ends only one of them.
+  const used = new Set(saga.events.map(({ causationid }) => causationid));
+  const isUnused = ({ envelope, commandId }: Trace) => commandId !== undefined || !used.has(envelope.id);
   for (;;) {
-    const next = findNextInput(change?.after.state ?? saga.state, traces, rules);
+    const next = findNextInput(change?.after.state ?? saga.state, traces.filter(isUnused), rules);
     if (!next) return { change, steps };
+    if (next.trace) used.add(next.trace.envelope.id);
     change = await apply(next);
   }
 }

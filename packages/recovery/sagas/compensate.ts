@@ -39,7 +39,7 @@ export async function compensate(
     return false;
   }
   const input = guessInput(definition, id, traces);
-  const started = engine.SagaStarted({ input: kind.wrapInput(input, { isPartial: true }), plan: definition.plan });
+  const started = engine.SagaStarted({ input: kind.wrapInput(input), plan: definition.plan });
   // Compensations may need data from the steps' answers, so those are stored too. A custom event format cannot hold
   // them.
   const answered = definition.format ? [] : plan.sent.flatMap((step) => doneEvent(step, traces));

@@ -1,7 +1,7 @@
 import { EventWriter } from '@tradewind/declaration/commands/own-events.ts';
 import type { VersionedState } from '@tradewind/event-store/aggregates.ts';
 import type { AppendEffects, OutgoingTask, StreamWrite } from '@tradewind/event-store/port.ts';
-import { parseData, wireType, type WireMessage } from '@tradewind/messages/codec.ts';
+import { wireType, type WireMessage } from '@tradewind/messages/codec.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { sourceOf } from '@tradewind/messages/names.ts';
 import type { CommandStep, SagaDefinition } from '@tradewind/sagas/definition.ts';
@@ -82,10 +82,12 @@ export class SagaKind {
     const cause = this.findCause(envelope);
     const traces = this.#read(envelope).flatMap((each): Trace[] => {
       if (!('input' in each) || !('step' in each.input)) return [];
-      const { id, input } = each;
-      const { step } = each.input;
-      const commandId = cause?.id === id && cause.step.name === step ? envelope.causationid : undefined;
-      return [{ id, step, type: 'answer', commandId, input, envelope }];
+      const { id, rivals = [each.input] } = each;
+      return rivals.map((input) => {
+        const { step } = input;
+        const commandId = cause?.id === id && cause.step.name === step ? envelope.causationid : undefined;
+        return { id, step, type: 'answer', commandId, input, envelope };
+      });
     });
     if (!cause || traces.some(({ commandId }) => commandId !== undefined)) return traces;
     return [
@@ -112,13 +114,9 @@ export class SagaKind {
     });
   }
 
-  /**
-   * Wraps the input of a new saga.
-   * @throws CodedError `message-invalid` unless `isPartial`
-   */
-  wrapInput(input: unknown, { isPartial = false } = {}): WireMessage {
-    const { definition } = this.definition.input;
-    return { type: wireType(definition), data: isPartial ? input : parseData(definition, input) };
+  /** Wraps the input of a new saga. */
+  wrapInput(data: unknown): WireMessage {
+    return { type: wireType(this.definition.input.definition), data };
   }
 
   /** Returns those of these sagas that the store does not have. */

@@ -1,4 +1,4 @@
-import type { ServicePorts } from '@tradewind/declaration/runtime/create-service.ts';
+import { derivedEventsOf, type ServicePorts } from '@tradewind/declaration/runtime/create-service.ts';
 import type { DeclaredService } from '@tradewind/declaration/service.ts';
 import type { PartsOf } from '@tradewind/event-store/relay/publish.ts';
 import { consumersOf, type GroupConsumer } from '../consumers/consumer.ts';
@@ -23,7 +23,7 @@ export function openMembers(options: RecoveryOptions): Members {
   for (const { name: service, declared, ports, parts } of services) {
     const { store, log } = ports;
     const created = [...parts.values()];
-    const partsOf = created.find((part) => part?.derivedEvents)?.derivedEvents;
+    const partsOf = derivedEventsOf(created);
     if (store && log) members.publishers.push({ service, store, log, partsOf });
     const stored = created.flatMap((part) => part?.positions ?? []);
     members.consumers.push(...consumersOf(declared, ports, stored));

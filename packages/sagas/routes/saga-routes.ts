@@ -9,7 +9,7 @@ import {
 } from '@tradewind/chassis/http/route.ts';
 import type { Part, PartContext } from '@tradewind/declaration/part.ts';
 import { describeRoute } from '@tradewind/declaration/routes/aggregate-routes.ts';
-import type { RouteSpec } from '@tradewind/declaration/routes/route.ts';
+import { warnOfSharedData, type RouteSpec } from '@tradewind/declaration/routes/route.ts';
 import {
   idParam,
   isOwnedBy,
@@ -72,7 +72,7 @@ export function cancelRoute(saga: SagaPart, route: RouteSpec): Part<undefined, n
   const { name } = saga.definition;
   const param = idParam(route);
   checkOwner(saga.definition, route);
-  return toPart(saga, (context, sagas) => {
+  const part = toPart(saga, (context, sagas) => {
     const accept = acceptOnce(context);
     return defineRoute({
       ...describeRoute(context, route, `Cancel a ${name} before it is confirmed.`),
@@ -94,12 +94,14 @@ export function cancelRoute(saga: SagaPart, route: RouteSpec): Part<undefined, n
       },
     });
   });
+  return { ...part, warnings: () => warnOfSharedData(route, `every ${name}`, 'POST') };
 }
 
 /** Creates the route that returns a saga's current status from its store. */
 export function readRoute(saga: SagaPart, route: RouteSpec): Part<undefined, never> {
   checkOwner(saga.definition, route);
-  return toPart(saga, (context, sagas) => createReadRoute(context, sagas, route));
+  const part = toPart(saga, (context, sagas) => createReadRoute(context, sagas, route));
+  return { ...part, warnings: () => warnOfSharedData(route, `every ${saga.definition.name}`) };
 }
 
 function createReadRoute(context: PartContext, sagas: Sagas, route: RouteSpec): Route {

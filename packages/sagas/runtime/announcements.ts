@@ -6,15 +6,17 @@ import type { Transition } from '../domain/transition.ts';
 
 /** Returns the events of the contract that a saga publishes when it starts, and when its outcome is decided. */
 export function announcedBy(
-  { contract, started, confirmed, cancelled }: SagaDefinition,
+  { contract, input: source, started, confirmed, cancelled }: SagaDefinition,
   before: SagaState,
   { after, conclusion }: Transition,
   input: () => unknown,
 ): Named[] {
-  if (before.status === 'absent' && after.status !== 'absent') return checkEvents(contract, started?.(input()));
+  if (before.status === 'absent' && after.status !== 'absent')
+    return checkEvents(contract, started?.(input()), [source]);
   if (!conclusion) return [];
   return checkEvents(
     contract,
     conclusion.outcome === 'confirmed' ? confirmed?.(input()) : cancelled?.(input(), conclusion),
+    [source],
   );
 }

@@ -1,7 +1,9 @@
-import type { UndoAttributes } from '@tradewind/declaration/commands/engine-events.ts';
-import type { EventWriter } from '@tradewind/declaration/commands/own-events.ts';
+import type { ConvertedAttribute, UndoAttributes } from '@tradewind/declaration/commands/engine-events.ts';
+import { asStored, type EventWriter } from '@tradewind/declaration/commands/own-events.ts';
 import type { OutgoingTask } from '@tradewind/event-store/port.ts';
-import { Decoder, parseData } from '@tradewind/messages/codec.ts';
+import { Decoder, parseMadeData, type WireMessage } from '@tradewind/messages/codec.ts';
+import type { EventType, Named } from '@tradewind/messages/contract.ts';
+import { conversionsIn } from '@tradewind/messages/conversions.ts';
 import type { CommandStep, SagaDefinition, StepDefinition } from '../definition.ts';
 import { underway, type PendingStep, type SagaState, type Underway } from '../domain/state.ts';
 import { sagaErrors } from '../errors.ts';
@@ -36,11 +38,14 @@ export function parseCommandId(commandId: string): CommandName | undefined {
 /** Makes the commands of one kind of saga. */
 export class SagaCommands {
   readonly #definition: SagaDefinition;
+  /** The messages from which the data of a command is made. */
+  readonly #sources: EventType[];
   readonly #decoder: Decoder;
 
   constructor(definition: SagaDefinition) {
     this.#definition = definition;
-    this.#decoder = new Decoder([definition.input, ...[...definition.steps.values()].flatMap(answersTo)]);
+    this.#sources = [definition.input, ...[...definition.steps.values()].flatMap(answersTo)];
+    this.#decoder = new Decoder(this.#sources);
   }
 
   /**
@@ -56,7 +61,7 @@ export class SagaCommands {
 
   /** Returns a saga's input, upcast to the current version. */
   inputOf({ input }: Pick<Underway, 'input'>): unknown {
-    return this.#decoder.decode(input).data;
+    return this.#copyOf(input).data;
   }
 
   /** Like `inputOf`, but in any state of the saga; undefined if there is no such saga. */
@@ -88,11 +93,17 @@ export class SagaCommands {
       const step = this.stepOf(pending.step);
       if (step.kind !== 'command') return [];
       const { send } = step;
-      const data = parseData(send.definition, step.data(this.inputOf(saga), this.#answersOf(saga)));
+      const made = step.data(this.inputOf(saga), this.#answersOf(saga));
+      const data = asStored(
+        send.type,
+        parseMadeData(send.definition, made, () => this.#sources),
+      );
+      const converted: ConvertedAttribute = conversionsIn(send.definition.schema).length > 0 ? { converted: true } : {};
       const address = this.#addressOf(id, saga, pending);
       const envelope = {
         ...writer.message(send, data, address.id),
         ...(address.isOwn && this.#undoAttributes(id, saga, step)),
+        ...converted,
         subject: address.subject,
       };
       return [{ exchange: send.exchange.name, routingKey: send.queue, envelope }];
@@ -108,10 +119,13 @@ export class SagaCommands {
   }
 
   #answersOf({ done }: Underway): Record<string, unknown> {
-    const known = done.flatMap(({ answer }) =>
-      answer && this.#decoder.find(answer) ? [this.#decoder.decode(answer)] : [],
-    );
+    const known = done.flatMap(({ answer }) => (answer && this.#decoder.find(answer) ? [this.#copyOf(answer)] : []));
     return Object.fromEntries(known.map(({ type, data }) => [type, data]));
+  }
+
+  /** Decodes a message of a saga's state. The user's code gets a copy, since a change to it would stay in the cache. */
+  #copyOf({ type, data }: WireMessage): Named {
+    return this.#decoder.decode({ type, data: asStored(type, data) });
   }
 
   #undoAttributes(id: string, saga: Underway, { undoes }: CommandStep): UndoAttributes {

@@ -1,16 +1,22 @@
 import { CommandAnswered, toDetail } from '@tradewind/declaration/commands/engine-events.ts';
 import { isStreamId } from '@tradewind/declaration/commands/stream-id.ts';
-import { Decoder, wireType, type WireMessage } from '@tradewind/messages/codec.ts';
+import { asStored } from '@tradewind/declaration/commands/own-events.ts';
+import { Decoder, parseMadeData, wireType, type WireMessage } from '@tradewind/messages/codec.ts';
 import type { DataOf, EventType } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 import type { CommandStep, SagaDefinition, StepDefinition, Trigger } from '../definition.ts';
+import type { StepInput } from '../domain/choose-step.ts';
 import type { SagaInput } from '../domain/transition.ts';
 import { answersTo, eventsReadBy, qualifiedName } from '../needs.ts';
 import { parseCommandId, type CommandName } from './commands.ts';
 
-/** An event translated into an input for one saga. A start has no plan yet: that is chosen when it is handled. */
-export type Addressed = { id: string; input: SagaInput } | { start: unknown };
+/**
+ * An event translated into an input for one saga. If several of its steps wait for such an event, `rivals` has the
+ * input for each, and the saga's state chooses one. A start has its parsed input, and no plan yet: that is chosen when
+ * it is handled.
+ */
+export type Addressed = { id: string; input: SagaInput; rivals?: StepInput[] } | { start: unknown };
 
 /** Finds out which sagas of one kind an event of the log concerns. */
 export class SagaInputs {
@@ -56,10 +62,10 @@ export class SagaInputs {
     if (!message) return [];
     try {
       const found = this.#address(message, envelope);
-      if (found.some((each) => 'id' in each && each.id !== envelope.correlationid)) this.#decoder.parse(envelope);
+      if (found.some((each) => 'id' in each && each.id !== envelope.correlationid)) this.#decoder.check(envelope);
       return found.filter((each) => !('id' in each) || isStreamId(each.id));
     } catch (error) {
-      if (!(error instanceof CodedError)) this.#decoder.parse(envelope);
+      if (!(error instanceof CodedError)) this.#decoder.check(envelope);
       throw error;
     }
   }
@@ -71,14 +77,18 @@ export class SagaInputs {
     const cause = named?.saga === qualifiedName(this.#definition) ? named : undefined;
     // The answer to one of this saga's commands belongs to the step that sent it, whatever its fields say.
     const keyed = (this.#keyed.get(type) ?? []).filter((step) => step.kind === 'event' || !cause);
+    const answers = cause ? this.#answers(cause, envelope) : [];
+    const awaited = keyed
+      .flatMap((step) =>
+        this.#toInputs(step, envelope).map((input) => ({ id: Object(data)[step.key] as string, input })),
+      )
+      .filter(({ id }) => answers.length === 0 || id !== cause?.id);
     return [
-      ...(cause ? this.#answers(cause, envelope) : []),
-      ...keyed.flatMap((step) =>
-        this.#toInputs(step, envelope).map((input) => ({ id: Object(data)[step.key], input })),
-      ),
+      ...answers,
+      ...oneForEachSaga(awaited),
       ...this.#definition.triggers
         .filter(({ event }) => event.definition.type === type)
-        .flatMap((each) => fire(each, data, envelope)),
+        .flatMap((each) => fire(this.#definition, each, data, envelope)),
     ];
   }
 
@@ -92,7 +102,7 @@ export class SagaInputs {
     return inputs.map((input) => ({ id, input: input.type === 'rejected' ? { ...input, resumed } : input }));
   }
 
-  #ofRuntime(step: CommandStep, envelope: Envelope): SagaInput[] {
+  #ofRuntime(step: CommandStep, envelope: Envelope): StepInput[] {
     const answer = this.#decoder.parse(envelope).data as DataOf<typeof CommandAnswered>;
     if (answer.outcome === 'events') return this.#ofRepeated(step, answer.events);
     if (answer.outcome === 'rejected') return [{ type: 'rejected', step: step.name, detail: answer.detail }];
@@ -104,7 +114,7 @@ export class SagaInputs {
    * Handles the runtime's answer to a repeated command, which embeds all events that the command produced. Only this
    * complete list can show that none of them is among the step's `done` or `rejected` events.
    */
-  #ofRepeated(step: CommandStep, events: WireMessage[]): SagaInput[] {
+  #ofRepeated(step: CommandStep, events: WireMessage[]): StepInput[] {
     const inputs = events.flatMap((event) => this.#toInputs(step, event));
     if (inputs.length > 0 || step.key !== undefined) return inputs;
     const types = events.map(({ type }) => type).join(', ');
@@ -112,7 +122,7 @@ export class SagaInputs {
     return [{ type: 'rejected', step: step.name, detail, unclear: true }];
   }
 
-  #toInputs(step: StepDefinition, { type, data }: WireMessage): SagaInput[] {
+  #toInputs(step: StepDefinition, { type, data }: WireMessage): StepInput[] {
     const known = this.#decoder.find({ type })?.definition.type;
     const isAmong = (events: readonly EventType[]) => events.some(({ definition }) => definition.type === known);
     if (step.kind === 'command' && isAmong(step.rejected))
@@ -125,10 +135,27 @@ function hasKey(step: StepDefinition): step is StepDefinition & { key: string } 
   return step.kind !== 'time' && step.key !== undefined;
 }
 
-function fire(trigger: Trigger, data: unknown, { time }: Envelope): Addressed[] {
+/** Joins the inputs that an event has for several steps of one saga, since an event ends one step. */
+function oneForEachSaga(awaited: { id: string; input: StepInput }[]): Addressed[] {
+  return awaited.flatMap((each, at) => {
+    const rivals = awaited.filter(({ id }) => id === each.id).map(({ input }) => input);
+    if (rivals.length < 2) return [each];
+    return awaited.findIndex(({ id }) => id === each.id) === at ? [{ ...each, rivals }] : [];
+  });
+}
+
+function fire({ input }: SagaDefinition, trigger: Trigger, data: unknown, { time }: Envelope): Addressed[] {
   if (trigger.type === 'start') {
     const start = trigger.read(data, { time });
-    return start === undefined ? [] : [{ start }];
+    if (start === undefined) return [];
+    return [
+      {
+        start: asStored(
+          input.type,
+          parseMadeData(input.definition, start, () => [trigger.event]),
+        ),
+      },
+    ];
   }
   const { id, ...why } = trigger.read(data) ?? {};
   return id !== undefined && 'reason' in why ? [{ id, input: { type: 'cancel', ...why } }] : [];

@@ -8,6 +8,7 @@ import { parseData, wireType } from '@tradewind/messages/codec.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { SYSTEM } from '@tradewind/messages/principal.ts';
 import type { SagaDefinition } from '../definition.ts';
+import { chooseStep, NO_STEP, type StepInput } from '../domain/choose-step.ts';
 import { needsInbox } from '../domain/duplicates.ts';
 import type { Plan } from '../domain/events.ts';
 import type { SagaState } from '../domain/state.ts';
@@ -39,7 +40,7 @@ export interface InputOptions {
 }
 
 interface Handling extends InputOptions {
-  toInput(saga: SagaState): SagaInput;
+  toInput(saga: SagaState): SagaInput | Promise<SagaInput>;
   /** The inbox row of a message from the log. It is written only if the saga's state cannot detect a duplicate. */
   inbox?: AppendEffects['inbox'];
   /** The causation id of a message from the log, which may be the id of one of the saga's commands. */
@@ -116,7 +117,7 @@ export class Sagas {
    * @throws Refusal `id-invalid` · CodedError `message-invalid` · `saga-not-deployed`
    */
   async start(input: unknown, options: InputOptions): Promise<void> {
-    return this.startParsed(this.#parse(input), options);
+    return this.startParsed(parseData(this.definition.input.definition, input), options);
   }
 
   /** Like `start`, for an input that the saga's schema has already parsed. */
@@ -172,12 +173,13 @@ export class Sagas {
     for (const [at, addressed] of this.#inputs.read(envelope).entries()) {
       const inbox = { consumer, messageId: at === 0 ? envelope.id : `${envelope.id}#${at}` };
       if ('start' in addressed) {
-        const { id, toInput } = this.#toStart(this.#parse(addressed.start));
+        const { id, toInput } = this.#toStart(addressed.start);
         await this.#handle(id, { cause, inbox, toInput, begins: startedEarly === false });
       } else {
         if ('step' in addressed.input) this.#earlyStart.noteAnswer(envelope);
-        const toInput = () => addressed.input;
-        await this.#handleTogether(addressed.id, { cause, inbox, toInput, answerTo: envelope.causationid });
+        const { id, input, rivals } = addressed;
+        const toInput = rivals ? (saga: SagaState) => this.#chooseStep(id, saga, rivals, envelope) : () => input;
+        await this.#handleTogether(id, { cause, inbox, toInput, answerTo: envelope.causationid });
       }
     }
   }
@@ -199,8 +201,14 @@ export class Sagas {
     return this.#handle(id, { cause, timer, toInput: (saga) => this.#timers.toInput(id, saga, timer) });
   }
 
-  #parse(given: unknown): unknown {
-    return parseData(this.definition.input.definition, given);
+  /**
+   * Chooses the one step that an event ends. The saga's stream tells whether the event has ended a step before, since a
+   * saga may wait for longer than the inbox remembers.
+   */
+  async #chooseStep(id: string, saga: SagaState, rivals: StepInput[], { id: eventId }: Envelope): Promise<SagaInput> {
+    const [loaded] = await this.#options.context.store.load([{ stream: this.#streamOf(id), after: 0 }]);
+    const isUsed = loaded?.events.some(({ causationid }) => causationid === eventId);
+    return isUsed ? NO_STEP : chooseStep(rivals, saga, (step) => this.#commands.stepOf(step));
   }
 
   #toStart(data: unknown): { id: string; toInput(): SagaInput } {
@@ -213,7 +221,7 @@ export class Sagas {
     // The user's code gets a copy, as it does from the log: the event is not stored yet, and must not change.
     const [addressed, ...more] = this.#inputs.read(JSON.parse(JSON.stringify(event)) as Envelope);
     if (!addressed || !('start' in addressed) || more.length > 0) return undefined;
-    const { id, toInput } = this.#toStart(this.#parse(addressed.start));
+    const { id, toInput } = this.#toStart(addressed.start);
     const before = this.#states.cachedOrInitial(this.#streamOf(id));
     if (before.version > 0) return undefined;
     // The start's principal is `system`, as for a start from the log, although it commits with a user's request.
@@ -292,7 +300,7 @@ export class Sagas {
 
   async #prepare(id: string, handling: Handling, before: VersionedState<SagaState>, fresh: boolean): Promise<Prepared> {
     const { cause, timer, inbox, answerTo } = handling;
-    const input = handling.toInput(before.state);
+    const input = await handling.toInput(before.state);
     const isOwnAnswer = 'step' in input && this.#commands.isIdOf(answerTo, id, before.state, input.step);
     const change = await this.#changes.prepare(input, before, { id, cause, timer, fresh });
     return { change, inbox: inbox && needsInbox(input, before.state, isOwnAnswer) ? inbox : undefined };

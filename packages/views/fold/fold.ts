@@ -8,6 +8,7 @@ import { z } from 'zod';
 import type { AnyDefinition } from '../definition.ts';
 import { viewErrors } from '../errors.ts';
 import { withPersonalData, type PlainFold } from './personal.ts';
+import { createRowParser } from './row-parser.ts';
 import type { Fold, Step } from './step.ts';
 
 export type { Fold, Step };
@@ -31,6 +32,10 @@ function createPlainFold(view: string, { from, row: schema, key, on }: AnyDefini
   }));
   const events = handled.map(({ event }) => event);
   const decoder = new Decoder(handled);
+  const parseRow = createRowParser(
+    schema,
+    events.map(({ definition }) => definition.schema),
+  );
   return {
     events,
     topics: [...new Set(events.map(({ service }) => topicOf(service)))],
@@ -46,9 +51,9 @@ function createPlainFold(view: string, { from, row: schema, key, on }: AnyDefini
       return {
         key: toKey(subject, chosen),
         apply(before) {
-          const row = (before === undefined ? undefined : JSON.parse(before)) as never;
-          const after = guarded(subject, () => toJson(found.handle(row, data, facts)));
-          return after === undefined ? undefined : toRow(subject, schema, after);
+          const fold = (row: unknown) => toJson(found.handle(row as never, data, facts));
+          const after = guarded(subject, () => fold(before === undefined ? undefined : JSON.parse(before)));
+          return after === undefined ? undefined : toRow(subject, () => parseRow(after, before, fold));
         },
       };
     },
@@ -91,8 +96,8 @@ function toJson(result: unknown): unknown {
   return result === undefined ? undefined : JSON.parse(JSON.stringify(result));
 }
 
-function toRow(subject: string, schema: z.ZodObject, value: unknown): string {
-  const parsed = guarded(subject, () => schema.safeParse(value));
+function toRow(subject: string, parse: () => z.ZodSafeParseResult<unknown>): string {
+  const parsed = guarded(subject, parse);
   if (!parsed.success) throw viewErrors.error('view-row-invalid', `${subject}: ${z.prettifyError(parsed.error)}`);
   return JSON.stringify(parsed.data);
 }

@@ -1,7 +1,7 @@
 import { Problem } from '@tradewind/chassis/http/problem.ts';
 import { defineRoute, type Caller, type Route } from '@tradewind/chassis/http/route.ts';
 import type { Part } from '@tradewind/declaration/part.ts';
-import { toRouteSpec, type RouteSpec } from '@tradewind/declaration/routes/route.ts';
+import { toRouteSpec, warnOfSharedData, type RouteSpec } from '@tradewind/declaration/routes/route.ts';
 import { findRepeated, refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { pascalCase } from '@tradewind/messages/names.ts';
 import { z } from 'zod';
@@ -35,6 +35,7 @@ export function readRoute(view: View, spec: RouteSpec): Part<unknown, never> {
   return {
     kind: 'route',
     uses: [view],
+    warnings: () => warnOfSharedData(spec, `every row of the view ${view.name}`),
     create(context) {
       const reader = context.use(view);
       return { routes: [keyParam ? rowRoute(view, spec, reader, keyParam) : listRoute(view, spec, reader)] };

@@ -25,7 +25,12 @@ export const systemPages: ListedPage[] = [
 ];
 
 export const operationPages: ListedPage[] = [
-  { path: 'queues', title: 'Queues', Page: QueuesPage },
+  {
+    path: 'queues',
+    title: 'Queues',
+    Page: QueuesPage,
+    attention: ({ overdue }) => overdue.reduce((sum, { calls }) => sum + calls, 0),
+  },
   {
     path: 'parked',
     title: 'Parked records',

@@ -1051,7 +1051,7 @@ declare module 'tradewind/declaration/commands/aggregate-executor.ts' {
     before?: VersionedState<unknown>;
     events: Named[];
   }
-  /** Loads aggregates and decides their commands. States are frozen, since a changed one would be wrong in the cache. */
+  /** Loads aggregates and decides their commands. The user's code cannot change a cached state: see isolation.ts. */
   export class AggregateExecutor implements Executor {
     #private;
     readonly actsOutside = false;
@@ -1061,7 +1061,7 @@ declare module 'tradewind/declaration/commands/aggregate-executor.ts' {
     inTurn<T>({ data }: Named, _: unknown, work: () => Promise<T>): Promise<T>;
     execute({ type, data }: Named, { lineage, fresh }: ExecutionContext): Promise<AggregateExecution>;
   }
-  /** Builds the fold that turns an aggregate's events into its frozen state. */
+  /** Builds the fold that turns an aggregate's events into its state, and changes no state that it is given. */
   export function foldOf(rules: AggregateRules): {
     initial: unknown;
     evolve: (state: unknown, { type, data }: Named) => unknown;
@@ -1113,6 +1113,10 @@ declare module 'tradewind/declaration/commands/engine-events.ts' {
   export const SAGA_LOST = "saga-lost";
   /** Turns any text into the detail of a rejection: shortened, and without characters that a store refuses. */
   export function toDetail(text: string): string;
+  /** The extension attribute of a command whose schema has conversions, if its sender has run them. */
+  export interface ConvertedAttribute {
+    converted?: boolean;
+  }
   /** Extension attributes by which a compensation names the command that it undoes. */
   export interface UndoAttributes {
     /** The id of the command to undo. */
@@ -1132,6 +1136,7 @@ declare module 'tradewind/declaration/commands/guard.ts' {
   import type { Consumer } from 'tradewind/tasks/port.ts';
   import type { Part, PartContext } from 'tradewind/declaration/part.ts';
   import type { DoubtfulCommand, EventCause, Implied } from 'tradewind/declaration/recovery.ts';
+  import { WorkerCalls } from 'tradewind/internal/declaration/workers/calls.ts';
   /** Runs the user's code for the commands of one aggregate or worker. */
   export interface Executor {
     /** Whether `execute` has side effects that a rolled-back transaction does not undo. */
@@ -1149,6 +1154,8 @@ declare module 'tradewind/declaration/commands/guard.ts' {
     undoes?: string | undefined;
     /** Whether to load the state from the store instead of using the cached one. */
     fresh: boolean;
+    /** For an executor that acts outside: called if the user's code ends after `execute` has stopped waiting for it. */
+    onLateEnd?(): void;
   }
   /**
    * The result of a command, not committed yet. A write without events only checks that the stream is still at the
@@ -1162,10 +1169,13 @@ declare module 'tradewind/declaration/commands/guard.ts' {
   /**
    * Deduplicates commands before they reach aggregates and workers. It answers a repeated command without a second
    * effect, refuses a command whose compensation arrived first, and passes a compensation on only if there is something
-   * to undo. For that it commits a receipt, the record of a command's outcome, with the command's events.
+   * to undo, and no worker still does it. For that it commits a receipt, the record of a command's outcome, with the
+   * command's events.
    */
   export class Guard {
     #private;
+    /** The calls that the service's workers run in this process. */
+    readonly calls: WorkerCalls;
     constructor(context: PartContext);
     /**
      * Registers the executor of these commands.
@@ -1195,10 +1205,17 @@ declare module 'tradewind/declaration/commands/own-events.ts' {
   export type NamesIn<Result> = Result extends readonly (infer Event)[] ? NamesIn<Event> : Result extends Named ? Result['type'] : never;
   /**
    * Validates the events that the user's code returned against the contract, since readers trust stored events.
-   * @returns the events as they are stored, without fields that their schemas do not know
+   * @param sources the messages that the code got, besides the commands of the contract.
+   * @returns the events as a store gives them back: as JSON, without fields that their schemas do not know
    * @throws CodedError `message-type-unknown` · `message-invalid`
    */
-  export function checkEvents(contract: Contract, decided: Decided<Named>): Named[];
+  export function checkEvents(contract: Contract, decided: Decided<Named>, sources?: readonly EventType[]): Named[];
+  /**
+   * Copies a message's data as JSON. A field of `z.unknown()` lets anything pass, and must not look different before it
+   * is stored and after.
+   * @throws CodedError `message-invalid` for a Set or a Map, whose items JSON would drop
+   */
+  export function asStored(message: string, data: unknown): unknown;
   export function eventTypeOf({ service, events }: Contract, event: Named): EventType;
   /** Builds the envelopes for the events of one decision, which all have the same partition key and cause. */
   export class EventWriter {
@@ -1226,9 +1243,9 @@ declare module 'tradewind/declaration/commands/stream-id.ts' {
    * @throws Refusal `id-invalid`
    */
   export function readStreamId(data: unknown, field: string): string;
-  /** The names of the fields of `Data` whose type is always a string. */
+  /** The names of the fields of `Data` that hold a string. One may be optional, since a route makes an id that is left out. */
   export type TextField<Data> = {
-    [Field in keyof Data & string]: Data[Field] extends string ? Field : never;
+    [Field in keyof Data & string]: NonNullable<Data[Field]> extends string ? Field : never;
   }[keyof Data & string];
 }
 
@@ -1238,7 +1255,7 @@ declare module 'tradewind/declaration/express/router.ts' {
   import type { Needs, Part, PartContext } from 'tradewind/declaration/part.ts';
   import { type RouteOptions } from 'tradewind/declaration/routes/route.ts';
   export { callerOf } from 'tradewind/chassis/http/express/serve-in-memory.ts';
-  interface RouterOptions extends Omit<RouteOptions, 'owner'>, Needs {
+  interface RouterOptions extends Omit<RouteOptions, 'owner' | 'shared'>, Needs {
     uses?: readonly Part[];
     /** The codes of the `Problem`s and `Refusal`s that the router throws, besides the general ones. */
     problems?: ProblemKinds;
@@ -1546,6 +1563,8 @@ declare module 'tradewind/declaration/part.ts' {
      * @throws CodedError `declaration-invalid`
      */
     needs?(contract: Contract): Needs;
+    /** Returns what is allowed in the part's declaration, but probably a mistake. Each start and simulation says it. */
+    warnings?(): string[];
     /** Describes a saga or a view for the console's diagrams. */
     outline?(contract: Contract): PartOutline;
     /** Instantiates the part, once in each process. It must not do I/O: that begins in `start`. */
@@ -1666,6 +1685,18 @@ declare module 'tradewind/declaration/parts/aggregate.ts' {
       now: number;
     }) => Decided<EventIn<C>>;
   };
+  /** The text fields that at least one command of a contract has. */
+  type IdField<C extends Contract> = {
+    [Name in keyof C['commands']]: TextField<DataOf<C['commands'][Name]>>;
+  }[keyof C['commands']];
+  /** Gives each entry of `decide` that cannot work a type that no function has, whose field says why. */
+  type Decidable<C extends Contract, D, Id extends string> = {
+    [Name in keyof D]: Name extends keyof C['commands'] ? Id extends TextField<DataOf<C['commands'][Name]>> ? unknown : {
+      'this command lacks the id of the aggregate': Id;
+    } : {
+      'the contract has no such command': Name;
+    };
+  };
   /**
    * The type of an `evolve` function. The conditional type is resolved before the function's body is checked, which keeps
    * a literal such as 'open' from widening to string.
@@ -1677,19 +1708,19 @@ declare module 'tradewind/declaration/parts/aggregate.ts' {
   type Emitted<D> = {
     [Name in keyof D]: D[Name] extends (...args: never[]) => infer R ? NamesIn<R> : never;
   }[keyof D];
-  export interface AggregateDefinition<C extends Contract, State, D> {
+  export interface AggregateDefinition<C extends Contract, State, D, Id extends string = IdField<C>> {
     /** The field in each command that holds the aggregate's id. */
-    id: TextField<DataOf<C['commands'][keyof NoInfer<D> & keyof C['commands']]>>;
+    id: Id;
     initial: State;
     /**
      * A function for each command that returns the resulting events, or throws a `Refusal` if the state does not allow
      * it.
      */
-    decide: D;
+    decide: D & NoInfer<Decidable<C, D, Id>>;
     /** A function for each event that changes the state. It returns the new state. */
     evolve: Evolutions<C, NoInfer<State>>;
     /**
-     * Turns on snapshots, which store the state as JSON every 200 events. Change this name whenever `evolve` or the shape
+     * Turns on snapshots, which store the state every 200 events. Change this name whenever `evolve` or the shape
      * of the state changes.
      */
     snapshots?: string;
@@ -1710,7 +1741,7 @@ declare module 'tradewind/declaration/parts/aggregate.ts' {
    * Declares an event-sourced aggregate, as pure functions. Each instance has the stream `NAME-ID`.
    * @throws CodedError `declaration-invalid`
    */
-  export function aggregate<C extends Contract, State, D extends Decisions<C, NoInfer<State>>>(contract: C, name: string, definition: AggregateDefinition<C, State, D>): Aggregate<Emitted<D>, C, State, keyof D & string>;
+  export function aggregate<C extends Contract, State, D extends Decisions<C, NoInfer<State>>, Id extends IdField<C> = IdField<C>>(contract: C, name: string, definition: AggregateDefinition<C, State, D, Id>): Aggregate<Emitted<D>, C, State, keyof D & string>;
   export function isAggregate(part: {
     kind: string;
   }): part is Aggregate;
@@ -1789,6 +1820,7 @@ declare module 'tradewind/declaration/parts/settings.ts' {
 
 declare module 'tradewind/declaration/parts/worker.ts' {
   import type { CommandType, DataOf, Named } from 'tradewind/messages/contract.ts';
+  import { type Duration } from 'tradewind/messages/duration.ts';
   import { type Decided, type NamesIn } from 'tradewind/declaration/commands/own-events.ts';
   import type { Part, PartContext } from 'tradewind/declaration/part.ts';
   export interface WorkContext extends Pick<PartContext, 'use' | 'runtime' | 'http'> {
@@ -1796,21 +1828,26 @@ declare module 'tradewind/declaration/parts/worker.ts' {
     key: string;
     /** For a compensation, the `key` of the command that it undoes. */
     undoes: string | undefined;
+    /** Aborts when the runtime stops waiting for this call: at its deadline, or when the process stops. */
+    signal: AbortSignal;
   }
+  type Worked = Decided<Named> | void;
   interface WorkerDefinition<Command extends CommandType, Result> {
     /** Ports and settings that `run` gets from `use`. */
     uses?: readonly Part[];
+    /** How long a call may take. After that its signal aborts, its outcome is unknown, and it is tried again. */
+    deadline?: Duration;
     /**
      * Performs the command, possibly more than once for a key. Throw a `Refusal` to reject it; any other error is
      * retried.
      */
-    run(command: DataOf<Command>, context: WorkContext): Result | Promise<Result>;
+    run(command: DataOf<Command>, context: WorkContext): Result;
   }
   /**
    * Declares a worker: the handler of a command that has external effects through a port. Its events go to the stream
    * `COMMAND:SAGA-ID`.
    */
-  export function worker<Command extends CommandType, Result extends Decided<Named> | void>(command: Command, { uses, run }: WorkerDefinition<Command, Result>): Part<undefined, NamesIn<Result>>;
+  export function worker<Command extends CommandType, Result extends Worked | Promise<Worked>>(command: Command, { uses, deadline, run }: WorkerDefinition<Command, Result>): Part<undefined, NamesIn<Awaited<Result>>>;
   export {};
 }
 
@@ -1949,6 +1986,8 @@ declare module 'tradewind/declaration/routes/route.ts' {
      * The field that holds the owning customer's id. Customers can read and write only data that has their own id there.
      */
     owner?: string;
+    /** Says that every customer is meant to reach everybody's data here, so that the start does not warn of it. */
+    shared?: boolean;
     /** The route's summary in the OpenAPI document. */
     summary?: string;
   }
@@ -1970,6 +2009,11 @@ declare module 'tradewind/declaration/routes/route.ts' {
   }
   /** Declares a `GET` of a view, an aggregate or a saga. */
   export function get(path: string, target: Readable, options?: RouteOptions): Part<unknown, never>;
+  /**
+   * Warns of a route that asks for a customer's token, and then shows or changes what any customer owns.
+   * @param reach what a customer reaches, such as `every row of the view status`.
+   */
+  export function warnOfSharedData({ path, roles, owner, shared }: RouteSpec, reach: string, method?: string): string[];
   export function toRouteSpec(verb: 'get' | 'post', path: string, options: RouteOptions): RouteSpec;
 }
 
@@ -2026,12 +2070,13 @@ declare module 'tradewind/declaration/runtime/create-service.ts' {
   import type { Continuity } from 'tradewind/event-store/continuity/port.ts';
   import type { Outbox } from 'tradewind/event-store/outbox.ts';
   import type { EventStore } from 'tradewind/event-store/port.ts';
+  import { type RelayOptions } from 'tradewind/internal/event-store/relay/relay.ts';
   import type { ParkingLot } from 'tradewind/log/parking/port.ts';
   import type { Log } from 'tradewind/log/port.ts';
   import type { KeyStore } from 'tradewind/privacy/keys/port.ts';
   import type { Tasks } from 'tradewind/tasks/port.ts';
   import type { CreatedPart, Port } from 'tradewind/declaration/part.ts';
-  import type { DeclaredService } from 'tradewind/declaration/service.ts';
+  import { type DeclaredService } from 'tradewind/declaration/service.ts';
   /** The adapters that a topology gives a service. `accessOf` and `needs` say which of them are required. */
   export interface ServicePorts {
     store?: (EventStore & Outbox) | undefined;
@@ -2067,6 +2112,8 @@ declare module 'tradewind/declaration/runtime/create-service.ts' {
    * @param settings as `readSettings` gives them. What is left out has its default.
    */
   export function createService(declared: DeclaredService, given: ServicePorts, runtime: ServiceRuntime, settings?: SettingValues): Service;
+  /** Joins the events that the parts of a service derive from a stored one, in the order of the parts. */
+  export function derivedEventsOf(parts: readonly (CreatedPart | undefined)[]): RelayOptions['partsOf'];
   /** Returns the values of the settings that have a default. */
   export function defaultsOf({ settings }: DeclaredService): SettingValues;
   /** Creates the parts of a service, in the order of `declared.parts`, and starts none. */
@@ -2142,6 +2189,8 @@ declare module 'tradewind/declaration/service.ts' {
    * @throws CodedError `declaration-invalid`
    */
   export function service<C extends Contract, P extends Part>(contract: C, listed: readonly P[] & AllEventsSent<C, P>, options?: ServiceOptions): DeclaredService;
+  /** Lists what is probably a mistake in the declaration of a service, a sentence for each. */
+  export function warningsIn({ parts }: Pick<DeclaredService, 'parts'>): string[];
   /** Whether a command is sent through the shared command exchange, to a queue named after the command. */
   export function hasOwnQueue({ exchange }: {
     exchange: {
@@ -2315,6 +2364,13 @@ declare module 'tradewind/event-store/aggregates.ts' {
     snapshotSchema: string;
     /** The number of events between two snapshots. Default 200. */
     snapshotEvery?: number;
+    /** Turns a state into a snapshot's JSON and back, if it is no JSON itself. A state that gives undefined gets none. */
+    snapshotCodec?: {
+      write(state: State): unknown;
+      read(json: unknown): State;
+    };
+    /** Whether a state may be cached. Default: every state. */
+    isCacheable?(state: State): boolean;
     /** The number of states that are cached in memory. Default 10,000. */
     cacheSize?: number;
   }
@@ -2838,6 +2894,280 @@ declare module 'tradewind/event-store/retry-on-conflict.ts' {
   }, work: (fresh: boolean) => Promise<T>): Promise<T | 'already-handled'>;
 }
 
+declare module 'tradewind/internal/declaration/workers/calls.ts' {
+  import type { Lineage } from 'tradewind/messages/envelope.ts';
+  import type { PartContext } from 'tradewind/declaration/part.ts';
+  export interface CallRequest {
+    /** The worker's queue. */
+    worker: string;
+    /** The lineage of the call's events. Its `causationid` is the id of the command. */
+    lineage: Lineage;
+    deadlineMs: number | undefined;
+    /** Called if the user's code returns after the runtime has stopped waiting for it. */
+    onLateEnd?: (() => void) | undefined;
+  }
+  /**
+   * Knows the calls that the workers of one service run in this process. It ends the wait for a call at its deadline and
+   * at a stop, names the calls that are overdue, and tells the other processes that slow calls still run.
+   */
+  export class WorkerCalls {
+    #private;
+    constructor(context: Pick<PartContext, 'runtime' | 'store'>);
+    /** The id by which a receipt names this process. */
+    get process(): string;
+    /** Adds a worker to the metrics. */
+    add(worker: string): void;
+    /**
+     * Runs the user's code for a command.
+     * @throws CodedError `worker-deadline-passed` · `worker-unavailable`, or what `work` throws
+     */
+    run<Result>(request: CallRequest, work: (signal: AbortSignal) => Promise<Result>): Promise<Result>;
+    /** Whether the user's code still runs for a command in this process, even past its deadline. */
+    isRunning(commandId: string): boolean;
+    /**
+     * Whether the user's code may still run for a command, here or elsewhere.
+     * @param runners when each process began its last call, as the command's receipt has it.
+     */
+    mayBeRunning(commandId: string, runners?: Record<string, number>): Promise<boolean>;
+    /** Notes that a saga has stopped waiting for a command, and has sent it again. */
+    noteResent(commandId: string): void;
+    start(): void;
+    /** Limits the wait for all calls, so that the consumers can stop. */
+    stop(): void;
+  }
+}
+
+declare module 'tradewind/internal/event-store/relay/lease.ts' {
+  import type { Clock } from 'tradewind/chassis/clock.ts';
+  import type { Outbox, OutboxLane } from 'tradewind/event-store/outbox.ts';
+  interface LaneLeaseOptions {
+    outbox: Pick<Outbox, 'acquireLease' | 'releaseLease'>;
+    lane: OutboxLane;
+    holder: string;
+    ttlMs: number;
+    clock: Clock;
+    /** Called when this relay acquires the lease in a new epoch. */
+    onTakeover(): void;
+  }
+  /** A relay's lease on one lane of the outbox. */
+  export class LaneLease {
+    #private;
+    constructor(options: LaneLeaseOptions);
+    /** The epoch of this relay's lease; undefined once it knows that it does not hold it. */
+    get epoch(): number | undefined;
+    get isValid(): boolean;
+    /** Acquires the lease, or renews it after a third of its time. @returns whether this relay leads */
+    hold(): Promise<boolean>;
+    /**
+     * Renews the lease while a slow broker accepts a page of rows. Otherwise the lease would pass to another relay during
+     * each publish, and relays would send the same page in turns without ever deleting it. A relay whose publish hangs
+     * still loses the lease.
+     */
+    holdDuring(publish: () => Promise<unknown>): Promise<void>;
+    /**
+     * Releases the lease of a relay that reaches its database but not its broker. Otherwise it would renew the lease
+     * between its attempts, and keep out a relay that could publish.
+     * @returns whether the lease was released
+     */
+    releaseIfCutOff(): Promise<boolean>;
+    /** Gives up the lease after the store has refused this epoch. */
+    lose(epoch: number): void;
+    release(): Promise<void>;
+  }
+  export {};
+}
+
+declare module 'tradewind/internal/event-store/relay/metrics.ts' {
+  import type { Clock } from 'tradewind/chassis/clock.ts';
+  import { type Registry } from 'prom-client';
+  import type { OutboxLane, Outbox } from 'tradewind/event-store/outbox.ts';
+  /** The callbacks through which a relay's workers update its metrics. */
+  export interface RelayCounts {
+    published(lane: OutboxLane, rows: number): void;
+    failed(lane: OutboxLane): void;
+    /** Counts that this relay has become the lane's leader. */
+    tookOver(lane: OutboxLane): void;
+  }
+  /** Registers the metrics of a relay. @param leads whether this relay leads a lane at the moment */
+  export function relayMetrics({ metrics, clock, outbox, leads, }: {
+    metrics: Registry;
+    clock: Clock;
+    outbox: Outbox;
+    leads(lane: OutboxLane): boolean;
+  }): RelayCounts;
+}
+
+declare module 'tradewind/internal/event-store/relay/pace.ts' {
+  export interface PaceSettings {
+    /** Least time between two passes under load, unless more than a page waits: rows that come in between are published together. */
+    paceMs: number;
+    /** The limit to which the time between passes may grow while passes are slow. */
+    maxPaceMs: number;
+  }
+  /**
+   * Decides when the relay's next pass over a lane of the outbox begins. A pass costs database, broker and consumers
+   * about the same for one row as for twenty. When those are short of CPU, passes take longer, and the relay makes fewer
+   * and larger ones. A lane without load does not wait, since no other row would come to share the pass.
+   */
+  export class Pace {
+    #private;
+    constructor(settings: PaceSettings);
+    /**
+     * Updates the averages. Times are capped at `maxPaceMs`, so that an outage or an idle period does not distort them.
+     */
+    recordPass({ beganAt, endedAt, rows }: {
+      beganAt: number;
+      endedAt: number;
+      rows: number;
+    }): void;
+    /**
+     * Returns the milliseconds until the next pass may begin. Intervals are `paceMs` times a power of two, so that the
+     * passes of a process's lanes coincide: messages published together are handled together, and share a commit.
+     */
+    delayAt(now: number): number;
+  }
+}
+
+declare module 'tradewind/internal/event-store/relay/passes.ts' {
+  import type { Clock } from 'tradewind/chassis/clock.ts';
+  import type { Logger } from 'tradewind/chassis/logger.ts';
+  import type { Outbox, OutboxLane } from 'tradewind/event-store/outbox.ts';
+  import type { LaneLease } from 'tradewind/internal/event-store/relay/lease.ts';
+  import type { RelayCounts } from 'tradewind/internal/event-store/relay/metrics.ts';
+  import { type PublishRows } from 'tradewind/event-store/relay/publish.ts';
+  export interface PassSettings {
+    /** The most rows in one scan and one publish. */
+    batch: number;
+    /** A scan begins at the highest id that had been seen this long ago: see `ScanCursor`. */
+    trailMs: number;
+    /** How often the whole outbox is scanned. */
+    fullScanMs: number;
+  }
+  export interface PassOptions {
+    name: string;
+    lane: OutboxLane;
+    outbox: Outbox;
+    send: PublishRows;
+    counts: RelayCounts;
+    clock: Clock;
+    logger: Logger;
+    settings: PassSettings;
+    /** Once this signal aborts, a pass ends after its current page of rows. */
+    stopping: AbortSignal;
+  }
+  /** Makes passes over one lane of an outbox: scan, publish, delete. It reads the outbox each time, so a restart loses nothing. */
+  export class OutboxPasses {
+    #private;
+    constructor(options: PassOptions, lease: LaneLease);
+    /** The number of rows that were published and are not deleted yet. */
+    get undeleted(): number;
+    /** Makes the next pass begin at the start of the outbox. */
+    rewind(): void;
+    /**
+     * Publishes the waiting rows, page by page. Up to the high-water mark no new row can appear, so the next page is read
+     * while one is published. Beyond the mark, the pass ends after one page, and the next pass begins at the cursor
+     * again: a row that was committed meanwhile may have to be published before the following page. The same applies
+     * after rows that cannot be published.
+     * @returns whether more rows may wait already.
+     */
+    run(): Promise<boolean>;
+    /** Deletes the published rows. If that fails, the next scan finds them, and they are published again. */
+    deletePublished(): Promise<void>;
+  }
+}
+
+declare module 'tradewind/internal/event-store/relay/relay.ts' {
+  import type { Clock } from 'tradewind/chassis/clock.ts';
+  import type { Logger } from 'tradewind/chassis/logger.ts';
+  import type { Random } from 'tradewind/chassis/random.ts';
+  import type { Stoppable } from 'tradewind/chassis/service.ts';
+  import { type Tracer } from 'tradewind/chassis/tracer.ts';
+  import type { Wakeup } from 'tradewind/chassis/wakeup.ts';
+  import type { Log } from 'tradewind/log/port.ts';
+  import type { Tasks } from 'tradewind/tasks/port.ts';
+  import type { Registry } from 'prom-client';
+  import type { Outbox } from 'tradewind/event-store/outbox.ts';
+  import { type RelaySettings } from 'tradewind/internal/event-store/relay/worker.ts';
+  import { type PartsOf } from 'tradewind/event-store/relay/publish.ts';
+  export interface RelayOptions {
+    /** The store's name, from which each lane's `outboxChannel` for wakeups is derived. */
+    name: string;
+    outbox: Outbox;
+    log: Pick<Log, 'publish'> & Partial<Pick<Log, 'features'>>;
+    tasks: Pick<Tasks, 'publish'> & Partial<Pick<Tasks, 'features'>>;
+    wakeup: Wakeup;
+    clock: Clock;
+    random: Random;
+    logger: Logger;
+    metrics: Registry;
+    tracer?: Tracer | undefined;
+    partsOf?: PartsOf;
+    settings?: Partial<RelaySettings>;
+  }
+  /**
+   * Publishes outbox rows, then removes them: each at least once, the rows of a key in their order. The log and the work
+   * queues have a worker each, so that an outage of one broker does not stop the other. Of several relays on one database,
+   * one leads each lane at a time.
+   */
+  export function startRelay(options: RelayOptions): Stoppable;
+  /**
+   * Creates a relay that can be started more than once. Each start has fresh state, but the same metrics and the same
+   * name as lease holder.
+   */
+  export function createRelay({ log, tasks, settings, partsOf, tracer, ...options }: RelayOptions): {
+    start(outbox: Outbox): Stoppable;
+  };
+}
+
+declare module 'tradewind/internal/event-store/relay/worker.ts' {
+  import type { Random } from 'tradewind/chassis/random.ts';
+  import type { Wakeup } from 'tradewind/chassis/wakeup.ts';
+  import { type OutboxLane } from 'tradewind/event-store/outbox.ts';
+  import { type PaceSettings } from 'tradewind/internal/event-store/relay/pace.ts';
+  import { type PassOptions, type PassSettings } from 'tradewind/internal/event-store/relay/passes.ts';
+  export interface RelaySettings extends PaceSettings, PassSettings {
+    /** How long a lease lasts unless it is renewed. */
+    ttlMs: number;
+    /** How often the outbox is polled if no wakeup comes. */
+    pollMs: number;
+  }
+  interface RelayWorkerOptions extends Omit<PassOptions, 'stopping'> {
+    holder: string;
+    wakeup: Wakeup;
+    random: Random;
+    settings: RelaySettings;
+  }
+  /**
+   * Decides when the relay makes its next pass over one lane of the outbox: only while it holds the lease, on a wakeup or
+   * a poll, and with backoff after a failure.
+   */
+  export class RelayWorker {
+    #private;
+    constructor(options: RelayWorkerOptions);
+    get lane(): OutboxLane;
+    get leads(): boolean;
+    start(): void;
+    stop(): Promise<void>;
+  }
+  export {};
+}
+
+declare module 'tradewind/internal/sagas/domain/choose-step.ts' {
+  import { type SagaState } from 'tradewind/sagas/domain/state.ts';
+  import type { SagaInput, SagaRules } from 'tradewind/sagas/domain/transition.ts';
+  /** An input that ends a step. */
+  export type StepInput = Extract<SagaInput, {
+    type: 'done' | 'rejected';
+  }>;
+  /** An input that changes no saga, since no step has an empty name. */
+  export const NO_STEP: StepInput;
+  /**
+   * Chooses the step that an event ends, among several that wait for its type: the first that is pending, or else the
+   * first `waitFor` that is still to come.
+   */
+  export function chooseStep(rivals: readonly StepInput[], state: SagaState, ruleOf: SagaRules['ruleOf']): StepInput;
+}
+
 declare module 'tradewind/ledger/audit.ts' {
   import type { System, SystemInvariant } from 'tradewind/declaration/system.ts';
   import type { LogRecord } from 'tradewind/log/port.ts';
@@ -3068,7 +3398,7 @@ declare module 'tradewind/ledger/invariant.ts' {
      */
     from: readonly C[];
     /** A field that all handled events have, or a function that gives an event's key, its keys, or none. */
-    key: NoInfer<FieldsOf<DataNamed<C, Name>, Key> | ((data: DataNamed<C, Name>, event: EventFacts) => Key | readonly Key[] | undefined)>;
+    key: NoInfer<FieldsOf<DataNamed<C, Name>, Key | undefined> | ((data: DataNamed<C, Name>, event: EventFacts) => Key | readonly Key[] | undefined)>;
     /** The initial state, as a JSON value. Each key gets its own copy. */
     initial: State;
     /** Gives the state of a key after an event. Other events are skipped. */
@@ -3938,16 +4268,27 @@ declare module 'tradewind/messages/codec.ts' {
      */
     decode(message: WireMessage): Named;
     /**
-     * Upcasts, and checks the data against its schema: for commands, and for events that may not come from a store.
+     * Upcasts, and parses the data with its schema: for commands, and for events that may not come from a store.
      * @throws CodedError `message-invalid`, and as `decode`
      */
     parse(message: WireMessage): Named;
+    /**
+     * Like `parse`, for data that its writer has parsed already. The conversions of the schema do not run again.
+     * @throws as `parse`
+     */
+    check(message: WireMessage): Named;
   }
   /**
    * Validates data against a message's schema, and returns it without unknown fields.
    * @throws CodedError `message-invalid`
    */
   export function parseData(definition: MessageDefinition, data: unknown, type?: string): unknown;
+  /**
+   * Like `parseData`, for data that the user's code has made from other messages.
+   * @param sources gives those messages, besides the commands of an event's contract. A conversion that one of them has does not run again.
+   * @throws CodedError `message-invalid`
+   */
+  export function parseMadeData(definition: MessageDefinition, data: unknown, sources: () => readonly Pick<KnownMessage, 'definition'>[], type?: string): unknown;
   /** Returns the wire type of a message at its current version, such as `tradewind.rooms.held.v2`. */
   export function wireType(definition: MessageDefinition): string;
   /** Splits `tradewind.rooms.held.v2` into its type and its version. */
@@ -4109,6 +4450,8 @@ declare module 'tradewind/messages/define-message.ts' {
     upcasters: ((data: never) => unknown)[];
     schema: Schema;
     summary: string;
+    /** For an event, the schemas of its contract's commands. A conversion that they have has run before the event is made. */
+    passed?: readonly z.ZodType[];
   }
   interface DefinitionInput<Schema extends z.ZodType> {
     type: string;
@@ -5574,7 +5917,7 @@ declare module 'tradewind/sagas/runtime/changes.ts' {
 }
 
 declare module 'tradewind/sagas/runtime/commands.ts' {
-  import type { EventWriter } from 'tradewind/declaration/commands/own-events.ts';
+  import { type EventWriter } from 'tradewind/declaration/commands/own-events.ts';
   import type { OutgoingTask } from 'tradewind/event-store/port.ts';
   import type { SagaDefinition, StepDefinition } from 'tradewind/sagas/definition.ts';
   import { type PendingStep, type SagaState, type Underway } from 'tradewind/sagas/domain/state.ts';
@@ -5616,11 +5959,17 @@ declare module 'tradewind/sagas/runtime/commands.ts' {
 declare module 'tradewind/sagas/runtime/inputs.ts' {
   import type { Envelope } from 'tradewind/messages/envelope.ts';
   import type { SagaDefinition } from 'tradewind/sagas/definition.ts';
+  import type { StepInput } from 'tradewind/internal/sagas/domain/choose-step.ts';
   import type { SagaInput } from 'tradewind/sagas/domain/transition.ts';
-  /** An event translated into an input for one saga. A start has no plan yet: that is chosen when it is handled. */
+  /**
+   * An event translated into an input for one saga. If several of its steps wait for such an event, `rivals` has the
+   * input for each, and the saga's state chooses one. A start has its parsed input, and no plan yet: that is chosen when
+   * it is handled.
+   */
   export type Addressed = {
     id: string;
     input: SagaInput;
+    rivals?: StepInput[];
   } | {
     start: unknown;
   };
@@ -7675,7 +8024,7 @@ declare module 'tradewind/views/definition.ts' {
    * Selects an event's row key: a field that all handled events have, or a function. If that returns `undefined`, the
    * event is skipped.
    */
-  type KeyOf<Data> = FieldsOf<Data, string | number> | ((data: Data, event: ViewedEvent) => string | number | undefined);
+  type KeyOf<Data> = FieldsOf<Data, string | number | undefined> | ((data: Data, event: ViewedEvent) => string | number | undefined);
   /**
    * The type of a view's handler. The conditional type is resolved before the handler's body is checked, which keeps a
    * literal such as 'pending' from widening to string.

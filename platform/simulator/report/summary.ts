@@ -5,6 +5,7 @@ export class SeedSummary {
   seeds = 0;
   /** How often each route answered with each status, and how often each event was stored, over all seeds. */
   readonly seen = new Map<string, number>();
+  readonly warnings = new Set<string>();
   readonly #threads: number;
   readonly #begun = performance.now();
   /** Each seed's statistics, keyed by what was counted. */
@@ -25,6 +26,7 @@ export class SeedSummary {
     this.seeds += 1;
     for (const { scenario, outcome, cpuMs } of results) {
       const { counts, faults, simulatedMs, drainedMs, hash, seen = {} } = outcome;
+      outcome.warnings?.forEach((warning) => this.warnings.add(warning));
       if (scenario !== 'calls') this.#cpuMs += cpuMs;
       for (const [what, count] of Object.entries({ ...counts, [`${scenario} faults`]: sum(Object.values(faults)) }))
         append(this.#counts, what, count);

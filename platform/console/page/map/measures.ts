@@ -16,11 +16,12 @@ export function waitingOf({ queues }: Pick<Link, 'queues'>, status: PlatformStat
     .reduce((sum, { ready, unsettled, retrying }) => sum + (ready ?? 0) + (unsettled ?? 0) + (retrying ?? 0), 0);
 }
 
-/** Describes a service's dead letters and parked records, which a person must handle; empty if it has none. */
+/** Describes a service's dead letters, parked records and overdue calls; empty if it has none. */
 export function troubleOf({ queues, groups }: ServiceOutline, status: PlatformStatus | undefined): string {
   if (!status) return '';
   const counts = {
     dead: status.queues.reduce((sum, { queue, dead }) => sum + (queues.includes(queue) ? (dead ?? 0) : 0), 0),
+    overdue: status.overdue.reduce((sum, { worker, calls }) => sum + (queues.includes(worker) ? calls : 0), 0),
     parked: status.groups.reduce(
       (sum, { group, parked = 0 }) => sum + (groups.some(({ name }) => name === group) ? parked : 0),
       0,

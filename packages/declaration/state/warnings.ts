@@ -1,0 +1,37 @@
+import { nameOf, type Contract } from '@tradewind/messages/contract.ts';
+import { conversionsIn, isConvertedBy } from '@tradewind/messages/conversions.ts';
+import type { AggregateRules } from '../commands/aggregate-executor.ts';
+import { classOf, findOpaque } from './isolation.ts';
+import { encodeState } from './snapshot.ts';
+
+/** Lists what the author of an aggregate must be told at the start. */
+export function warningsOf(contract: Contract, rules: AggregateRules): string[] {
+  return [
+    describeShared(rules) ?? describeUnstorable(rules, rules.initial) ?? [],
+    describeConverted(contract, rules),
+  ].flat();
+}
+
+function describeShared({ name, initial }: AggregateRules): string | undefined {
+  const opaque = findOpaque(initial);
+  if (!opaque) return undefined;
+  return `the initial state of the aggregate ${name} has an object of the class ${classOf(opaque)}, which can be neither frozen nor copied, so a change to it would reach every ${name}: use plain objects, lists, Sets, Maps and Dates`;
+}
+
+/** Names what a state holds that keeps its aggregate from having snapshots, or from being cached. */
+export function describeUnstorable({ name, snapshots }: AggregateRules, state: unknown): string | undefined {
+  const encoded = snapshots !== undefined || findOpaque(state) ? encodeState(state) : undefined;
+  if (encoded?.type !== 'unstorable') return undefined;
+  return `the aggregate ${name} has ${encoded.what}, which cannot be stored, so its state is folded from all of its events: use plain objects, lists, Sets, Maps and Dates`;
+}
+
+/** A conversion that no command has runs when its event is made, so a value that returns from the state meets it again. */
+function describeConverted({ commands, events }: Contract, { name, evolve }: AggregateRules): string[] {
+  const passed = Object.values(commands).map(({ definition }) => definition.schema);
+  const evolved = Object.values(events).filter(({ type }) => Object.hasOwn(evolve, type));
+  return evolved.flatMap((event) => {
+    const late = conversionsIn(event.definition.schema).find((each) => !isConvertedBy(each, passed));
+    if (!late) return [];
+    return `${nameOf(event)} converts ${late.field || 'its data'} each time that the aggregate ${name} makes it, also a value from the state that is converted already: move the conversion to the command`;
+  });
+}

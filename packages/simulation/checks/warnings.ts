@@ -1,0 +1,41 @@
+import { foldOf } from '@tradewind/declaration/commands/aggregate-executor.ts';
+import { isAggregate, type Aggregate } from '@tradewind/declaration/parts/aggregate.ts';
+import { warningsIn } from '@tradewind/declaration/service.ts';
+import { describeUnstorable } from '@tradewind/declaration/state/warnings.ts';
+import { Decoder } from '@tradewind/messages/codec.ts';
+import { fold } from '@tradewind/messages/decider.ts';
+import type { Envelope } from '@tradewind/messages/envelope.ts';
+import type { Simulation } from '../runtime/simulation.ts';
+
+/**
+ * Lists what is no breach, but probably a mistake: what each start warns of, and states that cannot be stored. A
+ * running service meets such a state only at a snapshot, which a seed has too few events for.
+ */
+export function findWarnings({ system, durable }: Simulation): string[] {
+  return system.services.flatMap((service) => {
+    const ofStates = service.parts.filter(isAggregate).flatMap((aggregate) => {
+      const stored = durable.of(service.name).store.events.map(({ event }) => event);
+      return findUnstorable(aggregate, stored) ?? [];
+    });
+    return [...warningsIn(service), ...ofStates].map((warning) => `${service.name}: ${warning}`);
+  });
+}
+
+function findUnstorable({ name, contract, rules }: Aggregate, stored: Envelope[]): string | undefined {
+  const decoder = new Decoder(Object.values(contract.events));
+  const own = stored.filter(({ subject }) => subject.startsWith(`${name}-`));
+  const describe = (events: Envelope[]) => {
+    try {
+      return describeUnstorable(
+        rules,
+        fold(
+          foldOf(rules),
+          events.map((event) => decoder.decode(event)),
+        ),
+      );
+    } catch {
+      return undefined; // `evolve` may fail on personal fields, which are sealed here.
+    }
+  };
+  return [...Map.groupBy(own, ({ subject }) => subject).values()].map(describe).find(Boolean);
+}

@@ -1,0 +1,194 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { manifestOf } from '@tradewind/declaration/manifest.ts';
+import { assembleSystem } from '@tradewind/declaration/system.ts';
+import ts from 'typescript';
+
+// The files are checked against the types that the package ships, with the options that docs/declaration.md gives.
+const ROOT = path.resolve(import.meta.dirname, '../..');
+const HEAD = `import { aggregate, contract, get, id, invariant, post, Refusal, saga, service, system, versions, view, worker, z } from 'tradewind';\n`;
+
+/** Writes a system in which each of `count` things has its own id field, five messages, and every kind of part. */
+function largeSystem(count: number): string {
+  const each = (text: (n: number) => string) => Array.from({ length: count }, (_, n) => text(n)).join('\n');
+  return `
+    ${each((n) => `const s${n} = z.object({ id${n}: id, size${n}: z.int() });`)}
+    const all = contract('all', {
+      commands: { ${each((n) => `Make${n}: s${n}, Ship${n}: s${n},`)} },
+      events: { ${each((n) => `Made${n}: s${n}, Full${n}: s${n}, Shipped${n}: s${n},`)} },
+    });
+    ${each(
+      (n) => `
+      const thing${n} = aggregate(all, 'thing${n}', {
+        id: 'id${n}',
+        initial: { size: 0 },
+        decide: { Make${n}: (data, { size }) => (size + data.size${n} > 9 ? all.Full${n}(data) : all.Made${n}(data)) },
+        evolve: { Made${n}: ({ size }, data) => ({ size: size + data.size${n} }) },
+      });
+      const ship${n} = worker(all.Ship${n}, { deadline: '5s', run: async (data, { signal }) => (signal.aborted ? [] : all.Shipped${n}(data)) });
+      const order${n} = saga(all, 'order${n}', { input: s${n}, id: 'id${n}' })
+        .step(all.Make${n}, { done: all.Made${n}, rejected: all.Full${n} })
+        .step(all.Ship${n}, { done: all.Shipped${n} });
+      const list${n} = view('list${n}', { from: [all], row: s${n}, key: 'id${n}', on: { Made${n}: (_, data) => data } });`,
+    )}
+    export default system('large', { services: [service(all, [
+      ${each((n) => `thing${n}, ship${n}, order${n}, list${n}, post('/orders${n}', order${n}), get('/lists${n}', list${n}),`)}
+    ])] });`;
+}
+
+const SHED = `
+  const bike = z.object({ bikeId: id });
+  const rider = z.object({ riderId: id, age: z.int() });
+  const shed = contract('shed', { commands: { Lend: bike, Join: rider }, events: { Lent: bike, Joined: rider } });
+  const riders = aggregate(shed, 'rider', { id: 'riderId', initial: 0, decide: { Join: shed.Joined }, evolve: {} });
+  const bikes = aggregate(shed, 'bike', { id: 'bikeId', initial: 0, decide: { Lend: (data) => shed.Lent(data) }, evolve: {} });
+`;
+const shedWith = (parts: string) =>
+  `${SHED} export default system('shed', { services: [service(shed, [riders, bikes, ${parts}])] });`;
+
+const RUNNING: Record<string, string> = {
+  'fifty messages whose commands share no field': largeSystem(10),
+  'ids that are branded, enumerated, trimmed or defaulted': `
+    const a = z.object({ aId: id.brand<'a'>() }), b = z.object({ bId: z.enum(['x', 'y']) }), c = z.object({ cId: z.string().trim().default('c') });
+    const k = contract('k', { commands: { A: a, B: b, C: c }, events: { DidA: a, DidB: b, DidC: c } });
+    export default system('k', { services: [service(k, [
+      aggregate(k, 'a', { id: 'aId', initial: {}, decide: { A: (data) => k.DidA(data) }, evolve: {} }),
+      aggregate(k, 'b', { id: 'bId', initial: null, decide: { B(data) { return [k.DidB(data)]; } }, evolve: {} }),
+      aggregate(k, 'c', { id: 'cId', initial: new Map<string, Date>(), decide: { C: (data, _, { now }) => (now > 0 ? k.DidC(data) : undefined) },
+        evolve: { DidC: (state, { cId }) => state.set(cId, new Date(0)) } }),
+    ])] });`,
+  'a command that is a union, has versions, or is only ever refused': `
+    const card = z.object({ payId: id, by: z.literal('card'), number: z.string() }), cash = z.object({ payId: id, by: z.literal('cash') });
+    const old = z.object({ lockId: id });
+    const k = contract('k', {
+      commands: { Pay: z.discriminatedUnion('by', [card, cash]), Lock: versions(old).next(old.extend({ days: z.int() }), (v) => ({ ...v, days: 1 })), Pick: old },
+      events: { Paid: z.object({ payId: id }), Locked: { schema: old, summary: 'It is locked.' } },
+    });
+    export default system('k', { services: [service(k, [
+      aggregate(k, 'pay', { id: 'payId', initial: 0, decide: { Pay: (data) => (data.by === 'card' && data.number === '' ? [] : k.Paid(data)) }, evolve: {} }),
+      aggregate(k, 'lock', { id: 'lockId', initial: 0, evolve: {},
+        decide: { Lock: (data) => (data.days > 0 ? k.Locked(data) : []), Pick() { throw new Refusal('no', 'No.'); } } }),
+    ])] });`,
+  'an id that the route makes, and is optional in the schema': `
+    const note = z.object({ noteId: id.optional(), text: z.string() });
+    const k = contract('k', { commands: { Write: note }, events: { Written: note } });
+    const writing = saga(k, 'writing', { input: note, id: 'noteId' }).step(k.Write, { done: k.Written }).waitFor(k.Written, { name: 'again', key: 'noteId' });
+    export default system('k', { services: [service(k, [
+      aggregate(k, 'note', { id: 'noteId', initial: 0, decide: { Write: (data) => k.Written(data) }, evolve: {} }),
+      view('notes', { from: [k], row: note, key: 'noteId', on: { Written: (_, data) => data } }),
+      writing, post('/notes', k.Write), post('/writings', writing),
+    ])] });`,
+  'workers that return nothing, one of two events, or a list': `
+    const job = z.object({ jobId: id });
+    const k = contract('k', { commands: { A: job, B: job, C: job }, events: { Ok: job, Bad: job.extend({ why: z.string() }), Seen: job } });
+    export default system('k', { services: [service(k, [
+      worker(k.A, { async run() {} }),
+      worker(k.B, { async run(data) { if (data.jobId === '') return; if (data.jobId === 'x') return k.Bad({ ...data, why: 'x' }); return k.Ok(data); } }),
+      worker(k.C, { run: (data) => (data.jobId === '' ? Promise.resolve([k.Seen(data), k.Ok(data)]) : k.Ok(data)) }),
+    ])] });`,
+  'views and invariants of some events of a contract, in a service without messages': `${SHED}
+    const ages = view('ages', { from: [shed], row: rider, key: 'riderId', by: ['age'], on: { Joined: (_, data) => data } });
+    const all = view('all', { from: [shed], row: z.object({ n: z.int() }), key: () => 'all',
+      on: { Joined: (row) => ({ n: (row?.n ?? 0) + 1 }), Lent: (row) => row } });
+    const once = invariant('a bike is lent once', { from: [shed], key: 'bikeId', initial: 0, on: { Lent: (n) => n + 1 }, holds: (n) => n < 2 });
+    export default system('k', { invariants: [once], services: [service(shed, [riders, bikes]), service(contract('reports'), [ages, all])] });`,
+};
+
+const bikesWith = (options: string) => `${SHED}
+  aggregate(shed, 'other', { initial: 0, evolve: {},\n${options} // mistake\n});`;
+const stepWith = (step: string) => `${SHED} saga(shed, 'trip', { input: bike, id: 'bikeId' })\n${step}; // mistake`;
+
+/** Each mistake, with what its one error must say. The error must be on the line that is marked. */
+const MISTAKES: Record<string, [source: string, says: string]> = {
+  'a misspelt id': [bikesWith(`id: 'bikeID', decide: { Lend: shed.Lent }`), `Did you mean '"bikeId"'`],
+  'the id of another aggregate': [
+    bikesWith(`id: 'riderId', decide: { Lend: (data) => shed.Lent(data) }`),
+    'this command lacks the id of the aggregate',
+  ],
+  'a command that the contract lacks': [
+    bikesWith(`id: 'bikeId', decide: { Lend: shed.Lent, Sell: shed.Lent }`),
+    'the contract has no such command',
+  ],
+  'a field that the command lacks': [
+    bikesWith(`id: 'bikeId', decide: { Lend: (data) => shed.Lent({ bikeId: data.bike }) }`),
+    `Property 'bike' does not exist`,
+  ],
+  'an event without one of its fields': [
+    bikesWith(`id: 'riderId', decide: { Join: ({ riderId }) => shed.Joined({ riderId }) }`),
+    `Property 'age' is missing`,
+  ],
+  'a decide that is async': [bikesWith(`id: 'bikeId', decide: { Lend: async (data) => shed.Lent(data) }`), 'Promise<'],
+  'an event that no part publishes': [
+    `${SHED}\nservice(shed, [bikes]); // mistake`,
+    `'no part of this service publishes': "Joined"`,
+  ],
+  'a step whose command the input does not fit': [
+    stepWith('.step(shed.Join, { done: shed.Joined })'),
+    `Property 'data' is missing`,
+  ],
+  'a command as the answer of a step': [
+    stepWith('.step(shed.Lend, { done: shed.Lend })'),
+    `'"command"' is not assignable to type '"event"'`,
+  ],
+  'a key that the awaited event lacks': [stepWith(`.waitFor(shed.Joined, { key: 'bikeId' })`), `'"riderId"'`],
+  'a deadline without a unit': [
+    `${SHED}\nworker(shed.Lend, { deadline: '5', run() {} }); // mistake`,
+    `Type '"5"' is not assignable`,
+  ],
+  'a role that does not exist': [
+    shedWith(`\nget('/bikes/{id}', bikes, { roles: ['admin'] }) // mistake\n`),
+    `'"customer" | "operator"'`,
+  ],
+};
+
+let folder: string;
+let program: ts.Program;
+const fileOf = (name: string) => path.join(folder, `${name.replaceAll(/\W+/g, '-')}.ts`);
+
+beforeAll(() => {
+  mkdirSync(path.join(ROOT, '.cache'), { recursive: true });
+  folder = mkdtempSync(path.join(ROOT, '.cache/types-'));
+  const sources = [
+    ...Object.entries(RUNNING),
+    ...Object.entries(MISTAKES).map(([name, [text]]) => [name, text] as const),
+  ];
+  for (const [name, text] of sources) writeFileSync(fileOf(name), HEAD + text);
+  writeFileSync(path.join(folder, 'package.json'), '{ "type": "module" }');
+  const files = [path.join(ROOT, 'platform/library/generated/types.d.ts'), ...sources.map(([name]) => fileOf(name))];
+  const options = {
+    strict: true,
+    noEmit: true,
+    skipLibCheck: true,
+    module: ts.ModuleKind.NodeNext,
+    target: ts.ScriptTarget.ES2024,
+  };
+  program = ts.createProgram(files, options);
+}, 120_000);
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+function errorsOf(name: string): { line: string; says: string }[] {
+  const file = program.getSourceFile(fileOf(name))!;
+  return [...program.getSyntacticDiagnostics(file), ...program.getSemanticDiagnostics(file)].map(
+    ({ start, messageText }) => ({
+      line: file.text.split('\n')[file.getLineAndCharacterOfPosition(start!).line]!,
+      says: ts.flattenDiagnosticMessageText(messageText, '\n'),
+    }),
+  );
+}
+
+test.each(Object.keys(RUNNING))(
+  'a system that runs type-checks: %s',
+  async (name) => {
+    const { default: declared } = await import(fileOf(name));
+    expect(manifestOf(assembleSystem(declared, declared.services)).services).not.toEqual([]);
+    expect(errorsOf(name)).toEqual([]);
+  },
+  120_000,
+);
+
+test.each(Object.entries(MISTAKES))('%s is one error, on its line', (name, [, says]) => {
+  expect(errorsOf(name)).toEqual([
+    { line: expect.stringContaining('// mistake'), says: expect.stringContaining(says) },
+  ]);
+});
