@@ -36,6 +36,7 @@ const sources: ConsoleSources = {
     Promise.resolve({
       at: 1,
       counts: {},
+      overdue: [],
       queues: [],
       groups: [],
       outboxes: [],

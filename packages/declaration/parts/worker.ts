@@ -60,7 +60,7 @@ export function worker<Command extends CommandType, Result extends Worked | Prom
           try {
             const decided = await calls.run(
               { worker: command.queue, lineage, deadlineMs, onLateEnd },
-              async (signal): Promise<Worked> => run(data, { key, undoes, signal, use, runtime, http }),
+              async (signal): Promise<Worked> => await run(data, { key, undoes, signal, use, runtime, http }),
             );
             const events = new EventWriter(context, correlationid, lineage).events(
               checkEvents(contract, decided ?? undefined),

@@ -15,6 +15,8 @@ export interface Mutant {
   /** A sentence that says what goes wrong. docs/planted-bugs.md shows it. */
   description: string;
   patches: Patch[];
+  /** The file of the system that finds the bug, from the root of the repository. Default: the system that is played. */
+  system?: string;
   /** The scenario that finds the bug soonest. Default `platform`. */
   scenario?: ScenarioName;
 }

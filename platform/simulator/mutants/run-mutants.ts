@@ -1,3 +1,4 @@
+import path from 'node:path';
 import { forEachConcurrently } from '@tradewind/client/for-each-concurrently.ts';
 import { scenarioNames, type ScenarioName } from '@tradewind/simulation/scenario.ts';
 import { SEED_TIMEOUT_MS, SeedThread } from '../threads/seed-thread.ts';
@@ -49,17 +50,18 @@ export async function runMutants({
   const most = Math.max(1, ...found.map((result) => result.found?.seeds ?? 1));
   const control: MutantResult[] = [];
   await forEachConcurrently(
-    scenarioNames.flatMap((scenario) => {
-      const tested = wanted.filter((mutant) => scenarioOf(mutant) === scenario).map(({ name }) => name);
+    [...Map.groupBy(wanted, (mutant) => `${mutant.system} ${scenarioOf(mutant)}`).values()].flatMap((alike) => {
+      const tested = alike.map(({ name }) => name);
+      const { system, scenario } = alike[0] ?? {};
       const longest = Math.max(
         0,
         ...found.map(({ name, found: by }) => (tested.includes(name) ? (by?.seeds ?? 1) : 0)),
       );
-      return shareSeeds(longest, threads).map((share) => ({ ...share, scenario }));
+      return shareSeeds(longest, threads).map((share) => ({ ...share, system, scenario }));
     }),
     threads,
-    async ({ scenario, ...share }) =>
-      void control.push(await testMutant({ ...unpatched, scenario }, { file, ...share, timeoutMs })),
+    async ({ system, scenario, ...share }) =>
+      void control.push(await testMutant({ ...unpatched, system, scenario }, { file, ...share, timeoutMs })),
   );
   const broken = control.find((result) => result.found ?? result.error);
   say(`${'unpatched'.padEnd(width)}  ${broken ? describeResult(broken, most) : `passes ${describeSeeds(most)}`}`);
@@ -105,7 +107,8 @@ async function testMutant(
   { file, first, last, timeoutMs }: { file: string; first: number; last: number; timeoutMs: number },
 ): Promise<MutantResult> {
   const { name, description, patches } = mutant;
-  const thread = new SeedThread({ file, patches, scenarios: [scenarioOf(mutant)] }, timeoutMs);
+  const played = mutant.system === undefined ? file : path.join(import.meta.dirname, '../../..', mutant.system);
+  const thread = new SeedThread({ file: played, patches, scenarios: [scenarioOf(mutant)] }, timeoutMs);
   try {
     for (let seed = first; seed <= last; seed += 1) {
       const breaches = (await thread.play(seed)).flatMap(({ outcome }) => outcome.breaches);

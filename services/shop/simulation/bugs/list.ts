@@ -1,4 +1,5 @@
 import { callBugs } from './calls.ts';
+import { declaredBugs } from './declared.ts';
 import { logBugs } from './log.ts';
 import { messageBugs } from './messages.ts';
 import { parkingBugs } from './parking.ts';
@@ -24,4 +25,5 @@ export const mutants: Mutant[] = [
   ...rebuildBugs,
   ...callBugs,
   ...restoreBugs,
+  ...declaredBugs,
 ];

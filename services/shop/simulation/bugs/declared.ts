@@ -1,0 +1,140 @@
+import type { Mutant } from '@tradewind/simulator/mutants/mutant.ts';
+
+/** Returns a function that plants a bug in a file of `packages`. The shop declares no aggregate, worker or view. */
+const inFile =
+  (file: string) =>
+  (name: string, description: string, find: string, replace: string): Mutant => ({
+    name,
+    description,
+    system: 'test/declared/ferry/system.ts',
+    patches: [{ file: `packages/${file}`, find, replace }],
+  });
+
+const inGuard = inFile('declaration/commands/guard.ts');
+const inReceipt = inFile('declaration/commands/receipt.ts');
+const inExecutor = inFile('declaration/commands/aggregate-executor.ts');
+const inRoutes = inFile('declaration/routes/aggregate-routes.ts');
+
+/** Planted bugs in the runtime of a declaration: the guard, receipts, states, routes and views. */
+export const declaredBugs: Mutant[] = [
+  inFile('declaration/commands/receipt-store.ts')(
+    'receipt-unchecked',
+    'a receipt is overwritten, whatever was stored meanwhile',
+    'expected: revision, data: receipt',
+    "expected: 'any' as const, data: receipt",
+  ),
+  inGuard(
+    'receipt-after-the-events',
+    "a command's receipt is a second commit, after its events",
+    'await this.#receipts.save(receiptId, stored, receipt, writes);',
+    'await this.#context.store.append(writes); await this.#receipts.save(receiptId, stored, receipt);',
+  ),
+  inReceipt(
+    'repeated-command-decided-again',
+    'a command that has its answer reaches the aggregate again',
+    "if (answer) return { type: 'answer', answer };",
+    '',
+  ),
+  inReceipt(
+    'overtaken-command-done',
+    'a command takes effect although its compensation came first',
+    "return undone ? { type: 'answer', answer: OVERTAKEN } : { type: 'execute' };",
+    "return { type: 'execute' };",
+  ),
+  inReceipt(
+    'repeated-compensation-done-again',
+    'a compensation that has its answer is done again',
+    "if (earlier) return { type: 'answer', answer: earlier };",
+    '',
+  ),
+  inReceipt(
+    'rejected-step-undone',
+    'a step that was rejected is undone all the same',
+    'return !answer.events.some(({ type }) => unless.includes(parseWireType(type).type));',
+    'return true;',
+  ),
+  inReceipt(
+    'begun-command-forgotten',
+    'a compensation takes a worker that has not answered for one that did nothing',
+    "if (begun) return { type: 'finish', command: begun };",
+    '',
+  ),
+  inGuard(
+    'compensation-overtakes-call',
+    'a compensation does not wait for a call that runs past its deadline',
+    'compensation && (await this.calls.mayBeRunning(receiptId, stored.receipt.runners))',
+    'false',
+  ),
+  inExecutor(
+    'aggregate-version-unchecked',
+    "an aggregate's events are appended whatever its version is",
+    'expected: loaded.version, events: encoded',
+    "expected: 'any' as const, events: encoded",
+  ),
+  inExecutor(
+    'state-shared',
+    '`evolve` gets the Set of the initial state itself',
+    'step(isolate(state), data)',
+    'step(state, data)',
+  ),
+  inFile('declaration/parts/handler.ts')(
+    'command-converted-again',
+    "a worker's queue converts the euros of a saga's command once more",
+    'envelope.converted ? decoder.check(envelope) : decoder.parse(envelope)',
+    'decoder.parse(envelope)',
+  ),
+  inFile('sagas/runtime/inputs.ts')(
+    'event-ends-two-waits',
+    'one event ends every step that waits for its type',
+    '...oneForEachSaga(awaited),',
+    '...awaited,',
+  ),
+  inRoutes(
+    'route-keeps-no-answer',
+    "a declared route does not store a command's response under its key",
+    '{ response: keep(response) }',
+    '{}',
+  ),
+  inRoutes(
+    'route-changes-any-owner',
+    "a customer's command reaches the aggregate of another",
+    'before?.version && !isOwnedBy(request.caller, route, owned)',
+    'false',
+  ),
+  inExecutor(
+    'route-reads-the-cache',
+    'a `GET` shows an aggregate as this process last saw it',
+    'this.#states.loadOne(this.#streamOf(id), true)',
+    'this.#states.loadOne(this.#streamOf(id))',
+  ),
+  inFile('views/reading/routes.ts')(
+    'view-lists-any-owner',
+    "a view lists everybody's rows to a customer",
+    '{ [owner]: asked, ...others }',
+    'others',
+  ),
+  inFile('views/reading/reader.ts')(
+    'view-ignores-after',
+    'a read of a view does not wait for the write that `after` names',
+    '>= write.version',
+    '>= 0',
+  ),
+  inFile('views/fold/changes.ts')(
+    'view-folds-duplicates',
+    'a view folds an event again that the log has twice',
+    'version <= (streams.get(stream) ?? known.streams.get(stream) ?? 0)',
+    'false',
+  ),
+  inFile('views/fold/changes.ts')(
+    'view-batch-loses-a-change',
+    'two events of one batch are both folded into the row as it was loaded',
+    'rows.has(step.key) ? rows.get(step.key) : known.rows.get(step.key)',
+    'known.rows.get(step.key)',
+  ),
+  inFile('views/consumer/writer.ts')(
+    'view-index-stale',
+    "a view's index keeps the values that a row had before",
+    'termsOf(each.after, view.by)',
+    'termsOf(each.before ?? each.after, view.by)',
+  ),
+];
