@@ -1,5 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { PostgresClient, applySessionSettings } from './client.ts';
+import { advanceSequences } from './sequences.ts';
 
 export interface Migrations {
   url: string;
@@ -24,6 +25,7 @@ export async function migrate({ url, folder, table }: Migrations): Promise<void>
   await dbClient.connect();
   try {
     await applySessionSettings(dbClient, { synchronous_commit: 'on' });
+    await advanceOwnSequence(dbClient, table);
     await runner({
       dbClient,
       dir: fileURLToPath(folder),
@@ -35,4 +37,11 @@ export async function migrate({ url, folder, table }: Migrations): Promise<void>
   } finally {
     await dbClient.end();
   }
+}
+
+/** The table of migrations numbers its rows. After a move that copied no sequences, the next row would collide. */
+async function advanceOwnSequence(client: PostgresClient, table: string): Promise<void> {
+  const name = `public.${client.escapeIdentifier(table)}`;
+  const { rowCount } = await client.query('select where to_regclass($1) is not null', [name]);
+  if (rowCount === 1) await advanceSequences(client, [{ table: name, column: 'id' }]);
 }

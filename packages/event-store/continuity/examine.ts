@@ -64,6 +64,7 @@ export async function examine(ports: ExaminedPorts, knowledge: Knowledge): Promi
   const store = ports.continuity.bind(run);
   const stored = isBlank ? NO_CHECKPOINT : await readCheckpoint(store);
   const change = describeChange(database, stored, knowledge.agreed);
+  if (database.reusesPositions) return { run, revision: stored.revision, change, finding: { type: 'sequence-behind' } };
   const found = { database, store, stored, change };
   const result = await compareFound(ports, found, knowledge).catch((error: unknown) =>
     withoutLog(error, found, knowledge),

@@ -5,6 +5,8 @@ import type { Mismatch } from './compare.ts';
 export type Finding =
   | { type: 'agreement' }
   | Mismatch
+  /** The database would give new events the positions of stored ones: see `DatabaseIdentity.reusesPositions`. */
+  | { type: 'sequence-behind' }
   /**
    * The log does not answer. `same-database`: the database is provably the one that was last compared with the log.
    * `store-unchecked`: it may have been replaced.
@@ -36,12 +38,14 @@ export function isMismatch(type: Finding['type'] | Hold | undefined): type is Mi
 
 /** Chooses between the previous finding and a new one. A mismatch stays in force while the log cannot be read. */
 export function prevailing(before: Finding | undefined, found: Finding): Finding {
-  const wasRead = found.type === 'agreement' || isMismatch(found.type);
-  return before && isMismatch(before.type) && !wasRead ? before : found;
+  const isCertain = found.type === 'agreement' || found.type === 'sequence-behind' || isMismatch(found.type);
+  return before && isMismatch(before.type) && !isCertain ? before : found;
 }
 
 /** Returns the reason why the service must refuse work after this finding; undefined if it may serve. */
 export function decideHold({ type }: Finding, setting: OnLogMismatch): Hold | undefined {
+  // No setting lets the service go on here: each write would be lost to the log, and the cure takes a moment.
+  if (type === 'sequence-behind') return 'store-behind-log';
   return setting === 'hold' && (isMismatch(type) || type === 'store-unchecked') ? type : undefined;
 }
 

@@ -7,7 +7,7 @@ const GAUGES: { name: string; help: string; types: Finding['type'][] }[] = [
   {
     name: 'store_behind_log',
     help: 'Whether the log has events of this service that its database lacks.',
-    types: ['store-behind-log'],
+    types: ['store-behind-log', 'sequence-behind'],
   },
   {
     name: 'log_behind_store',
@@ -24,6 +24,10 @@ const GAUGES: { name: string; help: string; types: Finding['type'][] }[] = [
 const LINES: Record<Finding['type'], [level: 'info' | 'warn' | 'error', message: string]> = {
   agreement: ['info', 'the database agrees with the log'],
   'store-behind-log': ['error', 'the database is behind its log: run tradewind recover'],
+  'sequence-behind': [
+    'error',
+    'the sequence "positions" is behind the stored events, as after a move by logical replication: run tradewind recover',
+  ],
   'log-behind-store': ['error', 'the log has lost what this service has published: run tradewind recover'],
   'same-database': ['warn', 'the log does not answer; the database is the one that was last compared with it'],
   'store-unchecked': ['warn', 'the log does not answer, and the database may have been replaced'],

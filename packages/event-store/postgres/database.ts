@@ -1,5 +1,6 @@
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
 import { PostgresPool } from '@tradewind/chassis/postgres/pool.ts';
+import { advanceSequences, findLaggingSequences, type Sequence } from '@tradewind/chassis/postgres/sequences.ts';
 import type pg from 'pg';
 import type { Continuity } from '../continuity/port.ts';
 import { storeErrors } from '../port.ts';
@@ -50,8 +51,14 @@ const SETTINGS = {
   'tradewind.knows_position': 'on',
 };
 
+/** The sequence that events and outgoing tasks share. */
+const POSITIONS: Sequence = {
+  name: 'positions',
+  highest: 'greatest((select max(position) from events), (select max(id) from outbox_tasks))',
+};
+
 /** A connection pool for a database. It follows the database to another server after a failover or restore. */
-export interface Connections extends Database, Pick<Continuity, 'identify'> {
+export interface Connections extends Database, Required<Pick<Continuity, 'identify' | 'advancePositions'>> {
   /** Returns the same pool, tied to one `DatabaseIdentity.run`: after a restart or restore it refuses statements. */
   bind(run: string): Database;
 }
@@ -79,9 +86,12 @@ export function connect(url: string, connections: number, watch?: WatchConnectio
           const found = await identify(connection);
           if (found?.run !== run) pool.renew();
           if (!found) throw new Error('the server is a standby');
-          return found;
+          const lagging = found.isBlank ? [] : await findLaggingSequences(connection, [POSITIONS]);
+          return { ...found, ...(lagging.length > 0 && { reusesPositions: true }) };
         })
         .catch(rethrowAsStoreError),
+    advancePositions: () =>
+      pool.withConnection((connection) => advanceSequences(connection, [POSITIONS])).catch(rethrowAsStoreError),
   };
 }
 

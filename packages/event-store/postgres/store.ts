@@ -76,7 +76,8 @@ export async function openPostgresEventStore(
     : undefined;
   await notices?.start();
   const bind = (run: string) => createStore(database.bind(run), notices, options);
-  return { ...createStore(database, notices, options), continuity: { identify: database.identify, bind } };
+  const { identify, advancePositions } = database;
+  return { ...createStore(database, notices, options), continuity: { identify, advancePositions, bind } };
 }
 
 /** Creates a store on open connections. It shares no cached state with other stores on the same connections. */

@@ -1,5 +1,6 @@
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
 import { PostgresPool } from '@tradewind/chassis/postgres/pool.ts';
+import { advanceSequences, type Sequence } from '@tradewind/chassis/postgres/sequences.ts';
 import { toLogError } from './failure.ts';
 
 /** A statement that each connection prepares once. */
@@ -29,6 +30,12 @@ const SETTINGS = {
   jit: 'off',
 };
 
+const SEQUENCES: Sequence[] = [
+  { table: 'log.topics', column: 'topic_id' },
+  { table: 'log.partitions', column: 'partition_id' },
+  { table: 'log.templates', column: 'template_id' },
+];
+
 /**
  * Creates one connection, opened on demand, which runs one statement at a time.
  * @param durable whether a commit waits for the disk. Positions and leases need not: after a crash of the server,
@@ -44,6 +51,7 @@ export function connectLogDatabase(
     settings: { ...SETTINGS, synchronous_commit: durable ? 'on' : 'off' },
     queryTimeoutMs: 15_000,
     watch,
+    onConnect: (connection) => advanceSequences(connection, SEQUENCES),
   });
   return {
     async rows({ name, text }, values = []) {

@@ -15,6 +15,8 @@ export interface Findings {
   /** The reason why each service that refuses work does so, by service name. */
   held: Map<string, Mismatch['type']>;
   replaced: SystemReport['replaced'];
+  /** The services whose databases would give new events the positions of stored ones. They refuse work too. */
+  lagging: string[];
   /** The consumer groups whose offset is beyond the end of a partition. */
   ahead: string[];
   /** The services whose consumers are to be rewound on request (the option `rewind`). */
@@ -84,10 +86,15 @@ export function toTopicReports({ topics }: Findings, published = new Map<string,
     }));
 }
 
-/** Returns the report's warning for external readers of a topic whose offsets have changed by republishing. */
-export function notesOf({ topics }: Findings): string[] {
-  if (![...topics.values()].some(needsRefill)) return [];
+/** Returns the report's notes: on sequences, and for external readers of a topic whose offsets have changed. */
+export function notesOf({ topics, lagging }: Findings): string[] {
+  const ofSequences = lagging.map(
+    (service) =>
+      `The sequence "positions" of ${service} was behind its events, as after a move by logical replication. A recovery advances it, but not the sequences of your own tables.`,
+  );
+  if (![...topics.values()].some(needsRefill)) return ofSequences;
   return [
+    ...ofSequences,
     'Offsets in a refilled topic have changed. Listeners must read it from its beginning, and skip the ids that they know; cursors of the log over HTTP get 410.',
   ];
 }

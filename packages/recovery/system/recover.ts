@@ -71,7 +71,8 @@ class SystemRecovery {
   async look(): Promise<{ findings: Findings; databases: RecoveryReport }> {
     const { publishers, consumers } = this.#members;
     const isAlone = !this.#options.dryRun && !this.#options.stopServices;
-    const isStalled = async () => (await Promise.all(publishers.map(findMismatch))).some(Boolean);
+    const lagging = await this.#listLagging();
+    const isStalled = async () => lagging.length > 0 || (await Promise.all(publishers.map(findMismatch))).some(Boolean);
     const databases = await recoverDatabases({ ...this.#options, dryRun: true, isAlone, isStalled });
     const topics = await this.#survey(publishers);
     const held: Findings['held'] = new Map();
@@ -88,12 +89,21 @@ class SystemRecovery {
     const { rewind: asked = [] } = this.#options;
     return {
       databases,
-      findings: { now: this.#clock.now(), databases: databases.databases, topics, held, replaced, ahead, asked },
+      findings: {
+        now: this.#clock.now(),
+        databases: databases.databases,
+        topics,
+        held,
+        replaced,
+        lagging,
+        ahead,
+        asked,
+      },
     };
   }
 
   report(findings: Findings, databases: RecoveryReport, published?: Map<string, number>): SystemReport {
-    const held = [...findings.held.keys()];
+    const held = [...new Set([...findings.held.keys(), ...findings.lagging])];
     const topics = toTopicReports(findings, published);
     const consumers = planConsumers(this.#members.consumers, findings).map(toConsumerReport);
     const needed = databases.needed || topics.length + consumers.length + held.length > 0;
@@ -122,6 +132,7 @@ class SystemRecovery {
         await log.ensureTopics([{ name: topicOf(service), partitions, acceptExisting: true }]);
     }
     await this.#hold(found);
+    await this.#advancePositions(found.lagging);
     for (const plan of planConsumers(consumers, { ...found, topics: new Map() })) await this.#place(plan);
     const databases = await recoverDatabases({ ...this.#options, dryRun: false });
     // If a database has lost events for good (`held`), its topic has events that no store has. That topic is left as it
@@ -152,6 +163,23 @@ class SystemRecovery {
     return report;
   }
 
+  #continuities() {
+    const { system, portsOf } = this.#options;
+    return system.services.map((declared) => ({ name: declared.name, continuity: portsOf(declared).continuity }));
+  }
+
+  async #listLagging(): Promise<string[]> {
+    const lagging: string[] = [];
+    for (const { name, continuity } of this.#continuities())
+      if ((await continuity?.identify())?.reusesPositions) lagging.push(name);
+    return lagging;
+  }
+
+  async #advancePositions(lagging: string[]): Promise<void> {
+    for (const { name, continuity } of this.#continuities())
+      if (lagging.includes(name)) await continuity?.advancePositions?.();
+  }
+
   async #survey(publishers: Publisher[]): Promise<Map<string, TopicSurvey>> {
     const surveys = new Map<string, TopicSurvey>();
     for (const each of publishers)
@@ -162,6 +190,7 @@ class SystemRecovery {
   /** Makes the services that the repair affects refuse work, and notes which topics are about to be refilled. */
   async #hold(findings: Findings): Promise<void> {
     const concerned = new Set([
+      ...findings.lagging,
       ...findings.databases.filter(({ state }) => state !== 'current').map(({ service }) => service),
       ...planConsumers(this.#members.consumers, findings).map(({ consumer }) => consumer.service),
     ]);

@@ -1,6 +1,7 @@
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
 import type { Connection } from '@tradewind/chassis/postgres/connection.ts';
 import { CONFLICTS, PostgresPool } from '@tradewind/chassis/postgres/pool.ts';
+import { advanceSequences, type Sequence } from '@tradewind/chassis/postgres/sequences.ts';
 import type pg from 'pg';
 import { asTasksError, SESSION_OVER, TOPOLOGY_CHANGED } from './failure.ts';
 
@@ -37,6 +38,23 @@ const SETTINGS = {
   jit: 'off',
 };
 
+/** Selects the highest id in a table whose index begins with the queue. */
+const highestIn = (table: string) =>
+  `(select max((select max(id) from ${table} where queue = q.id)) from tasks.queues q)`;
+
+const SEQUENCES: Sequence[] = [
+  { table: 'tasks.sessions', column: 'id' },
+  { table: 'tasks.queues', column: 'id' },
+  { table: 'tasks.bindings', column: 'id' },
+  { table: 'tasks.dead', column: 'id', highest: highestIn('tasks.dead') },
+  // A message that waits for its next attempt comes back under the id that it had.
+  {
+    table: 'tasks.messages',
+    column: 'id',
+    highest: `greatest(${highestIn('tasks.messages')}, (select max(id) from tasks.waiting))`,
+  },
+];
+
 /**
  * Opens the connection pool of the work queue.
  * @param connections the most connections; they are opened as needed.
@@ -49,6 +67,7 @@ export function openTasksDatabase(url: string, connections: number, watch?: Watc
     queryTimeoutMs: 15_000,
     expectedErrors: [...CONFLICTS, SESSION_OVER, TOPOLOGY_CHANGED],
     watch,
+    onConnect: (connection) => advanceSequences(connection, SEQUENCES),
   });
   const queryableOn = (client: Connection): Queryable => ({
     rows: async <Row extends pg.QueryResultRow>(statement: Statement, values: unknown[] = []) =>

@@ -2442,6 +2442,11 @@ declare module 'tradewind/event-store/continuity/port.ts' {
     run: string;
     /** Whether the database lacks the tables of an event store. */
     isBlank: boolean;
+    /**
+     * Set if the next event would get a position that is not beyond those of the stored events, as after a move that
+     * copied no sequences. The relay would never publish it.
+     */
+    reusesPositions?: boolean;
   }
   /** The port by which a service notices that its database is no longer the one that it has checked. */
   export interface Continuity {
@@ -2452,6 +2457,11 @@ declare module 'tradewind/event-store/continuity/port.ts' {
      * have no effect, and throw `store-unchecked`.
      */
     bind(run: string): EventStore & Outbox;
+    /**
+     * Ends `DatabaseIdentity.reusesPositions`. An adapter that never reports that needs no such method.
+     * @throws CodedError `store-unavailable`
+     */
+    advancePositions?(): Promise<void>;
   }
 }
 

@@ -1,5 +1,6 @@
 import type { WatchConnections } from '@tradewind/chassis/connections.ts';
 import { PostgresPool } from '@tradewind/chassis/postgres/pool.ts';
+import { advanceSequences } from '@tradewind/chassis/postgres/sequences.ts';
 import type pg from 'pg';
 import {
   waitsBehind,
@@ -37,6 +38,7 @@ export async function openPostgresParkingLot({
     queryTimeoutMs: 15_000,
     idleTimeoutMs: 10_000,
     watch,
+    onConnect: (connection) => advanceSequences(connection, [{ table: 'parking.records', column: 'record_id' }]),
   });
   const query = async <Result extends pg.QueryResultRow>(
     statement: sql.ParkingStatement,
