@@ -1,11 +1,12 @@
 import { hideCredentials } from '@tradewind/chassis/private-texts.ts';
 import { CodedError } from '@tradewind/messages/errors.ts';
 
-/** The errors that a restart does not fix: settings, credentials, a port that is taken. */
+/** The errors that a restart does not fix: settings, credentials, a database or a port that is taken. */
 const PERMANENT_ERRORS = [
   'config-invalid',
   'issuer-key-unreadable',
   'server-refused',
+  'database-taken',
   'port-in-use',
   'port-refused',
   'log-credentials-refused',

@@ -77,3 +77,23 @@ test('what is wrong is one line: exit 2 for settings and refusals, 1 for a serve
   ]);
   await drop();
 });
+
+test("the migration and the service refuse another service's event store: one line, exit 2, no new table", async () => {
+  const { url: DATABASE_URL, drop } = await testDatabase();
+  await play('customers/migrate/main.ts', { DATABASE_URL });
+  const before = await tablesIn(DATABASE_URL);
+  const brokersDatabase = await testDatabase();
+  const brokers = {
+    LOG: 'postgres',
+    TASKS: 'postgres',
+    LOG_DATABASE_URL: brokersDatabase.url,
+    TASKS_DATABASE_URL: brokersDatabase.url,
+  };
+  const line =
+    /^orders.*: the event store in .* belongs to the service customers, not to orders: set DATABASE_URL .*\n$/;
+  expect(await play('orders/migrate/main.ts', { DATABASE_URL })).toEqual({ code: 2, err: expect.stringMatching(line) });
+  expect(await tablesIn(DATABASE_URL)).toEqual(before);
+  const env = { DATABASE_URL, ...brokers, PORT: '0', ADMIN_PORT: '0', INVENTORY_URL: 'http://127.0.0.1:1' };
+  expect(await play('orders/main.ts', env)).toEqual({ code: 2, err: expect.stringMatching(line) });
+  await Promise.all([drop(), brokersDatabase.drop()]);
+});

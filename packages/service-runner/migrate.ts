@@ -10,6 +10,7 @@ import { processConfig } from './config.ts';
 import { databasesConfigOf } from './declared-config.ts';
 import { exitWithError } from './exit-with-error.ts';
 import { retryUntilOpen, createRetryWindow } from './startup-retry.ts';
+import { admit } from './postgres/admission.ts';
 import { checkDatabase } from './postgres/check-database.ts';
 
 const { LOG_LEVEL, START_WITHIN_MS } = processConfig;
@@ -28,11 +29,14 @@ export async function runMigration(declared: DeclaredService, env: Record<string
     const settings = readConfig(settingsSchema, env);
     const logger = systemLogger({ service: name, level: settings.LOG_LEVEL });
     const retryWindow = createRetryWindow(settings.START_WITHIN_MS, { clock, logger });
-    for (const { variable, migrate } of migrationsOf(declared)) {
-      const url = databases[variable] ?? '';
-      await retryUntilOpen('PostgreSQL', () => checkDatabase(url), retryWindow);
-      await migrate(url);
-    }
+    const url = (variable: string) => databases[variable] ?? '';
+    const retry = (work: () => Promise<void>) => retryUntilOpen('PostgreSQL', work, retryWindow);
+    await admit({ declared, opener: 'migration', url, logger, retry }, async () => {
+      for (const { variable, migrate } of migrationsOf(declared)) {
+        await retry(() => checkDatabase(url(variable)));
+        await migrate(url(variable));
+      }
+    });
     logger.info('migrated');
   } catch (error) {
     exitWithError(`${name}, migrating`, error);

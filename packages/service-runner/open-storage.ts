@@ -8,6 +8,7 @@ import { openPostgresParkingLot } from '@tradewind/log/parking/postgres/lot.ts';
 import { topicOf } from '@tradewind/messages/names.ts';
 import { isFolder, openKeyStore } from '@tradewind/privacy/keys/open.ts';
 import { KEYS_VARIABLE } from '@tradewind/privacy/keys/port.ts';
+import { admit } from './postgres/admission.ts';
 import type { ServiceResources } from './resources.ts';
 
 export interface StorageOptions {
@@ -16,17 +17,34 @@ export interface StorageOptions {
   settings: SettingValues;
   /** Set if all services are in this process, so that the store need not wake other processes. */
   embedded?: boolean;
+  /** Set for a tool that opens the storage in the place of the service. It does not mark the database as the service's. */
+  isTool?: boolean;
 }
+
+type Storage = Pick<ServicePorts, 'store' | 'lot' | 'keys' | 'adapters' | 'continuity' | 'restorable'>;
 
 /**
  * Opens a service's own storage in any topology: its event store, its parking lot, personal keys and its own ports.
- * @throws CodedError `server-refused` · `server-unreachable`, or what an adapter throws
+ * @throws CodedError `database-taken` · `server-refused` · `server-unreachable`, or what an adapter throws
  */
-export async function openStorage(
+export function openStorage(
+  declared: DeclaredService,
+  options: StorageOptions,
+  resources: ServiceResources,
+): Promise<Storage> {
+  const { url, isTool } = options;
+  const { logger } = resources.runtime;
+  const retry = (work: () => Promise<void>) => resources.retry('PostgreSQL', work);
+  return admit({ declared, opener: isTool ? 'tool' : 'service', url, logger, retry }, () =>
+    openAdapters(declared, options, resources),
+  );
+}
+
+async function openAdapters(
   declared: DeclaredService,
   { url, settings, embedded = false }: StorageOptions,
   resources: ServiceResources,
-): Promise<Pick<ServicePorts, 'store' | 'lot' | 'keys' | 'adapters' | 'continuity' | 'restorable'>> {
+): Promise<Storage> {
   const { name, needs } = declared;
   const { wakeup, watch, runtime } = resources;
   const openStore = (own: string) =>

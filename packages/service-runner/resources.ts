@@ -36,9 +36,17 @@ export class ServiceResources {
    * @throws CodedError `server-refused` · `server-unreachable`
    */
   async open<T extends Closable>(what: string, open: () => Promise<T>): Promise<T> {
-    const opened = await retryUntilOpen(what, open, this.#retryWindow);
+    const opened = await this.retry(what, open);
     this.#opened.push(opened);
     return opened;
+  }
+
+  /**
+   * Runs `work`, and repeats it while a server does not answer.
+   * @throws as `open`
+   */
+  retry<T>(what: string, work: () => Promise<T>): Promise<T> {
+    return retryUntilOpen(what, work, this.#retryWindow);
   }
 
   /** Opens an adapter on a database, which is checked first: adapters do not tell a refusal from an outage. */

@@ -61,7 +61,8 @@ export async function recoverPlatform(
       // A port without a database calls an external system, such as a payment provider, which a recovery must not
       // touch.
       const stored = { ...declared, ports: declared.ports.filter(({ database }) => database) };
-      const storage = await openStorage(stored, { url, settings: settingsOf(declared), embedded: true }, own);
+      const settings = settingsOf(declared);
+      const storage = await openStorage(stored, { url, settings, embedded: true, isTool: true }, own);
       const { log, tasks } = await brokersOf(declared);
       ports.set(declared, { ...storage, wakeup: own.wakeup, log: access.log && log, tasks: access.tasks && tasks });
     }

@@ -119,7 +119,7 @@ async function start(
   const brokers = await openSharedBrokers(url('brokers'), logger, closing);
   const composer = new ServiceComposer({ ...brokers, databases, env: { ...env, PERSONAL_KEYS_URL: personalKeys } });
   closing.push(() => composer.close());
-  const [services, issuer, files] = await Promise.all([
+  const [services, issuer, files] = await allEnded([
     allEnded(system.services.map((each) => composer.compose(each, runtimeOf(each.name)))),
     openLocalIssuer({ folder, ...tokenIdentity, clock }),
     bundle(system.console, noteImport),
@@ -197,7 +197,7 @@ async function openSharedBrokers(url: string, logger: Logger, closing: Closing) 
  * Works like `Promise.all`, but rejects only when all have settled, so that nothing is opened after the rest was
  * closed.
  */
-async function allEnded<T>(promises: Promise<T>[]): Promise<T[]> {
+async function allEnded<T extends Promise<unknown>[] | []>(promises: T) {
   await Promise.allSettled(promises);
   return Promise.all(promises);
 }

@@ -1,0 +1,41 @@
+import type { Logger } from '@tradewind/chassis/logger.ts';
+import { accessOf } from '@tradewind/declaration/access.ts';
+import type { DeclaredService } from '@tradewind/declaration/service.ts';
+import { checkDatabase } from './check-database.ts';
+import { checkOwnership, claimOwnership, type ServiceDatabase } from './ownership.ts';
+import { withConnection } from './with-connection.ts';
+
+/** Who opens the database. A `tool`, such as a recovery, is checked as the service is, but leaves no mark. */
+export type Opener = 'service' | 'migration' | 'tool';
+
+interface Admission {
+  declared: DeclaredService;
+  opener: Opener;
+  /** Returns the URL of a database, by the variable that names it. */
+  url(variable: string): string;
+  logger: Logger;
+  /** Repeats `work` while the server does not answer. */
+  retry(work: () => Promise<void>): Promise<void>;
+}
+
+/**
+ * Migrates or opens a service's storage by `open`, provided that its database is not another service's.
+ * @throws CodedError `database-taken` · `server-refused` · `server-unreachable`, or what `open` throws
+ */
+export async function admit<T>(admission: Admission, open: () => Promise<T>): Promise<T> {
+  const { declared, opener, logger, retry } = admission;
+  if (!accessOf(declared).databases['DATABASE_URL']) return open();
+  const url = admission.url('DATABASE_URL');
+  const inDatabase = (work: (database: ServiceDatabase) => Promise<void>) =>
+    withConnection(url, (connection) => work({ declared, url, connection }));
+  await retry(async () => {
+    await checkDatabase(url);
+    await inDatabase(async (database) => {
+      const others = await checkOwnership(database);
+      if (others.length > 0) logger.warn({ others }, 'the database has data of other services: check DATABASE_URL');
+    });
+  });
+  const opened = await open();
+  if (opener !== 'tool') await retry(() => inDatabase(claimOwnership));
+  return opened;
+}

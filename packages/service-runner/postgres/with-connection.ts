@@ -1,0 +1,25 @@
+import { applySessionSettings, PostgresClient } from '@tradewind/chassis/postgres/client.ts';
+import type { Connection } from '@tradewind/chassis/postgres/connection.ts';
+import { mapTransientErrors } from '@tradewind/chassis/postgres/errors.ts';
+import { startupErrors } from '../errors.ts';
+
+const QUERY_TIMEOUT_MS = 30_000;
+const toStartupError = mapTransientErrors(startupErrors, 'server-unreachable');
+
+/**
+ * Runs `work` on a connection of its own.
+ * @throws CodedError `server-unreachable` (canRetry), or what `work` throws
+ */
+export async function withConnection<T>(url: string, work: (connection: Connection) => Promise<T>): Promise<T> {
+  const client = new PostgresClient({ url, queryTimeoutMs: QUERY_TIMEOUT_MS });
+  client.on('error', () => undefined);
+  try {
+    await client.connect();
+    await applySessionSettings(client, { synchronous_commit: 'on', enable_seqscan: 'off', jit: 'off' });
+    return await work(client);
+  } catch (error) {
+    throw toStartupError(error);
+  } finally {
+    await client.end();
+  }
+}
