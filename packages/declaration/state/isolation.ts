@@ -17,9 +17,9 @@ export function freeze(state: unknown): Isolation {
   const known = isolations.get(state);
   if (known) return known;
   const own = ownIsolationOf(state);
-  // A cycle that leads back here must be copied with this object.
-  isolations.set(state, own === 'opaque' ? own : 'copied');
   if (own === 'opaque') return own;
+  // A cycle that leads back here must be copied with this object.
+  isolations.set(state, 'copied');
   let all: Isolation = own;
   for (const part of partsOf(state)) all = weaker(all, freeze(part));
   // A method that is a field stays bound to the original object in a copy.
